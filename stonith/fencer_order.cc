@@ -76,6 +76,8 @@ void Fencer::State::on(NodeId, const Ended& message) {
   // Who ordered it knows no device of a shot that failed: it may have been cut off all the same.
   const bool ordered = open.count(message.id) != 0 || !outcome.device.empty();
   if (cuts(outcome.request.action) && ordered) brake.saw(outcome.request.target, ports.clock->now());
+  if (cuts(outcome.request.action) && !outcome.succeeded && view.members.size() > 1)
+    late_shot = ports.clock->now() + kLateShot;
   log.log(outcome.succeeded ? systole::Level::kNotice : systole::Level::kError, "fencing of {} ({}) {}{}{}{}",
           outcome.request.target, outcome.request.action, outcome.succeeded ? "succeeded" : "failed",
           outcome.executed_by.empty() ? "" : " on " + outcome.executed_by,

@@ -160,9 +160,11 @@ bool Fencer::State::held(Key key, Pending& p) {
         configured_delay(p.request.target, p.request.action) != configured_delay(name, p.request.action);
     Duration wait =
         tie_break(nodes(), self.node, view.members.size(), id_of(p.request.target), decided, slept);
-    // The other may still be at what this node has asked it for.
-    if (nodes() == 2 && view.members.size() == 1 && p.request.target != name)
+    if (nodes() == 2 && view.members.size() == 1 && p.request.target != name) {
+      if (late_shot > now) wait += late_shot - now;
+      // The other may still be at what this node has asked it for.
       wait = std::max<Duration>(wait, own_end - now);
+    }
     p.not_before = now + wait;
     if (wait > Duration::zero()) {
       log.notice("fencing of {} waits {} ms: of two nodes, one goes first", p.request.target, to_ms(wait));

@@ -151,6 +151,7 @@ struct Fencer::State {
   bool quorate = true;
   bool slept = false;  // This node, before the view came about.
   Time own_end{};      // Until then the other of two may be at what this node asked it for: its own fencing.
+  Time late_shot{};    // Until then a device may yet hit one of two nodes: kLateShot.
   std::map<NodeId, std::string> names;
   std::map<std::string, NodeLife> last_lives;
   std::map<Key, Pending> pending;

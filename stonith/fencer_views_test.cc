@@ -81,6 +81,28 @@ TEST(Fencer, WhoAskedTheOtherOfTwoForItsOwnFencingGoesSecond) {
   EXPECT_EQ(c.plant.calls, (Calls{"n2 pdu off n1", "n1 pdu off n2"}));
 }
 
+// If only its target waited, there would be a moment to part at which both shoot at once.
+TEST(Fencer, AfterAShotThatWasCalledOffBothOfTwoWaitAndStillOneGoesFirst) {
+  for (const unsigned left : {1U, 2U})
+    for (const Seconds together : {Seconds(1), Seconds(9), Seconds(20)}) {
+      SCOPED_TRACE(fmt::format("n{} is alone after {} s", left, together.count()));
+      TestCluster c(2, device("pdu", {}));
+      c.plant.devices["pdu"].time = Seconds(5);
+      c.view({2});
+      c.fence(2, c.request("n1"));
+      c.time.run(Seconds(2));
+      c.view({1, 2});
+      c.time.run(together);
+      c.view({left});
+      c.fence(left, c.request(fmt::format("n{}", 3 - left)));
+      Milliseconds waited{};
+      for (; c.plant.calls.size() < 2 && waited < Seconds(30); waited += Milliseconds(10))
+        c.time.run(Milliseconds(10));
+      const Milliseconds due = std::max(kLateShot - together, Seconds(0)) + kTieBreak * (left - 1);
+      EXPECT_LT(std::chrono::abs(waited - due).count(), 200) << waited.count();
+    }
+}
+
 TEST(Fencer, WhoStopsGivesBackThePowerThatItHasCutForAReboot) {
   TestCluster c(3, device("pdu-a", {}) + device("pdu-b", {}),
                 R"(<fencing-level id="l1" target="n3" index="1" devices="pdu-a,pdu-b"/>)");

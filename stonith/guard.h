@@ -20,6 +20,11 @@ constexpr Milliseconds kTieBreak{1500};
 Milliseconds tie_break(std::size_t nodes, NodeId self, std::size_t view_size, NodeId target, bool decided,
                        bool slept);
 
+// A device may carry out a shot that was called off, or has failed, all the same. Should the two nodes lose
+// each other within this time, neither shoots before it is over: both might end without power. The tie-break
+// follows it, and so both wait alike, whichever was the target.
+constexpr Seconds kLateShot{10};
+
 // A view that is not a majority of the configured nodes cuts the power of at most as many different targets
 // within 10 s as it has members, whoever of them asks for it, and what earlier views of them cut counts too.
 // A target counts from when it was asked for until 10 s after that ended: a device may take its time.
