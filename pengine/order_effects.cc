@@ -3,6 +3,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace systole::pengine::engine {
 namespace {
 
@@ -42,11 +44,23 @@ bool is_down_already(const Action* first) {
   return (task == "stop" && role <= Role::kStopped) || (task == "demote" && role < Role::kPromoted);
 }
 
+bool takes_down(std::string_view task) { return task == "stop" || task == "demote"; }
+
+// Without quorum nobody hears of what goes down on a lost node, nor may fence it: nothing stays up for that,
+// as with a symmetrical order. (In Pacemaker it does, against no-quorum-policy, while what it needs is
+// stopped.)
+bool waits_in_vain(const Cluster& c, const Action* first, const Action* then) {
+  return !c.config.have_quorum && c.config.no_quorum != Config::NoQuorum::kIgnore && first->resource &&
+         takes_down(then->task) && takes_down(original_task(first, true)) &&
+         std::ranges::any_of(first->resource->running_on, [](const Node* node) { return !node->online; });
+}
+
 // An order in one direction only: what cannot go first keeps the second from happening. (In Pacemaker for
 // ever, where a clone that is down already was to go down first.)
 void asymmetric(const Cluster& c, Action* first, Action* then) {
   const Resource* r = then->resource;
-  if (!r || first->runnable || (c.options.strict && is_down_already(first))) return;
+  if (!r || first->runnable) return;
+  if (c.options.strict && (is_down_already(first) || waits_in_vain(c, first, then))) return;
   if (then->optional) {
     const Role role = role_of(r, true);
     if (role == Role::kStopped && then->task == "stop") return;

@@ -360,7 +360,6 @@ class Agents : public Checker {
         // What a lost ticket has frozen stays.
         if (bench_.workload.ticket_freezes() && std::ranges::count(bench_.workload.ticketed, service.id) > 0)
           continue;
-        if (waits_for_demotion(*m, service.id)) continue;
         if (demotes && service.promoted > 0 ? bench_.real().promoted(m->name, service.id)
                                             : bench_.real().active(m->name, service.id)) {
           bench_.violated(
@@ -369,24 +368,6 @@ class Agents : public Checker {
         }
       }
     }
-  }
-  // It stops only after a demotion, and what is to be demoted is where the node can reach nobody: as in
-  // Pacemaker it stays.
-  bool waits_for_demotion(const Machine& m, const std::string& service) const {
-    return std::ranges::any_of(bench_.workload.rules.held, [&](const Workload::Pair& pair) {
-      return pair.then == service && is_promoted_beyond(m, pair.first);
-    });
-  }
-  // As far as the node knows: on somebody who is not in its view.
-  static bool is_promoted_beyond(const Machine& m, const std::string& service) {
-    for (const pugi::xml_node state : m.node->cib().document().section("status").children("node_state")) {
-      const NodeId node{state.attribute("id").as_uint()};
-      if (std::ranges::count(m.view.members, node, &NodeLife::node) > 0) continue;
-      const pugi::xml_node history = state.child("lrm").child("lrm_resources");
-      const auto [task, rc] = last_action(history.find_child_by_attribute("id", service.c_str()));
-      if (task == "promote" || (task == "demote" && rc != 0) || (task == "monitor" && rc == 8)) return true;
-    }
-    return false;
   }
   std::set<std::pair<std::string, std::string>> running_;  // (node, resource)
   std::map<std::string, std::set<std::string>>

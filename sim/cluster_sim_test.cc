@@ -222,7 +222,7 @@ struct Parted {
   std::string violation;
   bool stopped = false;
 };
-Parted part_three(const std::string& promoted, const std::vector<Workload::Pair>& held) {
+Parted part_three(const std::string& promoted) {
   World world(3);
   ClusterShape shape;
   shape.cib = fmt::format(
@@ -243,7 +243,6 @@ Parted part_three(const std::string& promoted, const std::vector<Workload::Pair>
   Workload workload;
   workload.cib = shape.cib;
   workload.services = {{.id = "r0", .top = "c0", .most = 3, .promoted = 1}, {.id = "r1", .top = "r1"}};
-  workload.rules.held = held;
   Cluster cluster(world, shape);
   Checkers checkers(cluster, workload);
   world.run_for(Seconds(300));
@@ -256,20 +255,12 @@ Parted part_three(const std::string& promoted, const std::vector<Workload::Pair>
   return {checkers.violation(), !cluster.real().active("n2", "r1")};
 }
 
-// As in Pacemaker: the order is kept, and nobody without quorum can know that the other node has demoted it.
-TEST(NoQuorumPolicy, WhatStopsAfterADemotionOutOfReachStays) {
-  const Parted out_of_reach = part_three("n1", {{"r0", "r1"}});
-  EXPECT_EQ(out_of_reach.violation, "");
-  EXPECT_FALSE(out_of_reach.stopped);
-  const Parted without_the_order = part_three("n1", {});
-  EXPECT_EQ(without_the_order.violation,
-            "N no-quorum-policy: n2 has been without quorum for two minutes and runs r1");
-}
-
-TEST(NoQuorumPolicy, WhatStopsAfterADemotionAtHandStops) {
-  const Parted at_hand = part_three("n2", {{"r0", "r1"}});
-  EXPECT_EQ(at_hand.violation, "");
-  EXPECT_TRUE(at_hand.stopped);
+TEST(NoQuorumPolicy, WhatStopsAfterADemotionStopsWhetherThatIsAtHandOrOutOfReach) {
+  for (const char* promoted : {"n1", "n2"}) {
+    const Parted parted = part_three(promoted);
+    EXPECT_EQ(parted.violation, "") << promoted;
+    EXPECT_TRUE(parted.stopped) << promoted;
+  }
 }
 
 TEST(Scenarios, EachTellsItsStoryWithoutAViolation) {

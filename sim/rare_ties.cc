@@ -27,11 +27,8 @@ bool promotes(const Part& part) { return part.services[0].promoted > 0; }
 Tie draw_order(SeededRandom& random, const Neighbours& n) {
   const Workload::Up last{n.a.services.back().id}, first{n.b.services.front().id};
   if (promotes(n.a) && n.b.plain) {
-    if (random.chance(0.3)) {
-      Tie tie = n.tie(order_xml(n, R"(first-action="demote" then-action="stop" symmetrical="false")"));
-      for (const auto& service : n.b.services) tie.rules.held.push_back({last.service, service.id});
-      return tie;
-    }
+    if (random.chance(0.3))
+      return n.tie(order_xml(n, R"(first-action="demote" then-action="stop" symmetrical="false")"));
     Tie tie = n.tie(order_xml(n, R"(first-action="promote" then-action="start")"));
     tie.rules.orders.push_back({{{last.service, true}}, first});
     return tie;

@@ -437,7 +437,6 @@ void Workload::Rules::add(const Rules& more) {
   append(apart_in_racks, more.apart_in_racks);
   append(with_in_racks, more.with_in_racks);
   append(bans, more.bans);
-  append(held, more.held);
 }
 
 std::string rack_of(const std::string& node) { return node.back() % 2 == 0 ? "east" : "west"; }

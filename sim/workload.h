@@ -108,7 +108,6 @@ struct Workload {
     std::vector<Pair> with;   // Of INFINITY, of single services: `then` runs only where `first` does.
     std::vector<Pair> apart_in_racks, with_in_racks;  // The same by the nodes' racks (rack_of).
     std::vector<Ban> bans;
-    std::vector<Pair> held;  // `then` stops only after a demotion of `first`, where one is promoted.
     void add(const Rules& more);
   };
   Rules rules;
