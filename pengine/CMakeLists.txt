@@ -6,7 +6,7 @@ component(pengine
           migration_history.cc model.cc notify.cc op_result.cc operations.cc order_effects.cc order_loops.cc ordering.cc parameters.cc parts.cc pieces.cc primitive_actions.cc probes.cc promotable.cc reasons.cc recurring.cc
           remote.cc rules.cc schedule.cc simulate.cc simulation_lines.cc status_text.cc summary.cc survey.cc turns.cc unpack_bundle.cc unpack_config.cc
           unpack_nodes.cc unpack_resources.cc unpack_status.cc update.cc utilization.cc verify.cc whatif.cc whatif_events.cc whatif_text.cc
-  TESTS bad_input_test.cc conformance_test.cc explain_test.cc migration_test.cc pengine_test.cc properties_test.cc timing_test.cc whatif_test.cc
+  TESTS bad_input_test.cc conformance_test.cc explain_test.cc migration_test.cc pengine_test.cc properties_test.cc roles_test.cc timing_test.cc whatif_test.cc
   USES base cib
   LINKS PkgConfig::PUGIXML OpenSSL::Crypto)
 

@@ -191,6 +191,7 @@ void promotable_notifications(Cluster& c, Resource* clone);
 void create_notifications(Cluster& c);
 void notify_after_fencing(Cluster& c, Resource* r, Action* stop, Action* stonith);
 void create_recurring(Cluster& c, Resource* r);
+void watch_roles_that_stay(Cluster& c);  // Once orderings have shown what is blocked.
 void cancel_recurring(Cluster& c, Resource* r, const std::string& call_id, const std::string& task,
                       std::int64_t interval_ms, const Node* node, const char* reason);
 void reschedule_recurring(Cluster& c, Resource* r, const std::string& task, std::int64_t interval_ms,

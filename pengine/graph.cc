@@ -6,6 +6,7 @@
 
 #include "pengine/engine.h"
 #include "pengine/graph_wiring.h"
+#include "pengine/op_result.h"
 #include "pengine/reasons.h"
 
 namespace systole::pengine::engine {
@@ -134,6 +135,7 @@ pengine::Action render(Cluster& c, const Action* a) {
     g.provider = r->def->provider;
     g.agent_type = r->def->type;
     if (is_locked(a)) g.shutdown_lock = r->lock_time;
+    if (a->interval_ms == 0) g.earliest_stamp = earliest_stamp(c, r, a->task);
   }
   if (a->node && !(a->pseudo && a->task != "stonith")) {
     g.node = a->node->name;

@@ -180,4 +180,13 @@ void migrate_from_failed(Cluster& c, Resource* r, Node& node, const HistoryOp& o
     add_running(c, r, source_node, true);
 }
 
+std::int64_t earliest_stamp(const Cluster& c, const Resource* r, Task task) {
+  std::int64_t last = r->last_migration;
+  if (is_migration(task))
+    for (const Node* node : c.nodes)
+      for (const auto* h : history_on(c, r, node))
+        for (const auto& op : h->ops) last = std::max(last, op.last_change);
+  return last < INT64_MAX ? last + 1 : last;
+}
+
 }  // namespace systole::pengine::engine

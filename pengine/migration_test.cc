@@ -146,5 +146,33 @@ TEST(Migration, HalfDoneIsGivenUpForARestartOfWhatItFollows) {
     }
 }
 
+std::int64_t stamp_of(const Plan& plan, const std::string& key) {
+  const auto found = std::ranges::find(plan.graph.actions, key, &Action::key);
+  return found == plan.graph.actions.end() ? -1 : found->earliest_stamp;
+}
+
+// This DC's clock shows 1000. By that the stop would stay older than the migration, and be done in every
+// plan.
+TEST(Migration, AStopAtItsTargetEndsItThoughTheLastDcsClockWasAhead) {
+  const auto plan = [](std::int64_t stopped_at) {
+    return plan_of(cib(
+        nv("stonith-enabled", "false") + nv("stop-all-resources", "true"), mobile("vm"), "",
+        online("1", history(op("migrate_to", {.when = 9000}) + op("stop", {.call = 10, .when = 9000}))) +
+            online("2", history(op("stop", {.when = static_cast<int>(stopped_at), .transition = "1:0:y"})))));
+  };
+  const Plan first = plan(900);
+  ASSERT_TRUE(has_action(first, "vm_stop_0", "n2"));
+  EXPECT_FALSE(has_action(plan(stamp_of(first, "vm_stop_0")), "vm_stop_0", "n2"));
+}
+
+// Else, were it broken off, the old stop would say that nothing has arrived.
+TEST(Migration, ItIsLaterThanAnOldStopAtItsTargetThoughTheLastDcsClockWasAhead) {
+  const Plan plan =
+      plan_of(cib(nv("stonith-enabled", "false"), mobile("vm"),
+                  R"(<rsc_location id="l" rsc="vm" node="n2" score="100"/>)",
+                  online("1", started("vm")) + online("2", history(op("stop", {.when = 9000})))));
+  EXPECT_EQ(stamp_of(plan, "vm_migrate_to_0"), 9001);
+}
+
 }  // namespace
 }  // namespace systole::pengine

@@ -74,7 +74,8 @@ struct Resource {
   std::uint64_t tasks = 0;  // What the actions may do, as bits: mostly it is known without looking at them.
   std::int64_t failure_timeout_s = 0, remote_reconnect_ms = 0;
   Node *partial_source = nullptr, *partial_target = nullptr;
-  std::string history_name;  // "rsc", the name in the history when it differs.
+  std::int64_t last_migration = -1;  // Unix seconds of the latest half of one that has ended; -1: none.
+  std::string history_name;          // "rsc", the name in the history when it differs.
   // What is remembered under its id, once sought, and under the other name.
   HistoryOfId *history = nullptr, *named_history = nullptr;
   Places allowed;

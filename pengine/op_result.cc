@@ -236,6 +236,8 @@ void going_down(Entry& e) {
   if (e.r->role == Role::kUnknown) set_active(e.r);
   if (e.r->role == Role::kStopped) return;
   if (e.task == "demote") e.r->role = Role::kPromoted;
+  // The stop's record has taken the place of the demotion's, and left that of the promoted role's monitor.
+  if (e.task == "stop" && e.r->role == Role::kPromoted) e.r->role = Role::kUnpromoted;
   (e.task == "stop" ? e.r->stop_pending : e.r->demote_pending) = true;
 }
 
@@ -334,6 +336,8 @@ void apply_op(Cluster& c, Resource* r, Node& node, HistoryOp& recorded, const Hi
   if (!affects_state(recorded.task) || recorded.status < kExecPending || recorded.status > kExecMax ||
       recorded.status == kExecCancelled || recorded.rc < 0 || recorded.rc > 255)
     return;
+  if (is_migration(recorded.task) && recorded.status != kExecPending)
+    r->last_migration = std::max(r->last_migration, recorded.last_change);
   Entry e{c, r, node, recorded, recorded.task, recorded.rc, recorded.status, recorded.target_rc};
   Resource* whole = r->unique ? r : top(r);
   const Because why(c, whole, Cause::kFailure, recorded.key, node.name);

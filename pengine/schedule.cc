@@ -39,6 +39,7 @@ bool decide(Cluster& c) {
   order_remote_connections(c);
   fencing_and_shutdowns(c);
   apply_orderings(c);
+  if (c.options.strict) watch_roles_that_stay(c);
   create_notifications(c);
   if (c.options.strict) {
     restart_instead_of_looping(c);

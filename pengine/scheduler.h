@@ -48,8 +48,11 @@ struct Action {
   std::string router_node;                        // Where it is executed, when not `node` (remote nodes).
   std::vector<std::pair<std::string, std::string>> attributes;  // Parameters and CRM_meta_*, sorted by name.
   std::int64_t shutdown_lock = 0;  // Unix seconds: since then the resource is kept for `node`; 0: it is not.
-  int priority = 0;                // Synapse priority.
-  bool can_fail = false;           // CRM_meta_can_fail
+  // Unix seconds; 0: any. Only time tells what came first on the two sides of a live migration, and this DC's
+  // clock may be behind the last one's: the result is recorded with this time at least.
+  std::int64_t earliest_stamp = 0;
+  int priority = 0;       // Synapse priority.
+  bool can_fail = false;  // CRM_meta_can_fail
   bool operator==(const Action&) const = default;
 };
 struct Synapse {
