@@ -51,6 +51,7 @@ wire::Action to_wire(const pengine::Action& action, NodeId target, const pengine
   w.set_stop_failure_is_fatal(is_infinite(graph.failed_stop_offset));
   w.set_activation(activation);
   if (action.task == "stop") w.set_shutdown_lock(action.shutdown_lock);
+  w.set_earliest_stamp(action.earliest_stamp);
   for (const auto& [name, value] : action.attributes) {
     (std::string_view(name).starts_with(kMeta) ? *w.mutable_meta() : *w.mutable_parameters())[name] = value;
   }

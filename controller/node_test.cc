@@ -344,6 +344,50 @@ TEST_F(ClusterTest, ANotificationIsNotAnsweredByAnotherOneUnderWay) {
   EXPECT_EQ(count("n2 r notify"), 2U);
 }
 
+// As when quorum comes and goes while an agent is slow.
+TEST_F(ClusterTest, WhatWaitsToComeUpDoesNotOnceTheOppositeIsOrdered) {
+  using Tasks = std::vector<std::string>;
+  const std::pair<Tasks, Tasks> cases[] = {
+      {{"promote", "demote", "promote", "demote"}, {"promote", "demote"}},
+      {{"promote", "demote", "promote", "demote", "promote"}, {"promote", "demote", "promote"}},
+      {{"notify", "start", "promote", "stop"}, {"notify", "stop"}},
+      {{"start", "stop"}, {"start", "stop"}},
+  };
+  for (const auto& [ordered, expected] : cases) {
+    start();
+    cluster->agent_takes = Milliseconds(500);
+    for (const std::string& task : ordered) {
+      wire::Action action;
+      action.set_task(task);
+      order(2, std::move(action));
+    }
+    cluster->run_for(Seconds(5));
+    Tasks ran;
+    for (const std::string& line : cluster->ran)
+      if (line.starts_with("n2 r ")) ran.push_back(line.substr(5));
+    EXPECT_EQ(ran, expected);
+  }
+}
+
+TEST_F(ClusterTest, ResultsAroundAMigrationAreStampedInTheirOrderAndOtherFailuresByTheClock) {
+  constexpr std::int64_t kAhead = 1'900'000'000;
+  const std::tuple<std::string, int, bool> cases[] = {
+      {"stop", 0, true}, {"migrate_to", 1, true}, {"start", 1, false}};
+  for (const auto& [task, rc, ahead] : cases) {
+    start();
+    if (rc != 0) cluster->fails_next("n2", "r", task, rc);
+    wire::Action action;
+    action.set_task(task);
+    action.set_earliest_stamp(kAhead);
+    order(2, std::move(action));
+    cluster->run_for(Seconds(1));
+    const std::string stamp =
+        cluster->query("n1", "//lrm_rsc_op[@operation_key='r_" + task + "_0']/@last-rc-change");
+    ASSERT_NE(stamp, "") << task;
+    EXPECT_EQ(std::stoll(stamp) == kAhead, ahead) << task;
+  }
+}
+
 // n2 starts it for as long as that takes; n1, where it belongs, comes back meanwhile and is DC again.
 class LongStartTest : public ClusterTest {
  protected:

@@ -50,6 +50,8 @@ Runner::~Runner() {
 void Runner::perform(wire::Action action, const std::string& key, std::int64_t now) {
   started_.seen(action.resource());
   if (changes_state(action.task())) cancel_recurring(action.resource());
+  if (action.task() == "stop" || action.task() == "demote") withdraw(action.resource(), "promote");
+  if (action.task() == "stop") withdraw(action.resource(), "start");
   const Milliseconds missing = missing_time(action);
   if (missing > Milliseconds::zero()) {
     action.set_timeout_ms(action.timeout_ms() + static_cast<std::uint32_t>(missing.count()));
@@ -74,6 +76,14 @@ void Runner::perform(wire::Action action, const std::string& key, std::int64_t n
     return;
   }
   run(action, key);
+}
+
+// The plan that wanted it is over, and its quorum may be: nobody waits for the result.
+void Runner::withdraw(const std::string& resource, const std::string& task) {
+  const auto found = in_flight_.find({resource, task, 0});
+  if (found == in_flight_.end() || !executor_.withdraw(resource, found->second->call_id)) return;
+  log_.info("{} of {} has not begun, and is not wanted any more", task, resource);
+  in_flight_.erase(found);
 }
 
 // The timeout of a stop goes with its resource's configuration. Without that it gets as long as the start
@@ -102,8 +112,8 @@ void Runner::run(const wire::Action& action, const std::string& key) {
   in_flight_[id_of(action)] = job;
   if (is_device(action)) return run_device(job);
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
-  executor_.execute(to_operation(started_.fitted(action), key),
-                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
+  job->call_id = executor_.execute(to_operation(started_.fitted(action), key),
+                                   [this, job](const lrmd::OpResult& result) { ended(job, result); });
 }
 
 void Runner::run_device(const InFlightPtr& job) {
@@ -286,9 +296,13 @@ void Runner::finish(const wire::Action& action, Recorded op) {
   // A new DC's clock may be behind the last one's: a failure is not older than the success before it.
   const std::int64_t before = history_.last_change(op.resource, op.call_id);
   if (op.changed < before) op.changed = before + 1;
+  // Failures expire by their stamps. But where a migration has failed, it matters more what may be left of
+  // it.
+  const bool bad = has_failed(op);
+  if (op.interval_ms == 0 && (!bad || op.task.starts_with("migrate_")))
+    op.changed = std::max(op.changed, action.earliest_stamp());
   note_activity(action, op);
   history_.record(op);
-  const bool bad = has_failed(op);
   if (bad) {
     log_.warning("{} of {} on {} failed: rc {} {}{}", op.task, op.resource, name_, op.rc,
                  op.status == static_cast<int>(lrmd::OpStatus::kTimedOut) ? "(timed out) " : "",

@@ -3,7 +3,8 @@
 //
 // Results that wait together go as one change; one change is under way at a time, and is submitted again
 // until it is applied. The same action asked for again while it is under way (a new DC, a new plan) is not
-// run twice: its result answers the newer request. Notifications are all run.
+// run twice: its result answers the newer request. Notifications are all run. A start or promotion that still
+// waits for its turn when the opposite is asked for is not run at all.
 #pragma once
 
 #include <deque>
@@ -76,6 +77,7 @@ class Runner {
     wire::Action action;
     std::string key;           // Of the newest request for it.
     std::uint64_t number = 0;  // In their order.
+    int call_id = 0;           // The executor's; 0: it is a device's.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
   // A device's recurring monitor.
@@ -95,6 +97,7 @@ class Runner {
   using OpId = std::tuple<std::string, std::string, std::uint32_t>;  // Resource, task, interval.
 
   static OpId id_of(const wire::Action& a) { return {a.resource(), a.task(), a.interval_ms()}; }
+  void withdraw(const std::string& resource, const std::string& task);
   void tell_wait(const std::string& key, Duration most);
   Milliseconds missing_time(const wire::Action& action) const;
   void run(const wire::Action& action, const std::string& key);

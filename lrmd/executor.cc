@@ -148,6 +148,19 @@ void Executor::cancel(const std::string& resource, const std::string& task, Mill
   });
 }
 
+bool Executor::withdraw(const std::string& resource, int call_id) {
+  const auto found = state_->resources.find(resource);
+  if (found == state_->resources.end()) return false;
+  const auto take_from = [&](auto& jobs) {
+    const auto job = std::ranges::find(jobs, call_id, &Job::call_id);
+    if (job == jobs.end()) return false;
+    state_->drop(*job);
+    jobs.erase(job);
+    return true;
+  };
+  return take_from(found->second.queue) || take_from(found->second.delayed);
+}
+
 void Executor::report_failures_again(const std::string& resource) {
   const auto found = state_->resources.find(resource);
   if (found == state_->resources.end()) return;

@@ -93,6 +93,8 @@ class Executor {
   // unreported.
   void cancel(const std::string& resource, const std::string& task, Milliseconds interval,
               std::function<void(bool)> done);
+  // Takes back an operation that is not recurring, unreported. False: it has begun, or ended.
+  bool withdraw(const std::string& resource, int call_id);
   // The resource's recurring operations that failed when last run are reported with their next result, though
   // it be the same: what was known of their failure has been erased.
   void report_failures_again(const std::string& resource);

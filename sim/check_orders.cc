@@ -3,6 +3,7 @@
 // token is greater than all before it. S18: what a DC may order in maintenance mode. S10: what it may order
 // while something else is known to be down.
 #include <algorithm>
+#include <deque>
 
 #include "controller/bus.h"
 #include "controller/messages.pb.h"
@@ -71,12 +72,13 @@ class Orders : public Checker {
     Machine& m = bench_.cluster.machine(event.node);
     Allowed& allowed = allowed_[m.id][{event.resource, event.action}];
     if (ends) {
-      if (allowed.runs == 0) allowed.latest.clear();
+      if (allowed.runs.empty()) allowed.latest.clear();
       return;
     }
-    if (allowed.runs > 0) {
-      --allowed.runs;
-      forget_older(allowed_[m.id], event.resource, allowed.view);
+    if (!allowed.runs.empty()) {
+      const RingId ordered_in = allowed.runs.front();
+      allowed.runs.pop_front();
+      forget_older(allowed_[m.id], event.resource, ordered_in);
     } else if (event.action != "stop" || !stops_by_itself(m)) {
       bench_.violated("S5 stale orders",
                       fmt::format("{} of {} runs on {} {}", event.action, event.resource, event.node,
@@ -96,13 +98,12 @@ class Orders : public Checker {
  private:
   // What a node was told to do with a resource.
   struct Allowed {
-    unsigned runs = 0;  // Not begun yet.
+    std::deque<RingId> runs;  // Not begun yet: for each the view of the DC that ordered it last.
     // Digest of the last one, until that has ended: the same again adds no run, unless the resource's state
     // is to change otherwise in between.
     std::string latest;
     std::uint64_t number = 0;  // Of the last one that added a run, in their order.
     bool ever = false;
-    RingId view;  // Of the DC that ordered it last.
   };
   using Task = std::pair<std::string, std::string>;  // (resource, task)
 
@@ -113,11 +114,15 @@ class Orders : public Checker {
   // Actions of a resource come one after the other, those of earlier views first: what has not had its turn
   // by now never may.
   static void forget_older(std::map<Task, Allowed>& allowed, const std::string& resource, RingId view) {
-    for (auto& [task, a] : allowed) {
-      if (task.first != resource || a.runs == 0 || a.view.sequence >= view.sequence) continue;
-      a.runs = 0;
-      a.latest.clear();
-    }
+    const auto is_older = [&](RingId run) { return run.sequence < view.sequence; };
+    for (auto& [task, a] : allowed)
+      if (task.first == resource && std::erase_if(a.runs, is_older) > 0 && a.runs.empty()) a.latest.clear();
+  }
+  // Its opposite has been ordered.
+  static void withdraw(Allowed& a) {
+    if (a.runs.empty()) return;
+    a.runs.pop_back();
+    a.latest.clear();
   }
   static bool changes_state(const std::string& task) {
     return task == "start" || task == "stop" || task == "promote" || task == "demote" ||
@@ -127,17 +132,22 @@ class Orders : public Checker {
     if (action.kind() == controller::wire::Action::DELETE)
       std::erase_if(allowed, [&](const auto& entry) { return entry.first.first == action.resource(); });
     if (action.kind() != controller::wire::Action::RUN || action.interval_ms() > 0) return;
+    if (action.task() == "stop" || action.task() == "demote")
+      withdraw(allowed[{action.resource(), "promote"}]);
+    if (action.task() == "stop") withdraw(allowed[{action.resource(), "start"}]);
     Allowed& a = allowed[{action.resource(), action.task()}];
     a.ever = true;
-    a.view = view;
     const auto is_later = [&](const auto& other) {
       return other.first.first == action.resource() && changes_state(other.first.second) &&
              !other.second.latest.empty() && other.second.number > a.number;
     };
-    if (!a.latest.empty() && a.latest == action.digest() && std::ranges::none_of(allowed, is_later)) return;
+    if (!a.latest.empty() && a.latest == action.digest() && std::ranges::none_of(allowed, is_later)) {
+      if (!a.runs.empty()) a.runs.back() = view;
+      return;
+    }
     a.number = ++asked_;
     a.latest = action.digest();
-    ++a.runs;
+    a.runs.push_back(view);
   }
   static bool has_actions(ByteView bytes, controller::wire::Message& message) {
     return !bytes.empty() && bytes[0] == static_cast<std::uint8_t>(controller::Channel::kController) &&
