@@ -176,7 +176,7 @@ Result<void> Replica::start() {
 }
 
 void Replica::on_view(const membership::View& view, bool majority) { state_->on_view(view, majority); }
-void Replica::set_nodes(std::size_t configured) { state_->nodes = configured; }
+void Replica::set_votes(std::map<NodeId, unsigned> votes) { state_->votes = std::move(votes); }
 void Replica::on_quorum(bool majority) {
   state_->has_majority = majority;
   if (!majority || !state_->synced) return;

@@ -1,7 +1,8 @@
 // Replica: one node's copy of the CIB as a replicated state machine. Operations are totally ordered messages,
 // applied by every member alike; digests of results are compared (a difference is repaired from the majority
 // and reported as critical). A configuration change is acknowledged when it is on the disks of a majority of
-// the cluster's nodes, or of all members where they are fewer: so the next majority has one that knows it.
+// the cluster's nodes and of their votes, or of all members where they have fewer: so the next majority has
+// one that knows it.
 //
 // After a view is installed its members compare versions and digests; the best document is sent to those that
 // have another, and only then does `synced` come, at the same place in the total order for all. A document
@@ -12,6 +13,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 
@@ -56,7 +58,7 @@ class Replica {
   // Reads the journal. Damage is logged and survived; only an unreadable disk is an error.
   Result<void> start();
   // Of the nodelist, whether they run or not.
-  void set_nodes(std::size_t configured);
+  void set_votes(std::map<NodeId, unsigned> votes);
   // `majority`: the members hold a real majority of the votes (not two_node's lone half).
   void on_view(const membership::View& view, bool majority = false);
   void on_quorum(bool majority);

@@ -21,20 +21,36 @@ constexpr Milliseconds kReportLatest{250};  // While changes go on.
 
 std::size_t Replica::State::disks_needed() const {
   const std::size_t here = view.members.size();
-  return std::max(here / 2 + 1, std::min(here, nodes / 2 + 1));
+  return std::max(here / 2 + 1, std::min(here, votes.size() / 2 + 1));
+}
+
+std::uint64_t Replica::State::votes_of(NodeId node) const {
+  const auto found = votes.find(node);
+  return found == votes.end() ? 0 : found->second;
+}
+
+// Where votes are unequal, a minority of the nodes may have the next quorum.
+std::uint64_t Replica::State::votes_needed() const {
+  std::uint64_t all = 0, here = 0;
+  for (const auto& [node, its] : votes) all += its;
+  for (const NodeLife& member : view.members) here += votes_of(member.node);
+  return std::min(here, all / 2 + 1);
 }
 
 Replica::State::Count Replica::State::count(const Version& version) const {
   Count count;
   for (const NodeLife& member : view.members) {
+    count.votes_possible += votes_of(member.node);
     const auto found = disks.find(member.node);
     if (found == disks.end()) continue;
     const Disk& disk = found->second;
     if (disk.journaled && *disk.journaled >= version) {
       ++count.written;
+      count.votes_written += votes_of(member.node);
       count.own = count.own || member.node == self.node;
     } else if (disk.failing && disk.refused >= version) {
       ++count.refused;
+      count.votes_possible -= votes_of(member.node);
       count.reasons +=
           fmt::format("{}node {}: {}", count.reasons.empty() ? "" : "; ", raw(member.node), disk.reason);
     }
@@ -64,9 +80,10 @@ void Replica::State::settle() {
   for (auto& [sequence, p] : pending) {
     if (!p.applied) continue;
     const Count counted = count(p.version);
-    if (counted.written >= disks_needed()) {
+    if (counted.written >= disks_needed() && counted.votes_written >= votes_needed()) {
       over.emplace_back(sequence, std::move(p.result));
-    } else if (view.members.size() - counted.refused < disks_needed()) {
+    } else if (view.members.size() - counted.refused < disks_needed() ||
+               counted.votes_possible < votes_needed()) {
       over.emplace_back(
           sequence,
           fail(Errc::kIo,

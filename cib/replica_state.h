@@ -44,11 +44,14 @@ struct Replica::State {
 
   // replica_disks.cc
   struct Count {
-    std::size_t written = 0, refused = 0;  // Members whose disks have it, or refuse it.
+    std::size_t written = 0, refused = 0;                 // Members whose disks have it, or refuse it.
+    std::uint64_t votes_written = 0, votes_possible = 0;  // Possible: of those that have not refused.
     bool own = false;
     std::string reasons;
   };
   Count count(const Version& version) const;
+  std::uint64_t votes_of(NodeId node) const;
+  std::uint64_t votes_needed() const;
   std::size_t disks_needed() const;
   void ask_own_disk();
   void settle();  // Acknowledges what can be, gives up what cannot.
@@ -107,8 +110,8 @@ struct Replica::State {
   std::uint32_t round = 0;
   bool in_view = false, synced = false;
   bool has_majority = false;
-  std::size_t nodes = 0;  // Configured.
-  MajorityMark mark;      // Of this life; the document's own is in cib/@update-quorum.
+  std::map<NodeId, unsigned> votes;  // Of all configured nodes.
+  MajorityMark mark;                 // Of this life; the document's own is in cib/@update-quorum.
   SyncId sync_id() const { return {view.id, round}; }
 
   std::map<NodeId, StateMessage> states;  // Of this round.

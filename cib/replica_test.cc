@@ -140,22 +140,29 @@ TEST(Replica, TheAuthorsOwnDiskMayBeTheLast) {
   EXPECT_TRUE(answer && *answer);
 }
 
-// Three of five have quorum, and so may one of them with the two others.
-TEST(Replica, InASmallViewAllDisksAreNeeded) {
-  TestBus bus(3, true);
-  for (const unsigned id : {1U, 2U, 3U}) bus.node(id).replica->set_nodes(5);
-  bus.view({1, 2, 3}, true);
-  bus.run();
-  bus.hold_disks = true;
-  const auto& answer = bus.submit(1, make_primitive("a"));
-  at_once(bus, {1});
-  for (const unsigned id : {1U, 2U}) bus.node(id).journal.release();
-  while (bus.tell_one()) at_once(bus, {1});
-  bus.run();
-  EXPECT_FALSE(answer);
-  bus.node(3).journal.release();
-  bus.run();
-  EXPECT_TRUE(answer && *answer);
+// Three of five have quorum, and so may one of them with the two others. One with most votes has it alone.
+TEST(Replica, TheLastDiskIsNeededWhereItsNodeMayHaveQuorumWithoutTheOtherMembers) {
+  const std::pair<std::vector<unsigned>, bool> cases[] = {
+      {{1, 1, 1}, false}, {{1, 1, 1, 1, 1}, true}, {{1, 1, 3}, true}, {{1, 1, 2}, true}, {{3, 1, 1}, false}};
+  for (const auto& [listed, needed] : cases) {
+    SCOPED_TRACE(testing::PrintToString(listed));
+    std::map<NodeId, unsigned> votes;
+    for (unsigned i = 0; i < listed.size(); ++i) votes[NodeId{i + 1}] = listed[i];
+    TestBus bus(3, true);
+    for (const unsigned id : {1U, 2U, 3U}) bus.node(id).replica->set_votes(votes);
+    bus.view({1, 2, 3}, true);
+    bus.run();
+    bus.hold_disks = true;
+    const auto& answer = bus.submit(1, make_primitive("a"));
+    at_once(bus, {1});
+    for (const unsigned id : {1U, 2U}) bus.node(id).journal.release();
+    while (bus.tell_one()) at_once(bus, {1});
+    bus.run();
+    EXPECT_EQ(!answer, needed);
+    bus.node(3).journal.release();
+    bus.run();
+    EXPECT_TRUE(answer && *answer);
+  }
 }
 
 TEST(Replica, AWordOfAnotherViewAcknowledgesNothing) {
@@ -368,6 +375,18 @@ TEST(Replica, AFullDiskAtOneMemberDoesNotHoldTheOthersUp) {
   bus.run();
   ASSERT_TRUE(answer && *answer) << answer->error().message;
   EXPECT_TRUE(bus.logged(1, "no space left"));
+}
+
+TEST(Replica, AFullDiskOfTheNodeWithMostVotesIsAnErrorAndNotWaitedFor) {
+  TestBus bus(3);
+  bus.node(1).replica->set_votes({{NodeId{1}, 1}, {NodeId{2}, 1}, {NodeId{3}, 3}});
+  bus.view({1, 2, 3});
+  bus.run();
+  bus.node(3).journal.full = true;
+  const auto& answer = bus.submit(1, make_primitive("a"));
+  bus.run();
+  ASSERT_TRUE(answer && !*answer);
+  EXPECT_EQ(answer->error().code, Errc::kIo);
 }
 
 TEST(Replica, WithoutAMajorityOfDisksTheSubmitterIsToldWhatThatMeans) {

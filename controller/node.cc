@@ -97,9 +97,15 @@ Node::State::~State() { *alive = false; }
 // corosync.conf was changed in the running ring.
 void Node::State::configure(const membership::ClusterConfig& config) {
   parts.config = config;
-  replica.set_nodes(config.nodes.size());
-  fencer.set_nodes(config.nodes.size());
+  tell_nodelist();
   engine.on_configuration();
+}
+
+void Node::State::tell_nodelist() {
+  std::map<NodeId, unsigned> votes;
+  for (const auto& node : parts.config.nodes) votes[node.id] = node.votes;
+  replica.set_votes(std::move(votes));
+  fencer.set_nodes(parts.config.nodes.size());
 }
 
 Result<void> Node::State::send(const wire::Message& message, membership::Delivery delivery) {
@@ -434,8 +440,7 @@ Result<void> Node::start() {
   State& s = *state_;
   if (auto started = s.replica.start(); !started) return started;
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
-  s.replica.set_nodes(s.parts.config.nodes.size());
-  s.fencer.set_nodes(s.parts.config.nodes.size());
+  s.tell_nodelist();
   s.fencer.configure(s.replica.document());
   membership::Membership::Handler handler;
   handler.view = [&s](const membership::View& v, const membership::Quorum& q) { s.on_view(v, q); };

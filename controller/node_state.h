@@ -45,6 +45,7 @@ struct Node::State {
   Result<void> send(const wire::Message& message,
                     membership::Delivery delivery = membership::Delivery::kAgreed);
   void configure(const membership::ClusterConfig& config);
+  void tell_nodelist();
   pugi::xml_node attributes() const;
   void save_attributes();
   void check_join();
