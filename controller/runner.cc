@@ -299,8 +299,7 @@ void Runner::finish(const wire::Action& action, Recorded op) {
   // Failures expire by their stamps. But where a migration has failed, it matters more what may be left of
   // it.
   const bool bad = has_failed(op);
-  if (op.interval_ms == 0 && (!bad || op.task.starts_with("migrate_")))
-    op.changed = std::max(op.changed, action.earliest_stamp());
+  if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   note_activity(action, op);
   history_.record(op);
   if (bad) {

@@ -1,6 +1,7 @@
 // corosync.conf's syntax: text into lines and sections.
 #include <algorithm>
 #include <charconv>
+#include <set>
 
 #include "membership/config_parser.h"
 #include "membership/wire.h"

@@ -1,5 +1,6 @@
 // Actions that go through a connection to a remote or guest node: they need it up.
 #include "pengine/engine.h"
+#include "pengine/op_result.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -34,14 +35,13 @@ void then_stop(Cluster& c, Action* first, Resource* then, std::uint32_t extra) {
 }
 
 // What migrates to or from the node has the connection up, as what stops there has.
-bool migrates(const Action* a) { return a->task == "migrate_to" || a->task == "migrate_from"; }
 
 void over_remote(Cluster& c, Action* a) {
   Resource* r = a->node->remote;
   const Link link = link_of(a->node);
   if (a->task == "start" || a->task == "promote") {
     start_then(c, r, a, link == Link::kFailed ? kFirstImpliesThen : 0u);
-  } else if (a->task == "stop" || migrates(a)) {
+  } else if (a->task == "stop" || is_migration(a->task)) {
     if (link == Link::kAlive)
       then_stop(c, a, r, kThenImpliesFirst);
     else if (link == Link::kFailed)
@@ -70,7 +70,7 @@ void over_guest(Cluster& c, Action* a) {
   if (a->task == "start" || a->task == "promote") {
     start_then(c, container, a, kFirstImpliesThen);
     start_then(c, r, a, 0);
-  } else if (a->task == "stop" || a->task == "demote" || migrates(a)) {
+  } else if (a->task == "stop" || a->task == "demote" || is_migration(a->task)) {
     if (!container->failed) then_stop(c, a, r, 0);
   } else if (a->interval_ms == 0) {
     start_then(c, r, a, 0);

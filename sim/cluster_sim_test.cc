@@ -222,12 +222,13 @@ struct Parted {
   std::string violation;
   bool stopped = false;
 };
-Parted part_three(const std::string& promoted) {
+Parted part_three(const std::string& promoted, const std::string& policy = "stop") {
   World world(3);
   ClusterShape shape;
   shape.cib = fmt::format(
       R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>)"
       R"(<cluster_property_set id="p"><nvpair id="p-s" name="stonith-enabled" value="true"/>)"
+      R"(<nvpair id="p-q" name="no-quorum-policy" value="{}"/>)"
       R"(<nvpair id="p-r" name="cluster-recheck-interval" value="60s"/></cluster_property_set></crm_config>)"
       R"(<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/><node id="3" uname="n3"/></nodes><resources>)"
       R"(<clone id="c0"><meta_attributes id="c0-m"><nvpair id="c0-p" name="promotable" value="true"/>)"
@@ -239,7 +240,7 @@ Parted part_three(const std::string& promoted) {
       R"(<rsc_location id="l1" rsc="r1" node="n2" score="100"/>)"
       R"(<rsc_order id="o" first="c0" first-action="demote" then="r1" then-action="stop" symmetrical="false"/>)"
       R"(</constraints></configuration><status/></cib>)",
-      promoted);
+      policy, promoted);
   Workload workload;
   workload.cib = shape.cib;
   workload.services = {{.id = "r0", .top = "c0", .most = 3, .promoted = 1}, {.id = "r1", .top = "r1"}};
@@ -261,6 +262,13 @@ TEST(NoQuorumPolicy, WhatStopsAfterADemotionStopsWhetherThatIsAtHandOrOutOfReach
     EXPECT_EQ(parted.violation, "") << promoted;
     EXPECT_TRUE(parted.stopped) << promoted;
   }
+}
+
+// The checkers take the policy to be "stop".
+TEST(NoQuorumPolicy, WhatRunsOnAgainstItIsFound) {
+  const Parted frozen = part_three("n1", "freeze");
+  EXPECT_FALSE(frozen.stopped);
+  EXPECT_EQ(frozen.violation, "N no-quorum-policy: n1 has been without quorum for two minutes and runs r0");
 }
 
 TEST(Scenarios, EachTellsItsStoryWithoutAViolation) {
