@@ -207,7 +207,7 @@ std::string broken(const std::string& text, std::size_t columns) {
       const std::size_t part = line.find_last_of(",;:", space - 1);
       if (part != std::string::npos && part > columns / 2 && line[part + 1] == ' ') space = part + 1;
       out += line.substr(0, space) + "\n";
-      line = indent + line.substr(space + 1);
+      line.replace(0, space + 1, indent);
     }
     out += line + "\n";
     at = end + 1;

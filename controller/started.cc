@@ -90,6 +90,7 @@ std::vector<std::string> Started::resources() const {
   for (const auto& [resource, entry] : entries_) numbered.emplace_back(entry.number, resource);
   std::sort(numbered.begin(), numbered.end());
   std::vector<std::string> names;
+  names.reserve(numbered.size());
   for (auto& [number, resource] : numbered) names.push_back(std::move(resource));
   return names;
 }

@@ -35,6 +35,7 @@ std::string op(const char* task, const Ended& how = {}) {
 TEST(Migration, WhatFollowsARestartDoesNotMigrateLive) {
   const std::string vm = mobile("vm");
   const std::string clone = "<clone id=\"cl\">" + dummy("store") + "</clone>";
+  const std::string group = "<group id=\"g\">" + vm + "</group>";
   const auto plan = [&](const std::string& resources, const std::string& then, const std::string& first) {
     return plan_of(
         cib(nv("stonith-enabled", "false"), dummy("a") + resources,
@@ -44,8 +45,7 @@ TEST(Migration, WhatFollowsARestartDoesNotMigrateLive) {
             online("1", started("a") + started("vm") + started("store")) + online("2", started("store"))));
   };
   for (const Plan& made :
-       {plan(clone + vm, "vm", "cl"), plan(clone + "<group id=\"g\">" + vm + "</group>", "g", "cl"),
-        plan(clone + "<group id=\"g\">" + vm + "</group>", "g", "a")}) {
+       {plan(clone + vm, "vm", "cl"), plan(clone + group, "g", "cl"), plan(clone + group, "g", "a")}) {
     EXPECT_FALSE(has_action(made, "vm_migrate_to_0", "n1"));
     EXPECT_TRUE(has_action(made, "vm_start_0", "n2"));
     EXPECT_TRUE(waits(made, "a_stop_0", "vm_stop_0", "n1"));
@@ -130,12 +130,15 @@ TEST(Migration, HalfDoneIsGivenUpForARestartOfWhatItFollows) {
     for (const std::string& follows : {dummy("b"), "<group id=\"g\">" + dummy("b") + "</group>"}) {
       const std::string first = follows.starts_with("<group") ? "g" : "b";
       SCOPED_TRACE(first);
-      const Plan plan = plan_of(cib(
-          nv("stonith-enabled", "false"), dummy("a") + follows + mobile("vm"),
-          R"(<rsc_location id="l" rsc="vm" node="n2" score="100"/><rsc_location id="la" rsc="a" node="n1" )"
-          R"(score="100"/><rsc_location id="lb" rsc="b" node="n1" score="100"/><rsc_order id="oa" first="a" then=")" +
-              first + R"("/><rsc_order id="ob" first=")" + first + R"(" then="vm"/>)",
-          online("1", (fails ? a : started("a")) + started("b") + left) + online("2", stopped("vm"))));
+      const Plan plan = plan_of(
+          cib(nv("stonith-enabled", "false"), dummy("a") + follows + mobile("vm"),
+              fmt::format(R"(<rsc_location id="l" rsc="vm" node="n2" score="100"/>)"
+                          R"(<rsc_location id="la" rsc="a" node="n1" score="100"/>)"
+                          R"(<rsc_location id="lb" rsc="b" node="n1" score="100"/>)"
+                          R"(<rsc_order id="oa" first="a" then="{0}"/>)"
+                          R"(<rsc_order id="ob" first="{0}" then="vm"/>)",
+                          first),
+              online("1", (fails ? a : started("a")) + started("b") + left) + online("2", stopped("vm"))));
       EXPECT_EQ(has_action(plan, "vm_migrate_from_0", "n2"), !fails);
       EXPECT_EQ(has_action(plan, "vm_stop_0", "n2"), fails);
       EXPECT_EQ(has_action(plan, "b_stop_0", "n1"), fails);

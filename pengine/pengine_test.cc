@@ -747,6 +747,7 @@ TEST(Freeze, WhatRunsOnWhoCameWithoutQuorumStaysUntilItFails) {
   container.replace(container.find(agent), agent.size(), "provider=\"heartbeat\" type=\"docker\"");
   container.replace(container.find("f2317cad3d54cec5d7d7aa7d0bf35cf8"), 32,
                     "34dd3bec3768f221524e5724eb598cfe");
+  const std::string others = started("x") + started("y") + container;
   for (const bool fails : {false, true}) {
     std::string b = started("b");
     if (fails)
@@ -756,8 +757,7 @@ TEST(Freeze, WhatRunsOnWhoCameWithoutQuorumStaysUntilItFails) {
                R"(op-status="0" interval="10000"/>)");
     std::string document =
         cib(nv("no-quorum-policy", "freeze") + nv("stonith-enabled", "false"), dummy("b") + group + kBundle,
-            R"(<rsc_location id="l" rsc="b" node="n2" score="5"/>)",
-            online("1") + online("2", b + started("x") + started("y") + container));
+            R"(<rsc_location id="l" rsc="b" node="n2" score="5"/>)", online("1") + online("2", b + others));
     document.replace(document.find("have-quorum=\"1\""), 15, "have-quorum=\"0\"");
     document.insert(document.find("<node_state id=\"2\"") + 11, " had-quorum=\"false\"");
     const Plan plan = plan_of(document);

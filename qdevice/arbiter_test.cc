@@ -223,7 +223,7 @@ TEST_F(Story, WhoWasReplacedHasNoVoteWhileTheOthersAreAway) {
   arbiter_->leave(now_, NodeId{2});
   join(1, {1, 3});
   join(3, {1, 3});
-  for (const std::uint32_t node : {1, 3}) arbiter_->leave(now_, NodeId{node});
+  for (const std::uint32_t node : {1U, 3U}) arbiter_->leave(now_, NodeId{node});
   pass(seconds(60));
   join(2, {1, 2});
   report(2, 9, {2});
@@ -270,7 +270,7 @@ TEST_F(Story, WhoIsRemovedWhileItRunsTakesNoVoteFromTheOthers) {
        {std::pair<Nodes, Nodes>{{1, 2}, {1}}, {{1, 2}, {1, 3}}, {{1, 2, 3, 4}, {1, 2, 3}}}) {
     for (const bool forgets : {false, true}) {
       arbiter_.emplace(settings_, now_);
-      const std::size_t half = before.size() / 2;
+      const auto half = std::ssize(before) / 2;
       const Nodes here(before.begin(), before.begin() + half), lost(before.begin() + half, before.end());
       settings_.changed = 0;
       for (const std::uint32_t node : before) join(node, before);
@@ -339,7 +339,7 @@ TEST_F(Story, WhoWasReplacedAndIsHeardFirstHasNoVote) {
   report(3, 7, {1, 3});
   for (int i = 0; i < 15; ++i) {
     pass(seconds(1));
-    for (const std::uint32_t node : {2, 3}) arbiter_->heard(now_, NodeId{node});
+    for (const std::uint32_t node : {2U, 3U}) arbiter_->heard(now_, NodeId{node});
   }
   EXPECT_EQ(told(), "2-6 3+7");
 }
@@ -347,7 +347,7 @@ TEST_F(Story, WhoWasReplacedAndIsHeardFirstHasNoVote) {
 // Node 2 runs all services, node 1 was fenced and cannot reach it.
 TEST_F(Story, ARestartedArbitratorLeavesTheVoteWhereItIs) {
   arbiter_.emplace(settings_, now_ + seconds(15));
-  for (const std::uint32_t node : {1, 2}) join(node);
+  for (const std::uint32_t node : {1U, 2U}) join(node);
   report(1, 8, {1});
   report(2, 7, {2}, true);
   pass(seconds(1));
@@ -360,7 +360,7 @@ TEST_F(Story, WhoRestartsWithANewerNodelistTakesNoVoteFromTheCluster) {
   using Nodes = std::vector<std::uint32_t>;
   for (const auto& [before, after] :
        {std::pair<Nodes, Nodes>{{1, 2}, {1, 2, 3}}, {{1, 2, 3}, {1, 2}}, {{1, 2, 3, 4}, {1, 2}}}) {
-    for (const std::uint64_t version : {4, 5}) {
+    for (const std::uint64_t version : {4U, 5U}) {
       arbiter_.emplace(settings_, now_);
       const Nodes others(before.begin() + 1, before.end());
       for (const std::uint32_t node : before) join(node, before, 4);

@@ -9,6 +9,7 @@
 #include <condition_variable>
 #include <cstring>
 #include <ctime>
+#include <filesystem>
 #include <fstream>
 #include <mutex>
 #include <sstream>
@@ -388,7 +389,7 @@ std::vector<std::string> Disk::find(const std::string& cluster, const std::strin
     std::uint64_t blocks = 0;
     std::string name;
     if (!(fields >> major >> minor >> blocks >> name)) continue;
-    const std::string path = folder + "/" + name;
+    const std::string path = std::filesystem::path(folder) / name;
     bool uncached = false;
     const Fd fd(open_past_caches(path, O_RDONLY, &uncached));
     if (fd.get() < 0 || !read_blocks(fd.get(), header.get(), 0, 1)) continue;
