@@ -16,8 +16,10 @@ class Cpg : public systole::bench::Bus {
       self.own += node == self.self_;
     };
     model.cpg_confchg_fn = [](cpg_handle_t handle, const cpg_name*, const cpg_address*, std::size_t count,
-                              const cpg_address*, std::size_t, const cpg_address*,
-                              std::size_t) { of(handle).members = count; };
+                              const cpg_address*, std::size_t, const cpg_address*, std::size_t) {
+      of(handle).members = count;
+      ++of(handle).views;
+    };
     for (int tries = 0; cpg_model_initialize(&handle_, CPG_MODEL_V1,
                                              reinterpret_cast<cpg_model_data_t*>(&model), this) != CS_OK;
          ++tries) {

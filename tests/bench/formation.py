@@ -9,21 +9,19 @@ import os
 import re
 import resource
 import select
-import shutil
 import statistics
 import subprocess
-import tempfile
 import time
 
 from lab.client import LabError, binaries
-from ring import NET, Corosync, Namespaces, Nodes, peer_is_installed
+from ring import Namespaces, peer_is_installed, running
 
 SIMULATED = (3, 16, 32, 64, 128)
-REAL = (3, 16)
+REAL = (3, 16, 32)  # With 64, two processors are what is measured.
 SILENT_MS, KILLED_MS = 2000, 100
 CALM = 2.0  # Seconds between one trouble and the next, as in the simulator.
 PATIENCE = 120  # Seconds for a view.
-PEER_RUNS = 2  # At most: it takes half a minute to lose one of 16 nodes.
+PEER_RUNS, PEER_NODES = 2, 16  # At most: it takes half a minute to lose one of 16 nodes.
 SPEED = 1000  # Node-hours of simulated clusters a minute and processor.
 
 
@@ -77,29 +75,15 @@ def lose(spaces, nodes, kill):
 def real(count, peer):
     """One run, of ours or of corosync: milliseconds and packets from the start of the daemons to the view of all, and as
     lose() says."""
-    directory = tempfile.mkdtemp(prefix="systole-bench-formation-")
     with Namespaces(count) as spaces:
-        nodes = corosync = None
-        try:
-            began = time.monotonic()
-            if peer:
-                corosync = Corosync(spaces, directory, count)
-                commands = [[f"{binaries()}/systole-bench-cpg"]] * count
-            else:
-                commands = [[f"{binaries()}/systole-bench-ring", str(i), str(count), NET, directory] for i in range(1, count + 1)]
-            nodes = Nodes(spaces, commands, stderr=subprocess.DEVNULL)  # They tell of lost links.
+        began = time.monotonic()
+        with running(spaces, peer, stderr=subprocess.DEVNULL) as (nodes, daemons):  # They tell of lost links.
             tell(nodes, nodes.all(), f"view {count}")
             formed = slowest(nodes, nodes.all())
             figures = {"started": 1000 * (time.monotonic() - began), "started_packets": spaces.packets()}
             if not peer:
                 figures["formed"] = formed  # Once the processes run.
-            daemons = corosync.daemons if peer else nodes.processes
             return figures | lose(spaces, nodes, lambda number: daemons[number - 1].kill())
-        finally:
-            for part in (nodes, corosync):
-                if part is not None:
-                    part.close()
-            shutil.rmtree(directory, ignore_errors=True)
 
 
 def cell(median, most, target=None):
@@ -113,8 +97,8 @@ def in_namespaces(runs, say):
         f"silent <= {SILENT_MS}, killed <= {KILLED_MS}")
     say(f"   {'nodes':>5} {'':8}  {'started':>16} {'packets':>8}  {'formed':>12}  {'silent':>20} {'packets':>8}  {'killed':>20} {'packets':>8}")
     figures = {}
-    sides = ["ours", "corosync"] if peer_is_installed() else ["ours"]
     for count in REAL:
+        sides = ["ours", "corosync"] if peer_is_installed() and count <= PEER_NODES else ["ours"]
         for side in sides:
             peer = side == "corosync"
             taken = [real(count, peer) for _ in range(min(runs, PEER_RUNS) if peer else runs)]

@@ -1,9 +1,10 @@
 // What ./dev bench ring asks of one node, over whatever orders its messages: a Bus. Commands come a line each
 // on standard input, an answer goes out for each:
-//   view N               "view MILLISECONDS" once this node's view holds N members (since the command)
-//   rate SIZE SECONDS    as many messages as the bus takes; "rate PER-SECOND" as delivered to this node
-//   itself latency SIZE SECONDS one message at a time; "latency COUNT P50 P99 MAX", microseconds to its own
-//   delivery quit
+//   view N                "view MILLISECONDS" once this node's view holds N members (since the command)
+//   views                 "views COUNT" that this node has had
+//   rate SIZE SECONDS     as many messages as the bus takes; "rate PER-SECOND" as delivered to this node
+//   latency SIZE SECONDS  one at a time; "latency COUNT P50 P99 MAX", microseconds to its own delivery
+//   quit
 // Between commands everything that arrives is taken and counted.
 #pragma once
 
@@ -31,6 +32,7 @@ class Bus {
       std::chrono::milliseconds wait) = 0;  // What has arrived; waits so long for something.
   std::uint64_t own = 0;                    // Own messages delivered here.
   std::size_t members = 0;                  // Of the view.
+  std::uint64_t views = 0;                  // So far.
 };
 
 inline double rate(Bus& bus, std::size_t size, Seconds length) {
@@ -93,6 +95,8 @@ inline void serve(Bus& bus) {
       while (bus.members != number) bus.dispatch(std::chrono::milliseconds(5));
       std::cout << "view " << std::chrono::duration<double, std::milli>(Clock::now() - began).count()
                 << std::endl;
+    } else if (command == "views") {
+      std::cout << "views " << bus.views << std::endl;
     } else if (command == "rate") {
       std::cout << "rate " << rate(bus, number, Seconds(seconds)) << std::endl;
     } else if (command == "latency") {

@@ -1,8 +1,11 @@
 """./dev bench ring: our ring beside Debian's corosync, in the same namespaces and the same minutes.
 
-Nodes are network namespaces on one bridge; both rings run in them at once, each idle while the other is measured, ours
-sealed (AES-256-GCM), corosync with crypto_cipher aes256 and crypto_hash sha256. Runs alternate, medians are compared.
+Nodes are network namespaces on one bridge. Ours is sealed (AES-256-GCM), corosync has crypto_cipher aes256 and crypto_hash
+sha256. Runs alternate, medians are compared. Each run has a new ring, and the machine to itself: under load corosync takes
+all processors at the highest real-time priority, and a ring beside it starves.
 """
+import contextlib
+import glob
 import json
 import os
 import shutil
@@ -16,6 +19,7 @@ from lab.client import LabError, binaries
 NET = "10.78.0"
 SIZES = (64, 1024, 16384, 65536)
 COROSYNC = "/usr/sbin/corosync"
+SETTLE = 2.0  # Seconds for a new ring to learn the MTU of its paths.
 # At least so many times the peer's rate; at most this share of its latency.
 ONE_SENDER, ALL_SEND, P50, P99 = 1.5, 2.0, 0.7, 1.0
 
@@ -128,47 +132,59 @@ class Corosync:
         for daemon in self.daemons:
             daemon.kill()
             daemon.wait()
+            for buffers in glob.glob(f"/dev/shm/qb-{daemon.pid}-*"):  # Megabytes for each client; killed, it leaves them.
+                shutil.rmtree(buffers, ignore_errors=True)
 
 
 def peer_is_installed():
     return os.access(COROSYNC, os.X_OK) and os.access(f"{binaries()}/systole-bench-cpg", os.X_OK)
 
 
+@contextlib.contextmanager
+def running(spaces, peer, stderr=None):
+    """A ring in all of `spaces`, corosync's or ours: its load programs, and the processes that are its members."""
+    count = len(spaces.names)
+    with tempfile.TemporaryDirectory(prefix="systole-bench-ring-") as directory, contextlib.ExitStack() as stack:
+        if peer:
+            corosync = stack.enter_context(contextlib.closing(Corosync(spaces, directory, count)))
+            commands = [[f"{binaries()}/systole-bench-cpg"]] * count
+        else:
+            commands = [[f"{binaries()}/systole-bench-ring", str(i), str(count), NET, directory] for i in range(1, count + 1)]
+        nodes = stack.enter_context(contextlib.closing(Nodes(spaces, commands, stderr)))
+        yield nodes, corosync.daemons if peer else nodes.processes
+
+
+def load(nodes, size, seconds):
+    """The figures of one run, and whether the view has held: what is left of a ring is faster than the whole."""
+    nodes.form()
+    time.sleep(SETTLE)
+    nodes.form()
+    views = nodes.ask(nodes.all(), "views")
+    _, p50, p99, _ = nodes.ask([1], f"latency {size} {seconds}")[0]
+    figures = {"latency p50": p50, "latency p99": p99}
+    for what, senders in (("one sender", [1]), ("three senders", [1, 2, 3])):
+        figures[what] = sum(answer[0] for answer in nodes.ask(senders, f"rate {size} {seconds}"))
+    return figures, nodes.ask(nodes.all(), "views") == views
+
+
 def compare(count, sizes, seconds, runs, say):
-    """Rows of (what, unit, ours, theirs or None), medians of `runs`."""
-    directory = tempfile.mkdtemp(prefix="systole-bench-ring-")
-    peer = peer_is_installed()
+    """Medians of `runs`, by (what, size) and by "ours" or "theirs"."""
+    rings = ["ours", "theirs"] if peer_is_installed() else ["ours"]
+    if "theirs" not in rings:
+        say("   corosync or its cpg library is not installed: nothing to compare with")
     figures = {}
-    corosync = theirs = ours = None
     with Namespaces(count) as spaces:
-        try:
-            ours = Nodes(spaces, [[f"{binaries()}/systole-bench-ring", str(i), str(count), NET, directory]
-                                  for i in range(1, count + 1)])
-            ours.form()
-            if peer:
-                corosync = Corosync(spaces, directory, count)
-                time.sleep(1)
-                theirs = Nodes(spaces, [[f"{binaries()}/systole-bench-cpg"]] * count)
-                theirs.form()
-            else:
-                say("   corosync or its cpg library is not installed: nothing to compare with")
-            for size in sizes:
-                for _ in range(runs):
-                    for who, nodes in (("ours", ours), ("theirs", theirs)):
-                        if nodes is None:
-                            continue
-                        add = lambda what, value, who=who: figures.setdefault((what, size), {}).setdefault(who, []).append(value)
-                        _, p50, p99, _ = nodes.ask([1], f"latency {size} {seconds}")[0]
-                        add("latency p50", p50)
-                        add("latency p99", p99)
-                        add("one sender", nodes.ask([1], f"rate {size} {seconds}")[0][0])
-                        add("three senders", sum(answer[0] for answer in nodes.ask([1, 2, 3], f"rate {size} {seconds}")))
-                say(f"   {count} nodes, {size} bytes measured")
-        finally:
-            for part in (theirs, ours, corosync):
-                if part is not None:
-                    part.close()
-            shutil.rmtree(directory, ignore_errors=True)
+        for size in sizes:
+            for who in rings * runs:
+                with running(spaces, who == "theirs") as (nodes, _):
+                    taken, held = load(nodes, size, seconds)
+                if not held and who == "ours":
+                    raise LabError(f"our ring of {count} changed its view under messages of {size} bytes: is the machine busy?")
+                if not held:
+                    say(f"   corosync changed its view under messages of {size} bytes")
+                for what, value in taken.items():
+                    figures.setdefault((what, size), {}).setdefault(who, []).append(value)
+            say(f"   {count} nodes, {size} bytes measured")
     return {key: {who: statistics.median(values) for who, values in sides.items()} for key, sides in figures.items()}
 
 

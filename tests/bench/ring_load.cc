@@ -37,6 +37,7 @@ class Ring : public systole::bench::Bus {
     membership::Membership::Handler handler;
     handler.view = [this](const membership::View& view, const membership::Quorum&) {
       members = view.members.size();
+      ++views;
     };
     handler.message = [this](NodeId sender, ByteView) { own += sender == self_; };
     ring_->start(std::move(handler));
