@@ -132,8 +132,11 @@ class Corosync:
         for daemon in self.daemons:
             daemon.kill()
             daemon.wait()
-            for buffers in glob.glob(f"/dev/shm/qb-{daemon.pid}-*"):  # Megabytes for each client; killed, it leaves them.
-                shutil.rmtree(buffers, ignore_errors=True)
+            # Killed, it leaves megabytes of shared memory: its clients' buffers and its flight recorder.
+            for buffers in glob.glob(f"/dev/shm/qb-{daemon.pid}-*"):
+                shutil.rmtree(buffers)
+            for recorder in glob.glob(f"/dev/shm/qb-corosync-{daemon.pid}-blackbox-*"):
+                os.unlink(recorder)
 
 
 def peer_is_installed():
