@@ -1,21 +1,25 @@
 #include "base/log_writer.h"
 
+#include <fcntl.h>
 #include <pthread.h>
-#include <spdlog/details/file_helper.h>
 #include <spdlog/details/log_msg_buffer.h>
+#include <spdlog/details/os.h>
 #include <spdlog/sinks/base_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/sinks/syslog_sink.h>
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
 #include <atomic>
+#include <cerrno>
 #include <condition_variable>
 #include <csignal>
 #include <ctime>
 #include <deque>
 #include <mutex>
+#include <system_error>
 #include <thread>
+
+#include "base/fd.h"
 
 namespace systole {
 namespace {
@@ -42,12 +46,35 @@ spdlog::level::level_enum to_spdlog(Level level) {
   return spdlog::level::info;
 }
 
-// A file that may be moved away (logrotate): within a second of that, what comes goes to a new one.
-class FileSink : public spdlog::sinks::base_sink<std::mutex> {
+// Writes to a descriptor, where spdlog's own sinks use stdio: exit() flushes streams, and so would wait for
+// ever for one that stands still.
+class DescriptorSink : public spdlog::sinks::base_sink<std::mutex> {
+  virtual int descriptor() = 0;
+
+  void sink_it_(const Line& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    const int fd = descriptor();
+    for (std::size_t done = 0; done < line.size();) {
+      const ssize_t n = ::write(fd, line.data() + done, line.size() - done);
+      if (n < 0 && errno == EINTR) continue;
+      if (n < 0) throw std::system_error(errno, std::generic_category());
+      done += static_cast<std::size_t>(n);
+    }
+  }
+  void flush_() override {}
+};
+
+class StandardErrorSink : public DescriptorSink {
+  int descriptor() override { return STDERR_FILENO; }
+};
+
+// A file that may be moved away (logrotate): within a second of that, what comes goes to a new one. Where
+// that cannot be made the old one goes on.
+class FileSink : public DescriptorSink {
  public:
   explicit FileSink(std::string path) : path_(std::move(path)) {
-    file_->open(path_);
-    known_ = identity();
+    if (!open()) throw std::system_error(errno, std::generic_category());
   }
 
  private:
@@ -58,30 +85,24 @@ class FileSink : public spdlog::sinks::base_sink<std::mutex> {
     struct stat now {};
     return ::stat(path_.c_str(), &now) == 0 ? Identity(now.st_dev, now.st_ino) : Identity();
   }
-  // Where a new file cannot be made the old one goes on, and it is not tried again so soon: trying takes
-  // time.
-  Clock::duration follow() {
-    if (identity() == known_) return std::chrono::seconds(1);
-    try {
-      auto fresh = std::make_unique<spdlog::details::file_helper>();
-      fresh->open(path_);
-      file_ = std::move(fresh);
-      known_ = identity();
-      return std::chrono::seconds(1);
-    } catch (const spdlog::spdlog_ex&) {
-      return std::chrono::minutes(1);
+  bool open() {
+    spdlog::details::os::create_dir(spdlog::details::os::dir_name(path_));
+    const int fd = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+    if (fd < 0) return false;
+    file_.reset(fd);
+    known_ = identity();
+    return true;
+  }
+  int descriptor() override {
+    if (const auto now = Clock::now(); now >= check_at_) {
+      check_at_ = now + std::chrono::seconds(1);
+      if (identity() != known_) (void)open();
     }
+    return file_.get();
   }
-  void sink_it_(const spdlog::details::log_msg& message) override {
-    if (const auto now = Clock::now(); now >= check_at_) check_at_ = now + follow();
-    spdlog::memory_buf_t line;
-    formatter_->format(message, line);
-    file_->write(line);
-  }
-  void flush_() override { file_->flush(); }
 
   std::string path_;
-  std::unique_ptr<spdlog::details::file_helper> file_ = std::make_unique<spdlog::details::file_helper>();
+  Fd file_;
   Identity known_;
   Clock::time_point check_at_;
 };
@@ -102,7 +123,6 @@ struct LogWriter::State {
   void take(const Line& line);
   void run();
   void write(const Line& line);
-  void flush();
   bool wait(unsigned& milliseconds) const;
 };
 
@@ -140,19 +160,11 @@ void LogWriter::State::write(const Line& line) {
   }
 }
 
-void LogWriter::State::flush() {
-  try {
-    target->flush();
-  } catch (const std::exception&) {
-  }
-}
-
 void LogWriter::State::take(const Line& line) {
   std::unique_lock lock(mutex);
   if (mode == Mode::kDirect) {
     lock.unlock();
-    write(line);
-    return flush();
+    return write(line);
   }
   const std::size_t room = line.level >= spdlog::level::err ? 2 * kMostLines : kMostLines;
   if (mode == Mode::kEnded || lines.size() >= room) {
@@ -181,7 +193,6 @@ void LogWriter::State::run() {
                  "[log] warning: {} lines are missing here: they came faster than they could be written",
                  gap)});
     }
-    flush();
     written += some.size();
     lock.lock();
   }
@@ -199,7 +210,7 @@ LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
   const bool file = !targets.file.empty();
   if (file) add(std::make_shared<FileSink>(targets.file), State::Mode::kDirect);
   if (targets.standard_error) {
-    add(std::make_shared<spdlog::sinks::stderr_sink_mt>(), file ? State::Mode::kQueue : State::Mode::kDirect);
+    add(std::make_shared<StandardErrorSink>(), file ? State::Mode::kQueue : State::Mode::kDirect);
   }
   if (targets.syslog) {
     add(std::make_shared<spdlog::sinks::syslog_sink_mt>(program_invocation_short_name, LOG_PID, LOG_DAEMON,

@@ -92,21 +92,33 @@ TEST_F(LogWriterTest, EachTargetHasAllLines) {
   EXPECT_EQ(content(path()), text);
 }
 
-TEST_F(LogWriterTest, ATargetThatStandsStillDoesNotHoldUpTheOthers) {
+// Says more than a pipe holds, and ends as a daemon does: by exit(), which flushes streams.
+[[noreturn]] void say_much_and_exit(const LogTargets& targets) {
+  ::alarm(30);  // A failure, rather than a test that never ends.
+  {
+    LogWriter writer(targets, "n1");
+    const Logger log(writer.sink(), "test");
+    writer.start();
+    for (int i = 0; i < 5000; ++i) log.info("line {}", i);
+  }
+  std::exit(0);
+}
+
+TEST_F(LogWriterTest, ATargetThatStandsStillHoldsUpNeitherTheOthersNorTheEnd) {
   EXPECT_EXIT(
       {
         int full[2];  // Nobody reads it.
         if (::pipe2(full, O_CLOEXEC) != 0 || ::dup2(full[1], STDERR_FILENO) < 0) ::_exit(1);
-        {
-          LogWriter writer({path(), true}, "n1");
-          const Logger log(writer.sink(), "test");
-          writer.start();
-          for (int i = 0; i < 5000; ++i) log.info("line {}", i);
-        }
-        ::_exit(0);
+        say_much_and_exit({path(), true});
       },
       ::testing::ExitedWithCode(0), "");
   EXPECT_NE(content(path()).find("[test] info: line 4999\n"), std::string::npos);
+}
+
+TEST_F(LogWriterTest, AFileThatStandsStillDoesNotHoldUpTheEnd) {
+  ASSERT_EQ(::mkfifo(path().c_str(), 0600), 0);
+  const Fd reader(::open(path().c_str(), O_RDONLY | O_NONBLOCK | O_CLOEXEC));
+  EXPECT_EXIT(say_much_and_exit({path()}), ::testing::ExitedWithCode(0), "");
 }
 
 TEST_F(LogWriterTest, TheLastWordBeforeAnAbortIsWritten) {
