@@ -108,10 +108,20 @@ struct NodelistKeeper {
   }
 };
 
-int serve(Files& files, const Options& options) {
+Result<std::unique_ptr<LogWriter>> open_log(const std::string& file) {
   char host[256] = {};
   (void)::gethostname(host, sizeof host - 1);
-  LogWriter writer({options.log, options.log.empty()}, host);
+  try {
+    return std::make_unique<LogWriter>(LogTargets{file, file.empty()}, host);
+  } catch (const std::exception& e) {
+    return fail(Errc::kIo, "cannot open the log file {}: {}: name another with --log", file, e.what());
+  }
+}
+
+int serve(Files& files, const Options& options) {
+  const auto opened = open_log(options.log);
+  if (!opened) return complain(opened.error());
+  LogWriter& writer = **opened;
   Logger log(writer.sink(), "qnetd", options.debug ? Level::kDebug : Level::kInfo);
   ServerOptions server_options;
   server_options.address = options.address;

@@ -36,6 +36,9 @@ def words(suite):
     with suite.step("systole-qnetd --out without --sign starts no server"):
         code, _, errors = run("systole-qnetd", "--out", "/nowhere")
         expect(code == 64 and "--sign" in errors, errors)
+    with suite.step("systole-qnetd says that its log cannot be opened"):
+        code, _, errors = run("systole-qnetd", "--log", "/dev/null/log")
+        expect(code == 1 and "/dev/null/log: Not a directory" in errors and "--log" in errors, errors)
     with suite.step("the simulator runs no other seeds than those that were meant"):
         for mistake, remedy in ((["--trace"], "--seed N"), (["--shrink"], "--seed N"), (["--seed", "-1"], "write a whole number"),
                                 (["--seed", "99999999999999999999"], "write a whole number")):
