@@ -269,9 +269,9 @@ class Lab:
         """A file that all nodes see as /run/lab/NAME, on this host."""
         return f"{self.directory}/shared/{name}"
 
-    def log(self, node):
+    def log(self, node, program="systole"):
         try:
-            with open(self.disk(node, "/var/log/systole.log"), encoding="utf-8", errors="replace") as file:
+            with open(self.disk(node, f"/var/log/{program}.log"), encoding="utf-8", errors="replace") as file:
                 return file.read()
         except FileNotFoundError:
             return ""

@@ -41,6 +41,7 @@ def rewrite(lab, change, nodes=None):
 class Suite:
     def __init__(self, title):
         self.title, self.passed, self.failed, self.skipped, self.lab = title, 0, 0, [], None
+        self.options = {}  # Of corosync.conf, for all laboratories.
 
     @contextlib.contextmanager
     def step(self, sentence):
@@ -66,13 +67,14 @@ class Suite:
         if self.lab is None or not self.lab.running():
             return
         for node in self.lab.names:
-            lines = self.lab.log(node).splitlines()[-LOG_LINES:]
-            print(f"---- {node}'s log\n" + "\n".join(lines), flush=True)
+            for program in ("systole", "corosync"):
+                if lines := self.lab.log(node, program).splitlines()[-LOG_LINES:]:
+                    print(f"---- {node}'s log of {program}\n" + "\n".join(lines), flush=True)
 
     @contextlib.contextmanager
-    def laboratory(self, count, **description):
+    def laboratory(self, count, options=None, **description):
         name = f"{self.title}-{os.getpid()}"
-        self.lab = Lab.up(count, name=name, **description)
+        self.lab = Lab.up(count, name=name, options=self.options | (options or {}), **description)
         try:
             yield self.lab
         finally:

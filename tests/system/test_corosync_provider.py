@@ -2,6 +2,7 @@
 """The membership port's second implementation: sessions of the other tests, word for word, over
 Debian's Corosync (corosync.conf: systole { provider: corosync }); and what is Corosync's there: its nodelist, which
 changes while it runs, and its figures, which our tools print as its own do."""
+import functools
 import os
 import re
 import shutil
@@ -17,6 +18,19 @@ from harness import FENCING, Cluster, expect, main, rewrite, wait_for
 from test_ring_changes import reload
 
 os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
+
+
+def over_udpu(scenario):
+    """For those in which one of three reboots. Over knet 1.25 a Corosync that comes back may keep the others from serving
+    anybody for longer than a step waits, with or without us above it (docs/ring.md)."""
+    @functools.wraps(scenario)
+    def run(suite):
+        suite.options = {"totem.transport": "udpu", "totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
+        try:
+            scenario(suite)
+        finally:
+            suite.options = {}
+    return run
 
 
 def without_n4(text):
@@ -180,8 +194,9 @@ def absent(suite):
 
 if __name__ == "__main__":
     if shutil.which("corosync", path="/usr/sbin:/usr/bin"):
-        main("over-corosync", test_two_nodes.session, *test_failover.SCENARIOS, test_reconfigured.while_it_runs,
-             test_reconfigured.while_the_daemon_is_away, test_bad_input.people, test_bad_input.agents,
-             test_bad_input.full_disk, test_incidents.death_match, nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, a_daemon_hangs, corosync_hangs)
+        main("over-corosync", test_two_nodes.session, over_udpu(test_failover.deaths), over_udpu(test_failover.daemon_killed),
+             test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
+             test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
+             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, a_daemon_hangs, corosync_hangs)
     else:
         main("over-corosync", absent)
