@@ -35,6 +35,14 @@ const ClusterInfo::Node* ClusterInfo::find(std::uint32_t wanted) const {
   return at == nodes.end() ? nullptr : &*at;
 }
 
+Result<std::string> Session::history_difference(std::int64_t) {
+  return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
+}
+
+Result<std::vector<DroppedChange>> Session::dropped_changes(const std::vector<std::string>&) {
+  return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
+}
+
 SessionChoice choice_from_environment() {
   return {variable("CIB_file"), variable("CIB_shadow"), variable("CIB_shadow_dir"), variable("CIB_user")};
 }

@@ -130,7 +130,15 @@ struct FenceEvent {
 
 struct JournalVersion {
   std::string version, author, note, patch;
-  std::int64_t when = 0;  // Unix seconds.
+  std::int64_t when = 0;   // Unix seconds; 0: not recorded.
+  std::int64_t entry = 0;  // Its number in this node's journal; 0: the daemon is too old to say.
+};
+
+// A configuration change that was lost when partitions merged.
+struct DroppedChange {
+  std::string id, version, author, summary;
+  std::string before, after;  // Each a <cib> with the objects that it changed.
+  std::int64_t when = 0;      // Unix seconds.
 };
 
 struct Cleanup {
@@ -166,6 +174,11 @@ class Session {
   virtual Result<void> rotate_key() = 0;  // The cluster's key, on all members.
   virtual Result<FilesOnDisk> check_files() = 0;
   virtual Result<std::vector<JournalVersion>> history(unsigned most) = 0;  // Newest first.
+  // A patch for a journal entry that holds a whole CIB; empty if the configuration did not change.
+  virtual Result<std::string> history_difference(std::int64_t entry);
+  // Removes the ids in `close` from the list on all nodes, and returns the rest, oldest first. kUnsupported:
+  // the daemon is too old.
+  virtual Result<std::vector<DroppedChange>> dropped_changes(const std::vector<std::string>& close);
 
   // -- Transient node attributes (status section). Values like "+=2" and "++" count.
   // Empty node: this one. For queries "*" means all; no match is an empty list.

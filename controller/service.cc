@@ -120,6 +120,7 @@ void Service::request(Connection from, const Caller& caller, Request request) {
       list.push_back({request.id(), body.cib(), body.view(), body.fencing()});
       return reply(Result<void>());
     }
+    case Request::kDropped:
     case Request::BODY_NOT_SET:
       break;
   }
