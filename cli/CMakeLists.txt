@@ -5,6 +5,7 @@ if(NOT TARGET ipc OR NOT TARGET cib OR NOT TARGET pengine)
   return()
 endif()
 
+compile_apart(status_test.cc tools_test.cc)
 component(cli
   SOURCES attrd_updater.cc attributes.cc cibadmin.cc cluster_view.cc context.cc cfgtool.cc cmap.cc cmapctl.cc corosync_tools.cc crm_attribute.cc crm_diff.cc
           crm_error.cc crm_mon.cc crm_mon_screen.cc crm_node.cc crm_resource.cc crm_shadow.cc crm_simulate.cc crm_ticket.cc
@@ -14,6 +15,7 @@ component(cli
           resources_text.cc ring.cc ring_view.cc screen.cc session.cc simulation_tree.cc small_tools.cc status.cc status_text.cc
           status_tree.cc status_words.cc stonith_admin.cc stopping.cc tools.cc
   TESTS corosync_tools_test.cc crm_simulate_test.cc options_test.cc output_test.cc ring_view_test.cc session_test.cc status_test.cc tools_test.cc
+  DIRECTORIES findings session
   USES ipc pengine cib base
   LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)

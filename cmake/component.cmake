@@ -1,5 +1,7 @@
 # component(), program(), benchmark() and fuzzer(): the four kinds of target that a folder declares.
 
+option(BUILD_TESTING "Build tests, benchmarks and fuzz targets; they need GoogleTest, RapidCheck and Google Benchmark" ON)
+
 # Our own code links this; generated and foreign code does not.
 add_library(options INTERFACE)
 target_compile_options(options INTERFACE -fPIE -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wno-missing-field-initializers -Werror
@@ -9,16 +11,22 @@ target_include_directories(options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_BIN
 target_compile_definitions(options INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION
                            $<$<BOOL:${SYSTOLE_MUTATIONS}>:SYSTOLE_MUTATIONS>)
 
+# Clang writes the checkout's path into a precompiled header, so the compiler cache would serve no other checkout.
+if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+  set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
+endif()
 file(WRITE ${CMAKE_BINARY_DIR}/empty.cc "")
 add_library(pch OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
 target_link_libraries(pch PRIVATE options fmt::fmt tl::expected)
 target_precompile_headers(pch PRIVATE <algorithm> <chrono> <cstdint> <deque> <functional> <map> <memory> <optional>
                           <set> <span> <string> <string_view> <unordered_map> <utility> <variant> <vector>
                           <fmt/format.h> <tl/expected.hpp>)
-add_library(pch_test OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
-target_link_libraries(pch_test PRIVATE options fmt::fmt tl::expected GTest::gtest)
-target_precompile_headers(pch_test PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <string>
-                          <variant> <vector> <fmt/format.h> <tl/expected.hpp> <gtest/gtest.h>)
+if(BUILD_TESTING)
+  add_library(pch_test OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
+  target_link_libraries(pch_test PRIVATE options fmt::fmt tl::expected GTest::gtest)
+  target_precompile_headers(pch_test PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <string>
+                            <variant> <vector> <fmt/format.h> <tl/expected.hpp> <gtest/gtest.h> <gmock/gmock.h>)
+endif()
 
 # In a header and not in the flags, so that the compiler's cache serves all checkouts but for the few that include it.
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/places.h CONTENT [[
@@ -51,10 +59,26 @@ function(compile_together target)
   endif()
 endfunction()
 
-# component(name SOURCES x.cc... [TESTS x_test.cc...] [USES lower...] [LINKS imported-library...])
-# A static library and, from TESTS, one program NAME_test that ctest runs.
+# compile_apart(x_test.cc...): these sources use a local name that another source of their component uses too.
+function(compile_apart)
+  set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+endfunction()
+
+# component(name SOURCES x.cc... [TESTS x_test.cc...] [DIRECTORIES sub...] [USES lower...] [LINKS imported-library...])
+# A static library and, from TESTS, one program NAME_test that ctest runs. Each of DIRECTORIES adds its *_test.cc to
+# TESTS and its other sources, except *_main.cc, *_fuzz.cc and *_bench.cc, to SOURCES.
 function(component name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;TESTS;USES;LINKS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;TESTS;DIRECTORIES;USES;LINKS")
+  foreach(directory ${arg_DIRECTORIES})
+    file(GLOB found CONFIGURE_DEPENDS ${directory}/*.cc)
+    foreach(source ${found})
+      if(source MATCHES "_test\\.cc$")
+        list(APPEND arg_TESTS ${source})
+      elseif(NOT source MATCHES "_(main|fuzz|bench)\\.cc$")
+        list(APPEND arg_SOURCES ${source})
+      endif()
+    endforeach()
+  endforeach()
   add_library(${name} STATIC ${arg_SOURCES})
   target_link_libraries(${name} PUBLIC ${arg_USES} fmt::fmt tl::expected ${arg_LINKS} PRIVATE options)
   target_precompile_headers(${name} REUSE_FROM pch)
@@ -62,10 +86,13 @@ function(component name)
   if(name IN_LIST seldom_run)
     optimise_less(${name})
   endif()
-  if(arg_TESTS AND NOT SYSTOLE_FUZZ)
+  if(arg_TESTS AND BUILD_TESTING AND NOT SYSTOLE_FUZZ)
     add_executable(${name}_test ${arg_TESTS})
     target_link_libraries(${name}_test PRIVATE ${name} options GTest::gmock GTest::gtest_main)
     target_precompile_headers(${name}_test REUSE_FROM pch_test)
+    compile_together(${name}_test)
+    # Assertions expand __FILE__; without the checkout's path the compiler cache serves all checkouts.
+    target_compile_options(${name}_test PRIVATE -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
     optimise_less(${name}_test)
     add_test(NAME ${name}_test COMMAND ${name}_test --gtest_brief=1)
     set_tests_properties(${name}_test PROPERTIES TIMEOUT 300)
@@ -84,6 +111,9 @@ endfunction()
 
 # benchmark(name SOURCES x_bench.cc... USES component...): Google Benchmark; run by ./dev bench, never by ctest.
 function(microbench name)
+  if(NOT BUILD_TESTING)
+    return()
+  endif()
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;USES;LINKS")
   add_executable(${name} ${arg_SOURCES})
   target_link_libraries(${name} PRIVATE ${arg_USES} ${arg_LINKS} options benchmark::benchmark_main)
@@ -92,12 +122,15 @@ endfunction()
 # fuzzer(name SOURCES x_fuzz.cc USES component...): a libFuzzer target of the fuzz preset, run by ./dev fuzz NAME; in
 # all other presets the test NAME_smoke, which feeds it the seeds of tests/corpus/NAME and mutations of them.
 add_custom_target(fuzzers)
-if(NOT SYSTOLE_FUZZ)
+if(BUILD_TESTING AND NOT SYSTOLE_FUZZ)
   add_library(fuzz_smoke OBJECT ${PROJECT_SOURCE_DIR}/tests/fuzz_smoke.cc)
   target_link_libraries(fuzz_smoke PRIVATE options fmt::fmt tl::expected GTest::gtest)
   target_precompile_headers(fuzz_smoke REUSE_FROM pch_test)
 endif()
 function(fuzzer name)
+  if(NOT BUILD_TESTING)
+    return()
+  endif()
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;USES;LINKS")
   if(SYSTOLE_FUZZ)
     add_executable(${name} ${arg_SOURCES})

@@ -2,6 +2,7 @@ component(lrmd
   SOURCES agents.cc executor.cc helper_codec.cc invocation.cc legacy_metadata.cc metadata.cc process_helper.cc
           remote_processes.cc verdict.cc
   TESTS agents_test.cc executor_test.cc helper_codec_test.cc invocation_test.cc process_helper_test.cc test_world.cc
+  DIRECTORIES execd systemd
   USES base
   LINKS PkgConfig::PUGIXML)
 

@@ -1,4 +1,5 @@
 # The scheduler, and what people read about its decisions and about the cluster's state.
+compile_apart(explain_test.cc migration_test.cc bad_input_test.cc)
 component(pengine
   SOURCES action_flags.cc actions.cc assign.cc bundle.cc clone.cc cluster_status.cc colocated_scores.cc colocation.cc colocation_apply.cc config_changes.cc constraints.cc
           crm_simulate.cc definitions.cc dot.cc explain.cc explain_actions.cc explain_changes.cc explain_text.cc
@@ -7,6 +8,7 @@ component(pengine
           remote.cc rules.cc schedule.cc simulate.cc simulation_lines.cc status_text.cc summary.cc survey.cc turns.cc unpack_bundle.cc unpack_config.cc
           unpack_nodes.cc unpack_resources.cc unpack_status.cc update.cc utilization.cc verify.cc whatif.cc whatif_events.cc whatif_text.cc
   TESTS bad_input_test.cc conformance_test.cc explain_test.cc migration_test.cc pengine_test.cc properties_test.cc roles_test.cc timing_test.cc whatif_test.cc
+  DIRECTORIES analysis
   USES base cib
   LINKS PkgConfig::PUGIXML OpenSSL::Crypto)
 

@@ -2,6 +2,7 @@
 component(sim_world SOURCES sim_files.cc world.cc TESTS world_test.cc USES base)
 
 # The ring alone: clusters of RingNode, for checking extended virtual synchrony.
+compile_apart(ring_cuts_test.cc)
 component(sim_ring
   SOURCES ring_admin.cc ring_checker.cc ring_cluster.cc ring_lines.cc ring_scenario.cc
   TESTS ring_attackers_test.cc ring_changes_test.cc ring_cuts_test.cc ring_elections_test.cc ring_flaps_test.cc ring_levels_test.cc ring_lines_test.cc ring_links_test.cc ring_sim_test.cc
@@ -18,6 +19,7 @@ if(TARGET pengine)
             faults.cc jobs.cc programs.cc quorum_device.cc rare_ties.cc ring_files.cc run_seed.cc scenarios.cc shared_disk.cc shrink.cc
             sim_journal.cc stream.cc workload.cc
     TESTS check_services_test.cc checkers_test.cc cluster_sim_test.cc quorum_device_test.cc
+    DIRECTORIES checks
     USES controller qdevice pengine stonith lrmd cib membership sim_ring sim_world base)
   fuzzer(arbiter_fuzz SOURCES arbiter_fuzz.cc USES qdevice sim_world base)
   fuzzer(message_fuzz SOURCES message_fuzz.cc USES sim_cluster)
