@@ -3,7 +3,7 @@ component(crm_language
   SOURCES agents.cc attributes.cc configuration.cc cursor.cc format.cc kinds.cc merge.cc parse.cc parse_constraints.cc parse_options.cc
           parse_resources.cc references.cc rsc_sets.cc rules.cc words.cc xml.cc
   TESTS configuration_test.cc language_test.cc words_test.cc
-  USES base
+  USES cib base
   LINKS PkgConfig::PUGIXML)
 fuzzer(crm_language_fuzz SOURCES language_fuzz.cc USES crm_language)
 
