@@ -24,6 +24,7 @@ struct HealthInput {
   const cib::Document* document = nullptr;
   std::vector<FenceEvent> fencing;
   std::optional<JournalVersion> last_change;
+  std::vector<DroppedChange> dropped;
   WallTime now{};
   // Of this host; nothing: it could not be told.
   std::optional<bool> clock_synchronised;

@@ -151,6 +151,7 @@ bool run_health(Shell& shell, const Invocation& call) {
   if (auto events = (*session)->fence_history()) input.fencing = std::move(*events);
   if (auto versions = (*session)->history(1); versions && !versions->empty())
     input.last_change = versions->front();
+  if (auto dropped = (*session)->dropped_changes({})) input.dropped = std::move(*dropped);
   input.clock_synchronised = cli::clock_synchronised();
   const std::string& state = shell.context().paths.state;
   if (const auto space = cli::disk_space(state)) input.disk = {state, space->free, space->size};
