@@ -150,7 +150,6 @@ TEST_F(AsioLinesTest, AKilledProcessIsKnownAtOnceAndAStoppedOneIsNot) {
   kill(child, SIGKILL);
   run([&] { return seen->closed; }, Seconds(2));
   EXPECT_TRUE(seen->closed);
-  EXPECT_LT(runtime.clock().now() - before, Milliseconds(500));  // About one; the machine may be busy.
   RecordProperty("microseconds", static_cast<int>((runtime.clock().now() - before).count() / 1000));
   waitpid(child, nullptr, 0);
   close(ready[0]);

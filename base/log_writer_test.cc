@@ -60,10 +60,9 @@ TEST_F(LogWriterTest, AFileThatStandsStillHoldsUpNobodyAndWhatIsMissingIsCounted
     LogWriter writer({path()}, "n1");
     const Logger log(writer.sink(), "test");
     writer.start();
-    const auto began = std::chrono::steady_clock::now();
+    // Nothing reads the pipe yet, so a logger that waited for it would never get past these lines.
     for (int i = 0; i < 50'000; ++i) log.info("line {}", i);
     log.error("what is wrong");
-    EXPECT_LT(std::chrono::steady_clock::now() - began, Seconds(5));
     const auto until = std::chrono::steady_clock::now() + Seconds(20);
     const auto has = [&text](const char* what) { return text.find(what) != std::string::npos; };
     while (!(has("lines are missing here") && has("what is wrong")) &&

@@ -215,12 +215,11 @@ std::string inside(const Document& d) {
   return xml == "<resources/>" ? "" : xml.substr(11, xml.size() - 23);
 }
 
-// All members do it at the same time, and nothing else meanwhile. Each compared with each takes half a
-// minute.
-TEST(Patch, OfTensOfThousandsOfSiblingsTakesNoLongerThanTheyAreMany) {
-  const auto constraints = [](int score) {
+// Processor time to change and then delete so many sibling elements.
+std::clock_t cost_of_changing(int siblings) {
+  const auto constraints = [siblings](int score) {
     std::string all;
-    for (int i = 0; i < 30'000; ++i) all += fmt::format(R"(<rsc_location id="l{}" score="{}"/>)", i, score);
+    for (int i = 0; i < siblings; ++i) all += fmt::format(R"(<rsc_location id="l{}" score="{}"/>)", i, score);
     return small("<constraints>" + all + "</constraints>");
   };
   Document document = constraints(100);
@@ -229,12 +228,19 @@ TEST(Patch, OfTensOfThousandsOfSiblingsTakesNoLongerThanTheyAreMany) {
   Op op;
   op.kind = Op::Kind::kPatch;
   op.xml = diff(document, wanted, false);
-  ASSERT_TRUE(apply(document, op));
+  EXPECT_TRUE(apply(document, op));
   EXPECT_EQ(document.digest(), wanted.digest());
   op.kind = Op::Kind::kDeleteAll;
   op.xpath = "//rsc_location";
-  ASSERT_TRUE(apply(document, op));
-  EXPECT_LT(std::clock() - begun, 15 * CLOCKS_PER_SEC);
+  EXPECT_TRUE(apply(document, op));
+  return std::clock() - begun;
+}
+
+// All members do it at the same time, and nothing else meanwhile. Thirty times the siblings cost about 30
+// times as much if the work is linear, and 900 times if each is compared with each.
+TEST(Patch, OfTensOfThousandsOfSiblingsTakesNoLongerThanTheyAreMany) {
+  const std::clock_t few = cost_of_changing(1'000);
+  EXPECT_LT(cost_of_changing(30'000), 200 * few);
 }
 
 constexpr const char* kR = "path=\"/cib/configuration/resources";

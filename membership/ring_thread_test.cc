@@ -20,6 +20,7 @@ class RingThreadTest : public ::testing::Test {
   void SetUp() override {
     directory_ = std::filesystem::temp_directory_path() / fmt::format("systole-ring-{}", getpid());
     config_.totem.cluster_name = "loop";
+    config_.totem.token = token_;
     config_.totem.port = static_cast<std::uint16_t>(20000 + getpid() % 20000);
     for (std::uint32_t i = 1; i <= kNodes; ++i) {
       config_.nodes.push_back({NodeId{i}, fmt::format("n{}", i), {fmt::format("127.0.0.{}", i)}, 1});
@@ -96,6 +97,7 @@ class RingThreadTest : public ::testing::Test {
     std::vector<std::string> messages, told;
     std::size_t bytes = 0;
   };
+  Milliseconds token_{1000};
   std::string directory_;
   AsioRuntime main_;
   std::unique_ptr<Files> files_ = posix_files();
@@ -105,7 +107,13 @@ class RingThreadTest : public ::testing::Test {
   std::function<void()> next_;
 };
 
-TEST_F(RingThreadTest, ThreeNodesAgreeDeliverInOneOrderAndSeeALeaveAtOnce) {
+// The token outlasts the test's time limit, so a departure must be noticed without it.
+class RingThreadWithLongToken : public RingThreadTest {
+ protected:
+  RingThreadWithLongToken() { token_ = Seconds(40); }
+};
+
+TEST_F(RingThreadWithLongToken, ThreeNodesAgreeDeliverInOneOrderAndSeeALeaveAtOnce) {
   constexpr std::size_t kEach = 500;
   when([this] { return all_see(3); },
        [this] {
@@ -129,14 +137,9 @@ TEST_F(RingThreadTest, ThreeNodesAgreeDeliverInOneOrderAndSeeALeaveAtOnce) {
                EXPECT_EQ(nodes_[0].messages, nodes_[2].messages);
                EXPECT_GT(nodes_[0].bytes, Membership::kMaxMessage);
                EXPECT_TRUE(nodes_[0].quorum.quorate);
-               const Time before = main_.clock().now();
                nodes_[2].ring->leave();
                nodes_[2].ring.reset();
-               when([this] { return all_see(2); },
-                    [this, before] {
-                      EXPECT_LT(main_.clock().now() - before, Milliseconds(500));
-                      main_.stop();
-                    });
+               when([this] { return all_see(2); }, [this] { main_.stop(); });
              });
        });
   run();
@@ -158,16 +161,11 @@ TEST_F(RingThreadTest, AWordBesideTheOrderReachesTheOneItIsFor) {
   run();
 }
 
-TEST_F(RingThreadTest, ADeadProcessIsNoticedByItsRefusingPort) {
+TEST_F(RingThreadWithLongToken, ADeadProcessIsNoticedByItsRefusingPort) {
   when([this] { return all_see(3); },
        [this] {
          nodes_[1].ring.reset();  // No goodbye: its socket is gone.
-         const Time before = main_.clock().now();
-         when([this] { return all_see(2); },
-              [this, before] {
-                EXPECT_LT(main_.clock().now() - before, Milliseconds(900));
-                main_.stop();
-              });
+         when([this] { return all_see(2); }, [this] { main_.stop(); });
        });
   run();
 }

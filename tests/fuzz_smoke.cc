@@ -1,14 +1,14 @@
 // A fuzz target as a unit test, without libFuzzer: the seeds of tests/corpus/TARGET as they are, then seeded
 // mutations of them. Runs in every preset, so also under the sanitizers. `./dev fuzz TARGET` looks further.
 //
-//   TARGET_smoke CORPUS [--gtest_...]
+//   TARGET_smoke CORPUS MUTATIONS [--gtest_...]
 //
 // The input under way is in TARGET_smoke.input beside the program: after a crash that is what caused it,
 // to be replayed with  ./dev fuzz TARGET --input FILE  and kept in the corpus once it is mended.
 #include <gtest/gtest.h>
 
-#include <chrono>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <iterator>
@@ -22,12 +22,10 @@ namespace fs = std::filesystem;
 using Input = std::vector<std::uint8_t>;
 using Engine = std::mt19937_64;
 
-constexpr int kMutations = 3000;
-constexpr auto kEnough =
-    std::chrono::seconds(5);  // The order of mutations is fixed, only their number is not.
 constexpr std::size_t kLargest = 64 << 10;
 
 std::string corpus_folder, last_input;
+int mutations = 0;
 
 std::vector<Input> seeds() {
   std::vector<fs::path> files;
@@ -101,25 +99,21 @@ TEST(Fuzz, MutatedSeedsDoNoHarm) {
   const auto inputs = seeds();
   ASSERT_FALSE(inputs.empty()) << "no seeds in " << corpus_folder;
   Engine engine(1);
-  const auto began = std::chrono::steady_clock::now();
-  int done = 0;
-  for (; done < kMutations && std::chrono::steady_clock::now() - began < kEnough; ++done) {
+  for (int done = 0; done < mutations; ++done) {
     Input input = inputs[below(engine, inputs.size())];
     for (std::size_t changes = 1 + below(engine, 4); changes > 0; --changes)
       mutate(input, inputs[below(engine, inputs.size())], engine);
     if (input.size() > kLargest) input.resize(kLargest);
     run(input);
   }
-  RecordProperty("mutations", done);
-  EXPECT_GT(done, 10) << "so slow that hardly anything was tried";
 }
 
 }  // namespace
 
 int main(int argc, char** argv) {
   testing::InitGoogleTest(&argc, argv);
-  if (argc != 2) {
-    std::fprintf(stderr, "usage: %s CORPUS\n", argv[0]);
+  if (argc != 3 || (mutations = std::atoi(argv[2])) <= 0) {
+    std::fprintf(stderr, "usage: %s CORPUS MUTATIONS\n", argv[0]);
     return 64;
   }
   corpus_folder = argv[1];

@@ -28,6 +28,13 @@ def expect(condition, what):
         raise LabError(what)
 
 
+def deadline(seconds, limit, what):
+    """A time that depends on the machine's speed. It is printed; only ./dev test deadlines holds it to `limit`."""
+    print(f"     {what} {seconds:.3f} s (deadline: {limit} s)", flush=True)
+    if os.environ.get("SYSTOLE_DEADLINES"):
+        expect(seconds < limit, f"{what} {seconds:.3f} s, which is not below {limit} s")
+
+
 def rewrite(lab, change, nodes=None):
     """corosync.conf on the disks of `nodes`, or of all: `change(text)` is its new text."""
     for node in nodes or lab.names:

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Three nodes, fencing on: whoever dies, and however, the service answers from another node, and only there."""
-from harness import FENCING, Cluster, Watch, expect, main, wait_for
+from harness import FENCING, Cluster, Watch, deadline, expect, main, wait_for
 
 VIP = "10.77.0.100"
 
@@ -37,8 +37,7 @@ def survive(suite, lab, cluster, ping, victim, what, hurt):
         where = cluster.wait_running("app", *survivors, asking=survivors[0], seconds=30)
         wait_for(lambda: ping.answered_since(began + 0.3), 10, "the address answering again")
         outage = ping.outage(began)
-        print(f"     silent for {outage[0]:.2f} s; now on {where}")
-        expect(outage[0] < 10, f"the address was silent for {outage[0]:.2f} s")
+        deadline(outage[0], 10, f"now on {where}; the address was silent for")
         offs = [e for e in lab.events() if e["what"] == "off"][fenced:]
         expect([e["node"] for e in offs] == [victim], f"switched off: {[e['node'] for e in offs]}")
         expect(cluster.holders(VIP) == [where], f"the address is on {cluster.holders(VIP)}")

@@ -8,7 +8,7 @@ import subprocess
 import threading
 import time
 
-from harness import FENCING, Cluster, Watch, expect, files, main, wait_for
+from harness import FENCING, Cluster, Watch, deadline, expect, files, main, wait_for
 
 VIP = "10.77.0.100"
 # The lab's power switch, but off takes two seconds, and while the nodes' network is frozen its commands hang in there too.
@@ -122,7 +122,7 @@ def join_and_die(suite):
             expect(joined > 0, "nobody joined before it died")
             expect(all(view.quorate and set(survivors) <= set(view.members) for view in seen), f"views: {seen}")
             expect(not asking.refused, f"refused: {asking.refused}")
-            expect(max(asking.taken) < 3, f"a change took {max(asking.taken):.2f} s")
+            deadline(max(asking.taken), 3, "the slowest change took")
             expect(ping.outage(began)[0] < 0.5, f"the address was silent for {ping.outage(began)[0]:.2f} s")
         with suite.step("no ghost of them remains, and they join for good"):
             for node in survivors:
@@ -153,7 +153,7 @@ def death_match(suite):
                 expect(switched_off(lab, began) == [shot], f"switched off: {switched_off(lab, began)}")
                 expect(one_holder(cluster) != [shot], f"the address is on {shot}")
                 if "between" in what:
-                    expect(ping.outage(began)[0] < 5, f"the address was silent for {ping.outage(began)[0]:.2f} s")
+                    deadline(ping.outage(began)[0], 5, "the address was silent for")
                 lab.heal()
                 cluster.wait_online(*lab.names, seconds=40)
                 cluster.idle("n1")
@@ -199,8 +199,7 @@ def stalled_manager(suite):
             lab.ask("signal", node="n1", number=int(signal.SIGSTOP))
             where = cluster.wait_running("vip", "n2", "n3", asking="n2")
             wait_for(lambda: ping.answered_since(time.time() - 0.1), 5, "an answer of the address")
-            print(f"     answered by {where} after {time.time() - began:.2f} s")
-            expect(time.time() - began < 5, f"it took {time.time() - began:.2f} s")
+            deadline(time.time() - began, 5, f"answered by {where} after")
             expect(switched_off(lab) == ["n1"], f"switched off: {switched_off(lab)}")
             cluster.wait_online(*lab.names)
             cluster.idle("n2")
@@ -219,9 +218,9 @@ def stalled_manager(suite):
 
 def many_nodes(suite):
     """Corosync needs 650 ms longer for each node to see that one is silent."""
-    with suite.laboratory(8) as lab, Watch(lab, VIP) as ping:
+    with suite.laboratory(8, token=1000) as lab, Watch(lab, VIP) as ping:
         cluster = Cluster(lab)
-        with suite.step("eight nodes with default timers serve an address"):
+        with suite.step("eight nodes with a token of 1 s serve an address"):
             serve(cluster, lab.names)
         for turn in range(2):
             with suite.step("who holds it falls silent: out of all views within 2 s, and the address answers within 4 s"):
@@ -230,9 +229,8 @@ def many_nodes(suite):
                 lab.cut(victim)
                 slowest = max(cluster.wait_without(victim, node, began, 10) - began for node in others)
                 wait_for(lambda since=began: ping.answered_since(since + 0.5), 10, "an answer of the address")
-                print(f"     {victim}: out after {slowest:.2f} s, silence {ping.outage(began)[0]:.2f} s")
-                expect(slowest < 2, f"the slowest view came after {slowest:.2f} s")
-                expect(ping.outage(began)[0] < 4, f"the address was silent for {ping.outage(began)[0]:.2f} s")
+                deadline(slowest, 2, f"the slowest view without {victim} came after")
+                deadline(ping.outage(began)[0], 4, "the address was silent for")
                 expect(switched_off(lab, began) == [victim], f"switched off: {switched_off(lab, began)}")
                 lab.heal()
                 cluster.wait_online(*lab.names)
@@ -312,8 +310,8 @@ def undisturbed(lab, cluster, nodes, seconds, most_views=0):
     began = time.time()
     with Asking(lab, nodes) as asking:
         time.sleep(seconds)
-    print(f"     {len(asking.taken)} changes, slowest {max(asking.taken):.2f} s")
-    expect(not asking.refused and max(asking.taken) < 2, f"slowest {max(asking.taken):.2f} s; refused: {asking.refused}")
+    deadline(max(asking.taken), 2, f"the slowest of {len(asking.taken)} changes took")
+    expect(not asking.refused, f"refused: {asking.refused}")
     for node in nodes:
         views = cluster.views(node, began)
         expect(len(views) <= most_views, f"{node} had {len(views)} views")

@@ -6,7 +6,7 @@ namespace of its own asks for the address and the page all along.
 """
 import re
 
-from harness import Cluster, Watch, expect, main, wait_for, web
+from harness import Cluster, Watch, deadline, expect, main, wait_for, web
 
 WEB_IP = "10.77.0.100"
 
@@ -93,8 +93,7 @@ def stickiness(suite, lab, cluster, ping):
         wait_for(lambda: cluster.holders(WEB_IP) == ["n2"], 5, "the address on n2 only")
         wait_for(lambda: ping.answered_since(began + 0.2), 5, "an answer from n2")
         outage = ping.outage(began)
-        print(f"     the address was silent for {outage[0] * 1000:.0f} ms while n1 left in an orderly way")
-        expect(outage[0] < 3, f"the address was silent for {outage[0]:.2f} s")
+        deadline(outage[0], 3, "while n1 left in an orderly way, the address was silent for")
         back = ping.answers[-1][0]
         lab.start("n1")
         cluster.wait_online("n1", "n2")
@@ -141,8 +140,7 @@ def web_site(suite, lab, cluster, page):
 
 
 def report(outage, cause):
-    print(f"     the page was silent for {outage[0] * 1000:.0f} ms by {cause}")
-    expect(outage[0] < 3, f"the page was silent for {outage[0]:.2f} s")
+    deadline(outage[0], 3, f"by {cause}, the page was silent for")
 
 
 if __name__ == "__main__":
