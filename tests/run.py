@@ -1,203 +1,223 @@
 #!/usr/bin/env python3
-"""./dev test: runs the named parts, or all that CI runs (all but tsan), and ends with one line that counts test cases.
+"""./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
-Parts: layout fmt unit models asan tsan sim system. The whole output of each part is kept in build/test-logs/; what failed
-is printed. Skipped cases are counted and named: a skipped check has checked nothing.
+Without a name it runs the default parts, as CI does. docs/testing.md describes each part.
+  default parts   layout fmt lint models sim unit system servers asan-core
+  further parts   asan tsan deadlines
+  all             every part
+  changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
+
+The output of each job is kept in build/test-logs/.
 """
-import concurrent.futures
-import json
+import fnmatch
 import os
-import pathlib
-import re
+import signal
 import subprocess
 import sys
-import time
+from typing import Callable, Iterable, Optional
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent
-LOGS = ROOT / "build" / "test-logs"
-SUITE = ROOT.parent / "shared" / "scheduler-suite"
-ALL = ["layout", "fmt", "unit", "models", "sim", "system", "asan"]
-NAMED = ["tsan"]  # Run by name.
+from tools import history, results, suites
+from tools.jobs import ROOT, Job, Runner, Stage
+
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "system", "servers", "asan-core"]
+NAMED = ["asan", "tsan", "deadlines"]
+SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
             "qdevice_test"]
-# Take most of the time: they begin first, in halves, so that both cores have work to the end.
-LONG = ["sim_ring_test", "sim_cluster_test", "qdevice_test"]
-LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
-# Debian 12's g++ sanitizers want one address-space layout; setarch keeps it stable on newer kernels.
-# What properties (RapidCheck) try a hundred times in the release build, they try twenty times in the slow ones.
-SANITIZERS = {preset: ["setarch", "-R", "env", "RC_PARAMS=max_success=20"] for preset in ("asan", "tsan")}
+# Suites that spend their time in simulations. They begin first, in halves, so that both cores have work to the end.
+# Only the part "asan" runs them with sanitizers.
+LONG = ["sim_ring_test", "sim_cluster_test", "qdevice_test", "pengine_test"]
+LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
+
+Filter = Callable[[str], bool]
 
 
-class Tally:
-    def __init__(self):
-        self.passed = self.failed = 0
-        self.skipped = []
-
-    def add(self, passed, failed, skipped):
-        self.passed += passed
-        self.failed += failed
-        self.skipped += skipped
+def script(path: str, prefix: str = "", **environment: str) -> Job:
+    return Job(prefix + os.path.basename(path).removesuffix(".py"), [sys.executable, path], results.of_script, 1800, environment)
 
 
-def environment():
-    env = dict(os.environ)
-    if "SYSTOLE_SUITE" not in env and SUITE.is_dir():
-        env["SYSTOLE_SUITE"] = str(SUITE)
-    return env
+def scripts_in(directory: str) -> list[str]:
+    return sorted(os.path.relpath(path, ROOT) for path in (ROOT / "tests" / directory).glob("test_*.py"))
 
 
-def run(name, command, timeout):
-    """Runs a command with its output in build/test-logs/NAME.log; answers (exit status, output)."""
-    log = LOGS / f"{name}.log"
-    try:
-        with open(log, "wb") as out:
-            status = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, stdout=out, stderr=subprocess.STDOUT,
-                                    env=environment(), timeout=timeout).returncode
-    except subprocess.TimeoutExpired:
-        status = f"did not end within {timeout} s"
-    return status, log.read_text(errors="replace")
+def suite_jobs(preset: str, wanted: Filter) -> Iterable[Job]:
+    sanitized = preset != "release"
+    # Debian 12's sanitizers need a fixed address-space layout on newer kernels. Properties (RapidCheck) are tried a hundred
+    # times in the release build, and twenty times in the slow ones.
+    prefix = ["setarch", "-R", "env", "RC_PARAMS=max_success=20"] if sanitized else []
+    for suite in sorted(suites.suites_of(preset), key=lambda suite: suite.name not in LONG):
+        if not wanted(suite.name):
+            continue
+        name, command = f"{preset}-{suite.name}" if sanitized else suite.name, prefix + list(suite.command)
+        if suite.name not in LONG:
+            yield Job(name, command, results.of_gtest)
+            continue
+        for half in (0, 1):
+            yield Job(f"{name}.{half + 1}", command, results.of_gtest, 3 * 3600 if sanitized else 3600,
+                      {"GTEST_TOTAL_SHARDS": "2", "GTEST_SHARD_INDEX": str(half)})
 
 
-def gtest_counts(status, output):
-    passed = sum(int(n) for n in re.findall(r"^\[  PASSED  \] (\d+) test", output, re.M))
-    failed = len(set(re.findall(r"^\[  FAILED  \] ([\w./]+)", output, re.M)))
-    skipped = sorted(set(re.findall(r"^\[  SKIPPED \] ([\w./]+)", output, re.M)))
-    if status != 0 and failed == 0:
-        failed = 1  # A crash, a time-out or a sanitizer's report.
-    if status == 0 and "[==========]" not in output and not passed + len(skipped):
-        passed = 1  # A command that is a test by itself.
-    return passed, failed, skipped
+def targets_of(preset: str) -> list[str]:
+    """The suites that are programs of their own."""
+    subprocess.run(["./dev", "configure", preset], cwd=ROOT, check=True)
+    return [suite.name for suite in suites.declared(preset) if suite.name.endswith(("_test", "_smoke"))]
 
 
-def script_counts(status, output):
-    """Of a program that ends with 'N passed, N failed[, N skipped]'."""
-    found = re.findall(r"^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?", output, re.M)
-    passed, failed, skipped = (int(found[-1][0]), int(found[-1][1]), int(found[-1][2] or 0)) if found else (0, 0, 0)
-    if status != 0 and failed == 0:
-        failed = 1
-    names = re.findall(r"^skipped:? (.*)", output, re.M | re.I)
-    return passed, failed, (names + [f"skipped {i + 1}" for i in range(skipped - len(names))])[:max(skipped, 0)]
+class Plan:
+    """The stages of one run. Methods are called in the order in which their stages are to run."""
+
+    def __init__(self) -> None:
+        self.stages: list[Stage] = []
+        self.last_build: dict[str, Stage] = {}
+
+    def add(self, name: str, jobs: list[Job], *needs: Stage, parallel: bool = True, background: bool = False) -> Stage:
+        self.stages.append(Stage(name, lambda: jobs, needs, parallel, background))
+        return self.stages[-1]
+
+    def build(self, name: str, preset: str, targets: list[str], background: bool = True) -> Stage:
+        job = Job(f"build-{name}", ["./dev", "build", preset, *targets], results.of_build, 2 * 3600)
+        earlier = [self.last_build[preset]] if preset in self.last_build else []  # One build at a time in a directory.
+        self.last_build[preset] = self.add(job.name, [job], *earlier, background=background)
+        return self.last_build[preset]
+
+    def sources(self, parts: list[str]) -> None:
+        for name, command in (("layout", [sys.executable, "tests/layout.py"]), ("fmt", ["./dev", "fmt", "--check"])):
+            if name in parts:
+                self.add(name, [Job(name, command)])
+
+    def lint(self, files: Iterable[str] = ()) -> None:
+        self.add("lint", [Job("lint", [sys.executable, "-m", "tools.lint_new", *files], results.of_script,
+                              environment={"PYTHONPATH": "tests"})], background=True)
+
+    def programs(self) -> Stage:
+        for stage in self.stages:
+            if stage.name == "build-programs":
+                return stage
+        return self.build("programs", "release", ["programs", "systole-sim"], background=False)
+
+    def real(self, name: str, paths: list[str], prefix: str = "", **environment: str) -> None:
+        """Tests with real daemons."""
+        if paths:
+            self.add(name, [script(path, prefix, **environment) for path in paths], self.programs(), parallel=False)
+
+    def sim(self) -> None:
+        program, seeds = "build/release/bin/systole-sim", os.environ.get("SYSTOLE_SIM_SEEDS", "120")
+        self.add("sim", [Job("sim", [program, "--twice", "--seeds", seeds]), Job("sim-large", [program, "--seed", LARGE_SEED])],
+                 self.programs(), background=True)
+
+    def models(self) -> None:
+        self.add("models", [script("tests/models.py")], background=True)
+
+    def suites(self, name: str, preset: str, build: Stage, wanted: Filter, background: bool = False) -> None:
+        self.stages.append(Stage(name, lambda: suite_jobs(preset, wanted), (build,), background=background))
 
 
-def report(name, status, output, counts, seconds, tally):
-    passed, failed, skipped = counts
-    tally.add(passed, failed, [f"{name}: {case}" for case in skipped])
-    mark = "ok  " if failed == 0 else "FAIL"
-    print(f"{mark} {name:<28} {passed} passed, {failed} failed, {len(skipped)} skipped   {seconds:.1f} s",
-          flush=True)
-    if failed:
-        print(f"---- {name}: exit {status}; the end of build/test-logs/{name}.log")
-        print("\n".join(output.splitlines()[-60:]), flush=True)
+def is_simulated(suite: str) -> bool:
+    """It has no real clock, so it may wait for the processor as long as it must."""
+    return suite.startswith("sim_")
 
 
-def build(preset, tally, targets=()):
-    started = time.time()
-    status, output = run(f"build-{preset}", ["./dev", "build", preset, *(targets or ["all"])], 3000)
-    if status != 0:
-        report(f"build-{preset}", status, output, (0, 1, []), time.time() - started, tally)
-    else:
-        print(f"     build {preset:<22} {time.time() - started:.1f} s", flush=True)
-    return status == 0
+def plan_parts(parts: list[str]) -> Plan:
+    plan = Plan()
+    plan.sources(parts)
+    for part in ("system", "servers"):
+        if part in parts:
+            plan.real(part, scripts_in(part))
+    if "sim" in parts:
+        plan.programs()
+    if "unit" in parts:
+        release = plan.build("unit", "release", ["all"])
+        plan.suites("unit", "release", release, lambda suite: not is_simulated(suite))
+    if "asan" in parts:
+        plan.suites("asan", "asan", plan.build("asan", "asan", ["suites"]), lambda suite: True)
+    elif "asan-core" in parts:
+        core = [suite for suite in targets_of("asan") if suite not in LONG]
+        plan.suites("asan-core", "asan", plan.build("asan-core", "asan", core), core.__contains__)
+    if "unit" in parts:
+        plan.suites("unit, simulated", "release", release, is_simulated, background=True)
+    if "sim" in parts:
+        plan.sim()
+    if "lint" in parts:
+        plan.lint()
+    if "models" in parts:
+        plan.models()
+    if "tsan" in parts:
+        tsan = plan.build("tsan", "tsan", THREADED + RACES)
+        plan.suites("tsan", "tsan", tsan, THREADED.__contains__)
+        plan.add("tsan-races", [Job("tsan-races", ["setarch", "-R", sys.executable, "tests/system/races.py"], results.of_script,
+                                    environment={"SYSTOLE_BIN": f"{ROOT}/build/tsan/bin"})], tsan)
+    if "deadlines" in parts:  # Last, when the background lane has nothing left to do.
+        timed = [path for path in scripts_in("system") if "deadline(" in (ROOT / path).read_text()]
+        plan.real("deadlines", timed, "deadlines-", SYSTOLE_DEADLINES="1")
+    return plan
 
 
-def unit(preset, tally, only=None):
-    """The suites of a build, all or `only` some. Whether there was a build."""
-    if not build(preset, tally, only or (["suites"] if preset in SANITIZERS else ())):
-        return False
-    listing = subprocess.run(["ctest", "--test-dir", f"build/{preset}", "--show-only=json-v1"], cwd=ROOT,
-                             capture_output=True, check=True).stdout
-    tests = [(t["name"], t["command"]) for t in json.loads(listing)["tests"]
-             if not only or t["name"] in only]
-    prefix = SANITIZERS.get(preset, [])
-    long = [(f"{name}.{half}", ["env", "GTEST_TOTAL_SHARDS=2", f"GTEST_SHARD_INDEX={half - 1}", *command])
-            for name, command in tests if name in LONG for half in (1, 2)]
-    tests = long + [test for test in tests if test[0] not in LONG]
-
-    def one(test):
-        name = test[0] if preset == "release" else f"{preset}-{test[0]}"
-        started = time.time()
-        status, output = run(name, prefix + test[1], 1800)
-        return name, status, output, time.time() - started
-
-    with concurrent.futures.ThreadPoolExecutor(2) as pool:
-        for name, status, output, seconds in pool.map(one, tests):
-            report(name, status, output, gtest_counts(status, output), seconds, tally)
-    return True
+def changed_scripts(files: set[str], directory: str, support: list[str]) -> list[str]:
+    everything = any(fnmatch.fnmatch(file, pattern) for file in files for pattern in support)
+    return [path for path in scripts_in(directory) if everything or path in files]
 
 
-def tsan(tally):
-    if not unit("tsan", tally, THREADED) or not build("tsan", tally, RACES):
-        return
-    started = time.time()
-    status, output = run("tsan-races", ["setarch", "-R", "env", f"SYSTOLE_BIN={ROOT}/build/tsan/bin", sys.executable,
-                                        "tests/system/races.py"], 900)
-    report("tsan-races", status, output, script_counts(status, output), time.time() - started, tally)
+def plan_changed(files: set[str]) -> Plan:
+    def touched(target: str, among: Iterable[str]) -> bool:
+        origin = suites.origin_of("asan", target)
+        return any(suites.touches(file, target, origin) for file in among)
+
+    chosen = [suite for suite in targets_of("asan") if touched(suite, files)]
+    sources = [file for file in files if not file.endswith(suites.TEST_SOURCES)]
+    system = changed_scripts(files, "system", ["tests/lab/*", "tests/system/harness.py"])
+    if touched("systoled", sources) or touched("systole", sources):
+        system.append("tests/system/test_failover.py")
+    if any(file.startswith(("tests/tools/", "tests/run.py")) for file in files):
+        system.append("tests/system/test_tools.py")
+
+    plan = Plan()
+    plan.sources(["layout", "fmt"])
+    if quick := [suite for suite in chosen if suite not in LONG]:
+        plan.suites("asan", "asan", plan.build("asan", "asan", quick, background=False), quick.__contains__)
+    plan.real("system", sorted(set(system)))
+    plan.real("servers", changed_scripts(files, "servers", ["tests/testbeds/*", "packaging/*", "cmake/install.cmake"]))
+    plan.lint(sorted(files))
+    if touched("systole-sim", sources):
+        plan.sim()
+    if long := [suite for suite in chosen if suite in LONG]:
+        plan.suites("unit", "release", plan.build("unit", "release", long), long.__contains__)
+    if any(file.startswith(("docs/models/", "tests/models.py")) for file in files):
+        plan.models()
+    return plan
 
 
-def plain(name, command, tally, timeout=600):
-    started = time.time()
-    status, output = run(name, command, timeout)
-    report(name, status, output, (int(status == 0), int(status != 0), []), time.time() - started, tally)
+def plan_for(arguments: list[str]) -> Optional[Plan]:
+    if arguments[:1] == ["changed"]:
+        if len(arguments) > 2:
+            sys.exit("./dev test changed takes one revision at most")
+        revision = arguments[1] if len(arguments) == 2 else "main"
+        try:
+            files = history.changed_files(revision)
+        except history.GitError as error:
+            sys.exit(f"./dev test changed: cannot compare with {revision}: {error}")
+        print(f"{len(files)} changed since {revision}" if files else f"Nothing differs from {revision}.", flush=True)
+        return plan_changed(files) if files else None
+    if unknown := [part for part in arguments if part not in DEFAULT + NAMED + ["all"]]:
+        sys.exit(f"./dev test: no such part: {' '.join(unknown)}; there are: {' '.join(DEFAULT + NAMED)} all changed")
+    return plan_parts(DEFAULT + NAMED if "all" in arguments else arguments or DEFAULT)
 
 
-def system(tally):
-    if not build("release", tally):
-        return
-    for test in sorted((ROOT / "tests" / "system").glob("test_*.py")):
-        started = time.time()
-        status, output = run(test.stem, [sys.executable, str(test)], 900)
-        report(test.stem, status, output, script_counts(status, output), time.time() - started, tally)
-
-
-def sim(tally):
-    if not build("release", tally):
-        return
-    program = ROOT / "build" / "release" / "bin" / "systole-sim"
-    if program.exists():
-        plain("sim", [str(program), "--twice", "--seeds", os.environ.get("SYSTOLE_SIM_SEEDS", "120")], tally, 900)
-        plain("sim-large", [str(program), "--seed", LARGE_SEED], tally, 900)
-    else:
-        tally.add(0, 1, [])
-        print("FAIL sim: no build/release/bin/systole-sim")
-
-
-def models(tally):
-    started = time.time()
-    status, output = run("models", [sys.executable, "tests/models.py"], 1800)
-    report("models", status, output, script_counts(status, output), time.time() - started, tally)
-
-
-def main():
-    parts = sys.argv[1:] or ALL
-    unknown = [p for p in parts if p not in ALL + NAMED]
-    if unknown:
-        sys.exit(f"./dev test: no such part: {' '.join(unknown)}; there are: {' '.join(ALL + NAMED)}")
-    LOGS.mkdir(parents=True, exist_ok=True)
-    tally = Tally()
-    for part in parts:
-        if part == "layout":
-            plain("layout", [sys.executable, "tests/layout.py"], tally)
-        elif part == "fmt":
-            plain("fmt", ["./dev", "fmt", "--check"], tally)
-        elif part == "unit":
-            unit("release", tally)
-        elif part == "asan":
-            unit(part, tally)
-        elif part == "tsan":
-            tsan(tally)
-        elif part == "models":
-            models(tally)
-        elif part == "sim":
-            sim(tally)
-        elif part == "system":
-            system(tally)
-    for case in tally.skipped:
-        print(f"skipped: {case}")
-    print(f"{tally.passed} passed, {tally.failed} failed, {len(tally.skipped)} skipped")
-    return 1 if tally.failed or not tally.passed else 0
+def main() -> int:
+    if {"-h", "--help"} & set(sys.argv[1:]):
+        print(__doc__, end="")
+        return 0
+    for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+        signal.signal(number, lambda received, _: sys.exit(128 + received))
+    if SCHEDULER_CASES.is_dir():
+        os.environ.setdefault("SYSTOLE_SUITE", str(SCHEDULER_CASES))
+    plan = plan_for(sys.argv[1:])
+    if plan is None:
+        return 0
+    total = Runner(ROOT / "build" / "test-logs").run(plan.stages)
+    return 1 if total.failed or not (total.passed or total.skipped) else 0
 
 
 if __name__ == "__main__":

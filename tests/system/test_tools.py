@@ -1,0 +1,89 @@
+#!/usr/bin/env python3
+"""The test runner itself: what it counts, which files are new, and what a change touches."""
+import contextlib
+import io
+import pathlib
+import subprocess
+import sys
+import tempfile
+
+from harness import expect, main
+from tools import history, results, suites
+from tools.jobs import Job, Runner, Stage
+
+REPORT = """<testsuites><testsuite>
+<testcase classname="Suite" name="Passes" status="run"/>
+<testcase classname="Suite" name="Fails" status="run"><failure/></testcase>
+<testcase classname="Suite" name="Skips" status="run"><skipped message="a_test.cc:7&#x0A;needs root"/></testcase>
+</testsuite></testsuites>"""
+
+
+def python(name, text, count=results.of_command, **more):
+    return Job(name, [sys.executable, "-c", text], count, **more)
+
+
+def run(*stages):
+    with tempfile.TemporaryDirectory() as logs, contextlib.redirect_stdout(io.StringIO()) as printed:
+        return Runner(pathlib.Path(logs)).run(list(stages)), printed.getvalue()
+
+
+def counting(suite):
+    with suite.step("a skipped case is listed by name, with its reason"):
+        write = f"import os; open(os.environ['GTEST_OUTPUT'][4:], 'w').write({REPORT!r})"
+        total, printed = run(Stage("unit", lambda: [python("a_test", write, results.of_gtest)]))
+        expect(total == results.Counts(1, 1, ["a_test: Suite.Skips: needs root"]), str(total))
+        expect(printed.endswith("skipped: a_test: Suite.Skips: needs root\n1 passed, 1 failed, 1 skipped\n"), printed)
+    with suite.step("a crash, a hang and a script without a closing line each count as a failure"):
+        total, _ = run(Stage("bad", lambda: [
+            python("crash", "import os; os.abort()", results.of_gtest),
+            python("hang", "import time; time.sleep(600)", timeout=1),
+            python("silent", "", results.of_script),
+            python("late", "print('2 passed, 0 failed'); exit(1)", results.of_script)]))
+        expect((total.passed, total.failed) == (2, 4), str(total))
+    with suite.step("what needs a failed build in the other lane does not run, and is named"):
+        build = Stage("build", lambda: [python("build", "exit(1)", results.of_build)], background=True)
+        total, _ = run(build, Stage("unit", lambda: [python("unit", "")], (build,)))
+        expect(total == results.Counts(0, 1, ["unit: build failed"]), str(total))
+
+
+def files(suite):
+    with tempfile.TemporaryDirectory() as directory:
+        root = pathlib.Path(directory)
+
+        def git(*words):
+            subprocess.run(["git", "-c", "user.name=test", "-c", "user.email=test@example.org", *words], cwd=root, check=True,
+                           capture_output=True)
+
+        def commit(**texts):
+            for name, text in texts.items():
+                (root / name).write_text(text)
+            git("add", ".")
+            git("commit", "-m", "change")
+
+        git("init")
+        commit(old="one\n" * 20, kept="two\n" * 20)
+        git("tag", "release")
+        git("mv", "old", "moved")
+        commit(added="three\n")
+        commit(moved="rewritten\n")
+        (root / "untracked").write_text("four\n")
+        with suite.step("a file stays old when it is moved and later rewritten"):
+            expect((new := history.new_files("release", root)) == {"added", "untracked"}, str(new))
+        with suite.step("a change has both names of a moved file, and untracked files"):
+            changed = history.changed_files("release", root)
+            expect(changed == {"old", "moved", "added", "untracked"}, str(changed))
+
+
+def touching(suite):
+    with suite.step("a source touches the suites that link its module, a test only its own"):
+        origin = suites.Origin("stonith", frozenset({"base", "cib", "stonith"}))
+        for file, name, wanted in (("cib/diff.cc", "stonith_test", True), ("cib/diff_test.cc", "stonith_test", False),
+                                   ("stonith/agent_test.cc", "stonith_test", True), ("cli/plan.cc", "stonith_test", False),
+                                   ("stonith/agent_test.cc", "stonith_fuzz_smoke", False), ("README.md", "stonith_test", False),
+                                   ("tests/corpus/stonith_fuzz/a", "stonith_fuzz_smoke", True),
+                                   ("cmake/component.cmake", "stonith_test", True)):
+            expect(suites.touches(file, name, origin) == wanted, f"{file} and {name}")
+
+
+if __name__ == "__main__":
+    main("tools", counting, files, touching)

@@ -1,0 +1,1 @@
+"""The parts of ./dev test and ./dev lint."""
