@@ -87,9 +87,16 @@ bool FencingPaths::is_device(const std::string& id) const {
 
 std::vector<FencingPath> FencingPaths::paths(const std::string& node) const {
   std::vector<FencingPath> out;
-  for (const auto& [name, path] : levels_)
-    if (name == node) out.push_back(path);
-  if (!out.empty()) return out;
+  bool has_topology = false;
+  for (const auto& [name, path] : levels_) {
+    if (name != node) continue;
+    has_topology = true;
+    const auto is_for_others = [&node, &ids = path.devices](const Device& d) {
+      return !d.any && !d.hosts.contains(node) && std::ranges::count(ids, d.id) != 0;
+    };
+    if (std::ranges::none_of(devices_, is_for_others)) out.push_back(path);
+  }
+  if (has_topology) return out;
   for (const Device& d : devices_)
     if (!d.disabled && (d.any || d.hosts.contains(node))) out.push_back({0, {d.id}});
   return out;

@@ -116,6 +116,17 @@ TEST(Fencing, TopologyLevelsAndHostLists) {
   EXPECT_FALSE(paths.possible("b", {"p1", "p2"}));
 }
 
+TEST(Fencing, ALevelWithAnotherNodesDeviceDoesNotCount) {
+  const FencingPaths paths(parse(
+      R"(<cib><configuration><nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>
+         <primitive id="ipmi" class="stonith" type="x"><instance_attributes id="i">
+         <nvpair id="i1" name="pcmk_host_list" value="a"/></instance_attributes></primitive></resources>
+         <fencing-topology><fencing-level id="1" target-pattern=".*" index="1" devices="ipmi"/>
+         </fencing-topology></configuration></cib>)"));
+  EXPECT_TRUE(paths.possible("a", {}));
+  EXPECT_FALSE(paths.possible("b", {}));
+}
+
 // -- Surveys
 
 using Loss = std::set<std::string>;

@@ -4,6 +4,8 @@
 
 #include <cstring>
 
+#include "stonith/devices/reach.h"
+
 namespace systole::stonith {
 namespace {
 
@@ -181,11 +183,18 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
   spec.environment = environment();
   spec.urgent = true;
   spec.input = "action=" + called_for(device, action) + "\n";
-  for (const auto& [name, value] : device.parameters) spec.input += fmt::format("{}={}\n", name, value);
+  const auto is_outlet = [](const std::string& name) { return name == "plug" || name == "port"; };
+  auto parameters = device.parameters;
+  std::erase_if(parameters, [&](const auto& parameter) {
+    return is_outlet(parameter.first) && (parameter.second.empty() || parameter.second == "dynamic");
+  });
+  for (const auto& [name, value] : parameters) spec.input += fmt::format("{}={}\n", name, value);
   if (target.empty()) return spec;
   spec.input += "nodename=" + target + "\n";
   const std::string argument = host_argument(device, facts);
-  if (!argument.empty() && device.parameters.count(argument) == 0) {
+  // Agents take plug and port for one option, so a second line would override the configured outlet.
+  const bool configured = is_outlet(argument) ? !fixed_outlet(device).empty() : parameters.contains(argument);
+  if (!argument.empty() && !configured) {
     spec.input += argument + "=" + device.port_of(target) + "\n";
   }
   return spec;

@@ -18,25 +18,6 @@ std::optional<Milliseconds> configured_time(const Device& device, const std::str
 
 }  // namespace
 
-bool can_reach(const Device& device, const Lists& lists, const std::string& target) {
-  switch (device.host_check) {
-    case HostCheck::kStaticList:
-      return device.names_host(target);
-    case HostCheck::kNone:
-    case HostCheck::kStatus:
-      return true;
-    case HostCheck::kDefault:
-      if (device.lists_hosts()) return device.names_host(target);
-      break;
-    case HostCheck::kDynamicList:
-      break;
-  }
-  // A device that has not said, or names nobody, is not ruled out: what it claims is read back.
-  const auto list = lists.find(device.id);
-  if (list == lists.end() || list->second.empty()) return true;
-  return list->second.count(device.port_of(target)) != 0 || list->second.count(target) != 0;
-}
-
 std::vector<std::vector<std::string>> plan_levels(const Registry& registry, const Lists& lists,
                                                   const std::string& target, const std::string& action) {
   std::vector<std::vector<std::string>> levels;
@@ -46,11 +27,21 @@ std::vector<std::vector<std::string>> plan_levels(const Registry& registry, cons
     index = level.index;
     levels.back().insert(levels.back().end(), level.devices.begin(), level.devices.end());
   }
-  if (!levels.empty()) return levels;
+  const auto reaches = [&](const Device& device) {
+    return why_out_of_reach(registry, lists, device, {}, target).empty();
+  };
+  if (!levels.empty()) {
+    std::erase_if(levels, [&](const std::vector<std::string>& level) {
+      return std::ranges::any_of(level, [&](const std::string& id) {
+        return registry.devices.contains(id) && !reaches(registry.devices.at(id));
+      });
+    });
+    return levels;
+  }
   std::vector<const Device*> able;
   std::vector<std::string> unfencing;
   for (const auto& [id, device] : registry.devices) {
-    if (!device.defect.empty() || !can_reach(device, lists, target)) continue;
+    if (!device.defect.empty() || !reaches(device)) continue;
     able.push_back(&device);
     if (device.unfences) unfencing.push_back(id);
   }
@@ -267,11 +258,10 @@ void Shot::use(const Device& device, Next next) {
 }
 
 void Shot::use_informed(const Device& device, Next next) {
-  // Topology says whose it is.
-  if (registry_.topology_of(request_.target).empty()) {
-    const std::string why = unassigned(device, world_.runner->known_facts(device));
-    if (!why.empty()) return next(false, why);
-  }
+  // The levels may have been planned before the agent's metadata was known.
+  const std::string unfit =
+      why_out_of_reach(registry_, {}, device, world_.runner->known_facts(device), request_.target);
+  if (!unfit.empty()) return next(false, unfit);
   check_host(device, [this, &device, next](bool reaches, const std::string& why) {
     if (!reaches) return next(false, why);
     wait_delay(device, [this, &device, next](bool, const std::string&) {

@@ -13,16 +13,15 @@
 #include <memory>
 
 #include "stonith/device_runner.h"
+#include "stonith/devices/reach.h"
 #include "stonith/fencer.h"
 
 namespace systole::stonith {
 
 // Devices of each level to try, in order. `lists` are the names that devices themselves gave (host check
-// dynamic-list), by device. Pure.
-using Lists = std::map<std::string, std::set<std::string>>;
+// dynamic-list), by device. A level with a device that cannot fence `target` is left out. Pure.
 std::vector<std::vector<std::string>> plan_levels(const Registry& registry, const Lists& lists,
                                                   const std::string& target, const std::string& action);
-bool can_reach(const Device& device, const Lists& lists, const std::string& target);
 // What an attempt may need beyond the time that is shared out: delays of the request and its devices, and
 // times that somebody configured for the action.
 Milliseconds time_on_top(const Registry& registry, const Lists& lists, const Request& request);
