@@ -47,10 +47,16 @@ struct LinkOptions {
 struct TotemOptions {
   std::string cluster_name;
   std::uint64_t config_version = 0;
+  // Without `token` in the file: Corosync's default for three nodes, which outlasts a pause of 3 s.
+  static constexpr Milliseconds kDefaultToken{3650};
+  // Retransmissions and link heartbeats then keep the pace of a 1 s token, which older daemons default to.
+  static constexpr Milliseconds kDefaultPace{1000};
   Milliseconds token{1000};
+  bool token_is_default = false;
+  Milliseconds pace() const { return token_is_default ? kDefaultPace : token; }
   Milliseconds token_coefficient{0};
   unsigned token_retransmits_before_loss_const = 4;
-  std::optional<Milliseconds> token_retransmit;  // Default: token / (retransmits + 0.2).
+  std::optional<Milliseconds> token_retransmit;  // Default: pace() / (retransmits + 0.2).
   Milliseconds hold{180};
   Milliseconds join{50};
   std::optional<Milliseconds> consensus;  // Default: 1.2 * token. An upper bound only.

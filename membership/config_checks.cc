@@ -88,6 +88,8 @@ Result<void> ConfigParser::check_nodes() {
 
 Result<void> ConfigParser::check_totem() {
   if (config_.totem.transport == "udp" && !ip_version_given_) config_.totem.ip_version = "ipv4";
+  config_.totem.token_is_default = !token_given_;
+  if (!token_given_) config_.totem.token = TotemOptions::kDefaultToken;
   const TotemOptions& t = config_.totem;
   if (t.consensus && *t.consensus < t.join) {
     return fail(Errc::kInvalidConfig,

@@ -36,7 +36,10 @@ Result<void> ConfigParser::totem(const Line& line) {
     return {};
   }
   if (key == "config_version") return set_number(line, t.config_version, 0, UINT64_MAX);
-  if (key == "token") return set_ms(line, t.token, 100, kHour);
+  if (key == "token") {
+    token_given_ = true;
+    return set_ms(line, t.token, 100, kHour);
+  }
   if (key == "token_coefficient") return set_ms(line, t.token_coefficient, 0, kHour);
   if (key == "token_retransmits_before_loss_const") {
     return set_number(line, t.token_retransmits_before_loss_const, 1, 1000);

@@ -115,7 +115,7 @@ class ConfigParser {
   std::map<unsigned, unsigned> group_lines_;  // By link: where it names a group.
   std::optional<bool> to_logfile_, to_stderr_, to_syslog_;
   std::string logfile_;
-  bool ip_version_given_ = false;
+  bool ip_version_given_ = false, token_given_ = false;
   bool ids_from_addresses_ = false, clear_high_bit_ = false;
   unsigned two_node_line_ = 0, tie_breaker_line_ = 0;
   std::optional<DeviceSection> device_;

@@ -27,8 +27,8 @@ const char* name_of(Transport transport) {
 
 PathTimes path_times(const ClusterConfig& config, unsigned link) {
   const LinkOptions options = config.link(link);
-  const Duration token = config.totem.token;
-  const Duration usual = config.links() > 1 ? std::max<Duration>(token / 10, Milliseconds(10)) : token;
+  const Duration pace = config.totem.pace();
+  const Duration usual = config.links() > 1 ? std::max<Duration>(pace / 10, Milliseconds(10)) : pace;
   PathTimes times;
   times.interval = options.ping_interval  ? Duration(*options.ping_interval)
                    : options.ping_timeout ? std::min<Duration>(usual, *options.ping_timeout / 3)

@@ -26,13 +26,14 @@ RingParameters ring_parameters(const ClusterConfig& config) {
   for (const ConfiguredNode& node : config.nodes) p.nodes.push_back(node.id);
   const auto beyond_two = static_cast<std::int64_t>(config.nodes.size() > 2 ? config.nodes.size() - 2 : 0);
   p.token = t.token + t.token_coefficient * beyond_two;
+  const Duration pace = t.pace() + t.token_coefficient * beyond_two;
   p.token_retransmit = t.token_retransmit
                            ? Duration(*t.token_retransmit)
-                           : Duration(p.token * 10 / (10 * t.token_retransmits_before_loss_const + 2));
-  p.hold = std::min<Duration>(t.hold, p.token / 4);
+                           : Duration(pace * 10 / (10 * t.token_retransmits_before_loss_const + 2));
+  p.hold = std::min<Duration>(t.hold, pace / 4);
   p.join = t.join;
   p.consensus = t.consensus ? Duration(*t.consensus) : p.token * 6 / 5;
-  p.heartbeat = std::min<Duration>(t.merge, p.token / 4);
+  p.heartbeat = std::min<Duration>(t.merge, pace / 4);
   p.fail_recv_const = t.fail_recv_const;
   p.seqno_unchanged_const = t.seqno_unchanged_const;
   p.window_size = t.window_size;

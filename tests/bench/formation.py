@@ -1,7 +1,7 @@
 """./dev bench ring, second part: how long rings take to form and to lose a member, by their number of nodes.
 
-In namespaces with real processes as far as the machine carries it, beside Debian's corosync where that is installed, each
-with its own default timers; beyond in the simulator, whose time is the protocol's own: nothing waits for a processor there.
+In namespaces with real processes as far as the machine carries it, beside Debian's corosync where that is installed: ours
+with a token of 1 s, corosync with its default timers. Beyond that in the simulator, where nothing waits for a processor.
 Each figure stands beside its target. Last, how fast the simulator is.
 """
 import json

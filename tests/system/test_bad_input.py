@@ -122,7 +122,7 @@ def files(suite):
 
 
 def network(suite):
-    with suite.laboratory(3) as lab:
+    with suite.laboratory(3, token=1000) as lab:
         cluster = Cluster(lab)
         cluster.wait_online(*lab.names)
         ring = lambda: re.search(r"Ring ID:\s+(\S+)", lab.exec("n1", "corosync-quorumtool", "-s").stdout)
@@ -205,7 +205,7 @@ def wrong_clock(suite, lab, cluster, others):
 
 
 def neighbours(suite):
-    with suite.laboratory(4, start=False) as lab:
+    with suite.laboratory(4, token=1000, start=False) as lab:
         cluster, others = Cluster(lab), lab.names[:3]
         for node in others:
             lab.start(node)

@@ -130,7 +130,7 @@ def write_key(lab, node, key):
 
 
 def keys(suite):
-    with suite.laboratory(3) as lab:
+    with suite.laboratory(3, token=1000) as lab:
         cluster = Cluster(lab)
         cluster.wait_online(*lab.names)
         before = counters(lab)
@@ -207,7 +207,7 @@ SILENT = "import socket, time; s = socket.socket(2, 2); s.bind(('10.77.0.1', 53)
 
 
 def silent_dns(suite):
-    with suite.laboratory(3) as lab:
+    with suite.laboratory(3, token=1000) as lab:
         if lab.loopback:
             return suite.skip("names that DNS does not tell", "it needs namespaces")
         cluster = Cluster(lab)

@@ -31,7 +31,7 @@ def corosync_tools(suite, lab):
     with suite.step("corosync-cmapctl has the file's keys, the timers in use and the members"):
         found = keys(lab, "n2")
         for key, value in {"nodelist.local_node_pos": ("u32", "1"), "nodelist.node.2.name": ("str", "n3"),
-                           "runtime.members.3.status": ("str", "joined"), "runtime.config.totem.token": ("u32", "1000"),
+                           "runtime.members.3.status": ("str", "joined"), "runtime.config.totem.token": ("u32", "3650"),
                            "totem.interface.1.mcastport": ("u16", "5406"), "runtime.votequorum.this_node_id": ("u32", "2"),
                            }.items():
             expect(found.get(key) == value, f"{key} is {found.get(key)}, not {value}")
