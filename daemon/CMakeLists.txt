@@ -1,8 +1,10 @@
 component(daemon_parts
-  SOURCES config_reader.cc folders.cc host.cc identity.cc last_word.cc privileges.cc startup.cc worker_scheduler.cc
-  TESTS config_reader_test.cc folders_test.cc identity_test.cc last_word_test.cc privileges_test.cc startup_test.cc worker_scheduler_test.cc
+  SOURCES agent_environment.cc config_reader.cc folders.cc host.cc identity.cc last_word.cc privileges.cc
+          service_notifier.cc startup.cc worker_scheduler.cc
+  TESTS agent_environment_test.cc config_reader_test.cc folders_test.cc identity_test.cc last_word_test.cc privileges_test.cc
+        service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
   USES qdevice controller ipc stonith lrmd pengine cib membership base)
 
 # systoled wires the modules to real ports, and does nothing else.
 program(systoled SOURCES systoled_main.cc USES daemon_parts membership_corosync)
-add_dependencies(systoled systole-execd)
+add_dependencies(systoled systole-execd systole-unit)

@@ -19,12 +19,14 @@
 #include "controller/node.h"
 #include "controller/results.h"
 #include "controller/service.h"
+#include "daemon/agent_environment.h"
 #include "daemon/config_reader.h"
 #include "daemon/folders.h"
 #include "daemon/host.h"
 #include "daemon/identity.h"
 #include "daemon/last_word.h"
 #include "daemon/privileges.h"
+#include "daemon/service_notifier.h"
 #include "daemon/startup.h"
 #include "daemon/worker_scheduler.h"
 #include "ipc/server.h"
@@ -43,6 +45,11 @@
 namespace systole::daemon {
 namespace {
 
+static_assert(std::string_view(lrmd::kAgentFeatureSet) ==
+              controller::feature_set(membership::kLevels.newest));
+
+constexpr Duration kStatusInterval = Seconds(1);
+
 int complain(const Error& error) {
   std::fprintf(stderr, "systoled: %s\n", error.message.c_str());
   return exit_code(error.code);
@@ -55,12 +62,15 @@ Level level_of(const membership::ClusterConfig& config) {
 // Everything that runs, in the order in which it is made; destroyed in reverse.
 class Daemon {
  public:
-  Daemon(Paths paths, Setup setup, Logger log, lrmd::HelperHandle helper, std::unique_ptr<Files> files)
+  Daemon(Paths paths, Setup setup, Logger log, lrmd::HelperHandle helper, std::unique_ptr<Files> files,
+         ServiceNotifier notifier)
       : paths_(std::move(paths)),
         setup_(std::move(setup)),
         files_(std::move(files)),
         random_(system_random()),
-        log_(std::move(log)) {
+        log_(std::move(log)),
+        notifier_(std::move(notifier)),
+        agent_environment_(paths_, process_environment(), log_.named("lrmd")) {
     processes_ = std::make_unique<lrmd::RemoteProcesses>(runtime_, helper, [this] {
       log_.critical(
           "the process helper is gone: this node can neither start nor stop anything and ends itself");
@@ -80,12 +90,16 @@ class Daemon {
   Result<void> start_api();
   void on_signal(int signal);
   void watch_signals();
+  void notify_systemd();
+  void keep_systemd_informed();
 
   Paths paths_;
   Setup setup_;
   std::unique_ptr<Files> files_;
   std::unique_ptr<Random> random_;
   Logger log_;
+  ServiceNotifier notifier_;
+  AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
   std::unique_ptr<lrmd::RemoteProcesses> processes_;
   std::unique_ptr<membership::RingThread> ring_;
@@ -241,6 +255,7 @@ void Daemon::start_node() {
   };
   const Ports ports = parts.ports;
   node_ = std::make_unique<controller::Node>(std::move(parts));
+  node_->executor().inherit([this] { return agent_environment_.current(); });
   service_ = std::make_unique<controller::Service>(
       ports, log_.named("ipc"), *node_,
       [this](std::uint64_t to, const ipc::Response& response) { server_->send(to, response); });
@@ -273,6 +288,20 @@ void Daemon::on_signal(int signal) {
     return;
   }
   node_->shutdown();
+  notify_systemd();
+}
+
+void Daemon::notify_systemd() {
+  const controller::NodeStatus status = node_->status();
+  notifier_.update({.stopping = status.shutting_down,
+                    .members = node_->view().members.size(),
+                    .quorate = node_->quorum().quorate,
+                    .dc = status.dc});
+}
+
+void Daemon::keep_systemd_informed() {
+  notify_systemd();
+  runtime_.timers().after(kStatusInterval, [this] { keep_systemd_informed(); });
 }
 
 void Daemon::watch_signals() {
@@ -287,6 +316,8 @@ int Daemon::run() {
   signals_ = std::make_unique<boost::asio::signal_set>(
       *static_cast<boost::asio::io_context*>(runtime_.io_context()), SIGTERM, SIGINT, SIGHUP);
   watch_signals();
+  // From the event loop: the local API answers by then.
+  if (notifier_.enabled()) runtime_.timers().post([this] { keep_systemd_informed(); });
   runtime_.run();
   signals_.reset();
   service_.reset();
@@ -334,6 +365,7 @@ Result<void> drop_privileges(Files& files, const Paths& paths, const Setup& setu
 
 int start(const std::string& helper_program, const std::string& user) {
   const Paths paths = paths_from_environment();
+  ServiceNotifier notifier = ServiceNotifier::take_from_environment();
   // Before anything is done to the folders: they are the running daemon's. And while this process may look at
   // the socket of one that ran as another user.
   if (auto room = ipc::make_room(paths.socket()); !room) return complain(room.error());
@@ -354,7 +386,7 @@ int start(const std::string& helper_program, const std::string& user) {
   (*writer)->start();
   ::umask(0027);
   std::signal(SIGPIPE, SIG_IGN);
-  Daemon daemon(paths, std::move(*setup), std::move(log), *helper, std::move(files));
+  Daemon daemon(paths, std::move(*setup), std::move(log), *helper, std::move(files), std::move(notifier));
   if (const auto started = daemon.start(); !started) return complain(started.error());
   return daemon.run();
 }

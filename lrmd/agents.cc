@@ -1,9 +1,11 @@
 // Agents: their names, where their programs are, and what is installed.
 #include "lrmd/agents.h"
 
+#include <algorithm>
 #include <set>
 
 #include "lrmd/executor.h"
+#include "lrmd/systemd/unit_files.h"
 
 namespace systole::lrmd {
 namespace {
@@ -63,22 +65,58 @@ void add_directories(const std::string& directory, Files& files, std::set<std::s
 
 std::vector<std::string> sorted(const std::set<std::string>& names) { return {names.begin(), names.end()}; }
 
+// Debian's and Red Hat's shell libraries hand an init script's action over to systemctl.
+bool redirects_to_systemd(const std::string& script, Files& files) {
+  const auto content = files.read(script);
+  if (!content) return false;
+  const std::string_view text = as_text(*content);
+  return std::ranges::any_of(
+      std::initializer_list<const char*>{"/lib/lsb/init-functions", "/lib/init/init-d-script",
+                                         "/init.d/functions"},
+      [&](const char* library) { return text.find(library) != std::string_view::npos; });
+}
+
+// Whether the unit exists is left to systemd: one whose file was removed may still be active.
+Result<std::string> find_unit_program(const AgentId& agent, const Paths& paths, Files& files) {
+  if (!systemd_is_running(files))
+    return fail(Errc::kNotFound, "{} cannot be run: systemd is not running on this node", to_string(agent));
+  const std::string unit = unit_name(agent.type);
+  if (!is_unit_name(unit)) {
+    return fail(Errc::kInvalidArgument, "{} does not name a unit (examples: nginx, getty@tty1, srv.mount)",
+                to_string(agent));
+  }
+  if (unit == kClusterUnit)
+    return fail(Errc::kInvalidArgument, "{} is the cluster itself and cannot be its resource",
+                to_string(agent));
+  std::string program = unit_program(paths);
+  if (is_program(program, files)) return program;
+  return fail(Errc::kNotFound, "{} cannot be run: {} is not installed", to_string(agent), program);
+}
+
 }  // namespace
 
+std::string unit_program(const Paths& paths) { return paths.tools + "/systole-unit"; }
+
+AgentId resolve_class(AgentId agent, const Paths& paths, Files& files) {
+  if (agent.agent_class != "service") return agent;
+  const std::string script = paths.lsb + "/" + agent.type;
+  const bool unit = systemd_is_running(files) && has_native_unit(unit_name(agent.type), files) &&
+                    (!is_program(script, files) || redirects_to_systemd(script, files));
+  agent.agent_class = unit ? "systemd" : "lsb";
+  return agent;
+}
+
 Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& files) {
+  if (agent.agent_class == "systemd") return find_unit_program(agent, paths, files);
   if (!is_plain_name(agent.type) || (agent.agent_class == "ocf" && !is_plain_name(agent.provider))) {
     return fail(Errc::kInvalidArgument, "{} is not a valid agent name", to_string(agent));
   }
-  if (agent.agent_class == "systemd") {
-    return fail(Errc::kUnsupported,
-                "{}: units of systemd are not supported on this node; use an ocf or lsb agent",
-                to_string(agent));
-  }
   const auto places = places_of(agent, paths);
   if (places.empty()) {
-    return fail(Errc::kUnsupported,
-                "{}: there is no agent class \"{}\"; known are ocf, lsb, heartbeat, service",
-                to_string(agent), agent.agent_class);
+    return fail(
+        Errc::kNotFound,
+        "{} cannot be run: class \"{}\" is not supported; use ocf, systemd, service, lsb or heartbeat",
+        to_string(agent), agent.agent_class);
   }
   for (const auto& place : places) {
     if (is_program(place, files)) return place;
@@ -125,7 +163,9 @@ std::vector<std::string> installed_classes(const Paths& paths, Files& files) {
   if (files.status(paths.heartbeat)) classes.push_back("heartbeat");
   if (scripts) classes.push_back("lsb");
   classes.push_back("ocf");
-  if (scripts) classes.push_back("service");
+  const bool units = systemd_is_running(files);
+  if (scripts || units) classes.push_back("service");
+  if (units) classes.push_back("systemd");
   return classes;
 }
 
@@ -153,6 +193,9 @@ std::vector<std::string> installed_types(const std::string& agent_class, const s
     add_programs(paths.lsb, files, names);
   } else if (agent_class == "heartbeat") {
     add_programs(paths.heartbeat, files, names);
+  }
+  if ((agent_class == "systemd" || agent_class == "service") && systemd_is_running(files)) {
+    for (std::string& unit : installed_units(files)) names.insert(std::move(unit));
   }
   return sorted(names);
 }

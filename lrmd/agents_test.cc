@@ -1,6 +1,7 @@
 // Agents' names, places and lists, over real folders.
 #include "lrmd/agents.h"
 
+#include "lrmd/systemd/test_files.h"
 #include "lrmd/test_world.h"
 
 namespace systole::lrmd {
@@ -67,8 +68,9 @@ TEST_F(Agents, WhatIsMissingIsSaidWithThePlacesLookedAt) {
   EXPECT_NE(missing.error().message.find(paths.own_agents + "/heartbeat/Nope"), std::string::npos);
   world.write("init.d/plain", "text", 0644);
   EXPECT_EQ(find_agent({"lsb", "", "plain"}, paths, *world.files).error().code, Errc::kNotFound);
-  EXPECT_EQ(find_agent({"systemd", "", "nginx"}, paths, *world.files).error().code, Errc::kUnsupported);
-  EXPECT_EQ(find_agent({"upstart", "", "nginx"}, paths, *world.files).error().code, Errc::kUnsupported);
+  paths.tools = world.dir;  // Without systole-unit, whether or not this host runs systemd.
+  EXPECT_EQ(find_agent({"systemd", "", "nginx"}, paths, *world.files).error().code, Errc::kNotFound);
+  EXPECT_EQ(find_agent({"upstart", "", "nginx"}, paths, *world.files).error().code, Errc::kNotFound);
   EXPECT_EQ(find_agent({"lsb", "", "../../bin/sh"}, paths, *world.files).error().code,
             Errc::kInvalidArgument);
 }
@@ -80,10 +82,11 @@ TEST_F(Agents, ListsShowProgramsOnly) {
   world.script("own/heartbeat/Extra", "exit 0\n");
   world.script("init.d/nginx", "exit 0\n");
   world.write("init.d/README", "text", 0755);
-  EXPECT_EQ(installed_classes(paths, *world.files), (Names{"lsb", "ocf", "service"}));
+  PrivateSystemdFiles files(world);
+  EXPECT_EQ(installed_classes(paths, files), (Names{"lsb", "ocf", "service"}));
   EXPECT_EQ(installed_types("ocf", "heartbeat", paths, *world.files), (Names{"Dummy", "Extra"}));
   EXPECT_EQ(installed_types("lsb", "", paths, *world.files), Names{"nginx"});
-  EXPECT_EQ(installed_types("service", "", paths, *world.files), Names{"nginx"});
+  EXPECT_EQ(installed_types("service", "", paths, files), Names{"nginx"});
   EXPECT_EQ(installed_types("heartbeat", "", paths, *world.files), Names{});
   EXPECT_EQ(installed_types("ocf", "../..", paths, *world.files), Names{});
   EXPECT_EQ(installed_providers("lsb", paths, *world.files), Names{});

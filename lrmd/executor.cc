@@ -6,9 +6,12 @@
 #include <optional>
 
 #include "base/mutation.h"
+#include "lrmd/agent_log.h"
 #include "lrmd/agents.h"
 #include "lrmd/invocation.h"
 #include "lrmd/metadata.h"
+#include "lrmd/systemd/unit_files.h"
+#include "lrmd/systemd/unit_watch.h"
 
 namespace systole::lrmd {
 namespace {
@@ -34,6 +37,8 @@ struct Job {
   int last_rc = 0;
   OpStatus last_status{};
   WallTime changed_at{};
+  bool alarmed = false;  // Its next run is due to a signal from systemd.
+  AgentLog output;
 };
 using JobPtr = std::shared_ptr<Job>;
 using RecurringKey = std::pair<std::string, std::int64_t>;  // Task, interval in ms.
@@ -53,7 +58,12 @@ struct Resource {
 
 struct Executor::State {
   State(Ports p, Logger l, Paths pa, std::string name)
-      : ports(p), log(std::move(l)), paths(std::move(pa)), node(std::move(name)), metadata(p, paths, node) {}
+      : ports(p),
+        log(std::move(l)),
+        paths(std::move(pa)),
+        node(std::move(name)),
+        metadata(p, paths, node),
+        units(p, log, unit_program(paths)) {}
 
   void enqueue(const std::string& name, const JobPtr& job);
   void start_next(const std::string& name);
@@ -66,6 +76,7 @@ struct Executor::State {
   void finish(const std::string& name, std::optional<OpResult> result);
   void deliver(const JobPtr& job, OpResult result);
   void schedule_again(const std::string& name, const JobPtr& job);
+  void watch_unit(const std::string& name, const JobPtr& job);
   void drop(const JobPtr& job);
   void hurry(const std::string& name);
   static bool changes(const JobPtr& job) { return !job->recurring && job->op.task != "monitor"; }
@@ -80,6 +91,8 @@ struct Executor::State {
   Paths paths;
   std::string node;
   MetadataCache metadata;
+  UnitWatch units;
+  std::function<Environment()> inherited = [] { return Environment(); };
   std::map<std::string, Resource> resources;
   int last_call = 0;
   std::size_t in_flight = 0;
@@ -100,12 +113,15 @@ Executor::~Executor() {
   }
 }
 
+void Executor::inherit(std::function<Environment()> source) { state_->inherited = std::move(source); }
+
 int Executor::execute(Operation operation, Report report) {
   State& s = *state_;
   auto job = std::make_shared<Job>();
   job->call_id = ++s.last_call;
   job->recurring = operation.interval > Milliseconds::zero();
   job->op = std::move(operation);
+  job->op.agent = resolve_class(job->op.agent, s.paths, *s.ports.files);
   job->report = std::move(report);
   const std::string name = job->op.resource;
   Resource& resource = s.resources[name];
@@ -225,6 +241,7 @@ std::vector<std::string> Executor::types(const std::string& agent_class, const s
 void Executor::State::drop(const JobPtr& job) {
   job->cancelled = true;
   job->report = nullptr;
+  units.remove(job->call_id);
   ports.timers->cancel(job->timer);
   job->timer = 0;
 }
@@ -278,10 +295,10 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   job->run_at = ports.clock->wall();
   const auto program = find_agent(job->op.agent, paths, *ports.files);
   if (!program) return fail_to_begin(name, job, program.error());
-  auto spec = invocation(job->op, *program, paths, node);
+  auto spec = invocation(job->op, *program, paths, node, inherited());
   if (!spec) return fail_to_begin(name, job, spec.error());
   // The DC waits for its first result, and limits itself how many it asks for at once.
-  spec->urgent = !job->reported;
+  spec->urgent = std::exchange(job->alarmed, false) || !job->reported;
   // A mount that hangs in the kernel can still succeed after SIGKILL, and after a stop that found nothing. A
   // stop that hangs is told at once: its node is to be fenced.
   spec->until_gone = brings_up(job);
@@ -357,22 +374,7 @@ void Executor::State::limit_wait(const std::string& name, const JobPtr& job) {
 }
 
 void Executor::State::fail_to_begin(const std::string& name, const JobPtr& job, const Error& error) {
-  OpResult result;
-  result.exit_reason = error.message;
-  switch (error.code) {
-    case Errc::kNotFound:
-      result.rc = ocf::kNotInstalled;
-      result.status = OpStatus::kNotInstalled;
-      break;
-    case Errc::kUnsupported:
-      result.rc = ocf::kUnimplemented;
-      result.status = OpStatus::kNotSupported;
-      break;
-    default:
-      result.rc = ocf::kInvalidArgs;
-      result.status = OpStatus::kInvalid;
-  }
-  ports.timers->post([this, guard = alive, name, job, result = std::move(result)] {
+  ports.timers->post([this, guard = alive, name, job, result = not_executed(error)] {
     if (*guard) finish(name, result);
   });
 }
@@ -391,6 +393,7 @@ void Executor::State::ended(const std::string& name, const ProcessResult& proces
   OpResult result;
   judge(job->op, process, resource.timed_out, result);
   result.queue_time = process.waited;
+  if (!job->cancelled) job->output.record(log, job->op, process, result, ports.clock->now());
   finish(name, std::move(result));
 }
 
@@ -435,6 +438,21 @@ void Executor::State::schedule_again(const std::string& name, const JobPtr& job)
   const Time next = job->started + job->op.interval;
   job->timer = ports.timers->after(next - ports.clock->now(), [this, name, job] {
     job->timer = 0;
+    enqueue(name, job);
+  });
+  if (job->op.agent.agent_class == "systemd") watch_unit(name, job);
+}
+
+// While a unit's monitor finds it active, the unit's end brings the next run forward.
+void Executor::State::watch_unit(const std::string& name, const JobPtr& job) {
+  if (job->last_status != OpStatus::kDone || job->last_rc != ocf::kOk) return units.remove(job->call_id);
+  units.add(job->call_id, unit_name(job->op.agent.type), [this, name, job] {
+    // A run that is queued or under way sees it, or else renews the watch.
+    if (job->timer == 0) return;
+    log.info("systemd reports that {} is no longer active; checking {} now", unit_name(job->op.agent.type),
+             name);
+    ports.timers->cancel(std::exchange(job->timer, 0));
+    job->alarmed = true;
     enqueue(name, job);
   });
 }

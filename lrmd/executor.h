@@ -9,6 +9,8 @@
 // Repeated runs of recurring operations wait while too many processes begin on this node, so that they do not
 // all begin at once; one that ran out of time by that is tried again, unreported. All else begins at once.
 //
+// A monitor of a systemd unit also runs as soon as systemd signals that the unit is no longer active.
+//
 // Sources: OCF Resource Agent API 1.1; LSB core, "Init script actions".
 #pragma once
 
@@ -21,6 +23,7 @@
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/ports.h"
+#include "lrmd/environment.h"
 
 namespace systole::lrmd {
 
@@ -77,6 +80,7 @@ struct OpResult {
   Duration exec_time{}, queue_time{};
   Duration starved{};  // See ProcessResult.
   std::string transition_key;
+  bool executed = true;  // False: the agent could not be run, so the result says nothing about the resource.
 };
 
 class Executor {
@@ -84,6 +88,9 @@ class Executor {
   using Report = std::function<void(const OpResult&)>;
   Executor(Ports ports, Logger log, Paths paths, std::string node_name);
   ~Executor();
+
+  // Agents inherit what `source` returns when they start; see common_environment(). Default: nothing.
+  void inherit(std::function<Environment()> source);
 
   // `report` is called on the main loop: once, or for a recurring operation at its first result and at every
   // change. A second recurring operation with the same (resource, task, interval) replaces the first.
@@ -120,7 +127,7 @@ class Executor {
 };
 
 // Where an agent's program is, or kNotFound listing where it was looked for. ocf:heartbeat:IPaddr and IPaddr2
-// are answered by our own where resource-agents has none.
+// are answered by our own where resource-agents has none. A class that cannot be run here is kNotFound too.
 Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& files);
 
 // "ocf:heartbeat:IPaddr2", "ocf::heartbeat:IPaddr2", "lsb:httpd", "stonith:fence_ipmilan". kInvalidArgument.

@@ -96,10 +96,63 @@ TEST_F(ExecutorTest, AMissingAgentIsNotInstalledAndSaysWhereItWasLookedFor) {
   EXPECT_EQ(result.status, OpStatus::kNotInstalled);
   EXPECT_NE(result.exit_reason.find("/resource.d/test/Absent"), std::string::npos);
   Operation op = operation("x", "start");
-  op.agent = {"systemd", "", "nginx"};
-  EXPECT_EQ(run(op).status, OpStatus::kNotSupported);
+  for (const char* agent_class : {"upstart", "nagios", "unknown"}) {
+    op.agent = {agent_class, "", "nginx"};
+    const auto unknown = run(op);
+    EXPECT_EQ(unknown.status, OpStatus::kNotInstalled) << agent_class;
+    EXPECT_EQ(unknown.rc, ocf::kNotInstalled);
+    EXPECT_FALSE(unknown.executed);
+  }
   op.agent = {"ocf", "test", "../../../bin/sh"};
   EXPECT_EQ(run(op).status, OpStatus::kInvalid);
+}
+
+TEST_F(ExecutorTest, ParametersThatCannotBePassedAreNotConfigured) {
+  agent("A", "exit 0\n");
+  Operation one = operation("A", "monitor"), many = one, meta = one;
+  one.parameters["fake"] = std::string(140'000, 'x');
+  for (int i = 0; i < 70; ++i) many.parameters[fmt::format("p{}", i)] = std::string(100'000, 'x');
+  meta.meta["CRM_meta_note"] = std::string(140'000, 'x');
+  for (const Operation& op : {one, many, meta}) {
+    const auto result = run(op);
+    EXPECT_EQ(result.rc, ocf::kNotConfigured);
+    EXPECT_EQ(result.status, OpStatus::kInvalid);
+    EXPECT_FALSE(result.executed);
+  }
+  one.parameters["fake"].resize((128 << 10) - sizeof "OCF_RESKEY_fake=");
+  EXPECT_EQ(run(one).rc, ocf::kOk) << "the longest value that Linux takes";
+}
+
+TEST_F(ExecutorTest, AStopIsRunWithoutMetaAttributesThatCannotBePassed) {
+  agent("A", "echo $OCF_RESKEY_CRM_meta_clone\n");
+  Operation op = operation("A", "stop");
+  op.meta = {{"CRM_meta_clone", "1"}, {"CRM_meta_note", std::string(140'000, 'x')}};
+  for (int i = 0; i < 70; ++i) op.meta[fmt::format("CRM_meta_a{}", i)] = std::string(100'000, 'x');
+  const auto result = run(op);
+  EXPECT_EQ(result.rc, ocf::kOk);
+  EXPECT_EQ(result.output, "1\n");
+}
+
+TEST_F(ExecutorTest, AProbeWithoutItsInterpreterIsNotInstalled) {
+  world.write("ocf/resource.d/test/Env", "#!/usr/bin/env no-such-interpreter\n");
+  world.write("ocf/resource.d/test/Denied", "#!" + world.write("plain", "", 0644) + "\n");
+  for (const char* type : {"Env", "Denied"}) {
+    const auto result = run(operation(type, "monitor"));
+    EXPECT_EQ(result.status, OpStatus::kNotInstalled) << type;
+    EXPECT_FALSE(result.executed) << type;
+  }
+  EXPECT_TRUE(run(operation("Env", "stop")).executed) << "127 may also come from the middle of a script";
+}
+
+TEST_F(ExecutorTest, AgentsInheritTheEnvironmentAndTheirErrorsAreLogged) {
+  std::vector<std::string> logged;
+  const Logger log([&](Level, std::string_view, std::string_view line) { logged.emplace_back(line); },
+                   "lrmd");
+  executor = std::make_unique<Executor>(world.ports(), log, paths, "n1");
+  executor->inherit([] { return Environment{{"SITE", "north"}, {"NOTIFY_SOCKET", "/run/x"}}; });
+  agent("A", "echo \"ERROR: $SITE$NOTIFY_SOCKET\" >&2; exit 1\n");
+  run(operation("A", "start"));
+  EXPECT_EQ(logged, std::vector<std::string>{"start of r, stderr: ERROR: north"});
 }
 
 TEST_F(ExecutorTest, AHangingAgentIsKilledWithItsChildrenBeforeTheNextOperationStarts) {

@@ -12,13 +12,19 @@ namespace systole::lrmd {
 // An agent's word on its standard error that says why it failed.
 inline constexpr std::string_view kReasonPrefix = "ocf-exit-reason:";
 
+// Exit statuses by which a shell, env(1) or systole-unit says that it could not run what it was asked to.
+inline constexpr int kExitCannotRun = 126, kExitNotFound = 127;
+
 // The process for an operation of the agent at `program`. Errors: kInvalidArgument (a parameter whose name or
 // value cannot stand in an environment), kUnsupported (the class has no such action).
 Result<ProcessSpec> invocation(const Operation& operation, const std::string& program, const Paths& paths,
-                               const std::string& node_name);
+                               const std::string& node_name, const Environment& inherited = {});
 // For "meta-data" of an ocf agent.
 ProcessSpec metadata_invocation(const AgentId& agent, const std::string& program, const Paths& paths,
                                 const std::string& node_name);
+
+// The result of an operation for which find_agent() or invocation() failed.
+OpResult not_executed(const Error& error);
 
 // Fills rc, status, exit_reason, output and times of `result` from how the process ended. `timed_out`: it was
 // killed by us because the operation's timeout had passed.

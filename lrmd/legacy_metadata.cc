@@ -62,7 +62,8 @@ std::map<std::string, std::string> init_info(std::string_view script) {
 }
 
 std::string document(std::string_view type, std::string_view long_text, std::string_view short_text,
-                     std::string_view parameters, std::string_view more_actions) {
+                     std::string_view parameters, std::string_view more_actions,
+                     std::string_view timeout = "15s", std::string_view interval = "15s") {
   return fmt::format(R"(<?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
 <resource-agent name="{0}" version="1.0">
@@ -71,15 +72,16 @@ std::string document(std::string_view type, std::string_view long_text, std::str
   <shortdesc lang="en">{2}</shortdesc>
   <parameters>{3}</parameters>
   <actions>
-    <action name="start" timeout="15s"/>
-    <action name="stop" timeout="15s"/>
-    <action name="status" timeout="15s"/>
-    <action name="monitor" timeout="15s" interval="15s"/>
+    <action name="start" timeout="{5}"/>
+    <action name="stop" timeout="{5}"/>
+    <action name="status" timeout="{5}"/>
+    <action name="monitor" timeout="{5}" interval="{6}"/>
     <action name="meta-data" timeout="5s"/>{4}
   </actions>
 </resource-agent>
 )",
-                     escaped(type), escaped(long_text), escaped(short_text), parameters, more_actions);
+                     escaped(type), escaped(long_text), escaped(short_text), parameters, more_actions,
+                     timeout, interval);
 }
 
 }  // namespace
@@ -96,6 +98,11 @@ std::string lsb_metadata(std::string_view type, std::string_view script) {
   return document(type, text, summary.empty() ? std::string(type) : summary, "", R"(
     <action name="restart" timeout="15s"/>
     <action name="force-reload" timeout="15s"/>)");
+}
+
+// The timeouts leave room for systemd's own, which are 90 s by default.
+std::string systemd_metadata(std::string_view type, std::string_view long_text, std::string_view short_text) {
+  return document(type, long_text, short_text, "", "", "100s", "60s");
 }
 
 std::string heartbeat_metadata(std::string_view type) {

@@ -9,5 +9,6 @@ namespace systole::lrmd {
 
 std::string lsb_metadata(std::string_view type, std::string_view script);
 std::string heartbeat_metadata(std::string_view type);
+std::string systemd_metadata(std::string_view type, std::string_view long_text, std::string_view short_text);
 
 }  // namespace systole::lrmd

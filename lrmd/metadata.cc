@@ -4,8 +4,10 @@
 #include <cstring>
 #include <pugixml.hpp>
 
+#include "lrmd/agents.h"
 #include "lrmd/invocation.h"
 #include "lrmd/legacy_metadata.h"
+#include "lrmd/systemd/unit_files.h"
 
 namespace systole::lrmd {
 
@@ -46,9 +48,11 @@ void MetadataCache::answer_later(Done done, Result<std::string> answer) {
   });
 }
 
-void MetadataCache::get(const AgentId& agent, Done done) {
+void MetadataCache::get(const AgentId& configured, Done done) {
+  const AgentId agent = resolve_class(configured, paths_, *ports_.files);
   const auto program = find_agent(agent, paths_, *ports_.files);
-  if (!program) return answer_later(std::move(done), fail(program.error()));
+  // An invalid name is an agent that does not exist, and is refused as such.
+  if (!program) return answer_later(std::move(done), fail(Error{Errc::kNotFound, program.error().message}));
   if (agent.agent_class != "ocf") return answer_later(std::move(done), read_legacy(agent, *program));
   ask(to_string(agent), *program, metadata_invocation(agent, *program, paths_, node_name_), std::move(done));
 }
@@ -71,6 +75,7 @@ void MetadataCache::ask(const std::string& name, const std::string& program, Pro
 }
 
 Result<std::string> MetadataCache::read_legacy(const AgentId& agent, const std::string& program) {
+  if (agent.agent_class == "systemd") return unit_metadata(agent.type, *ports_.files);
   if (agent.agent_class == "heartbeat") return heartbeat_metadata(agent.type);
   const auto script = ports_.files->read(program);
   if (!script) return fail(script.error());

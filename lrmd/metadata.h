@@ -10,7 +10,7 @@ class MetadataCache {
   using Done = std::function<void(Result<std::string>)>;
   MetadataCache(Ports ports, Paths paths, std::string node_name);
   ~MetadataCache();
-  void get(const AgentId& agent, Done done);
+  void get(const AgentId& configured, Done done);
   // The same for any program that answers `spec` with <resource-agent> XML; `name` is for messages.
   void ask(const std::string& name, const std::string& program, ProcessSpec spec, Done done);
 

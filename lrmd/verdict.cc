@@ -56,7 +56,16 @@ std::string last_line(std::string_view text) {
 void judge_exit(const Operation& op, const ProcessResult& process, OpResult& result) {
   result.status = OpStatus::kDone;
   const std::string& agent_class = op.agent.agent_class;
-  if (agent_class == "lsb" || agent_class == "service") {
+  const bool probe = is_status(op) && op.interval == Milliseconds::zero();
+  const bool ocf_codes = agent_class == "ocf" || agent_class == "systemd";
+  if (probe && ocf_codes && (process.code == kExitCannotRun || process.code == kExitNotFound)) {
+    // Typically "#!/usr/bin/env python3" without Python. Other actions may have had an effect by then.
+    result.executed = false;
+    result.rc = ocf::kNotInstalled;
+    result.status = OpStatus::kNotInstalled;
+    if (result.exit_reason.empty())
+      result.exit_reason = "the agent cannot run a program that it needs: " + last_line(process.errors);
+  } else if (agent_class == "lsb" || agent_class == "service") {
     result.rc = lsb_code(op, process.code);
   } else if (agent_class == "heartbeat") {
     result.rc = heartbeat_code(op, process.code, process.output);
@@ -69,11 +78,30 @@ void judge_start_failure(const ProcessResult& process, OpResult& result) {
   result.status = OpStatus::kError;
   result.exit_reason = fmt::format("the agent cannot be executed: {}", std::strerror(process.code));
   if (!process.errors.empty()) result.exit_reason += " (" + printable(process.errors, 256) + ")";
-  if (process.code == ENOENT || process.code == ENOTDIR || process.code == ENOEXEC) {
-    result.rc = ocf::kNotInstalled;
-    result.status = OpStatus::kNotInstalled;
-  } else if (process.code == EACCES || process.code == EPERM) {
-    result.rc = ocf::kInsufficientPrivileges;
+  // When the process helper dies, what it was running is reported like this too.
+  result.executed = process.code == ECONNRESET;
+  switch (process.code) {
+    case ENOENT:
+    case ENOTDIR:
+    case ENOEXEC:
+    case EISDIR:
+    case ELOOP:
+    case ELIBBAD:
+    case ENAMETOOLONG:
+      result.rc = ocf::kNotInstalled;
+      result.status = OpStatus::kNotInstalled;
+      break;
+    case EACCES:
+    case EPERM:
+      result.rc = ocf::kInsufficientPrivileges;
+      result.status = OpStatus::kNotInstalled;
+      break;
+    case E2BIG:
+      result.rc = ocf::kNotConfigured;
+      result.status = OpStatus::kInvalid;
+      break;
+    default:
+      break;
   }
 }
 
@@ -115,6 +143,26 @@ std::string printable(std::string_view text, std::size_t most) {
     text.remove_prefix(std::max<std::size_t>(size, 1));
   }
   return clean;
+}
+
+OpResult not_executed(const Error& error) {
+  OpResult result;
+  result.executed = false;
+  result.exit_reason = printable(error.message, 1024);
+  switch (error.code) {
+    case Errc::kNotFound:
+      result.rc = ocf::kNotInstalled;
+      result.status = OpStatus::kNotInstalled;
+      break;
+    case Errc::kUnsupported:
+      result.rc = ocf::kUnimplemented;
+      result.status = OpStatus::kNotSupported;
+      break;
+    default:
+      result.rc = ocf::kNotConfigured;
+      result.status = OpStatus::kInvalid;
+  }
+  return result;
 }
 
 void judge(const Operation& op, const ProcessResult& process, bool timed_out, OpResult& result) {
