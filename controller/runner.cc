@@ -109,6 +109,7 @@ void Runner::run(const wire::Action& action, const std::string& key) {
     for (const auto& [name, value] : action.parameters()) log_.info("{}: {}={}", action.key(), name, value);
   }
   auto job = std::make_shared<InFlight>(InFlight{action, key, ++asked_});
+  job->was_active = may_be_active(action.resource());
   in_flight_[id_of(action)] = job;
   if (is_device(action)) return run_device(job);
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
@@ -157,7 +158,7 @@ void Runner::start_recurring(const wire::Action& action, const std::string& key)
       cancel(action);
       return answer(result);
     }
-    finish(action, to_recorded(action, result));
+    finish(action, to_recorded(action, result), result.executed);
   });
 }
 
@@ -242,6 +243,7 @@ void Runner::erase(const std::string& resource) {
   break_off(resource);
   history_.erase(resource);
   started_.forget(resource);
+  doubtful_.erase(resource);
 }
 
 void Runner::cleanup(const std::string& resource) { history_.erase(resource); }
@@ -265,11 +267,35 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
     started_.forget(job->action.resource());
     return run(job->action, job->key);
   }
-  lrmd::OpResult keyed = result;
+  lrmd::OpResult keyed = result.executed ? result : without_agent(*job, result);
   keyed.transition_key = job->key;
   if (!is_recorded(job->action.task())) return answer(keyed);
   const wire::Action done = started_.fitted(job->action);
-  finish(done, to_recorded(done, keyed));
+  finish(done, to_recorded(done, keyed), keyed.executed);
+}
+
+bool Runner::may_be_active(const std::string& resource) const {
+  return started_.contains(resource) || doubtful_.contains(resource);
+}
+
+// The agent could not be run. A resource that never ran here needs no stop, and a failed one would get the
+// node fenced. One that may be active must not pass for stopped, as it would with a probe that says "not
+// installed".
+lrmd::OpResult Runner::without_agent(const InFlight& job, lrmd::OpResult result) {
+  const std::string &resource = job.action.resource(), &task = job.action.task();
+  const bool starts = task == "start" || task == "migrate_from";
+  if (starts && !job.was_active && !doubtful_.contains(resource)) started_.forget(resource);
+  if (task == "stop" && !may_be_active(resource)) {
+    log_.notice("{} has not run on this node and needs no stop ({})", resource, result.exit_reason);
+    result.rc = lrmd::ocf::kOk;
+    result.status = lrmd::OpStatus::kDone;
+    result.exit_reason.clear();
+  } else if (task == "monitor" && may_be_active(resource)) {
+    result.rc = lrmd::ocf::kGenericError;
+    result.status = lrmd::OpStatus::kError;
+    result.exit_reason = "it may still be active, but cannot be checked: " + result.exit_reason;
+  }
+  return result;
 }
 
 // Without history.
@@ -291,7 +317,7 @@ std::int64_t Runner::at_dc(std::int64_t changed) const {
                        Milliseconds(500));  // Nearest.
 }
 
-void Runner::finish(const wire::Action& action, Recorded op) {
+void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   op.changed = at_dc(op.changed);
   // A new DC's clock may be behind the last one's: a failure is not older than the success before it.
   const std::int64_t before = history_.last_change(op.resource, op.call_id);
@@ -300,7 +326,7 @@ void Runner::finish(const wire::Action& action, Recorded op) {
   // it.
   const bool bad = has_failed(op);
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
-  note_activity(action, op);
+  if (executed) note_activity(action, op);
   history_.record(op);
   if (bad) {
     log_.warning("{} of {} on {} failed: rc {} {}{}", op.task, op.resource, name_, op.rc,
@@ -327,6 +353,15 @@ void Runner::note_activity(const wire::Action& action, const Recorded& op) {
                     (done && op.rc == lrmd::ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
   if (reloaded || (runs && !started_.contains(op.resource))) started_.remember(action);
   if (gone) started_.forget(op.resource);
+  // The scheduler takes a probe with one of these codes to mean that the resource is inactive.
+  const bool absent = done && task == "monitor" &&
+                      (op.rc == lrmd::ocf::kNotRunning || op.rc == lrmd::ocf::kNotInstalled ||
+                       op.rc == lrmd::ocf::kInvalidArgs);
+  if (gone || absent) {
+    doubtful_.erase(op.resource);
+  } else {
+    doubtful_.insert(op.resource);
+  }
 }
 
 bool Runner::quiet() const { return in_flight_.empty() && waiting_.empty() && sent_.empty(); }

@@ -78,6 +78,7 @@ class Runner {
     std::string key;           // Of the newest request for it.
     std::uint64_t number = 0;  // In their order.
     int call_id = 0;           // The executor's; 0: it is a device's.
+    bool was_active = false;   // The resource may have been active here when this was asked for.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
   // A device's recurring monitor.
@@ -109,8 +110,10 @@ class Runner {
   void break_off(const std::string& resource);
   bool has_news(const std::string& resource) const;
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
+  bool may_be_active(const std::string& resource) const;
+  lrmd::OpResult without_agent(const InFlight& job, lrmd::OpResult result);
   void answer(const lrmd::OpResult& result);
-  void finish(const wire::Action& action, Recorded op);
+  void finish(const wire::Action& action, Recorded op, bool executed = true);
   std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
   void note_activity(const wire::Action& action, const Recorded& op);
   void stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done);
@@ -134,6 +137,7 @@ class Runner {
   std::map<std::string, std::set<OpId>> recurring_;  // Of the executor, by resource.
   std::map<OpId, Watched> watched_;
   Started started_;
+  std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;
   unsigned refusals_ = 0;

@@ -126,8 +126,10 @@ bool is_probe_op(const HistoryOp& op) { return op.task == "monitor" && op.interv
 
 // A probe that could not run, of a resource that cannot run there either, means: not running.
 bool mask_probe_failure(const HistoryOp& op) {
+  // The executor could not pass the parameters to the agent, so the agent has not run.
+  const bool unpassable = op.status == kExecInvalid && op.rc == kNotConfigured;
   return is_probe_op(op) &&
-         (op.status == kExecNotInstalled || op.rc == kNotInstalled || op.rc == kInvalidParam);
+         (unpassable || op.status == kExecNotInstalled || op.rc == kNotInstalled || op.rc == kInvalidParam);
 }
 
 int compare_history(const HistoryOp& a, const HistoryOp& b, bool same_node) {
