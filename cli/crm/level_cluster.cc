@@ -1,4 +1,6 @@
-// The cluster level: the daemon on this node, and how the membership is.
+// The cluster level: setting up nodes, their daemons, and how the membership is.
+#include "cli/crm/bootstrap/commands.h"
+#include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/shell.h"
 #include "cli/health.h"
 #include "cli/host.h"
@@ -9,89 +11,36 @@
 namespace systole::crm {
 namespace {
 
-constexpr Duration kServiceTimeout = Seconds(600);  // A stop moves every resource away first.
 constexpr Duration kStartupTimeout = Seconds(60);
-constexpr const char* kUnit = "systole";
+constexpr Duration kExitTimeout = Seconds(10);
 
-// crmsh takes names of nodes and --all here, and goes there by ssh. This shell acts on its own host.
-bool on_this_node(Shell& shell, const Invocation& call) {
-  if (call.args.empty()) return true;
-  return shell.error(fmt::format("crm cluster {} acts on this node only: run it on each of the others too",
-                                 call.command.name));
-}
-
-std::string systemctl() {
-  for (const char* program : {"/usr/bin/systemctl", "/bin/systemctl"}) {
-    if (cli::is_executable(program) && cli::file_exists("/run/systemd/system")) return program;
+// A start that follows at once would find the unit still active, and do nothing.
+void wait_for_unit_to_end() {
+  constexpr Duration kStep = Milliseconds(100);
+  for (Duration waited{}; waited < kExitTimeout; waited += kStep) {
+    if (const auto unit = bootstrap::query_unit(bootstrap::kUnit); !unit || !unit->active) return;
+    cli::sleep_for(kStep);
   }
-  return "";
-}
-
-bool run_service(Shell& shell, const char* verb) {
-  const std::string program = systemctl();
-  if (program.empty())
-    return shell.error(fmt::format(
-        "systemd does not run here, and nothing else that this shell could ask to {} the unit {}: {}", verb,
-        kUnit,
-        std::string_view(verb) == "start" || std::string_view(verb) == "restart"
-            ? "start the program systoled as this host starts its services"
-            : "change it where this host keeps what it starts"));
-  auto ran =
-      cli::run_program({program, verb, kUnit}, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, kServiceTimeout);
-  if (!ran) return shell.error(ran.error());
-  if (ran->code != 0)
-    return shell.error(
-        fmt::format("systemctl {} {}: {}; see: journalctl -u {}", verb, kUnit, ran->errors, kUnit));
-  return true;
-}
-
-bool running(Shell& shell) {
-  auto session = shell.context().cluster();
-  return session && (*session)->info().has_value();
-}
-
-bool run_start(Shell& shell, const Invocation& call) {
-  if (!on_this_node(shell, call)) return false;
-  if (running(shell)) {
-    shell.info("the cluster is already running on this node");
-    return true;
-  }
-  if (!run_service(shell, "start")) return false;
-  shell.info("cluster started on this node");
-  return true;
 }
 
 // Asked of the daemon itself: it moves its resources away and leaves in order.
 bool run_stop(Shell& shell, const Invocation& call) {
-  if (!on_this_node(shell, call)) return false;
+  if (!call.args.empty()) return bootstrap::run_bootstrap(shell, call);
   auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
   auto info = (*session)->info();
   if (!info && info.error().code == Errc::kUnavailable) {
+    // systemd may be about to restart a daemon that has failed.
+    if (const auto unit = bootstrap::query_unit(bootstrap::kUnit); unit && unit->active && unit->failed)
+      return bootstrap::run_bootstrap(shell, call);
     shell.info("the cluster is not running on this node");
     return true;
   }
   if (!info) return shell.error(info.error());
   if (auto done = (*session)->shutdown(info->local_node); !done) return shell.error(done.error());
+  wait_for_unit_to_end();
   shell.info("cluster stopped on this node");
   return true;
-}
-
-bool run_restart(Shell& shell, const Invocation& call) {
-  if (!on_this_node(shell, call)) return false;
-  if (systemctl().empty())
-    return shell.error(
-        "systemd does not run here, so nothing would start the cluster again: it is not stopped. Use: crm "
-        "cluster "
-        "stop, then start the program systoled");
-  return run_stop(shell, call) && run_service(shell, "restart");
-}
-
-bool run_enable(Shell& shell, const Invocation& call) {
-  return on_this_node(shell, call) && run_service(shell, "enable");
-}
-bool run_disable(Shell& shell, const Invocation& call) {
-  return on_this_node(shell, call) && run_service(shell, "disable");
 }
 
 bool run_wait_for_startup(Shell& shell, const Invocation& call) {
@@ -189,27 +138,77 @@ bool run_rotate_key(Shell& shell, const Invocation& call) {
 }
 
 constexpr Command kCommands[] = {
+    {.name = "init",
+     .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I]",
+     .brief = "create a cluster on this node",
+     .help = "Checks this host, writes corosync.conf and the cluster key, and starts and enables "
+             "systole.service.\n"
+             "It can be run again. A failure undoes its changes.\n\n"
+             "  -n, --name NAME         the cluster's name (default: hacluster)\n"
+             "  -N, --node NODE         also join this host, over ssh as root; may be repeated\n"
+             "  -i, --interface IF      the interface or address of a link; once for each link\n"
+             "  -M, --multi-heartbeats  use a second interface for a second link\n"
+             "  -I, --ipv6              use IPv6 addresses\n"
+             "  -u, --unicast           use unicast (the default)\n"
+             "  -y, --yes               do not ask\n"
+             "  -q, --quiet             print only warnings and errors\n\n"
+             "  crm cluster init -y -n web -N node2",
+     .run = bootstrap::run_bootstrap},
+    {.name = "join",
+     .usage = "[-y] [-q] -c HOST [-i IF]...",
+     .brief = "add this node to a cluster",
+     .help = "Needs ssh as root from this host to all nodes of the cluster. Checks names, clocks, ports and "
+             "services\n"
+             "first. It can be run again. A failure undoes its changes on all nodes.\n\n"
+             "  -c, --cluster-node HOST  a running node of the cluster\n"
+             "  -i, --interface IF       the interface or address of a link; once for each link\n"
+             "  -y, --yes                do not ask\n"
+             "  -q, --quiet              print only warnings and errors\n\n"
+             "  crm cluster join -y -c node1",
+     .run = bootstrap::run_bootstrap},
+    {.name = "remove",
+     .usage = "[-y] [-q] [-F] [-c] NODE...",
+     .brief = "take nodes out of the cluster",
+     .help = "Stops and disables each node, deletes it from corosync.conf and the CIB, and keeps its files "
+             "under\n"
+             "names that contain \"saved-\". Needs ssh as root to all nodes.\n\n"
+             "  -c, --cluster-node NODE  the node's name or ring address\n"
+             "  -F, --force              allow this node, or a node that is down and cannot be reached\n"
+             "  -y, --yes                do not ask\n"
+             "  -q, --quiet              print only warnings and errors",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
     {.name = "start",
-     .usage = "",
-     .brief = "start the cluster on this node",
-     .help = "systemctl start systole. Without systemd, start the program systoled.",
-     .run = run_start},
+     .usage = "[--all | NODE...]",
+     .brief = "start the cluster on this node, or on others",
+     .help = "Starts systole.service; on other nodes over ssh as root. Without systemd, start the program "
+             "systoled.",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
     {.name = "stop",
-     .usage = "",
-     .brief = "stop the cluster on this node",
-     .help = "Resources move to other nodes first; the command returns when the node has left.",
-     .run = run_stop},
-    {.name = "restart", .usage = "", .brief = "stop and start", .help = "", .run = run_restart},
+     .usage = "[--all | NODE...]",
+     .brief = "stop the cluster on this node, or on others",
+     .help = "Resources move to other nodes first; the command returns when the nodes have left.",
+     .run = run_stop,
+     .args = {Arg::kNode}},
+    {.name = "restart",
+     .usage = "[--all | NODE...]",
+     .brief = "stop and start",
+     .help = "Stops all of the nodes, then starts them.",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
     {.name = "enable",
-     .usage = "",
-     .brief = "start with this host",
+     .usage = "[--all | NODE...]",
+     .brief = "start the cluster at boot",
      .help = "systemctl enable systole",
-     .run = run_enable},
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
     {.name = "disable",
-     .usage = "",
-     .brief = "do not start with this host",
+     .usage = "[--all | NODE...]",
+     .brief = "do not start the cluster at boot",
      .help = "systemctl disable systole",
-     .run = run_disable},
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
     {.name = "wait_for_startup",
      .usage = "[TIME]",
      .brief = "wait until this node takes part",
@@ -238,12 +237,18 @@ constexpr Command kCommands[] = {
              "the key on it, and fencing.\n"
              "Exit code 1 when something is wrong; a note is no fault.",
      .run = run_health},
+    {.name = "serve",
+     .usage = "",
+     .brief = "internal: what init, join and the others run over ssh",
+     .help = "",
+     .run = bootstrap::run_serve},
 };
 
-constexpr Level kLevel = {.name = "cluster",
-                          .brief = "the cluster on this node, its membership",
-                          .help = "Start and stop of this node, and how the membership is.",
-                          .commands = kCommands};
+constexpr Level kLevel = {
+    .name = "cluster",
+    .brief = "set up, start and stop nodes; the membership",
+    .help = "Creating a cluster; adding, removing, starting and stopping nodes; the state of the membership.",
+    .commands = kCommands};
 
 }  // namespace
 

@@ -471,7 +471,8 @@ TEST_F(ShellTest, NodeCommands) {
 
 TEST_F(ShellTest, ClusterCommandsSayWhatTheyNeed) {
   for (const char* verb : {"start", "stop", "restart", "enable", "disable"})
-    EXPECT_NE(run_fails(fmt::format("cluster {} node2", verb)).find("on this node only"), std::string::npos)
+    EXPECT_NE(run_fails(fmt::format("cluster {} node2", verb)).find("node2 is not a node in"),
+              std::string::npos)
         << verb;
   // Here is a document, no cluster.
   for (const char* command : {"status", "health", "reload", "rotate-key", "wait_for_startup 0"})

@@ -1,0 +1,115 @@
+#include "cli/crm/bootstrap/commands.h"
+
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+#include "cli/crm/bootstrap/arguments.h"
+#include "cli/crm/bootstrap/local_host.h"
+#include "cli/crm/bootstrap/ssh.h"
+#include "cli/crm/shell.h"
+#include "cli/host.h"
+
+namespace systole::crm::bootstrap {
+namespace {
+
+volatile std::sig_atomic_t signal_arrived = 0;
+
+// While it exists, signals that would end the process halfway through a change only set a flag.
+class SignalTrap {
+ public:
+  SignalTrap() {
+    signal_arrived = 0;
+    for (auto& [number, previous] : saved_) {
+      ::sigaction(number, nullptr, &previous);
+      if (previous.sa_handler == SIG_IGN) continue;  // As under nohup.
+      struct sigaction action {};
+      action.sa_handler = number == SIGPIPE ? SIG_IGN : +[](int) { signal_arrived = 1; };
+      // No SA_RESTART for a prompt's read() to end; the tools' other calls retry by themselves.
+      ::sigaction(number, &action, nullptr);
+    }
+  }
+  SignalTrap(const SignalTrap&) = delete;
+  SignalTrap& operator=(const SignalTrap&) = delete;
+  ~SignalTrap() {
+    for (const auto& [number, previous] : saved_) ::sigaction(number, &previous, nullptr);
+  }
+
+  static bool take() {
+    const bool arrived = signal_arrived != 0;
+    if (arrived) signal_arrived = 0;
+    return arrived;
+  }
+
+ private:
+  struct Saved {
+    int number;
+    struct sigaction previous;
+  };
+  std::array<Saved, 4> saved_{{{SIGINT, {}}, {SIGTERM, {}}, {SIGHUP, {}}, {SIGPIPE, {}}}};
+};
+
+class ShellEnvironment final : public Environment {
+ public:
+  explicit ShellEnvironment(Shell& shell) : shell_(shell) {}
+
+  std::unique_ptr<Host> local_host() override { return make_local_host(shell_.context()); }
+  std::unique_ptr<Host> remote_host(const std::string& destination) override {
+    return host_over(ssh_exchange(destination, SignalTrap::take));
+  }
+  Time now() override { return std::chrono::steady_clock::now(); }
+  void sleep(Duration time) override { cli::sleep_for(time); }
+  bool interrupted() override { return SignalTrap::take(); }
+  Result<std::string> random_bytes(std::size_t count) override {
+    std::string bytes(count, '\0');
+    if (::getentropy(bytes.data(), bytes.size()) != 0)
+      return fail(Errc::kIo, "Cannot generate the cluster key: {}", std::strerror(errno));
+    return bytes;
+  }
+  void info(const std::string& message) override {
+    shell_.info(message);
+    shell_.context().console->flush();
+  }
+  void warn(const std::string& message) override { shell_.warn(message); }
+  Result<void> confirm(const std::string& question) override {
+    if (!shell_.context().console->terminal())
+      return fail(Errc::kCancelled, "{}? There is no terminal to ask on: add -y to agree", question);
+    shell_.out(question + " (y/n)? ");
+    shell_.context().console->flush();
+    std::array<char, 256> line{};
+    const ssize_t size = ::read(STDIN_FILENO, line.data(), line.size());
+    const std::string_view answer(line.data(), size > 0 ? static_cast<std::size_t>(size) : 0);
+    if (answer == "y\n" || answer == "Y\n" || answer == "yes\n") return {};
+    SignalTrap::take();  // Ctrl-C means no, and must not interrupt the undo as well.
+    return fail(Errc::kCancelled, "Cancelled");
+  }
+
+ private:
+  Shell& shell_;
+  SignalTrap trap_;
+};
+
+}  // namespace
+
+bool run_bootstrap(Shell& shell, const Invocation& call) {
+  auto command = parse_command(call.command.name, call.args);
+  if (!command) return shell.error(command.error());
+  command->flags.force = command->flags.force || shell.options().force;
+  ShellEnvironment environment(shell);
+  Operation op(environment, command->flags);
+  const auto done = op.run([&] { return command->run(op); });
+  return done ? true : shell.error(done.error());
+}
+
+bool run_serve(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return shell.usage(call);
+  if (shell.context().console->terminal())
+    return shell.error("crm cluster serve is run over ssh by other nodes, not by hand");
+  const auto served = serve_requests(*make_local_host(shell.context()));
+  return served ? true : shell.error(served.error());
+}
+
+}  // namespace systole::crm::bootstrap

@@ -1,0 +1,44 @@
+// ConfFile: the text of a corosync.conf with its parsed form. Edits keep comments and unrelated options.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+#include "membership/config.h"
+
+namespace systole::crm::bootstrap {
+
+using membership::ConfiguredNode;
+
+class ConfFile {
+ public:
+  static Result<ConfFile> parse(std::string text);
+  // The file of a new cluster with one node.
+  static Result<ConfFile> create(const std::string& cluster, const ConfiguredNode& first, bool ipv6);
+
+  const std::string& text() const { return text_; }
+  const membership::ClusterConfig& config() const { return config_; }
+  // True if all nodes have loopback addresses, as in the sample file of Debian's corosync package.
+  bool is_sample() const;
+
+  // Both return the file unchanged if there is nothing to do. Otherwise they also adjust two_node,
+  // expected_votes and config_version.
+  Result<ConfFile> with_node(const ConfiguredNode& node) const;
+  // `allow_two_node` is false while one of the two remaining nodes is down and will be removed next.
+  Result<ConfFile> without_node(const std::string& name, bool allow_two_node = true) const;
+
+ private:
+  ConfFile(std::string text, membership::ClusterConfig config)
+      : text_(std::move(text)), config_(std::move(config)) {}
+
+  std::string text_;
+  membership::ClusterConfig config_;
+};
+
+bool is_loopback(std::string_view address);
+bool is_ipv6(std::string_view address);
+// Letters, digits, '.', '-' and '_', starting with a letter or digit: safe in corosync.conf and as an
+// argument.
+bool is_plain_name(std::string_view name);
+
+}  // namespace systole::crm::bootstrap

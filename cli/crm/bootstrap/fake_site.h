@@ -1,0 +1,277 @@
+// For tests: machines n1, n2, ... with files, units and a model of the daemon, reached through the real wire
+// encoding. The model fails the test where a real cluster would fence a node or have two quorums.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "cli/crm/bootstrap/arguments.h"
+#include "cli/crm/bootstrap/remote.h"
+
+namespace systole::crm::bootstrap {
+
+inline const std::string kFakeConf = "/etc/corosync/corosync.conf", kFakeKey = "/etc/corosync/authkey";
+
+struct FakeMachine {
+  HostFacts facts;
+  std::map<std::string, std::string> files;
+  std::set<std::string> state;  // File names.
+  std::map<std::string, UnitState> units;
+  std::optional<ConfFile> loaded;  // By the running daemon.
+  std::string loaded_key;
+  std::int64_t clock_ahead_ms = 0;
+  bool reachable = true, firewalled = false, port_taken = false, isolated = false, crashes = false,
+       locked = false;
+  std::vector<std::string> probes;
+};
+
+class FakeSite final : public Environment {
+ public:
+  FakeSite() {
+    for (int number = 1; number <= 4; ++number) {
+      const std::string name = fmt::format("n{}", number);
+      FakeMachine& machine = machines[name];
+      machine.facts = {name, true, true, kFakeConf, kFakeKey, {}, "eth0"};
+      for (int net = 0; net < 2; ++net)
+        machine.facts.addresses.push_back(
+            {fmt::format("eth{}", net), fmt::format("10.0.{}.{}", net, number)});
+      machine.units[kUnit].installed = true;
+    }
+  }
+
+  // Runs `crm cluster WORDS` on a machine. Returns the error message; empty: success.
+  std::string run(const std::string& where, const std::vector<std::string>& words, bool force = false) {
+    here_ = where;
+    calls = 0;
+    auto command = parse_command(words.front(), {words.begin() + 1, words.end()});
+    if (!command) return command.error().message;
+    command->flags.force = command->flags.force || force;
+    Operation op(*this, command->flags);
+    const auto done = op.run([&] { return command->run(op); });
+    check_one_quorum();
+    return done ? "" : done.error().message;
+  }
+
+  // Everything that a failed command must leave as it was.
+  std::string snapshot() const {
+    std::string text;
+    for (const auto& [name, machine] : machines) {
+      text += fmt::format("{}: enabled {}, state {}, runs with {}\n", name, machine.units.at(kUnit).enabled,
+                          fmt::join(machine.state, " "), machine.loaded ? machine.loaded->text() : "nothing");
+      for (const auto& [path, content] : machine.files) text += fmt::format("{}: {}\n", path, content);
+    }
+    for (const auto& [key, nodes] : cib_nodes)
+      if (std::ranges::any_of(machines, [&key = key](const auto& m) {
+            return m.second.loaded && m.second.loaded_key == key;
+          }))
+        text += fmt::format("CIB: {}\n", fmt::join(nodes, " "));
+    return text;
+  }
+
+  std::vector<std::string> members_with(const FakeMachine& machine) const {
+    std::vector<std::string> members;
+    for (const auto& [name, other] : machines) {
+      if (!machine.loaded || !other.loaded || other.loaded_key != machine.loaded_key) continue;
+      const bool listed = machine.loaded->config().find(name) != nullptr &&
+                          other.loaded->config().find(machine.facts.name) != nullptr;
+      if (&other == &machine || (listed && !other.isolated && !machine.isolated)) members.push_back(name);
+    }
+    return members;
+  }
+
+  bool quorate(const FakeMachine& machine) const {
+    if (!machine.loaded) return false;
+    const auto& config = machine.loaded->config();
+    const std::size_t members = members_with(machine).size();
+    if (config.quorum.two_node) return members == 2 || had_quorum.contains(machine.facts.name);
+    return 2 * members > expected_votes.value_or(config.nodes.size());
+  }
+
+  void check_one_quorum() {
+    for (const auto& [name, machine] : machines) {
+      if (!quorate(machine)) continue;
+      had_quorum.insert(name);
+      for (const auto& [other_name, other] : machines) {
+        if (!quorate(other) || other.loaded_key != machine.loaded_key) continue;
+        EXPECT_EQ(members_with(machine), members_with(other))
+            << "split brain: " << name << ", " << other_name;
+      }
+    }
+  }
+
+  std::unique_ptr<Host> local_host() override { return remote_host(here_); }
+  std::unique_ptr<Host> remote_host(const std::string& destination) override;
+  Time now() override { return now_; }
+  void sleep(Duration time) override { now_ += time; }
+  bool interrupted() override { return interrupt_in >= 0 && interrupt_in-- == 0; }
+  Result<std::string> random_bytes(std::size_t) override { return fmt::format("key{}", ++keys_); }
+  void info(const std::string& message) override { output += message + "\n"; }
+  void warn(const std::string& message) override { output += "WARNING: " + message + "\n"; }
+  Result<void> confirm(const std::string&) override { return fail(Errc::kCancelled, "Cancelled"); }
+
+  std::map<std::string, FakeMachine> machines;
+  std::map<std::string, std::set<std::string>> cib_nodes;  // By cluster key.
+  std::set<std::string> lost, busy, had_quorum;
+  std::optional<std::size_t> expected_votes;
+  CibSummary cib;  // Without nodes.
+  std::string output;
+
+  enum class Fault { kRefused, kReplyLost, kKilled };  // kKilled: all later calls fail too.
+  Fault fault = Fault::kRefused;
+  int failing_call = -1, calls = 0, interrupt_in = -1;
+  std::int64_t clock_ms = 1'700'000'000'000;
+
+ private:
+  std::string here_;
+  Time now_{};
+  int keys_ = 0;
+};
+
+class FakeHost final : public Host {
+ public:
+  FakeHost(FakeSite& site, FakeMachine& machine) : site_(site), machine_(machine) {}
+
+  Result<HostFacts> facts() override { return machine_.facts; }
+  Result<std::int64_t> clock_ms() override { return ++site_.clock_ms + machine_.clock_ahead_ms; }
+  Result<bool> try_lock() override { return !machine_.locked; }
+  Result<std::vector<std::string>> resolve(const std::string& name) override {
+    if (site_.machines.contains(name)) return std::vector{site_.machines[name].facts.addresses[0].address};
+    return name.starts_with("10.") ? std::vector{name} : std::vector<std::string>{};
+  }
+  Result<std::string> source_address(const std::string& address) override {
+    return machine_.facts.addresses[address.starts_with("10.0.1.") ? 1 : 0].address;
+  }
+  Result<void> listen(const std::vector<Endpoint>& endpoints) override {
+    if (!endpoints.empty() && (machine_.port_taken || machine_.loaded)) return fail(Errc::kIo, "port in use");
+    return {};
+  }
+  Result<void> send_probe(const Endpoint& to, const std::string& text) override {
+    FakeMachine& target = site_.machines["n" + to.address.substr(to.address.size() - 1)];
+    if (!target.firewalled) target.probes.push_back(text);
+    return {};
+  }
+  Result<std::vector<std::string>> received_probes() override { return std::exchange(machine_.probes, {}); }
+
+  Result<FileContent> read(const std::string& path) override {
+    return machine_.files.contains(path) ? FileContent(machine_.files[path]) : FileContent();
+  }
+  Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {
+    EXPECT_EQ(mode, path.starts_with(kFakeKey) ? 0400U : 0644U) << path;
+    machine_.files.erase(path);
+    if (content) machine_.files[path] = *content;
+    return {};
+  }
+  Result<bool> save_state(const std::string& tag) override {
+    EXPECT_FALSE(machine_.loaded);
+    std::set<std::string> saved;
+    for (const std::string& name : machine_.state)
+      saved.insert(name.starts_with("saved-") ? name : fmt::format("saved-{}.{}", tag, name));
+    return std::exchange(machine_.state, saved) != saved;
+  }
+  Result<void> restore_state(const std::string& tag) override {
+    std::set<std::string> restored;
+    for (const std::string& name : machine_.state)
+      restored.insert(name.starts_with("saved-" + tag) ? name.substr(tag.size() + 7) : name);
+    machine_.state = restored;
+    return {};
+  }
+  Result<void> discard_state() override {
+    EXPECT_FALSE(machine_.loaded);
+    std::erase_if(machine_.state, [](const std::string& name) { return !name.starts_with("saved-"); });
+    return {};
+  }
+
+  Result<UnitState> unit(const std::string& name) override { return machine_.units[name]; }
+  Result<void> service(ServiceAction action) override {
+    UnitState& state = machine_.units[kUnit];
+    if (action == ServiceAction::kEnable || action == ServiceAction::kDisable)
+      state.enabled = action == ServiceAction::kEnable;
+    if (action == ServiceAction::kStart && !machine_.loaded && !machine_.crashes) start();
+    if (action == ServiceAction::kStop) {
+      machine_.loaded.reset();
+      site_.had_quorum.erase(machine_.facts.name);
+    }
+    state.active = machine_.loaded.has_value();
+    site_.check_one_quorum();
+    return {};
+  }
+  Result<std::string> service_log() override { return "the daemon's last words"; }
+
+  Result<DaemonState> daemon() override {
+    if (!machine_.loaded) return DaemonState{};
+    const auto& config = machine_.loaded->config();
+    const auto members = site_.members_with(machine_);
+    return DaemonState{true,
+                       true,
+                       site_.quorate(machine_),
+                       machine_.loaded->text() != machine_.files[kFakeConf],
+                       config.quorum.two_node ? 1 : static_cast<unsigned>(config.nodes.size() / 2 + 1),
+                       static_cast<unsigned>(members.size()),
+                       members};
+  }
+  Result<CibSummary> cib() override {
+    if (!machine_.loaded) return fail(Errc::kUnavailable, "not running");
+    CibSummary summary = site_.cib;
+    for (const std::string& name : site_.cib_nodes[machine_.loaded_key])
+      summary.nodes.push_back(
+          {name, "", is_member(name), site_.lost.contains(name), site_.busy.contains(name)});
+    return summary;
+  }
+  Result<void> reload() override {
+    auto conf = ConfFile::parse(machine_.files[kFakeConf]);
+    if (!conf || !site_.quorate(machine_)) return fail(Errc::kInvalidConfig, "reload refused");
+    const auto members = site_.members_with(machine_);
+    for (const std::string& name : members)
+      if (site_.machines[name].files[kFakeConf] != conf->text() || conf->config().find(name) == nullptr)
+        return fail(Errc::kInvalidConfig, "reload refused by {}", name);
+    for (const std::string& name : members) site_.machines[name].loaded = *conf;
+    for (const ConfiguredNode& node : conf->config().nodes)
+      site_.cib_nodes[machine_.loaded_key].insert(node.name);
+    site_.check_one_quorum();
+    return {};
+  }
+  Result<void> forget_node(const std::string& name) override {
+    EXPECT_EQ(machine_.loaded->config().find(name), nullptr) << name << " would be fenced as an unseen node";
+    EXPECT_FALSE(site_.lost.contains(name) || site_.busy.contains(name)) << "resources would run twice";
+    site_.cib_nodes[machine_.loaded_key].erase(name);
+    return {};
+  }
+
+ private:
+  bool is_member(const std::string& name) const {
+    return std::ranges::count(site_.members_with(machine_), name) > 0;
+  }
+
+  void start() {
+    ASSERT_TRUE(machine_.files.contains(kFakeConf) && machine_.files.contains(kFakeKey));
+    EXPECT_FALSE(machine_.state.contains("foreign-journal")) << "an old CIB could supersede the cluster's";
+    machine_.loaded = ConfFile::parse(machine_.files[kFakeConf]).value();
+    machine_.loaded_key = machine_.files[kFakeKey];
+    machine_.state.insert("journal");
+    if (machine_.loaded->config().nodes.size() == 1)
+      site_.cib_nodes[machine_.loaded_key].insert(machine_.facts.name);
+  }
+
+  FakeSite& site_;
+  FakeMachine& machine_;
+};
+
+inline std::unique_ptr<Host> FakeSite::remote_host(const std::string& destination) {
+  return host_over([this, destination](const std::string& request) -> Result<std::string> {
+    if (!machines.contains(destination) || !machines[destination].reachable)
+      return fail(Errc::kIo, "Cannot log in to {}", destination);
+    const int call = calls++;
+    const bool fails =
+        call == failing_call || (fault == Fault::kKilled && failing_call >= 0 && call > failing_call);
+    if (fails && fault != Fault::kReplyLost) return fail(Errc::kIo, "injected");
+    FakeHost host(*this, machines[destination]);
+    std::string reply = answer_request(host, request);
+    if (fails) return fail(Errc::kIo, "injected");
+    return reply;
+  });
+}
+
+}  // namespace systole::crm::bootstrap

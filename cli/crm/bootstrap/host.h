@@ -1,0 +1,122 @@
+// Host: everything that `crm cluster init`, `join`, `remove`, `start` and `stop` read or change on one
+// machine. local_host.h does the work, remote.h forwards the calls to another machine, and tests use a fake.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include "base/result.h"
+
+namespace systole::crm::bootstrap {
+
+inline constexpr const char* kUnit = "systole.service";
+
+// `fields()` lists the members that cross the wire, in order. Changing one changes the version in remote.cc.
+
+struct InterfaceAddress {
+  std::string interface, address;
+  auto fields() { return std::tie(interface, address); }
+};
+
+struct HostFacts {
+  std::string name;  // uname -n
+  bool root = false, systemd = false;
+  std::string conf_path, key_path;
+  std::vector<InterfaceAddress> addresses;  // Without loopback and link-local ones; primary addresses first.
+  std::string default_interface;            // Of the default route; may be empty.
+  auto fields() { return std::tie(name, root, systemd, conf_path, key_path, addresses, default_interface); }
+};
+
+struct UnitState {
+  bool installed = false, enabled = false;
+  bool active = false;  // Running, starting or stopping.
+  bool failed = false;  // Ended with an error, whether or not systemd is about to restart it.
+  auto fields() { return std::tie(installed, enabled, active, failed); }
+};
+
+struct DaemonState {
+  bool running = false;  // False: the other members are empty.
+  bool synced = false;   // It has the CIB of its partition.
+  bool quorate = false;
+  bool conf_differs = false;  // corosync.conf on the disk is not the one in use.
+  unsigned threshold = 0, votes = 0;
+  std::vector<std::string> members;
+  auto fields() { return std::tie(running, synced, quorate, conf_differs, threshold, votes, members); }
+};
+
+struct CibNode {
+  std::string name, id;
+  bool online = false;
+  bool lost = false;  // Neither stopped cleanly nor fenced.
+  bool busy = false;  // Resources are active on it.
+  auto fields() { return std::tie(name, id, online, lost, busy); }
+};
+
+struct ManagedUnit {
+  std::string resource, unit;
+  bool cloned = false;
+  auto fields() { return std::tie(resource, unit, cloned); }
+};
+
+struct CibSummary {
+  std::vector<CibNode> nodes;
+  std::vector<ManagedUnit> units;  // Of resources of the classes systemd, service and lsb.
+  bool fencing_enabled = true, has_fencing_device = false;
+  std::string no_quorum_policy;
+  auto fields() { return std::tie(nodes, units, fencing_enabled, has_fencing_device, no_quorum_policy); }
+};
+
+struct Endpoint {
+  std::string address;  // Numeric.
+  unsigned port = 0;
+  auto fields() { return std::tie(address, port); }
+};
+
+enum class ServiceAction { kStart, kStop, kEnable, kDisable };
+
+using FileContent = std::optional<std::string>;  // Empty: the file does not exist.
+
+class Host {
+ public:
+  virtual ~Host() = default;
+
+  virtual Result<HostFacts> facts() = 0;
+  virtual Result<std::int64_t> clock_ms() = 0;  // Unix time.
+  // Excludes other bootstrap commands until this object is destroyed. False: another one holds the lock.
+  virtual Result<bool> try_lock() = 0;
+
+  // -- Network.
+  virtual Result<std::vector<std::string>> resolve(const std::string& name) = 0;  // Empty: unknown name.
+  // The address from which this host reaches `address`. Sends nothing.
+  virtual Result<std::string> source_address(const std::string& address) = 0;
+  // Binds these UDP ports, and releases those of the previous call.
+  virtual Result<void> listen(const std::vector<Endpoint>& endpoints) = 0;
+  virtual Result<void> send_probe(const Endpoint& to, const std::string& text) = 0;
+  virtual Result<std::vector<std::string>> received_probes() = 0;  // Since the previous call; does not wait.
+
+  // -- Files.
+  virtual Result<FileContent> read(const std::string& path) = 0;
+  // Replaces the file atomically, or removes it.
+  virtual Result<void> write(const std::string& path, const FileContent& content, unsigned mode) = 0;
+  // The daemon's state directory, while it is stopped. Saving renames each file to saved-TAG.NAME and returns
+  // whether there was one; restoring renames them back; discarding deletes the files that are not saved.
+  virtual Result<bool> save_state(const std::string& tag) = 0;
+  virtual Result<void> restore_state(const std::string& tag) = 0;
+  virtual Result<void> discard_state() = 0;
+
+  // -- systemd.
+  virtual Result<UnitState> unit(const std::string& name) = 0;
+  virtual Result<void> service(ServiceAction action) = 0;  // On kUnit. Does not wait for a start or a stop.
+  virtual Result<std::string> service_log() = 0;           // Its last lines.
+
+  // -- The daemon.
+  virtual Result<DaemonState> daemon() = 0;
+  virtual Result<CibSummary> cib() = 0;
+  virtual Result<void> reload() = 0;                              // corosync.conf, on all members.
+  virtual Result<void> forget_node(const std::string& name) = 0;  // Deletes a stopped node from the CIB.
+};
+
+}  // namespace systole::crm::bootstrap

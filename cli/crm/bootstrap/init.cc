@@ -1,0 +1,131 @@
+// crm cluster init
+#include <algorithm>
+
+#include "cli/crm/bootstrap/bootstrap.h"
+#include "cli/crm/bootstrap/checks.h"
+#include "cli/crm/bootstrap/live_cluster.h"
+#include "cli/crm/bootstrap/steps.h"
+#include "cli/output.h"
+#include "membership/key.h"
+
+namespace systole::crm::bootstrap {
+namespace {
+
+constexpr const char* kDefaultClusterName = "hacluster";
+
+Result<std::vector<Machine*>> check_other_hosts(Operation& op, Machine& here, const InitRequest& request) {
+  std::vector<Machine*> others;
+  for (const std::string& destination : request.others) {
+    const auto other = op.reach(destination);
+    if (!other) return fail(other.error());
+    if (*other == &here || std::ranges::count(others, *other) > 0) continue;
+    if (auto fit = check_new_node(op, **other); !fit) return fail(fit.error());
+    others.push_back(*other);
+  }
+  return others;
+}
+
+// A second run must ask for what the first one made.
+Result<void> check_same_cluster(Machine& here, const ConfFile& conf, const InitRequest& request) {
+  const std::string& name = conf.config().totem.cluster_name;
+  const ConfiguredNode* self = here.entry_in(conf);
+  if (self == nullptr)
+    return fail(Errc::kExists,
+                "{} describes cluster \"{}\", which does not include {}. Move the file away first",
+                here.facts.conf_path, cli::printable(name), here.name());
+  if (!request.name.empty() && request.name != name)
+    return fail(
+        Errc::kExists,
+        "{0} is already a node of cluster \"{1}\". To start over, first run: crm cluster remove --force {0}",
+        self->name, cli::printable(name));
+  const LinkChoice& links = request.links;
+  if (links.interfaces.empty() && !links.ipv6 && !links.two_links) return {};
+  const auto wanted = first_node_addresses(here, links);
+  if (!wanted) return fail(wanted.error());
+  if (*wanted == self->addresses) return {};
+  return fail(
+      Errc::kExists,
+      "{} is already configured with the addresses {}. To change links, edit corosync.conf on all nodes "
+      "and run: crm cluster reload",
+      self->name, fmt::join(self->addresses, ", "));
+}
+
+Result<ConfFile> create_cluster(Operation& op, Machine& here, const InitRequest& request) {
+  const auto daemon = here.host->daemon();
+  if (!daemon) return fail(daemon.error());
+  if (daemon->running)
+    return fail(Errc::kExists, "A cluster is already running on {}. Stop it first: crm cluster stop",
+                here.name());
+  const auto addresses = first_node_addresses(here, request.links);
+  if (!addresses) return fail(addresses.error());
+  const ConfiguredNode self{NodeId{1}, here.name(), *addresses};
+  const std::string name = request.name.empty() ? kDefaultClusterName : request.name;
+  auto conf = ConfFile::create(name, self, is_ipv6(addresses->front()));
+  if (!conf) return conf;
+  if (auto unused = check_ports(op, here, *conf, self, {}); !unused) return fail(unused.error());
+  const std::string plan =
+      fmt::format("cluster {} on {} ({})", name, here.name(), fmt::join(*addresses, ", "));
+  if (auto agreed = op.confirm("Create " + plan); !agreed) return fail(agreed.error());
+  op.info("Creating " + plan);
+  const auto key = op.environment().random_bytes(membership::kNewKey);
+  if (!key) return fail(key.error());
+  if (auto written = install_files(op, here, *conf, *key, false); !written) return fail(written.error());
+  return conf;
+}
+
+Result<ConfFile> configure_first_node(Operation& op, Machine& here, const InitRequest& request) {
+  auto existing = read_conf(here);
+  if (!existing) return fail(existing.error());
+  if (!*existing) return create_cluster(op, here, request);
+  if (auto same = check_same_cluster(here, **existing, request); !same) return fail(same.error());
+  op.info(fmt::format("{} is already a node of cluster {}; keeping its configuration", here.name(),
+                      cli::printable((*existing)->config().totem.cluster_name)));
+  return std::move(**existing);
+}
+
+// Until the node is in the CIB, the cluster cannot tell a node that joins from one that was lost.
+Result<void> wait_until_formed(Operation& op, Machine& here, const ConfFile& conf) {
+  return op.wait_for("the cluster to form", kStartLimit, [&]() -> Result<bool> {
+    const auto daemon = here.host->daemon();
+    if (!daemon) return fail(daemon.error());
+    if (!daemon->synced || conf.config().nodes.size() > 1) return daemon->synced;
+    return here.host->cib().map(
+        [](const CibSummary& cib) { return std::ranges::any_of(cib.nodes, &CibNode::online); });
+  });
+}
+
+}  // namespace
+
+Result<void> init_cluster(Operation& op, const InitRequest& request) {
+  if (!request.name.empty() && !is_plain_name(request.name))
+    return fail(
+        Errc::kInvalidArgument,
+        "Invalid cluster name \"{}\": use letters, digits, '.', '-' and '_', starting with a letter or digit",
+        cli::printable(request.name));
+  const auto local = op.local();
+  if (!local) return fail(local.error());
+  Machine& here = **local;
+  op.info(fmt::format("Checking {}", here.name()));
+  if (auto fit = check_new_node(op, here); !fit) return fit;
+  const auto others = check_other_hosts(op, here, request);
+  if (!others) return fail(others.error());
+  if (auto locked = lock_machine(op, here); !locked) return locked;
+
+  const auto conf = configure_first_node(op, here, request);
+  if (!conf) return fail(conf.error());
+  if (auto started = start_node(op, here); !started) return started;
+  if (auto formed = wait_until_formed(op, here, *conf); !formed) return formed;
+  if (auto enabled = set_enabled(op, here, true); !enabled) return enabled;
+  for (Machine* other : *others)
+    if (auto added = add_node(op, *other, here, {}); !added) return added;
+
+  const auto cib = here.host->cib();
+  if (!cib) return fail(cib.error());
+  if (auto checked = warn_of_enabled_units(op, here, *cib); !checked) return checked;
+  op.info(fmt::format("Cluster {} is running. To add a node, run on it: systole crm cluster join -c {}",
+                      cli::printable(conf->config().totem.cluster_name), here.name()));
+  advise_on_fencing(op, *cib, here.name());
+  return {};
+}
+
+}  // namespace systole::crm::bootstrap

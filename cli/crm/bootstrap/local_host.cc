@@ -1,0 +1,182 @@
+#include "cli/crm/bootstrap/local_host.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <cstring>
+
+#include "cli/crm/bootstrap/cib_summary.h"
+#include "cli/crm/bootstrap/network.h"
+#include "cli/crm/bootstrap/state_directory.h"
+#include "cli/crm/bootstrap/systemctl.h"
+#include "cli/document_session.h"
+#include "cli/host.h"
+
+namespace systole::crm::bootstrap {
+namespace {
+
+// The daemon's user must be able to read corosync.conf, whatever the administrator's umask is.
+Result<void> write_with_mode(const std::string& path, const std::string& content, unsigned mode) {
+  const mode_t mask = ::umask(0);
+  ::mkdir(path.substr(0, path.rfind('/')).c_str(),
+          0755);  // If it is missing; write_file() reports a failure.
+  auto written = cli::write_file(path, content, mode);
+  ::umask(mask);
+  return written;
+}
+
+DaemonState daemon_state_of(const cli::ClusterInfo& info) {
+  DaemonState state;
+  state.running = true;
+  state.synced = info.synced;
+  state.quorate = info.quorate;
+  state.threshold = info.threshold;
+  state.votes = info.votes;
+  for (const cli::ClusterInfo::Node& node : info.nodes)
+    if (node.member) state.members.push_back(node.name);
+  return state;
+}
+
+class LocalHost final : public Host {
+ public:
+  explicit LocalHost(const cli::Context& context) : context_(context), name_(cli::host_name()) {}
+
+  Result<HostFacts> facts() override {
+    return HostFacts{name_,
+                     ::geteuid() == 0,
+                     systemd_runs(),
+                     context_.paths.conf,
+                     context_.paths.authkey,
+                     interface_addresses(),
+                     default_route_interface()};
+  }
+  Result<std::int64_t> clock_ms() override { return to_ms(cli::host_now().time_since_epoch()); }
+
+  Result<bool> try_lock() override {
+    // Beside the run directory, which systemd may remove when the daemon stops.
+    const std::string path = context_.paths.run + "-bootstrap.lock";
+    if (!lock_.open()) lock_.reset(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
+    if (lock_.open() && ::flock(lock_.get(), LOCK_EX | LOCK_NB) == 0) return true;
+    if (errno == EWOULDBLOCK) return false;
+    return fail(Errc::kIo, "{}: cannot lock {}: {}", name_, path, std::strerror(errno));
+  }
+
+  Result<std::vector<std::string>> resolve(const std::string& name) override { return resolve_name(name); }
+  Result<std::string> source_address(const std::string& address) override {
+    return named(source_address_for(address));
+  }
+  Result<void> listen(const std::vector<Endpoint>& endpoints) override {
+    return named(listener_.listen(endpoints));
+  }
+  Result<void> send_probe(const Endpoint& to, const std::string& text) override {
+    return named(send_datagram(to, text));
+  }
+  Result<std::vector<std::string>> received_probes() override { return listener_.received(); }
+
+  Result<FileContent> read(const std::string& path) override {
+    auto content = named(cli::read_file(path, 1 << 20));
+    if (content) return FileContent(std::move(*content));
+    if (content.error().code == Errc::kNotFound) return FileContent();
+    return fail(content.error());
+  }
+  Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {
+    return named(content ? write_with_mode(path, *content, mode) : cli::remove_file(path));
+  }
+  Result<bool> save_state(const std::string& tag) override {
+    return named(require_stopped().and_then([&] { return save_state_files(context_.paths.state, tag); }));
+  }
+  Result<void> restore_state(const std::string& tag) override {
+    return named(restore_state_files(context_.paths.state, tag));
+  }
+  Result<void> discard_state() override {
+    return named(require_stopped().and_then([&] { return discard_state_files(context_.paths.state); }));
+  }
+
+  Result<UnitState> unit(const std::string& name) override { return named(query_unit(name)); }
+  Result<void> service(ServiceAction action) override {
+    return named(action == ServiceAction::kStop ? stop() : control_service(action));
+  }
+  Result<std::string> service_log() override { return named(service_log_tail()); }
+
+  Result<DaemonState> daemon() override {
+    const auto session = context_.cluster();
+    if (!session) return fail(session.error());
+    const auto info = (*session)->info();
+    if (!info && info.error().code == Errc::kUnavailable) return DaemonState{};
+    if (!info) return named<DaemonState>(fail(info.error()));
+    DaemonState state = daemon_state_of(*info);
+    if (info->shutting_down) return state;
+    const auto files = (*session)->check_files();
+    state.conf_differs = files && files->conf_differs;
+    return state;
+  }
+  Result<CibSummary> cib() override {
+    return named(
+        context_.cluster()
+            .and_then([](const auto& session) { return session->document(); })
+            .map([&](const cib::Document& document) { return summarize_cib(document, context_.now()); }));
+  }
+  Result<void> reload() override {
+    return named(context_.cluster()
+                     .and_then([](const auto& session) { return session->reload_ring(); })
+                     .map([](const auto& /*warnings*/) {}));
+  }
+  Result<void> forget_node(const std::string& name) override {
+    const auto summary = cib();
+    if (!summary) return fail(summary.error());
+    for (const CibNode& node : summary->nodes)
+      if (node.name == name && (node.online || node.lost))
+        return fail(Errc::kConflict,
+                    "Node {} has neither stopped cleanly nor been fenced, so it stays in the CIB", name);
+    // One operation: a node that has an entry and no state would be fenced.
+    cib::Op op;
+    op.kind = cib::Op::Kind::kDeleteAll;
+    op.force = true;
+    op.xpath = fmt::format("/cib/status/node_state[@uname={0}] | /cib/configuration/nodes/node[@uname={0}]",
+                           cli::xpath_literal(name));
+    const auto done = context_.cluster().and_then([&](const auto& session) { return session->cib(op); });
+    if (!done && done.error().code != Errc::kNotFound) return named<void>(fail(done.error()));
+    return {};
+  }
+
+ private:
+  template <typename T>
+  Result<T> named(Result<T> result) const {
+    if (!result) result.error().message.insert(0, name_ + ": ");
+    return result;
+  }
+
+  Result<void> require_stopped() {
+    const auto state = daemon();
+    if (!state) return fail(state.error());
+    if (state->running) return fail(Errc::kConflict, "the daemon is running; stop it first");
+    return {};
+  }
+
+  // A daemon that systemd did not start is asked directly.
+  Result<void> stop() {
+    const auto state = query_unit(kUnit);
+    if (!state) return fail(state.error());
+    if (state->active) return control_service(ServiceAction::kStop);
+    const auto session = context_.cluster();
+    if (!session) return fail(session.error());
+    const auto info = (*session)->info();
+    if (info) return (*session)->shutdown(info->local_node);
+    return info.error().code == Errc::kUnavailable ? Result<void>() : fail(info.error());
+  }
+
+  const cli::Context& context_;
+  std::string name_;
+  Fd lock_;
+  UdpListener listener_;
+};
+
+}  // namespace
+
+std::unique_ptr<Host> make_local_host(const cli::Context& context) {
+  return std::make_unique<LocalHost>(context);
+}
+
+}  // namespace systole::crm::bootstrap

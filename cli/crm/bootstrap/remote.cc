@@ -1,0 +1,137 @@
+#include "cli/crm/bootstrap/remote.h"
+
+#include "cli/crm/bootstrap/wire.h"
+
+// A request is the protocol version, the name of a Host method and its arguments. A reply is true and the
+// result, or false, an error code and a message.
+namespace systole::crm::bootstrap {
+namespace {
+
+constexpr int kProtocolVersion = 1;
+
+class RemoteHost final : public Host {
+ public:
+  explicit RemoteHost(Exchange exchange) : exchange_(std::move(exchange)) {}
+
+  using Strings = std::vector<std::string>;
+  Result<HostFacts> facts() override { return call<HostFacts>("facts"); }
+  Result<std::int64_t> clock_ms() override { return call<std::int64_t>("clock_ms"); }
+  Result<bool> try_lock() override { return call<bool>("try_lock"); }
+  Result<Strings> resolve(const std::string& name) override { return call<Strings>("resolve", name); }
+  Result<std::string> source_address(const std::string& address) override {
+    return call<std::string>("source_address", address);
+  }
+  Result<void> listen(const std::vector<Endpoint>& endpoints) override {
+    return call<void>("listen", endpoints);
+  }
+  Result<void> send_probe(const Endpoint& to, const std::string& text) override {
+    return call<void>("send_probe", to, text);
+  }
+  Result<Strings> received_probes() override { return call<Strings>("received_probes"); }
+  Result<FileContent> read(const std::string& path) override { return call<FileContent>("read", path); }
+  Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {
+    return call<void>("write", path, content, mode);
+  }
+  Result<bool> save_state(const std::string& tag) override { return call<bool>("save_state", tag); }
+  Result<void> restore_state(const std::string& tag) override { return call<void>("restore_state", tag); }
+  Result<void> discard_state() override { return call<void>("discard_state"); }
+  Result<UnitState> unit(const std::string& name) override { return call<UnitState>("unit", name); }
+  Result<void> service(ServiceAction action) override { return call<void>("service", action); }
+  Result<std::string> service_log() override { return call<std::string>("service_log"); }
+  Result<DaemonState> daemon() override { return call<DaemonState>("daemon"); }
+  Result<CibSummary> cib() override { return call<CibSummary>("cib"); }
+  Result<void> reload() override { return call<void>("reload"); }
+  Result<void> forget_node(const std::string& name) override { return call<void>("forget_node", name); }
+
+ private:
+  template <typename T, typename... Arguments>
+  Result<T> call(const std::string& method, const Arguments&... arguments) {
+    Encoder request;
+    request.put(kProtocolVersion);
+    request.put(method);
+    (request.put(arguments), ...);
+    const auto bytes = exchange_(request.bytes());
+    if (!bytes) return fail(bytes.error());
+    Decoder reply(*bytes);
+    bool succeeded = false;
+    if (!reply.get(succeeded)) return malformed(method);
+    if (!succeeded) {
+      Error error{};
+      return reply.get(error.code) && reply.get(error.message) ? fail(std::move(error)) : malformed(method);
+    }
+    if constexpr (std::is_void_v<T>) {
+      return {};
+    } else {
+      T value{};
+      if (!reply.get(value)) return malformed(method);
+      return value;
+    }
+  }
+
+  static tl::unexpected<Error> malformed(const std::string& method) {
+    return fail(Errc::kParse, "Malformed reply to the request \"{}\" over ssh", method);
+  }
+
+  Exchange exchange_;
+};
+
+std::string error_reply(const Error& error) {
+  Encoder reply;
+  reply.put(false);
+  reply.put(error.code);
+  reply.put(error.message);
+  return reply.bytes();
+}
+
+template <typename T, typename... Parameters>
+std::string run_method(Host& host, Result<T> (Host::*method)(Parameters...), Decoder& request) {
+  std::tuple<std::decay_t<Parameters>...> arguments;
+  if (!std::apply([&](auto&... argument) { return (request.get(argument) && ...); }, arguments))
+    return error_reply({Errc::kParse, "Malformed request"});
+  const Result<T> result =
+      std::apply([&](auto&... argument) { return (host.*method)(argument...); }, arguments);
+  if (!result) return error_reply(result.error());
+  Encoder reply;
+  reply.put(true);
+  if constexpr (!std::is_void_v<T>) reply.put(*result);
+  return reply.bytes();
+}
+
+}  // namespace
+
+std::unique_ptr<Host> host_over(Exchange exchange) {
+  return std::make_unique<RemoteHost>(std::move(exchange));
+}
+
+std::string answer_request(Host& host, const std::string& request) {
+  Decoder in(request);
+  int version = 0;
+  std::string method;
+  if (!in.get(version) || version != kProtocolVersion || !in.get(method))
+    return error_reply(
+        {Errc::kUnsupported, "The hosts run incompatible versions of Systole. Install the same one on all"});
+  if (method == "facts") return run_method(host, &Host::facts, in);
+  if (method == "clock_ms") return run_method(host, &Host::clock_ms, in);
+  if (method == "try_lock") return run_method(host, &Host::try_lock, in);
+  if (method == "resolve") return run_method(host, &Host::resolve, in);
+  if (method == "source_address") return run_method(host, &Host::source_address, in);
+  if (method == "listen") return run_method(host, &Host::listen, in);
+  if (method == "send_probe") return run_method(host, &Host::send_probe, in);
+  if (method == "received_probes") return run_method(host, &Host::received_probes, in);
+  if (method == "read") return run_method(host, &Host::read, in);
+  if (method == "write") return run_method(host, &Host::write, in);
+  if (method == "save_state") return run_method(host, &Host::save_state, in);
+  if (method == "restore_state") return run_method(host, &Host::restore_state, in);
+  if (method == "discard_state") return run_method(host, &Host::discard_state, in);
+  if (method == "unit") return run_method(host, &Host::unit, in);
+  if (method == "service") return run_method(host, &Host::service, in);
+  if (method == "service_log") return run_method(host, &Host::service_log, in);
+  if (method == "daemon") return run_method(host, &Host::daemon, in);
+  if (method == "cib") return run_method(host, &Host::cib, in);
+  if (method == "reload") return run_method(host, &Host::reload, in);
+  if (method == "forget_node") return run_method(host, &Host::forget_node, in);
+  return error_reply(
+      {Errc::kUnsupported, "Unknown request. Install the same version of Systole on all hosts"});
+}
+
+}  // namespace systole::crm::bootstrap

@@ -1,0 +1,196 @@
+// crm cluster start, stop, restart, enable and disable
+#include <algorithm>
+
+#include "cli/crm/bootstrap/bootstrap.h"
+#include "cli/crm/bootstrap/checks.h"
+#include "cli/crm/bootstrap/steps.h"
+#include "cli/output.h"
+
+namespace systole::crm::bootstrap {
+namespace {
+
+constexpr Duration kQuorumLimit = Seconds(60);
+
+struct Targets {
+  std::optional<ConfFile> conf;  // Of the local node; empty if no nodes were named.
+  std::vector<Machine*> machines;
+
+  bool whole_cluster() const { return conf && machines.size() == conf->config().nodes.size(); }
+};
+
+// Connects to all selected nodes before anything is done to one.
+Result<Targets> select_targets(Operation& op, const NodeSelection& selection) {
+  const auto here = op.local();
+  if (!here) return fail(here.error());
+  if (!selection.all && selection.nodes.empty()) return Targets{{}, {*here}};
+  auto conf = read_conf(**here);
+  if (!conf) return fail(conf.error());
+  for (const std::string& name : selection.nodes)
+    if (!*conf || (*conf)->config().find(name) == nullptr)
+      return fail(Errc::kNotFound, "{} is not a node in {}", cli::printable(name), (*here)->facts.conf_path);
+  if (!*conf)
+    return fail(Errc::kNotFound, "No cluster is configured on {}. Create one with: crm cluster init",
+                (*here)->name());
+  Targets targets{std::move(*conf), {}};
+  for (const ConfiguredNode& node : targets.conf->config().nodes) {
+    if (!selection.all && std::ranges::count(selection.nodes, node.name) == 0) continue;
+    const auto machine = op.reach(*targets.conf, node);
+    if (!machine)
+      return fail(machine.error().code, "{}\nNothing was changed. To leave {} out, name the other nodes.",
+                  machine.error().message, node.name);
+    targets.machines.push_back(*machine);
+  }
+  return targets;
+}
+
+// A node with other files would not join, and the others would fence it.
+Result<void> check_same_files(Operation& op, const ConfFile& conf, Machine& machine) {
+  const auto here = op.local();
+  if (!here) return fail(here.error());
+  const auto text = machine.host->read(machine.facts.conf_path);
+  const auto key = machine.host->read(machine.key_path(conf));
+  const auto own_key = (*here)->host->read((*here)->key_path(conf));
+  for (const auto* file : {&text, &key, &own_key})
+    if (!*file) return fail(file->error());
+  if (*text == conf.text() && *key == *own_key) return {};
+  return op.refuse_unless_forced(fmt::format(
+      "{} differs between {} and {}. Copy the newest one to all nodes.",
+      *key == *own_key ? machine.facts.conf_path : machine.key_path(conf), (*here)->name(), machine.name()));
+}
+
+Result<void> check_startable(Operation& op, const Targets& targets, Machine& machine) {
+  if (auto able = check_can_start(machine); !able) return able;
+  const auto conf = read_conf(machine);
+  if (!conf) return fail(conf.error());
+  const bool over_corosync = *conf && (*conf)->config().provider == membership::Provider::kCorosync;
+  if (over_corosync) return {};
+  if (auto alone = check_no_other_stack(op, machine); !alone) return alone;
+  return targets.conf ? check_same_files(op, *targets.conf, machine) : Result<void>();
+}
+
+Result<std::vector<Machine*>> stopped_machines(Operation& op, const Targets& targets) {
+  std::vector<Machine*> stopped;
+  for (Machine* machine : targets.machines) {
+    const auto daemon = machine->host->daemon();
+    if (!daemon) return fail(daemon.error());
+    if (daemon->running)
+      op.info(
+          fmt::format("the cluster is already running on {}", targets.conf ? machine->name() : "this node"));
+    else
+      stopped.push_back(machine);
+  }
+  return stopped;
+}
+
+Result<void> wait_for_all_nodes(Operation& op, const Targets& targets) {
+  Machine& first = *targets.machines.front();
+  auto formed = op.wait_for("all nodes to join", kQuorumLimit, [&] {
+    return first.host->daemon().map([&](const DaemonState& daemon) {
+      return daemon.quorate && daemon.synced && daemon.members.size() == targets.machines.size();
+    });
+  });
+  if (!formed) return fail(formed.error().code, "{}. See: crm cluster health", formed.error().message);
+  return {};
+}
+
+Result<void> start_machines(Operation& op, const Targets& targets, const std::vector<Machine*>& machines) {
+  if (auto started = start_together(op, machines); !started) return started;
+  if (targets.whole_cluster()) {
+    if (auto formed = wait_for_all_nodes(op, targets); !formed) return formed;
+  }
+  for (Machine* machine : machines) {
+    op.info(fmt::format("cluster started on {}", targets.conf ? machine->name() : "this node"));
+    // A daemon that has only just started may not serve the CIB yet; the warning is not worth a failure.
+    const auto checked = machine->host->cib().and_then(
+        [&](const CibSummary& cib) { return warn_of_enabled_units(op, *machine, cib); });
+    if (!checked && checked.error().code != Errc::kUnavailable) op.warn(checked.error().message);
+  }
+  return {};
+}
+
+// Nodes leave one by one, so those that are last lose quorum.
+Result<void> check_quorum_after_stop(Operation& op, const Targets& targets) {
+  if (!targets.conf) return {};
+  for (Machine* machine : targets.machines) {
+    const auto daemon = machine->host->daemon();
+    if (!daemon) return fail(daemon.error());
+    if (!daemon->quorate) continue;
+    unsigned votes = daemon->votes, leaving = 0;
+    for (const Machine* each : targets.machines) {
+      const ConfiguredNode* node = each->entry_in(*targets.conf);
+      if (node == nullptr || std::ranges::count(daemon->members, node->name) == 0) continue;
+      votes -= std::min(votes, node->votes);
+      ++leaving;
+    }
+    const bool others_stay = leaving < daemon->members.size();
+    if (others_stay ? votes >= daemon->threshold : daemon->threshold <= 1) return {};
+    const auto cib = machine->host->cib();
+    if (!cib) return fail(cib.error());
+    if (cib->fencing_enabled && cib->no_quorum_policy == "suicide")
+      return op.refuse_unless_forced(
+          "With no-quorum-policy=suicide, the nodes that lose quorum during this stop would be fenced. First "
+          "run: "
+          "crm configure property no-quorum-policy=stop");
+    if (others_stay) op.warn("The remaining nodes will lose quorum and apply no-quorum-policy");
+    return {};
+  }
+  return {};
+}
+
+Result<void> stop_machines(Operation& op, const Targets& targets) {
+  if (auto safe = check_quorum_after_stop(op, targets); !safe) return safe;
+  if (auto stopped = stop_together(op, targets.machines); !stopped) return stopped;
+  for (Machine* machine : targets.machines) {
+    const auto unit = machine->host->unit(kUnit);
+    if (!unit) return fail(unit.error());
+    if (unit->failed)
+      op.warn(fmt::format(
+          "{} on {} ended with an error, and resources may still run there. See: journalctl -u {}", kUnit,
+          machine->name(), kUnit));
+    op.info(fmt::format("cluster stopped on {}", targets.conf ? machine->name() : "this node"));
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<void> start_nodes(Operation& op, const NodeSelection& selection) {
+  const auto targets = select_targets(op, selection);
+  if (!targets) return fail(targets.error());
+  const auto stopped = stopped_machines(op, *targets);
+  if (!stopped) return fail(stopped.error());
+  if (stopped->empty()) return {};
+  for (Machine* machine : *stopped)
+    if (auto fit = check_startable(op, *targets, *machine); !fit) return fit;
+  return start_machines(op, *targets, *stopped);
+}
+
+Result<void> stop_nodes(Operation& op, const NodeSelection& selection) {
+  return select_targets(op, selection).and_then([&](const Targets& targets) {
+    return stop_machines(op, targets);
+  });
+}
+
+Result<void> restart_nodes(Operation& op, const NodeSelection& selection) {
+  const auto targets = select_targets(op, selection);
+  if (!targets) return fail(targets.error());
+  for (Machine* machine : targets->machines)
+    if (auto fit = check_startable(op, *targets, *machine); !fit) return fit;
+  if (auto stopped = stop_machines(op, *targets); !stopped) return stopped;
+  return start_machines(op, *targets, targets->machines);
+}
+
+Result<void> enable_nodes(Operation& op, const NodeSelection& selection, bool enabled) {
+  const auto targets = select_targets(op, selection);
+  if (!targets) return fail(targets.error());
+  for (Machine* machine : targets->machines)
+    if (auto able = check_can_start(*machine); !able) return able;
+  for (Machine* machine : targets->machines) {
+    if (auto done = set_enabled(op, *machine, enabled); !done) return done;
+    op.info(
+        fmt::format("the cluster {} at boot on {}", enabled ? "starts" : "does not start", machine->name()));
+  }
+  return {};
+}
+
+}  // namespace systole::crm::bootstrap

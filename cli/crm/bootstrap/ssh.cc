@@ -1,0 +1,240 @@
+#include "cli/crm/bootstrap/ssh.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <spawn.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <array>
+#include <cerrno>
+#include <chrono>
+#include <csignal>
+#include <cstring>
+
+#include "base/fd.h"
+#include "cli/crm/bootstrap/conf_file.h"
+#include "cli/crm/bootstrap/wire.h"
+#include "cli/output.h"
+
+namespace systole::crm::bootstrap {
+namespace {
+
+// Whatever precedes it is output of the remote shell's start-up files.
+constexpr std::string_view kGreeting = "systole-bootstrap-ready\n";
+constexpr std::size_t kMaxBuffered = 8 << 20;
+constexpr std::chrono::seconds kLoginLimit{300};   // A person may be typing a password.
+constexpr std::chrono::seconds kReplyLimit{1800};  // ssh's keepalives notice a dead host much sooner.
+constexpr int kSshFailed = 255, kCommandNotFound = 127;
+
+bool send_bytes(int fd, std::string_view bytes) {
+  while (!bytes.empty()) {
+    const ssize_t written = ::write(fd, bytes.data(), bytes.size());
+    if (written < 0 && errno == EINTR) continue;
+    if (written <= 0) return false;
+    bytes.remove_prefix(static_cast<std::size_t>(written));
+  }
+  return true;
+}
+
+bool send_frame(int fd, const std::string& message) {
+  Encoder frame;
+  frame.put(message);
+  return send_bytes(fd, frame.bytes());
+}
+
+// False: the stream has ended, or has sent too much.
+bool receive_bytes(int fd, std::string& buffer) {
+  std::array<char, 16384> chunk{};
+  const ssize_t count = ::read(fd, chunk.data(), chunk.size());
+  if (count < 0) return errno == EINTR;
+  buffer.append(chunk.data(), static_cast<std::size_t>(count));
+  return count > 0 && buffer.size() < kMaxBuffered;
+}
+
+// Requests and replies alternate, so the buffer holds one frame at most.
+bool take_frame(std::string& buffer, std::string& message) {
+  if (!Decoder(buffer).get(message)) return false;
+  buffer.clear();
+  return true;
+}
+
+struct Pipe {
+  Fd read, write;
+
+  bool open() {
+    std::array<int, 2> ends{};
+    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return false;
+    read.reset(ends[0]);
+    write.reset(ends[1]);
+    return true;
+  }
+};
+
+std::vector<std::string> ssh_command(const std::string& destination) {
+  std::vector<std::string> command{
+      "ssh", "-T", "-l", "root", "-oConnectTimeout=20", "-oServerAliveInterval=10"};
+  if (!Fd(::open("/dev/tty", O_RDWR | O_CLOEXEC)).open()) command.emplace_back("-oBatchMode=yes");
+  command.insert(command.end(), {"--", destination, "systole crm cluster serve"});
+  return command;
+}
+
+// ssh stays in the terminal's process group to prompt there. It must outlive Ctrl-C, as the undo needs it.
+Result<pid_t> spawn_ssh(std::vector<std::string> command, const std::array<int, 3>& streams) {
+  std::vector<char*> arguments;
+  arguments.reserve(command.size() + 1);
+  for (std::string& word : command) arguments.push_back(word.data());
+  arguments.push_back(nullptr);
+  posix_spawn_file_actions_t files;
+  posix_spawn_file_actions_init(&files);
+  int target = 0;
+  for (const int stream : streams) posix_spawn_file_actions_adddup2(&files, stream, target++);
+  sigset_t blocked;
+  sigemptyset(&blocked);
+  sigaddset(&blocked, SIGINT);
+  sigaddset(&blocked, SIGHUP);
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  posix_spawnattr_setsigmask(&attributes, &blocked);
+  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+  pid_t pid = 0;
+  const int error = posix_spawnp(&pid, arguments[0], &files, &attributes, arguments.data(), ::environ);
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&files);
+  if (error != 0) return fail(Errc::kIo, "Cannot run ssh: {}. Install openssh-client", std::strerror(error));
+  return pid;
+}
+
+class SshSession {
+ public:
+  SshSession(std::string destination, std::function<bool()> interrupted)
+      : destination_(std::move(destination)), interrupted_(std::move(interrupted)) {}
+  SshSession(const SshSession&) = delete;
+  SshSession& operator=(const SshSession&) = delete;
+  ~SshSession() { close(true); }
+
+  Result<std::string> exchange(const std::string& request) {
+    if (pid_ == 0) {
+      if (auto connected = connect(); !connected) return fail(connected.error());
+    }
+    std::string reply;
+    const bool sent = send_frame(requests_.get(), request);
+    if (sent && read_until(kReplyLimit, [&] { return take_frame(output_, reply); })) return reply;
+    close(true);
+    return fail(Errc::kIo, "Lost the ssh connection to {}: {}", destination_, errors());
+  }
+
+ private:
+  Result<void> connect() {
+    const bool address = destination_.find_first_not_of("0123456789abcdefABCDEF:.") == std::string::npos;
+    if (!is_plain_name(destination_) && !(address && is_ipv6(destination_)))
+      return fail(Errc::kInvalidArgument, "\"{}\" is not a host name or address",
+                  cli::printable(destination_));
+    if (auto started = start(); !started) return started;
+    bool cancelled = false;
+    const bool answered = read_until(kLoginLimit, [&] {
+      cancelled = interrupted_();
+      return cancelled || output_.ends_with(kGreeting);
+    });
+    output_.clear();
+    if (answered && !cancelled) return {};
+    const int status = close(replies_.open());
+    if (cancelled) return fail(Errc::kCancelled, "Interrupted");
+    return login_error(status);
+  }
+
+  Result<void> start() {
+    Pipe in, out, err;
+    if (!in.open() || !out.open() || !err.open())
+      return fail(Errc::kIo, "Cannot create a pipe for ssh: {}", std::strerror(errno));
+    const auto pid = spawn_ssh(ssh_command(destination_), {in.read.get(), out.write.get(), err.write.get()});
+    if (!pid) return fail(pid.error());
+    pid_ = *pid;
+    requests_ = std::move(in.write);
+    replies_ = std::move(out.read);
+    diagnostics_ = std::move(err.read);
+    output_.clear();
+    errors_.clear();
+    return {};
+  }
+
+  tl::unexpected<Error> login_error(int status) const {
+    if (status == kCommandNotFound)
+      return fail(Errc::kNotFound,
+                  "The program systole is not in root's PATH on {}. Install the package systole there",
+                  destination_);
+    if (status != kSshFailed)
+      return fail(
+          Errc::kIo,
+          "`systole crm cluster serve` did not start on {}: {}\nInstall the same version of Systole there.",
+          destination_, errors());
+    return fail(
+        Errc::kIo,
+        "Cannot log in to {0} as root: {1}\nMake `ssh root@{0} true` work from this host: start sshd on "
+        "{0}, accept its host key, and add this host's public key (ssh-keygen, ssh-copy-id) to "
+        "/root/.ssh/authorized_keys there.",
+        destination_, errors());
+  }
+
+  // False: the session ended or the time ran out first.
+  bool read_until(std::chrono::seconds limit, const std::function<bool()>& done) {
+    const auto end = std::chrono::steady_clock::now() + limit;
+    while (!done()) {
+      if (!replies_.open() || std::chrono::steady_clock::now() >= end) return false;
+      read_available(200);
+    }
+    return true;
+  }
+
+  void read_available(int timeout_ms) {
+    std::array<pollfd, 2> streams{{{replies_.get(), POLLIN, 0}, {diagnostics_.get(), POLLIN, 0}}};
+    if (::poll(streams.data(), streams.size(), timeout_ms) <= 0) return;
+    if (streams[0].revents != 0 && !receive_bytes(replies_.get(), output_)) replies_.reset();
+    if (streams[1].revents != 0 && !receive_bytes(diagnostics_.get(), errors_)) diagnostics_.reset();
+  }
+
+  // Returns ssh's exit status; that of a failed login if it was terminated.
+  int close(bool terminate) {
+    if (pid_ == 0) return 0;
+    requests_.reset();
+    replies_.reset();
+    if (terminate) ::kill(pid_, SIGTERM);
+    int status = 0;
+    while (::waitpid(pid_, &status, 0) < 0 && errno == EINTR) {
+    }
+    pid_ = 0;
+    read_available(0);
+    return WIFEXITED(status) ? WEXITSTATUS(status) : kSshFailed;
+  }
+
+  std::string errors() const {
+    std::string text = errors_;
+    std::erase(text, '\r');
+    while (text.ends_with('\n')) text.pop_back();
+    return text.empty() ? "no answer" : cli::printable_lines(text);
+  }
+
+  std::string destination_;
+  std::function<bool()> interrupted_;
+  pid_t pid_ = 0;  // 0: not connected.
+  Fd requests_, replies_, diagnostics_;
+  std::string output_, errors_;
+};
+
+}  // namespace
+
+Exchange ssh_exchange(const std::string& destination, std::function<bool()> interrupted) {
+  return [session = std::make_shared<SshSession>(destination, std::move(interrupted))](
+             const std::string& request) { return session->exchange(request); };
+}
+
+Result<void> serve_requests(Host& host) {
+  std::string buffer, request;
+  bool open = send_bytes(STDOUT_FILENO, kGreeting);
+  while (open && receive_bytes(STDIN_FILENO, buffer))
+    if (take_frame(buffer, request)) open = send_frame(STDOUT_FILENO, answer_request(host, request));
+  if (!buffer.empty()) return fail(Errc::kParse, "The input is not a request of crm cluster");
+  return {};
+}
+
+}  // namespace systole::crm::bootstrap

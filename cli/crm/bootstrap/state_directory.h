@@ -1,0 +1,15 @@
+// Sets the daemon's stored state aside and brings it back; see Host::save_state(). Files are only renamed
+// within the directory, which may be a mount point and is writable by the daemon's user.
+#pragma once
+
+#include <string>
+
+#include "base/result.h"
+
+namespace systole::crm::bootstrap {
+
+Result<bool> save_state_files(const std::string& directory, const std::string& tag);
+Result<void> restore_state_files(const std::string& directory, const std::string& tag);
+Result<void> discard_state_files(const std::string& directory);
+
+}  // namespace systole::crm::bootstrap
