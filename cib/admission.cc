@@ -3,6 +3,7 @@
 #include <cstring>
 
 #include "base/text.h"
+#include "cib/document/agent_limits.h"
 #include "cib/path_cost.h"
 #include "cib/xml_scan.h"
 
@@ -11,6 +12,7 @@ namespace {
 
 constexpr unsigned long long kMostVersion = 1ULL << 31;
 constexpr std::size_t kMostRootAttributes = 1U << 20;  // Bytes.
+constexpr std::size_t kSmallChange = 4096;             // Bytes of XML.
 
 Result<void> refuse_costly(const std::string& path) {
   if (path.empty() || is_cheap_path(path)) return {};
@@ -60,6 +62,21 @@ Result<void> refuse_long(pugi::xml_node root, pugi::xml_node given, const Op& op
   return {};
 }
 
+// Parameters add up over sets, templates and groups, so the operation is tried on a copy. That takes time in
+// proportion to the CIB, which is spared the status and small changes.
+Result<void> refuse_unpassable(const Document& document, const Op& op, pugi::xml_node given) {
+  if (op.of_dc || op.section == "status") return {};
+  const auto bad_name = [](pugi::xml_node element) {
+    return !is_passable_name(element.attribute("name").value());
+  };
+  if (op.xml.size() < kSmallChange && !given.find_node(bad_name)) return {};
+  Document changed = document.clone();
+  Op tried = op;
+  tried.keep_status = true;
+  if (!apply(changed, tried)) return {};  // The members will refuse it, and say why.
+  return refuse_new_unpassable(document, changed);
+}
+
 }  // namespace
 
 Result<void> admit(const Document& document, const Op& op) {
@@ -70,7 +87,8 @@ Result<void> admit(const Document& document, const Op& op) {
   const auto tree = parse_xml(op.xml);
   if (!tree) return {};
   if (auto ok = refuse_long(document.root(), tree->document_element(), op); !ok) return ok;
-  return refuse_harmful(tree->document_element());
+  if (auto ok = refuse_harmful(tree->document_element()); !ok) return ok;
+  return refuse_unpassable(document, op, *tree);
 }
 
 }  // namespace systole::cib

@@ -1,6 +1,9 @@
 #include "cli/cluster_view.h"
 
+#include "cib/document/values.h"
 #include "cli/cluster_view_parts.h"
+#include "cli/host.h"
+#include "pengine/analysis/properties.h"
 
 namespace systole::cli {
 namespace {
@@ -82,18 +85,11 @@ ResourceView resource_view(const ResourceStatus& s) {
 
 }  // namespace
 
-bool is_true(std::string_view text) {
-  return text == "true" || text == "yes" || text == "on" || text == "y" || text == "1" || text == "True" ||
-         text == "TRUE";
-}
+bool is_true(std::string_view text) { return cib::is_true(text); }
 
 std::string property(const cib::Document& document, std::string_view name, std::string_view otherwise) {
-  for (const pugi::xml_node set : document.section("crm_config").children("cluster_property_set")) {
-    for (const pugi::xml_node pair : set.children("nvpair")) {
-      if (name == pair.attribute("name").value()) return pair.attribute("value").value();
-    }
-  }
-  return std::string(otherwise);
+  const pengine::ClusterProperties properties(document.root(), local_time(host_now()));
+  return std::string(properties.configured(name).value_or(otherwise));
 }
 
 pugi::xml_node state_of(const cib::Document& document, std::string_view node) {

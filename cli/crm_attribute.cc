@@ -1,5 +1,6 @@
 // crm_attribute, crm_standby and crm_master: attributes of the cluster, of nodes, and promotion scores.
 #include "cli/attributes.h"
+#include "cli/findings/option_guard.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/tools.h"
@@ -13,7 +14,8 @@ OptionGroup verbs() {
   return {"Commands",
           {{"query", 'G', T::kNothing, "", "Print the value", "get-value"},
            {"update", 'v', T::kValue, "VALUE", "Set it; NAME++ and +=N count", "attr-value"},
-           {"delete", 'D', T::kNothing, "", "Delete it", "delete-attr"}}};
+           {"delete", 'D', T::kNothing, "", "Delete it", "delete-attr"},
+           {"force", '\0', T::kNothing, "", "With --update: set a value that the option does not take"}}};
 }
 OptionGroup where() {
   return {"Where",
@@ -73,6 +75,19 @@ std::string promotion_name(std::string resource) {
   return "master-" + resource.substr(0, resource.find(':'));
 }
 
+// Runs the command, unless it sets an option to a bad value.
+int run_guarded(Context& context, const Parsed& parsed, const AttributeCommand& command) {
+  if (command.verb == AttributeCommand::Verb::kSet && !command.utilization) {
+    const auto scope = command.scope == "crm_config"     ? cib::OptionScope::kCluster
+                       : command.scope == "rsc_defaults" ? cib::OptionScope::kResource
+                       : command.scope == "op_defaults"  ? cib::OptionScope::kOperation
+                                                         : cib::OptionScope::kNode;
+    const auto allowed = guard_option(context, scope, command.name, command.value, parsed.has("force"));
+    if (!allowed) return report(context, allowed.error(), command.xml);
+  }
+  return run_attribute(context, command);
+}
+
 int attribute_usage(Context& context, const std::string& message) {
   context.console->err(fmt::format("{}: {}; see {} --help\n", context.name, message, context.name));
   return 64;
@@ -113,7 +128,7 @@ int run_crm_attribute(Context& context) {
   }
   if (command.name.empty() && command.pattern.empty())
     return attribute_usage(context, "needs the attribute's --name");
-  return run_attribute(context, command);
+  return run_guarded(context, parsed, command);
 }
 
 int run_crm_standby(Context& context) {
@@ -128,7 +143,7 @@ int run_crm_standby(Context& context) {
   take_common(parsed, command);
   command.name = "standby";
   command.scope = lifetime_scope(parsed, "nodes");
-  return run_attribute(context, command);
+  return run_guarded(context, parsed, command);
 }
 
 int run_crm_master(Context& context) {
@@ -148,7 +163,7 @@ int run_crm_master(Context& context) {
   take_common(parsed, command);
   command.name = promotion_name(resource);
   command.scope = lifetime_scope(parsed, "nodes");
-  return run_attribute(context, command);
+  return run_guarded(context, parsed, command);
 }
 
 }  // namespace systole::cli

@@ -2,6 +2,8 @@
 // themselves are in resource_*.cc.
 #include "cli/crm_resource.h"
 
+#include "cib/document/configuration_index.h"
+#include "cib/document/nearest.h"
 #include "cli/output.h"
 #include "cli/tools.h"
 
@@ -145,7 +147,12 @@ int ResourceCall::usage(const std::string& message) const {
 }
 
 int ResourceCall::not_found() const {
-  return report(context, {Errc::kNotFound, fmt::format("Resource '{}' not found", resource)}, xml);
+  std::vector<std::string> ids;
+  if (const auto document = session.document())
+    for (const pugi::xml_node each : cib::ConfigurationIndex(document->section("configuration")).resources())
+      ids.emplace_back(each.attribute("id").value());
+  const std::string hint = cib::did_you_mean(resource, ids);
+  return report(context, {Errc::kNotFound, fmt::format("Resource '{}' not found{}", resource, hint)}, xml);
 }
 
 int run_crm_resource(Context& context) {

@@ -1,4 +1,5 @@
 // crm_verify: is this configuration valid, and would the cluster act on it?
+#include "cib/document/check.h"
 #include "cib/schema.h"
 #include "cli/host.h"
 #include "cli/options.h"
@@ -27,6 +28,7 @@ Manual crm_verify_manual() {
 struct Message {
   enum class Severity { kError, kWarning, kNotice } severity;
   std::string text;
+  bool always_shown = false;  // Also without -V.
 };
 
 // The line shape is libxml's, which clients of the tool take apart.
@@ -45,7 +47,16 @@ std::vector<Message> check_document(const cib::Document& document, WallTime now)
         {finding.error ? Message::Severity::kError : Message::Severity::kWarning, structural(finding)});
   }
   if (broken) return messages;
+  std::set<std::string> told;
+  for (const cib::ConfigProblem& problem : cib::check_configuration(document)) {
+    // Scripts go by the exit code: it is bad only where Pacemaker's is.
+    const bool unknown = problem.kind == cib::ConfigProblem::Kind::kUnknown;
+    messages.push_back({problem.fails_verify ? Message::Severity::kError : Message::Severity::kWarning,
+                        problem.message, !unknown});
+    if (problem.fails_verify) told.insert(problem.message);
+  }
   for (const pengine::Problem& problem : pengine::verify(document, local_time(now))) {
+    if (told.contains(problem.message)) continue;
     messages.push_back({static_cast<Message::Severity>(problem.severity), problem.message});
   }
   return messages;
@@ -64,7 +75,7 @@ int tell(Context& context, const Parsed& parsed, const std::vector<Message>& mes
   std::size_t errors = 0, hidden = 0;
   for (const Message& message : messages) {
     if (message.severity == Message::Severity::kError) ++errors;
-    const bool shown = static_cast<int>(message.severity) <= verbosity;
+    const bool shown = message.always_shown || static_cast<int>(message.severity) <= verbosity;
     if (shown)
       text += line(message);
     else

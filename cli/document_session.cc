@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cstring>
 
+#include "cib/document/agent_limits.h"
 #include "cli/host.h"
 #include "cli/local_agents.h"
 
@@ -116,6 +117,9 @@ Result<std::string> DocumentSession::cib(cib::Op op, bool dry_run) {
   cib::Document changed = (*document)->clone();
   auto applied = cib::apply(changed, op);
   if (!applied) return fail(applied.error());
+  if (applied->changed_configuration)
+    if (auto passable = cib::refuse_new_unpassable(**document, changed); !passable)
+      return fail(passable.error());
   if (!dry_run) {
     if (auto saved = storage_.save(changed); !saved) return fail(saved.error());
     *document_ = std::move(changed);

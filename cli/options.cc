@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/roff.h"
+#include "cib/document/values.h"
 #include "cib/saved.h"
 #include "cli/host.h"
 #include "cli/output.h"
@@ -282,74 +283,8 @@ std::string version_text() {
       kPacemakerVersion, kBuild);
 }
 
-namespace {
-
-std::optional<std::int64_t> unit_ms(std::string_view unit) {
-  if (unit == "ms" || unit == "msec") return 1;
-  if (unit == "s" || unit == "sec") return 1000;
-  if (unit == "m" || unit == "min") return 60'000;
-  if (unit == "h" || unit == "hr") return 3'600'000;
-  return std::nullopt;
-}
-
-// ISO 8601: P[nY][nM][nW][nD][T[nH][nM][nS]], a year taken as 365 days and a month as 30.
-std::optional<Milliseconds> iso_interval(std::string_view text) {
-  std::int64_t total = 0;
-  bool time = false;
-  for (std::size_t at = 1; at < text.size();) {
-    if (text[at] == 'T') {
-      time = true;
-      ++at;
-      continue;
-    }
-    std::int64_t number = 0;
-    const auto read = std::from_chars(text.data() + at, text.data() + text.size(), number);
-    if (read.ec != std::errc() || number > 1'000'000 || number < 0 || read.ptr == text.data() + text.size()) {
-      return std::nullopt;
-    }
-    std::int64_t seconds = 0;
-    switch (*read.ptr) {
-      case 'Y':
-        seconds = 365LL * 86400;
-        break;
-      case 'M':
-        seconds = time ? 60 : 30LL * 86400;
-        break;
-      case 'W':
-        seconds = 7LL * 86400;
-        break;
-      case 'D':
-        seconds = 86400;
-        break;
-      case 'H':
-        seconds = 3600;
-        break;
-      case 'S':
-        seconds = 1;
-        break;
-      default:
-        return std::nullopt;
-    }
-    total += number * seconds;
-    at = static_cast<std::size_t>(read.ptr - text.data()) + 1;
-  }
-  return Milliseconds(total * 1000);
-}
-
-}  // namespace
-
 std::optional<Milliseconds> parse_interval(std::string_view text, Milliseconds unit) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  if (text.starts_with('P') && text.size() > 1) return iso_interval(text);
-  std::int64_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (read.ec != std::errc() || number < 0 || number > 1'000'000'000'000) return std::nullopt;
-  const std::string_view rest(read.ptr, static_cast<std::size_t>(text.data() + text.size() - read.ptr));
-  if (rest.empty()) return Milliseconds(number * unit.count());
-  const auto factor = unit_ms(rest);
-  if (!factor) return std::nullopt;
-  return Milliseconds(number * *factor);
+  return cib::parse_duration(text, unit);
 }
 
 Result<std::string> input_document(Context& context, const Parsed& parsed) {

@@ -1,5 +1,6 @@
 #include "cli/crm_resource.h"
 #include "cli/document_session.h"
+#include "cli/findings/option_guard.h"
 #include "cli/nvpairs.h"
 #include "cli/output.h"
 
@@ -34,6 +35,13 @@ int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node 
 int set_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
                   const std::string& name) {
   if (!call.parsed.has("parameter-value")) return call.usage("--set-parameter needs --parameter-value");
+  const bool meta = call.parsed.has("meta");
+  if (!call.parsed.has("utilization") && (meta || agent_part(document, resource, "class") == "stonith")) {
+    const auto allowed =
+        guard_option(call.context, meta ? cib::OptionScope::kResource : cib::OptionScope::kFencing, name,
+                     call.parsed.value("parameter-value"), call.force);
+    if (!allowed) return report(call.context, allowed.error(), call.xml);
+  }
   const auto done =
       set_pair(call.session, document, place_of(call, resource), name, call.parsed.value("parameter-value"),
                call.parsed.value("set-name"), call.parsed.value("nvpair"));

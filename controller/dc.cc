@@ -13,8 +13,9 @@ std::vector<std::string> unseen_nodes(const cib::Document& document,
   return unseen;
 }
 
-bool startup_fencing(const cib::Document& document) {
-  return property_is(document, "stonith-enabled", true) && property_is(document, "startup-fencing", true);
+bool startup_fencing(const cib::Document& document, LocalTime now) {
+  const pengine::ClusterProperties properties(document.root(), now);
+  return properties.flag("stonith-enabled") && properties.flag("startup-fencing");
 }
 
 std::vector<std::string> joining_nodes(const cib::Document& document) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/local_time.h"
 #include "base/time.h"
 #include "cib/document.h"
 #include "membership/config.h"
@@ -48,7 +49,7 @@ inline bool excludes_others(const membership::Quorum& quorum) {
 // Names of configured nodes of which the document knows nothing.
 std::vector<std::string> unseen_nodes(const cib::Document& document, const membership::ClusterConfig& config);
 // Whether unseen nodes would be fenced: stonith-enabled and startup-fencing, both true by default.
-bool startup_fencing(const cib::Document& document);
+bool startup_fencing(const cib::Document& document, LocalTime now = {});
 // Names of members that the document says are joining (join="pending").
 std::vector<std::string> joining_nodes(const cib::Document& document);
 

@@ -248,13 +248,26 @@ TEST(Properties, AreReadWithTheBootstrapSetFirst) {
   EXPECT_FALSE(startup_fencing(*d));
 }
 
+TEST(Properties, AreReadWithRulesScoresAndAliases) {
+  const auto d = cib::Document::parse(
+      R"(<cib><configuration><crm_config><cluster_property_set id="low" score="1">)"
+      R"(<nvpair id="a" name="fencing-enabled" value="true"/></cluster_property_set>)"
+      R"(<cluster_property_set id="high" score="2"><rule id="r" score="0">)"
+      R"(<date_expression id="e" operation="lt" end="2020-01-01"/></rule>)"
+      R"(<nvpair id="b" name="fencing-enabled" value="false"/></cluster_property_set>)"
+      R"(</crm_config><nodes/><resources/><constraints/></configuration><status/></cib>)");
+  ASSERT_TRUE(d);
+  EXPECT_FALSE(startup_fencing(*d, WallTime(Seconds(1'500'000'000))));  // 2017
+  EXPECT_TRUE(startup_fencing(*d, WallTime(Seconds(1'700'000'000))));   // 2023
+}
+
 TEST(Properties, IntervalsInAllTheirSpellings) {
   const std::pair<const char*, std::int64_t> good[] = {
       {"10", 10'000},      {"10s", 10'000},      {"250ms", 250},    {"5min", 300'000},
       {"5m", 300'000},     {"1h", 3'600'000},    {"PT10S", 10'000}, {"PT1H30M", 5'400'000},
-      {"P1D", 86'400'000}, {" 15min ", 900'000}, {"0", 0}};
+      {"P1D", 86'400'000}, {" 15min ", 900'000}, {"0", 0},          {"P5M", 12'960'000'000}};
   for (const auto& [text, ms] : good) EXPECT_EQ(parse_interval(text), Milliseconds(ms)) << text;
-  for (const char* bad : {"", "s", "-5", "10x", "P", "PT", "PT5", "P5M", "99999999999999999999"}) {
+  for (const char* bad : {"", "s", "-5", "10x", "P", "PT", "PT5", "99999999999999999999"}) {
     EXPECT_FALSE(parse_interval(bad)) << bad;
   }
 }

@@ -9,14 +9,16 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "cib/document.h"
+#include "pengine/analysis/properties.h"
 
 namespace systole::controller {
 
-// The value in crm_config, cib-bootstrap-options first; nothing when it is not set.
-std::optional<std::string> property(const cib::Document& document, std::string_view name);
-// "true", "yes", "on", "y", "1" and "false", "no", "off", "n", "0" as Pacemaker reads them; else `otherwise`.
-bool property_is(const cib::Document& document, std::string_view name, bool otherwise);
-// "10s", "10", "5min", "250ms", "1h", "PT10M", "us" truncated. Nothing when it is none of these.
+// One value of pengine::ClusterProperties, without its default. Date rules are evaluated at `now`: whatever
+// acts on a property has to give it.
+std::optional<std::string> property(const cib::Document& document, std::string_view name, LocalTime now = {});
+// The same as a boolean; `otherwise` when it is not set or is none.
+bool property_is(const cib::Document& document, std::string_view name, bool otherwise, LocalTime now = {});
+// cib::parse_duration(): a number alone counts seconds.
 std::optional<Milliseconds> parse_interval(std::string_view text);
 // A decimal number, whole text; nothing otherwise.
 std::optional<std::int64_t> parse_number(std::string_view text);

@@ -5,6 +5,7 @@
 #include <cctype>
 #include <charconv>
 
+#include "cib/document/values.h"
 #include "pengine/rules.h"
 
 namespace systole::pengine {
@@ -115,12 +116,8 @@ std::string_view Cluster::property(std::initializer_list<std::string_view> names
   return fallback;
 }
 
-bool is_true(std::string_view t) {
-  return same(t, "true") || same(t, "on") || same(t, "yes") || same(t, "y") || t == "1";
-}
-bool is_false(std::string_view t) {
-  return same(t, "false") || same(t, "off") || same(t, "no") || same(t, "n") || t == "0";
-}
+bool is_true(std::string_view t) { return cib::is_true(t); }
+bool is_false(std::string_view t) { return cib::is_false(t); }
 
 bool same_text(std::string_view a, std::string_view b) { return same(a, b); }
 
@@ -165,64 +162,7 @@ int parse_score(std::string_view text, int fallback) {
 }
 
 std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback) {
-  while (!text.empty() && std::isspace(static_cast<unsigned char>(text.front()))) text.remove_prefix(1);
-  if (text.empty()) return fallback;
-  if (text.front() == 'P' || text.front() == 'p') {
-    std::int64_t total = 0;
-    bool time = false;
-    std::size_t i = 1;
-    while (i < text.size()) {
-      if (text[i] == 'T') {
-        time = true;
-        ++i;
-        continue;
-      }
-      std::int64_t value = 0;
-      auto [end, ec] = std::from_chars(text.data() + i, text.data() + text.size(), value);
-      if (ec != std::errc{} || end == text.data() + text.size()) return fallback;
-      value = std::min<std::int64_t>(value, 1'000'000'000);
-      i = static_cast<std::size_t>(end - text.data());
-      switch (text[i++]) {
-        case 'Y':
-          total += value * 31536000;
-          break;
-        case 'M':
-          total += time ? value * 60 : value * 2592000;
-          break;
-        case 'W':
-          total += value * 604800;
-          break;
-        case 'D':
-          total += value * 86400;
-          break;
-        case 'H':
-          total += value * 3600;
-          break;
-        case 'S':
-          total += value;
-          break;
-        default:
-          return fallback;
-      }
-    }
-    return total * 1000;
-  }
-  std::int64_t value = 0;
-  auto [end, ec] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (ec == std::errc::result_out_of_range)
-    value = INT32_MAX;
-  else if (ec != std::errc{})
-    return fallback;
-  value = std::clamp<std::int64_t>(value, -1'000'000'000'000, 1'000'000'000'000);
-  std::string_view unit(end, static_cast<std::size_t>(text.data() + text.size() - end));
-  while (!unit.empty() && std::isspace(static_cast<unsigned char>(unit.front()))) unit.remove_prefix(1);
-  while (!unit.empty() && std::isspace(static_cast<unsigned char>(unit.back()))) unit.remove_suffix(1);
-  if (unit.empty() || same(unit, "s") || same(unit, "sec")) return value * 1000;
-  if (same(unit, "ms") || same(unit, "msec")) return value;
-  if (same(unit, "us") || same(unit, "usec")) return value / 1000;
-  if (same(unit, "m") || same(unit, "min")) return value * 60000;
-  if (same(unit, "h") || same(unit, "hr")) return value * 3600000;
-  return fallback;
+  return cib::parse_stored_duration(text).value_or(Milliseconds(fallback)).count();
 }
 
 std::string op_key(std::string_view resource, std::string_view task, std::int64_t interval_ms) {

@@ -7,6 +7,8 @@
 #include <cstring>
 #include <regex>
 
+#include "cib/document/values.h"
+
 namespace systole::stonith {
 namespace {
 
@@ -168,7 +170,7 @@ std::optional<Device> read_device(pugi::xml_node cib, pugi::xml_node primitive, 
   }
   for (auto p = primitive.parent(); p; p = p.parent()) read_pairs(cib, p, "meta_attributes", meta);
   meta.insert(defaults.begin(), defaults.end());
-  if (meta["target-role"] == "Stopped" || meta["target-role"] == "stopped") return std::nullopt;
+  if (cib::equal_ignoring_case(meta["target-role"], "Stopped")) return std::nullopt;
   Device device;
   device.id = primitive.attribute("id").value();
   device.type = type_holder.attribute("type").value();
@@ -216,25 +218,7 @@ bool matches(const std::string& pattern, const std::string& name) {
 
 }  // namespace
 
-std::optional<Milliseconds> parse_span(std::string_view text) {
-  bool iso = false;
-  if (text.starts_with("PT") || text.starts_with("pt")) {
-    text.remove_prefix(2);
-    iso = true;
-  }
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || value < 0 || value > 1'000'000'000) return std::nullopt;
-  std::string unit(end, text.data() + text.size());
-  while (!unit.empty() && unit.front() == ' ') unit.erase(0, 1);
-  for (char& c : unit) c = static_cast<char>(c >= 'A' && c <= 'Z' ? c - 'A' + 'a' : c);
-  if (unit == "ms" || unit == "msec") return Milliseconds(value);
-  if (unit == "us" || unit == "usec") return Milliseconds(value / 1000);
-  if ((unit.empty() && !iso) || unit == "s" || unit == "sec") return Milliseconds(value * 1000);
-  if (unit == "m" || unit == "min") return Milliseconds(value * 60'000);
-  if (unit == "h" || unit == "hr") return Milliseconds(value * 3'600'000);
-  return std::nullopt;
-}
+std::optional<Milliseconds> parse_span(std::string_view text) { return cib::parse_duration(text); }
 
 bool Device::names_host(const std::string& node) const {
   return host_map.count(node) != 0 || std::find(hosts.begin(), hosts.end(), node) != hosts.end();

@@ -17,7 +17,7 @@
 
 namespace systole::stonith {
 
-// "30", "30s", "5min", "100ms", "1h", "PT30S": a bare number means seconds. Nothing else: nullopt.
+// cib::parse_duration(): a number alone counts seconds.
 std::optional<Milliseconds> parse_span(std::string_view text);
 
 // How the nodes that a device can fence are found.

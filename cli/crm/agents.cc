@@ -1,8 +1,10 @@
 #include "cli/crm/agents.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "cib/document/nearest.h"
+#include "cib/document/options.h"
+#include "cib/document/values.h"
 #include "cli/crm/attributes.h"
 #include "cli/crm/words.h"
 #include "cli/crm/xml.h"
@@ -57,10 +59,6 @@ std::string paragraphs(string_view text, string_view indent) {
   return result;
 }
 
-bool is_true(string_view value) {
-  return value == "1" || same_nocase(value, "true") || same_nocase(value, "yes");
-}
-
 // English where there are several languages, else the first.
 std::string description(pugi::xml_node node, const char* element) {
   pugi::xml_node best = node.child(element);
@@ -73,12 +71,13 @@ AgentParameter parse_parameter(pugi::xml_node node) {
   AgentParameter parameter;
   const auto content = node.child("content");
   parameter.name = attr(node, "name");
-  parameter.required = is_true(attr(node, "required"));
-  parameter.unique = is_true(attr(node, "unique")) || node.attribute("unique-group");
-  parameter.deprecated = is_true(attr(node, "deprecated")) || node.child("deprecated");
+  parameter.required = cib::is_true(attr(node, "required"));
+  parameter.unique = cib::is_true(attr(node, "unique")) || node.attribute("unique-group");
+  parameter.deprecated = cib::is_true(attr(node, "deprecated")) || node.child("deprecated");
   parameter.type = attr(content, "type");
   parameter.default_value = attr(content, "default");
-  parameter.has_default = static_cast<bool>(content.attribute("default"));
+  parameter.has_default = !parameter.default_value.empty();  // Many agents write default="" for none.
+  parameter.obsoletes = attr(node, "obsoletes");
   parameter.shortdesc = squeeze(description(node, "shortdesc"));
   parameter.longdesc = description(node, "longdesc");
   for (const auto option : content.children("option")) parameter.options.emplace_back(attr(option, "value"));
@@ -96,26 +95,41 @@ bool always_known(const Agent& agent, string_view name) {
          name == "nodeid";
 }
 
-struct FencerParameter {
-  const char *name, *type, *default_value, *brief;
-};
-// What the fencer itself reads of every device. Source: "Pacemaker Explained", Special Meta-Attributes for
-// Fencing.
-constexpr FencerParameter kFencerParameters[] = {
-    {"pcmk_host_list", "string", "", "nodes that the device can fence, separated by blanks"},
-    {"pcmk_host_map", "string", "", "port of each node: node1:1;node2:2,3"},
-    {"pcmk_host_check", "string", "dynamic-list",
-     "how to find out which nodes it can fence: static-list, dynamic-list, status, none"},
-    {"pcmk_host_argument", "string", "port", "parameter that carries the node's name; none: it is not given"},
-    {"pcmk_delay_base", "time", "0s", "delay before fencing"},
-    {"pcmk_delay_max", "time", "0s", "with it a random delay up to this"},
-    {"pcmk_action_limit", "integer", "1", "actions at once; -1: no limit"},
-    {"pcmk_reboot_action", "string", "reboot", "what is done when a reboot is asked for"},
-    {"pcmk_off_action", "string", "off", "what is done when off is asked for"},
-    {"pcmk_reboot_timeout", "time", "60s", "how long a reboot may take"},
-    {"pcmk_off_timeout", "time", "60s", "how long off may take"},
-    {"pcmk_monitor_timeout", "time", "60s", "how long a monitor may take"},
-};
+// What the fencer itself reads of every device.
+void add_fencer_parameters(Agent& agent) {
+  for (const cib::Option& option : cib::options_of(cib::OptionScope::kFencing)) {
+    if (option.support != cib::OptionSupport::kImplemented || agent.parameter(option.name) != nullptr)
+      continue;
+    using enum cib::OptionType;
+    const auto type = option.type;
+    AgentParameter parameter;
+    parameter.name = option.name;
+    parameter.type = type == kDuration || type == kTimeout || type == kDelays ? "time"
+                     : type == kInteger || type == kCount                     ? "integer"
+                                                                              : "string";
+    parameter.default_value = option.default_value;
+    parameter.has_default = !option.default_value.empty();
+    parameter.shortdesc = option.description;
+    if (type == kChoice) parameter.longdesc = fmt::format("Allowed: {}", fmt::join(option.word_list(), ", "));
+    agent.parameters.push_back(std::move(parameter));
+  }
+}
+
+std::string unknown_parameter(string_view id, string_view name, const Agent& agent) {
+  Words names;
+  for (const auto& parameter : agent.parameters)
+    if (!parameter.deprecated) names.push_back(parameter.name);
+  return fmt::format("{}: parameter {} does not exist ({} has: {}){}", id, name, agent.name(),
+                     names.empty() ? std::string("none") : join(names, ", "), cib::did_you_mean(name, names));
+}
+
+// A resource has the parameters of its group and clone too.
+void add_inherited(pugi::xml_node resource, std::set<string_view>& given) {
+  for (auto parent = resource.parent(); parent; parent = parent.parent())
+    for (const auto set : parent.children("instance_attributes"))
+      for (const auto pair : set.children("nvpair"))
+        if (!attr(pair, "name").empty()) given.insert(attr(pair, "name"));
+}
 
 // What the cluster fills in itself.
 bool filled_in(const Agent& agent, string_view name) {
@@ -146,9 +160,13 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
       // Of several monitors the one for the same role, else the first.
       if (advised == nullptr || same_nocase(action.attribute("role"), attr(op, "role"))) advised = &action;
     }
-    if (!known && !agent.actions.empty())
-      checked.warnings.push_back(fmt::format("{}: operation {} is not among those that {} announces",
-                                             attr(resource, "id"), name, agent.name()));
+    if (!known && !agent.actions.empty()) {
+      Words names;
+      for (const auto& action : agent.actions) names.push_back(action.name);
+      checked.warnings.push_back(fmt::format("{}: operation {} is not among those that {} announces{}",
+                                             attr(resource, "id"), name, agent.name(),
+                                             cib::did_you_mean(name, names)));
+    }
     if (advised == nullptr) continue;
     const bool own = static_cast<bool>(op.attribute("timeout"));
     check_timeout(resource, name, own ? attr(op, "timeout") : default_timeout, advised->attribute("timeout"),
@@ -179,16 +197,7 @@ std::string Agent::name() const {
 }
 
 std::int64_t parse_interval(string_view text) {
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc{} || number < 0 || number > 1'000'000'000) return -1;
-  const string_view unit = text.substr(static_cast<std::size_t>(end - text.data()));
-  static constexpr std::pair<string_view, std::int64_t> kUnits[] = {
-      {"", 1000},    {"s", 1000},     {"sec", 1000},    {"ms", 1},         {"msec", 1},
-      {"m", 60'000}, {"min", 60'000}, {"h", 3'600'000}, {"hr", 3'600'000}, {"d", 86'400'000}};
-  for (const auto& [name, factor] : kUnits)
-    if (unit == name) return number * factor;
-  return -1;
+  return cib::parse_duration(text).value_or(Milliseconds(-1)).count();
 }
 
 Result<Agent> parse_metadata(string_view xml, string_view agent_class, string_view provider,
@@ -205,11 +214,7 @@ Result<Agent> parse_metadata(string_view xml, string_view agent_class, string_vi
   agent.longdesc = description(root, "longdesc");
   for (const auto node : root.child("parameters").children("parameter"))
     agent.parameters.push_back(parse_parameter(node));
-  if (agent_class == "stonith")
-    for (const auto& own : kFencerParameters)
-      if (agent.parameter(own.name) == nullptr)
-        agent.parameters.push_back(
-            {own.name, own.type, own.default_value, own.brief, {}, false, false, true, false, {}});
+  if (agent_class == "stonith") add_fencer_parameters(agent);
   for (const auto node : root.child("actions").children("action")) {
     AgentAction action;
     for (const auto& a : node.attributes())
@@ -252,7 +257,7 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
                        string_view default_timeout) {
   Checked checked;
   const auto id = attr(resource, "id");
-  std::set<string_view> given;
+  std::set<string_view> given;  // Never holds the empty name.
   bool by_reference = false;
   for (const auto set : sets)
     for (const auto pair : elements(set)) {
@@ -262,23 +267,18 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
       if (!name.empty() && !given.insert(name).second) continue;
       const AgentParameter* parameter = agent.parameter(name);
       if (parameter == nullptr && !name.empty() && !always_known(agent, name))
-        checked.errors.push_back(
-            fmt::format("{}: parameter {} does not exist ({} has: {})", id, name, agent.name(), [&] {
-              Words names;
-              for (const auto& p : agent.parameters)
-                if (!p.deprecated) names.push_back(p.name);
-              return names.empty() ? std::string("none") : join(names, ", ");
-            }()));
+        checked.errors.push_back(unknown_parameter(id, name, agent));
       if (parameter != nullptr && !parameter->options.empty() &&
           std::find(parameter->options.begin(), parameter->options.end(), attr(pair, "value")) ==
               parameter->options.end())
         checked.warnings.push_back(fmt::format("{}: parameter {} is {}, none of: {}", id, name,
                                                attr(pair, "value"), join(parameter->options, ", ")));
     }
+  add_inherited(resource, given);
   if (name_of(resource) != "template" && !by_reference)
     for (const auto& parameter : agent.parameters)
       if (parameter.required && !parameter.deprecated && !given.contains(parameter.name) &&
-          !filled_in(agent, parameter.name) && !parameter.has_default)
+          !given.contains(parameter.obsoletes) && !filled_in(agent, parameter.name) && !parameter.has_default)
         checked.errors.push_back(fmt::format("{}: required parameter {} not defined", id, parameter.name));
   check_operations(resource, agent, default_timeout, checked);
   return checked;

@@ -18,6 +18,7 @@ struct AgentParameter {
   std::string name, type, default_value, shortdesc, longdesc;
   bool required = false, unique = false, has_default = false, deprecated = false;
   std::vector<std::string> options;  // Of type select.
+  std::string obsoletes;             // Its former name, which a fence agent still takes.
 };
 struct AgentAction {
   std::string name;
@@ -47,7 +48,7 @@ struct Checked {
 Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node>& sets, const Agent& agent,
                        std::string_view default_timeout);
 
-// "20", "20s", "500ms", "2min", "1h" to milliseconds; negative when it is none.
+// cib::parse_duration() in milliseconds; negative when it is none.
 std::int64_t parse_interval(std::string_view text);
 
 }  // namespace systole::crm

@@ -76,7 +76,7 @@ bool resource_attribute_command(Shell& shell, const Invocation& call, const char
     auto document = (*session)->document();
     if (!document) return shell.error(document.error());
     const auto resource = Configuration(document->root()).find_resource(request->owner);
-    if (!resource) return shell.error(fmt::format("resource {} does not exist", request->owner));
+    if (!resource) return shell.error(Configuration(document->root()).missing("resource", request->owner));
     const auto value = read_attribute(resource, element, request->name);
     if (!value) return shell.error(fmt::format("{}: {} is not set", request->owner, request->name));
     shell.out(*value + '\n');
@@ -84,7 +84,7 @@ bool resource_attribute_command(Shell& shell, const Invocation& call, const char
   }
   return shell.change([&](Configuration& configuration) -> Result<void> {
     const auto resource = configuration.find_resource(request->owner);
-    if (!resource) return fail(Errc::kNotFound, "resource {} does not exist", request->owner);
+    if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", request->owner));
     if (request->action == "set") {
       set_resource_attribute(configuration, resource, element, request->name, request->value);
       return {};

@@ -1,5 +1,7 @@
 #include "cli/crm/command.h"
 
+#include "cib/document/nearest.h"
+#include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -50,7 +52,8 @@ bool run_cd(Shell& shell, const Invocation& call) {
       continue;
     }
     const auto found = find_command(root_level(), step);
-    if (found.level == nullptr) return shell.error(fmt::format("no such level: {}", step));
+    if (found.level == nullptr)
+      return shell.error(fmt::format("no such level: {}{}", step, suggest_command(root_level(), step)));
     shell.enter(*found.level);
   }
   return true;
@@ -154,6 +157,15 @@ Found find_command(const Level& level, string_view word) {
   return found;
 }
 
+std::string suggest_command(const Level& level, string_view word) {
+  Words names;
+  for (const auto& command : level.commands) names.emplace_back(command.name);
+  for (const auto& command : kCommon) names.emplace_back(command.name);
+  if (level.name.empty())
+    for (const auto* sub : levels()) names.emplace_back(sub->name);
+  return cib::did_you_mean(word, names);
+}
+
 std::string help_of_level(const Level& level) {
   std::string text = fmt::format("{}\n\n", level.help);
   if (level.name.empty()) {
@@ -173,6 +185,9 @@ std::string help_of_level(const Level& level) {
 std::string help_of_command(const Level& level, const Command& command) {
   std::string text = fmt::format("{}{}{} {}\n\n{}\n", level.name, level.name.empty() ? "" : " ", command.name,
                                  command.usage, command.help.empty() ? command.brief : command.help);
+  if (command.name == "property") text += option_list(cib::OptionScope::kCluster);
+  if (command.name == "rsc_defaults") text += option_list(cib::OptionScope::kResource);
+  if (command.name == "op_defaults") text += option_list(cib::OptionScope::kOperation);
   if (!command.other_names.empty()) text += fmt::format("\nAlso: {}\n", command.other_names);
   return text;
 }
@@ -189,7 +204,7 @@ std::string help_topic(const Level& level, string_view topic) {
   for (const auto* sub : levels())
     if (const auto inside = find_command(*sub, topic); inside.command != nullptr)
       return help_of_command(*sub, *inside.command);
-  return {};
+  return option_help(topic);
 }
 
 }  // namespace systole::crm

@@ -32,6 +32,7 @@ enum class Arg : unsigned char {
   kDefinition,  // The language of primitive: params, meta, op and the agent's parameters.
   kProperty,    // Cluster properties.
   kMetaAttribute,
+  kOpAttribute,
   kShadow,
   kFile,
   kCommand,    // A command of this level.
@@ -78,6 +79,8 @@ struct Found {
   Words candidates;              // Several fit.
 };
 Found find_command(const Level& level, std::string_view word);
+// "; did you mean NAME?" for a word that is no command of this level; empty when it resembles none.
+std::string suggest_command(const Level& level, std::string_view word);
 
 // `help`, `help TOPIC` at a level. Empty when the topic is not known.
 std::string help_of_level(const Level& level);

@@ -1,11 +1,14 @@
 #include "cli/crm/commit.h"
 
+#include "cib/document/agent_limits.h"
+#include "cib/document/check.h"
+#include "cib/document/nearest.h"
 #include "cib/ops.h"
 #include "cib/schema.h"
 #include "cli/crm/attributes.h"
 #include "cli/crm/merge.h"
 #include "cli/crm/xml.h"
-#include "pengine/scheduler.h"
+#include "pengine/verify.h"
 
 namespace systole::crm {
 namespace {
@@ -15,6 +18,10 @@ using std::string_view;
 constexpr int kMostTries = 50;  // Somebody else was faster this often: something is wrong.
 
 Configuration in(const cib::Document& document) { return Configuration(document.root()); }
+
+bool among(const std::vector<std::string>& list, const std::string& message) {
+  return std::find(list.begin(), list.end(), message) != list.end();
+}
 
 void append(std::vector<std::string>& to, std::vector<std::string> more) {
   for (auto& item : more)
@@ -44,6 +51,29 @@ std::vector<pugi::xml_node> parameter_sets(const Configuration& configuration, p
   return sets;
 }
 
+// The installed agent that `definition` probably means: one with a similar name, or of another provider.
+std::string suggest_agent(Shell& shell, pugi::xml_node definition) {
+  const auto session = shell.session();
+  if (!session) return {};
+  const std::string agent_class(attr(definition, "class")), provider(attr(definition, "provider")),
+      type(attr(definition, "type"));
+  const auto types_of = [&](const std::string& of) {
+    return (*session)->agent_types(agent_class, of).value_or(Words{});
+  };
+  const auto hint = [&](const std::string& of, const std::string& name) {
+    return fmt::format("; did you mean {}?", Agent{agent_class, of, name}.name());
+  };
+  if (const auto nearest = cib::nearest_name(type, types_of(provider)); !nearest.empty())
+    return hint(provider, nearest);
+  if (agent_class != "ocf") return {};
+  for (const auto& other : (*session)->agent_providers(agent_class).value_or(Words{})) {
+    const Words types = types_of(other);
+    if (other != provider && std::find(types.begin(), types.end(), type) != types.end())
+      return hint(other, type);
+  }
+  return {};
+}
+
 void judge_resource(Shell& shell, const Configuration& configuration, pugi::xml_node resource,
                     Judgement& judgement) {
   auto definition = resource;
@@ -53,14 +83,17 @@ void judge_resource(Shell& shell, const Configuration& configuration, pugi::xml_
     if (!definition) return;  // Told as a dangling reference.
     for (const auto set : parameter_sets(configuration, definition)) sets.push_back(set);
   }
+  if (!cib::is_implemented_class(attr(definition, "class"))) return;  // Told by judge_options().
   const auto& agent =
       shell.agent(std::string(attr(definition, "class")), std::string(attr(definition, "provider")),
                   std::string(attr(definition, "type")));
   const auto id = attr(resource, "id");
   if (!agent) {
     const std::string message = fmt::format("{}: {}", id, agent.error().message);
-    auto& list = agent.error().code == Errc::kNotFound ? judgement.errors : judgement.warnings;
-    list.push_back(message);
+    if (agent.error().code != Errc::kNotFound)
+      judgement.warnings.push_back(message);
+    else
+      judgement.errors.push_back(message + suggest_agent(shell, definition));
     return;
   }
   auto checked = check_resource(resource, sets, *agent, default_timeout(configuration));
@@ -73,13 +106,50 @@ void judge_agents(Shell& shell, const Configuration& before, const Configuration
   for (const auto object : after.objects()) {
     if (name_of(object) != "primitive" && name_of(object) != "template") continue;
     const auto old = before.find(attr(object, "id"));
-    if (!old || !same_tree(old, object)) judge_resource(shell, after, object, judgement);
+    if (old && same_tree(old, object)) continue;
+    Judgement now, earlier;
+    judge_resource(shell, after, object, now);
+    if (name_of(old) == name_of(object) && !now.errors.empty()) judge_resource(shell, before, old, earlier);
+    // What was wrong with it already does not hold up another change of it.
+    for (auto& message : now.errors)
+      append(among(earlier.errors, message) ? judgement.warnings : judgement.errors, {message});
+    append(judgement.warnings, std::move(now.warnings));
   }
 }
 
-std::vector<std::string> complaints(const pengine::Plan& plan, pengine::Problem::Severity severity) {
+// Only what is new is told: `before` is empty when the whole is judged.
+void judge_options(const cib::Document& before, const cib::Document& after, Judgement& judgement) {
+  using Problem = cib::ConfigProblem;
+  auto problems = cib::check_configuration(after);
+  if (problems.empty()) return;
+  std::set<std::string> known;
+  for (Problem& problem : cib::check_configuration(before)) known.insert(std::move(problem.message));
+  const auto unpassable = [](const Problem& problem) { return problem.kind == Problem::Kind::kUnpassable; };
+  // A value that was too long before may be changed to another such.
+  const bool refused =
+      std::any_of(problems.begin(), problems.end(), unpassable) && !cib::refuse_new_unpassable(before, after);
+  for (Problem& problem : problems) {
+    if (known.contains(problem.message)) continue;
+    const bool error = problem.kind == Problem::Kind::kBadValue || problem.kind == Problem::Kind::kCannotRun;
+    auto& list = unpassable(problem) && refused ? judgement.refusals
+                 : error                        ? judgement.errors
+                                                : judgement.warnings;
+    list.push_back(std::move(problem.message));
+  }
+}
+
+void judge_references(const Configuration& before, const Configuration& after, Judgement& judgement) {
+  const auto found = dangling_references(after);
+  if (found.empty()) return;
+  const auto known = dangling_references(before), told = dangling_references(after, true);
+  for (std::size_t i = 0; i < found.size(); ++i)
+    if (!among(known, found[i])) append(judgement.refusals, {told[i]});
+}
+
+std::vector<std::string> complaints(const std::vector<pengine::Problem>& problems,
+                                    pengine::Problem::Severity severity) {
   std::vector<std::string> messages;
-  for (const auto& problem : plan.problems)
+  for (const auto& problem : problems)
     if (problem.severity == severity) messages.push_back(problem.message);
   return messages;
 }
@@ -88,18 +158,14 @@ std::vector<std::string> complaints(const pengine::Plan& plan, pengine::Problem:
 void judge_schedule(const cib::Document* before, const cib::Document& after, WallTime now,
                     Judgement& judgement) {
   using Severity = pengine::Problem::Severity;
-  pengine::Options options;
-  options.now = local_time(now);
-  const auto old_plan = before == nullptr ? pengine::Plan{} : pengine::schedule(*before, options);
-  const auto new_plan = pengine::schedule(after, options);
-  const auto old_errors = complaints(old_plan, Severity::kError),
-             old_warnings = complaints(old_plan, Severity::kWarning);
-  const auto among = [](const std::vector<std::string>& list, const std::string& message) {
-    return std::find(list.begin(), list.end(), message) != list.end();
-  };
-  for (auto& message : complaints(new_plan, Severity::kError))
+  const auto earlier =
+      before == nullptr ? std::vector<pengine::Problem>{} : pengine::verify(*before, local_time(now));
+  const auto problems = pengine::verify(after, local_time(now));
+  const auto old_errors = complaints(earlier, Severity::kError),
+             old_warnings = complaints(earlier, Severity::kWarning);
+  for (auto& message : complaints(problems, Severity::kError))
     append(among(old_errors, message) ? judgement.warnings : judgement.errors, {message});
-  for (auto& message : complaints(new_plan, Severity::kWarning))
+  for (auto& message : complaints(problems, Severity::kWarning))
     if (!among(old_warnings, message)) append(judgement.warnings, {message});
 }
 
@@ -128,7 +194,7 @@ Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& 
     for (auto& problem : found)
       if (std::find(known.begin(), known.end(), problem) == known.end()) append(to, {std::move(problem)});
   };
-  add_new(judgement.refusals, dangling_references(in(after)), dangling_references(in(old)));
+  judge_references(in(old), in(after), judgement);
   if (judgement.refusals.empty()) {
     const auto messages = [](const cib::Document& document, bool errors) {
       std::vector<std::string> list;
@@ -136,9 +202,11 @@ Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& 
         if (finding.error == errors) list.push_back(std::move(finding.message));
       return list;
     };
-    append(judgement.refusals, messages(after, true));
+    if (auto errors = messages(after, true); !errors.empty())
+      add_new(judgement.refusals, std::move(errors), messages(old, true));
     add_new(judgement.warnings, messages(after, false), messages(old, false));
   }
+  if (judgement.refusals.empty()) judge_options(old, after, judgement);
   if (!judgement.refusals.empty() || !deep) return judgement;
   add_new(judgement.warnings, unknown_nodes(in(after)), unknown_nodes(in(old)));
   judge_agents(shell, in(old), in(after), judgement);
@@ -166,10 +234,12 @@ bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep) {
         set_attr(merged.root(), name, attr(copy.mine.root(), name));
     // Judged once: a merge with what came meanwhile is judged by the cluster itself.
     if (tries == 0) {
-      const auto judgement = judge(shell, &*live, merged, deep);
+      auto judgement = judge(shell, &*live, merged, deep);
+      if (force && judgement.refusals.empty())
+        append(judgement.warnings, std::exchange(judgement.errors, {}));
       const bool good = judgement.report(shell);
       if (!judgement.refusals.empty()) return false;
-      if (!good && !force && !shell.ask("There are errors. Commit all the same")) return false;
+      if (!good && !shell.ask("There are errors. Commit all the same")) return false;
     }
     auto version = live->version();
     version.epoch += 1;

@@ -18,8 +18,8 @@ struct Judgement {
   bool report(Shell& shell) const;  // Tells the person; true when nothing but warnings was found.
 };
 // `before` is what is there already (null: nothing, the whole is judged): agents are asked only about
-// resources that differ from it, and the scheduler's complaints that it has too are warnings. `deep` asks the
-// agents and the scheduler.
+// resources that differ from it, and no fault that it has too is an error. Options are always checked;
+// `deep` also asks the agents and the scheduler.
 Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& after, bool deep);
 
 // True: it is in the cluster, and `copy` begins anew from there. False: said why; `copy` is as it was.

@@ -13,8 +13,8 @@ namespace {
 
 using std::string_view;
 
-void add_names(std::span<const Property> properties, string_view suffix, Words& to) {
-  for (const auto& property : properties) to.push_back(fmt::format("{}{}", property.name, suffix));
+void add_names(cib::OptionScope scope, string_view suffix, Words& to) {
+  for (auto& name : option_names(scope, suffix)) to.push_back(std::move(name));
 }
 
 void add_commands(const Level& level, Words& to) {
@@ -70,8 +70,9 @@ void add_definition(Shell& shell, const Words& words, Words& to) {
     return;
   }
   if (clause == "params" && words.size() > 2) add_parameters(shell, words[2], "=", to);
-  if (clause == "meta") add_names(meta_attributes(), "=", to);
-  if (clause == "op") add_names(op_attributes(), "=", to);
+  if (clause == "meta") add_names(cib::OptionScope::kResource, "=", to);
+  if (clause == "op") add_names(cib::OptionScope::kOperation, "=", to);
+  if (clause == "op") to.emplace_back("OCF_CHECK_LEVEL=");
   for (const char* keyword : {"params", "meta", "op", "utilization"}) to.emplace_back(keyword);
 }
 
@@ -136,12 +137,14 @@ void add_argument(Shell& shell, const Command& command, const Words& words, stri
     case Arg::kDefinition:
       return add_definition(shell, words, to);
     case Arg::kProperty:
-      return add_names(cluster_properties(), command.name == "property" ? "=" : "", to);
+      return add_names(cib::OptionScope::kCluster, command.name == "property" ? "=" : "", to);
     case Arg::kMetaAttribute: {
       const bool assigns = command.name == "rsc_defaults" || command.name == "clone" || command.name == "ms";
       if (command.name == "clone" || command.name == "ms") to.emplace_back("meta");
-      return add_names(meta_attributes(), assigns ? "=" : "", to);
+      return add_names(cib::OptionScope::kResource, assigns ? "=" : "", to);
     }
+    case Arg::kOpAttribute:
+      return add_names(cib::OptionScope::kOperation, "=", to);
     case Arg::kShadow:
       return add_shadows(shell, to);
     case Arg::kFile:

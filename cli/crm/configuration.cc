@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "cib/document/nearest.h"
 #include "cli/crm/attributes.h"
 #include "cli/crm/xml.h"
 
@@ -155,6 +156,16 @@ std::vector<pugi::xml_node> Configuration::resources() const {
   return found;
 }
 
+std::string Configuration::missing(string_view what, string_view id) const {
+  std::vector<std::string> ids;
+  for (const auto object : objects()) {
+    const Kind* kind = kind_of(object);
+    if (what == "object" || (what == "resource" ? kind->resource : kind->keyword == what))
+      ids.push_back(object_id(object));
+  }
+  return fmt::format("{} {} does not exist{}", what, id, cib::did_you_mean(id, ids));
+}
+
 string_view Configuration::property(string_view name) const {
   for (const auto set : elements(section("crm_config")))
     if (const auto pair = find_nvpair(set, name)) return attr(pair, "value");
@@ -257,7 +268,7 @@ Result<void> Configuration::check_members(pugi::xml_node fresh, pugi::xml_node o
     const auto member = find_resource(id);
     if (!seen.insert(id).second)
       return fail(Errc::kInvalidConfig, "{}: {} is named twice", attr(fresh, "id"), id);
-    if (!member) return fail(Errc::kNotFound, "{}: object {} does not exist", attr(fresh, "id"), id);
+    if (!member) return fail(Errc::kNotFound, "{}: {}", attr(fresh, "id"), missing("object", id));
     const bool group = name_of(fresh) == "group";
     const bool fits = name_of(member) == "primitive" || (!group && name_of(member) == "group");
     if (!fits)

@@ -29,6 +29,8 @@ class Configuration {
   pugi::xml_node find_resource(std::string_view id) const;
   pugi::xml_node find_node(std::string_view name) const;
   std::vector<pugi::xml_node> resources() const;  // Top ones.
+  // "WHAT ID does not exist", with the nearest id if there is one. `what`: "resource", "object", "group"…
+  std::string missing(std::string_view what, std::string_view id) const;
   // A cluster property's value in any set; empty when not set.
   std::string_view property(std::string_view name) const;
 
@@ -75,8 +77,8 @@ std::string object_id(pugi::xml_node object);
 // Constraints, tags, levels and templates that name `id`.
 bool refers_to(pugi::xml_node object, std::string_view id);
 // Names what points at nothing: constraints, tags and topology without their resource, unknown templates,
-// id-refs without a target.
-std::vector<std::string> dangling_references(const Configuration& configuration);
+// id-refs without a target. With `suggest`, the first ones also name the nearest id.
+std::vector<std::string> dangling_references(const Configuration& configuration, bool suggest = false);
 // Locations that name an unknown node: legal, and mostly a slip.
 std::vector<std::string> unknown_nodes(const Configuration& configuration);
 bool natural_less(std::string_view a, std::string_view b);  // "n2" before "n10".

@@ -6,10 +6,10 @@
 #include "cli/crm/agents.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/format.h"
-#include "cli/crm/properties.h"
 #include "cli/crm/select.h"
 #include "cli/crm/simulate.h"
 #include "cli/crm/xml.h"
+#include "pengine/analysis/properties.h"
 
 namespace systole::crm {
 namespace {
@@ -77,7 +77,7 @@ bool run_monitor(Shell& shell, const Invocation& call) {
   const auto [id, role] = split(call.args[0]);
   const auto [interval, timeout] = split(call.args[1]);
   auto primitive = configuration->find_resource(id);
-  if (name_of(primitive) != "primitive") return shell.error(fmt::format("primitive {} does not exist", id));
+  if (name_of(primitive) != "primitive") return shell.error(configuration->missing("primitive", id));
   if (parse_interval(interval) <= 0)
     return shell.error(fmt::format("'{}' is no interval (10s, 1min)", interval));
   auto operations = primitive.child("operations");
@@ -116,7 +116,7 @@ bool run_delete(Shell& shell, const Invocation& call) {
   std::vector<std::string> stopping;  // Not containers, whose members stay, but for bundles.
   for (const auto& id : ids) {
     const auto object = configuration->find(id);
-    if (!object) return shell.error(fmt::format("object {} does not exist", id));
+    if (!object) return shell.error(configuration->missing("object", id));
     if (name_of(object) == "primitive" || name_of(object) == "bundle") stopping.push_back(id);
   }
   if (!force && !none_running(shell, stopping)) return false;
@@ -199,9 +199,9 @@ bool run_get_property(Shell& shell, const Invocation& call) {
   if (names.empty()) return shell.usage(call);
   auto configuration = edited(shell);
   if (!configuration) return false;
+  const pengine::ClusterProperties properties(configuration->cib(), local_time(shell.context().now()));
   for (const auto& name : names) {
-    std::string_view value = configuration->property(name);
-    if (value.empty()) value = property_default(name);
+    std::string_view value = properties.text(name);
     if (value.empty() && quiet_default) value = "true";
     if (value.empty()) return shell.error(fmt::format("property {} is not set and has no default", name));
     shell.out(fmt::format("{}\n", value));
@@ -217,7 +217,7 @@ bool run_set(Shell& shell, const Invocation& call) {
   const std::string id = call.args[0].substr(0, dot),
                     name = dot == std::string::npos ? "" : call.args[0].substr(dot + 1);
   const auto object = configuration->find(id);
-  if (!object) return shell.error(fmt::format("object {} does not exist", id));
+  if (!object) return shell.error(configuration->missing("object", id));
   pugi::xml_node found;
   walk(object, [&](pugi::xml_node part) {
     if (!found && name_of(part) == "nvpair" && attr(part, "name") == name) found = part;
@@ -252,7 +252,7 @@ bool run_validate_all(Shell& shell, const Invocation& call) {
   auto configuration = edited(shell);
   if (!configuration) return false;
   if (name_of(configuration->find(call.args[0])) != "primitive")
-    return shell.error(fmt::format("primitive {} does not exist", call.args[0]));
+    return shell.error(configuration->missing("primitive", call.args[0]));
   auto copy = shell.working();
   const auto judgement = judge(shell, nullptr, (*copy)->mine, true);
   bool good = true;

@@ -147,7 +147,8 @@ bool merge_into_cluster(Shell& shell, cib::Document base, const cib::Document& s
   context.choice = shell.cluster_choice();
   Shell cluster(context);
   WorkingCopy copy{std::move(base), shadow.clone()};
-  return !copy.changed() || commit_copy(cluster, copy, false, false);
+  // Forced: its values were judged when they went into the shadow, and -F here would replace, not merge.
+  return !copy.changed() || commit_copy(cluster, copy, true, false);
 }
 
 bool run_commit(Shell& shell, const Invocation& call) {

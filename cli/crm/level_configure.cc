@@ -101,11 +101,7 @@ constexpr Command kCommands[] = {
     {.name = "property",
      .usage = "[<set id>:] <name>=<value>...",
      .brief = "options of the cluster",
-     .help = "  property stonith-enabled=false no-quorum-policy=ignore\n\n"
-             "stonith-enabled, no-quorum-policy (stop, ignore, freeze, suicide), maintenance-mode, "
-             "symmetric-cluster,\n"
-             "stop-all-resources, start-failure-is-fatal, batch-limit, cluster-recheck-interval, "
-             "priority-fencing-delay…",
+     .help = "  property stonith-enabled=false no-quorum-policy=ignore",
      .run = run_define,
      .args = {Arg::kProperty}},
     {.name = "rsc_defaults",
@@ -118,7 +114,8 @@ constexpr Command kCommands[] = {
      .usage = "[<set id>:] <name>=<value>...",
      .brief = "defaults of operations",
      .help = "  op_defaults timeout=30s",
-     .run = run_define},
+     .run = run_define,
+     .args = {Arg::kOpAttribute}},
     {.name = "node",
      .usage = "[<id>:] <name>[:<type>] [description=<text>] [attributes <name>=<value>...] [utilization "
               "<name>=<value>...]",

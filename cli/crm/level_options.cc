@@ -1,4 +1,5 @@
 // The options level: how the shell behaves, for this session.
+#include "cib/document/values.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -13,13 +14,9 @@ struct Option {
 std::string yes_no(bool value) { return value ? "yes" : "no"; }
 
 bool parse_bool(const std::string& text, bool& value) {
-  if (text == "yes" || text == "on" || text == "true" || text == "1")
-    value = true;
-  else if (text == "no" || text == "off" || text == "false" || text == "0")
-    value = false;
-  else
-    return false;
-  return true;
+  const auto parsed = cib::parse_boolean(text);
+  value = parsed.value_or(value);
+  return parsed.has_value();
 }
 
 constexpr Option kOptions[] = {

@@ -1,6 +1,7 @@
 // The resource level: what is done to resources that are configured already.
 #include <algorithm>
 
+#include "cib/document/values.h"
 #include "cli/cluster_view.h"
 #include "cli/crm/attribute_commands.h"
 #include "cli/crm/attributes.h"
@@ -40,7 +41,7 @@ bool set_meta(Shell& shell, const Words& ids, const char* name, const char* valu
   const bool done = shell.change([&](Configuration& configuration) -> Result<void> {
     for (const auto& id : ids) {
       const auto resource = configuration.find_resource(id);
-      if (!resource) return fail(Errc::kNotFound, "resource {} does not exist", id);
+      if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
       set_resource_attribute(configuration, resource, "meta_attributes", name, value);
       clear_members(resource, name, cleared);
     }
@@ -98,7 +99,7 @@ bool run_restart(Shell& shell, const Invocation& call) {
   TargetRoles before;
   for (const auto& id : call.args) {
     const auto resource = configuration.find_resource(id);
-    if (!resource) return shell.error(fmt::format("resource {} does not exist", id));
+    if (!resource) return shell.error(configuration.missing("resource", id));
     if (places_of(status, id).empty())
       return shell.error(fmt::format("resource {} is not running: `resource start {}`", id, id));
     const auto* state = cli::find_status(status.resources, id);
@@ -121,9 +122,8 @@ bool run_restart(Shell& shell, const Invocation& call) {
 bool run_maintenance(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
   const std::string state = call.args.size() == 2 ? lower(call.args[1]) : "on";
-  if (state != "on" && state != "off" && state != "true" && state != "false") return shell.usage(call);
-  return set_meta(shell, {call.args[0]}, "maintenance",
-                  state == "on" || state == "true" ? "true" : "false") &&
+  if (!cib::parse_boolean(state).has_value()) return shell.usage(call);
+  return set_meta(shell, {call.args[0]}, "maintenance", cib::is_true(state) ? "true" : "false") &&
          shell.settle();
 }
 
@@ -146,7 +146,7 @@ bool run_locate(Shell& shell, const Invocation& call) {
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
   for (const auto& id : call.args) {
     if (!Configuration(document->root()).find_resource(id))
-      return shell.error(fmt::format("resource {} does not exist", id));
+      return shell.error(Configuration(document->root()).missing("resource", id));
     shell.out(where(status, id));
   }
   return true;
@@ -178,7 +178,7 @@ bool clean(Shell& shell, const Invocation& call, bool refresh) {
   what.refresh = refresh;
   const Configuration configuration(document->root());
   if (!what.resource.empty() && !configuration.find_resource(what.resource))
-    return shell.error(fmt::format("resource {} does not exist", what.resource));
+    return shell.error(configuration.missing("resource", what.resource));
   if (!what.node.empty() && !configuration.find_node(what.node))
     return shell.error(fmt::format("node {} does not exist", what.node));
   if (auto done = (*shell.session())->cleanup(what); !done) return shell.error(done.error());
@@ -211,7 +211,7 @@ bool run_failcount(Shell& shell, const Invocation& call) {
   auto document = live_document(shell);
   if (!document) return shell.error(document.error());
   if (!Configuration(document->root()).find_resource(a[0]))
-    return shell.error(fmt::format("resource {} does not exist", a[0]));
+    return shell.error(Configuration(document->root()).missing("resource", a[0]));
   if (!Configuration(document->root()).find_node(a[2]))
     return shell.error(fmt::format("node {} does not exist", a[2]));
   if (a[1] == "show") {

@@ -21,7 +21,7 @@ struct Request {
 Result<Request> parse_request(const Words& args, const Configuration& configuration) {
   Request request{args[0], {}, {}, false};
   if (!configuration.find_resource(request.rsc))
-    return fail(Errc::kNotFound, "resource {} does not exist", request.rsc);
+    return fail(Errc::kNotFound, "{}", configuration.missing("resource", request.rsc));
   for (std::size_t i = 1; i < args.size(); ++i) {
     if (args[i] == "force" || args[i] == "-f") {
       request.force = true;
@@ -208,7 +208,7 @@ bool run_clear(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
   const std::string& rsc = call.args[0];
   const bool done = shell.change([&](Configuration& c) -> Result<void> {
-    if (!c.find_resource(rsc)) return fail(Errc::kNotFound, "resource {} does not exist", rsc);
+    if (!c.find_resource(rsc)) return fail(Errc::kNotFound, "{}", c.missing("resource", rsc));
     auto place = c.section("constraints");
     const std::string ban = fmt::format("cli-ban-{}-on-", rsc), prefer = "cli-prefer-" + rsc,
                       standby = "cli-standby-" + rsc;

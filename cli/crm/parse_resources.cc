@@ -1,4 +1,5 @@
 // primitive, rsc_template, group, clone, ms.
+#include "cib/document/options.h"
 #include "cli/crm/parse_parts.h"
 #include "cli/crm/xml.h"
 
@@ -7,14 +8,8 @@ namespace {
 
 using std::string_view;
 
-constexpr string_view kOpAttributes[] = {"interval",    "timeout", "start-delay",    "on-fail",
-                                         "role",        "enabled", "record-pending", "interval-origin",
-                                         "description", "requires"};
-
 bool is_op_attribute(string_view name) {
-  for (const auto known : kOpAttributes)
-    if (known == name) return true;
-  return false;
+  return name == "description" || cib::find_option(cib::OptionScope::kOperation, name) != nullptr;
 }
 
 struct AgentName {

@@ -1,18 +1,19 @@
-// The names that people set: cluster properties with their defaults, meta attributes, operations' attributes.
-// For completion and get_property. Source: "Pacemaker Explained", 2.1.
+// The table of options (cib/document/options.h) as the shell shows it: for completion and help.
 #pragma once
 
-#include <span>
+#include <string>
 #include <string_view>
+#include <vector>
+
+#include "cib/document/options.h"
 
 namespace systole::crm {
 
-struct Property {
-  std::string_view name, default_value, brief;
-};
-std::span<const Property> cluster_properties();
-std::span<const Property> meta_attributes();
-std::span<const Property> op_attributes();
-std::string_view property_default(std::string_view name);  // Empty: unknown, or none.
+// The names that are worth setting, those of the implemented options, each followed by `suffix`.
+std::vector<std::string> option_names(cib::OptionScope scope, std::string_view suffix);
+// The same, one a line, with their defaults.
+std::string option_list(cib::OptionScope scope);
+// All that the table says of the options called `name`; empty when there is none.
+std::string option_help(std::string_view name);
 
 }  // namespace systole::crm

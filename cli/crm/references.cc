@@ -118,7 +118,7 @@ void Configuration::remove_object(pugi::xml_node object, std::vector<std::string
 Result<std::vector<std::string>> Configuration::remove(const std::vector<std::string>& ids) {
   for (const auto& id : ids) {
     const auto object = find(id);
-    if (!object) return fail(Errc::kNotFound, "object {} does not exist", id);
+    if (!object) return fail(Errc::kNotFound, "{}", missing("object", id));
     if (name_of(object) != "template") continue;
     for (const auto user : objects())
       if (attr(user, "template") == id && std::find(ids.begin(), ids.end(), attr(user, "id")) == ids.end())
@@ -132,7 +132,7 @@ Result<std::vector<std::string>> Configuration::remove(const std::vector<std::st
 
 Result<void> Configuration::rename(string_view from, string_view to) {
   const auto object = find(from);
-  if (!object) return fail(Errc::kNotFound, "object {} does not exist", from);
+  if (!object) return fail(Errc::kNotFound, "{}", missing("object", from));
   if (name_of(object) == "node" || name_of(object) == "fencing-topology")
     return fail(Errc::kInvalidConfig, "{} cannot be renamed", describe(object));
   if (!valid_id(to)) return fail(Errc::kInvalidArgument, "'{}' cannot be an id", to);
@@ -169,10 +169,9 @@ Result<void> Configuration::rename(string_view from, string_view to) {
 Result<void> Configuration::add_to_group(string_view group_id, string_view id, string_view anchor,
                                          bool after) {
   auto group = find_resource(group_id);
-  if (!group || name_of(group) != "group") return fail(Errc::kNotFound, "group {} does not exist", group_id);
+  if (!group || name_of(group) != "group") return fail(Errc::kNotFound, "{}", missing("group", group_id));
   const auto member = find_resource(id);
-  if (!member || name_of(member) != "primitive")
-    return fail(Errc::kNotFound, "primitive {} does not exist", id);
+  if (!member || name_of(member) != "primitive") return fail(Errc::kNotFound, "{}", missing("primitive", id));
   if (is_resource(member.parent()) && member.parent() != group)
     return fail(Errc::kInvalidConfig, "{} is already in {}", id, describe(member.parent()));
   if (anchor.empty()) {
@@ -194,7 +193,7 @@ Result<void> Configuration::add_to_group(string_view group_id, string_view id, s
 
 Result<void> Configuration::remove_from_group(string_view group_id, string_view id) {
   auto group = find_resource(group_id);
-  if (!group || name_of(group) != "group") return fail(Errc::kNotFound, "group {} does not exist", group_id);
+  if (!group || name_of(group) != "group") return fail(Errc::kNotFound, "{}", missing("group", group_id));
   const auto member = find_resource(id);
   if (!member || member.parent() != group)
     return fail(Errc::kNotFound, "{} is not in group {}", id, group_id);
@@ -207,14 +206,18 @@ Result<void> Configuration::remove_from_group(string_view group_id, string_view 
   return {};
 }
 
-std::vector<std::string> dangling_references(const Configuration& configuration) {
+std::vector<std::string> dangling_references(const Configuration& configuration, bool suggest) {
+  constexpr std::size_t kMostSuggestions = 25;  // Each looks at all objects.
   std::set<std::string> known, nodes;
   std::vector<std::string> problems;
   for (const auto object : configuration.objects()) known.insert(std::string(attr(object, "id")));
   const auto ids = ids_in(configuration.node());
   const auto missing = [&](pugi::xml_node object, string_view id) {
-    if (!id.empty() && !known.contains(std::string(id)))
-      problems.push_back(fmt::format("{}: object {} does not exist", object_id(object), id));
+    if (id.empty() || known.contains(std::string(id))) return;
+    problems.push_back(fmt::format("{}: {}", object_id(object),
+                                   suggest && problems.size() < kMostSuggestions
+                                       ? configuration.missing("object", id)
+                                       : fmt::format("object {} does not exist", id)));
   };
   for (const auto object : configuration.objects()) {
     const Kind* kind = kind_of(object);

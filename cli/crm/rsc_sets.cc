@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "cib/document/values.h"
 #include "cli/crm/xml.h"
 
 namespace systole::crm {
@@ -128,10 +129,6 @@ class SetReader {
   int count_ = 0;
 };
 
-bool is_false(string_view value) {
-  return same_nocase(value, "false") || value == "no" || value == "0" || value == "off";
-}
-
 }  // namespace
 
 Result<RscRef> parse_rsc(const Cursor& c, string_view word, Qualifier qualifier) {
@@ -164,7 +161,8 @@ std::optional<std::string> format_rsc_sets(pugi::xml_node constraint, Qualifier 
   bool bracketed = false, before_open = false;
   for (const auto set : elements(constraint)) {
     if (name_of(set) != "resource_set") continue;
-    const bool any = is_false(attr(set, "require-all")), parallel = is_false(attr(set, "sequential"));
+    const bool any = cib::is_false(attr(set, "require-all")),
+               parallel = cib::is_false(attr(set, "sequential"));
     const bool brackets = any || parallel;
     // Two open runs next to each other would be read as one, unless the role or action changes between them.
     const auto mark = attr(set, qualifier_name(qualifier));

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
+#include "cib/document/values.h"
+#include "cli/cluster_view.h"
 #include "cli/crm/attributes.h"
 #include "cli/crm/configuration.h"
 #include "cli/crm/xml.h"
@@ -16,10 +18,6 @@ int number(string_view text, int otherwise) {
   int value = otherwise;
   std::from_chars(text.data(), text.data() + text.size(), value);
   return value;
-}
-
-bool is_yes(string_view value) {
-  return same_nocase(value, "true") || value == "on" || value == "yes" || value == "1";
 }
 
 bool is_online(pugi::xml_node state) {
@@ -87,6 +85,7 @@ int fail_count(const cib::Document& document, string_view resource, string_view 
 
 std::vector<NodeState> node_states(const cib::Document& document) {
   std::vector<NodeState> states;
+  const bool maintenance_mode = cib::is_true(cli::property(document, "maintenance-mode"));
   const Configuration configuration(document.root());
   for (const auto node : elements(configuration.section("nodes"))) {
     if (name_of(node) != "node") continue;
@@ -100,9 +99,9 @@ std::vector<NodeState> node_states(const cib::Document& document) {
     const auto status = state_of_node(document, state.name);
     state.online = is_online(status);
     const auto transient = status.child("transient_attributes");
-    state.standby = is_yes(node_attribute(node, "standby")) || is_yes(node_attribute(transient, "standby"));
-    state.maintenance =
-        is_yes(node_attribute(node, "maintenance")) || is_yes(configuration.property("maintenance-mode"));
+    state.standby =
+        cib::is_true(node_attribute(node, "standby")) || cib::is_true(node_attribute(transient, "standby"));
+    state.maintenance = cib::is_true(node_attribute(node, "maintenance")) || maintenance_mode;
     state.lost = !state.online && attr(status, "expected") == "member";
     state.unclean = !state.online && attr(status, "join") == "member" && attr(status, "expected") == "member";
     states.push_back(std::move(state));

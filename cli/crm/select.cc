@@ -137,7 +137,7 @@ Result<Nodes> select_objects(const WorkingCopy& copy, const Selection& selection
     const bool any =
         std::any_of(objects.begin(), objects.end(), [&](auto object) { return fits(mine, object, filter); });
     if (!any && is_plain_id(filter) && kind_named(filter) == nullptr)
-      return fail(Errc::kNotFound, "object {} does not exist", filter);
+      return fail(Errc::kNotFound, "{}", mine.missing("object", filter));
   }
   std::erase_if(objects, [&](auto object) {
     if (selection.changed && !differs(base, object)) return true;

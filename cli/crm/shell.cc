@@ -133,7 +133,7 @@ bool Shell::change(const std::function<Result<void>(Configuration&)>& edit) {
   Configuration configuration(copy.mine.root());
   if (auto done = edit(configuration); !done) return error(done.error());
   if (!copy.changed()) return true;
-  return commit_copy(*this, copy, true, false);
+  return commit_copy(*this, copy, options_.force, false);
 }
 
 bool Shell::settle(bool always) {
@@ -224,7 +224,8 @@ bool Shell::run_words(const Words& words, std::string_view raw) {
     return run_command(*found.command, Words(words.begin() + 1, words.end()), raw);
   if (found.level == nullptr) {
     const auto where = level().name.empty() ? std::string{} : fmt::format(" in {}", level().name);
-    return error(fmt::format("no such command: {}{} (`help` lists what there is)", words.front(), where));
+    return error(fmt::format("no such command: {}{} (`help` lists what there is){}", words.front(), where,
+                             suggest_command(level(), words.front())));
   }
   const std::size_t depth = path_.size();
   enter(*found.level);

@@ -1,0 +1,209 @@
+#include "cib/document/check.h"
+
+#include <fmt/format.h>
+
+#include <set>
+
+#include "base/text.h"
+#include "cib/document/agent_limits.h"
+#include "cib/document/configuration_index.h"
+
+namespace systole::cib {
+namespace {
+
+using ProblemKind = ConfigProblem::Kind;
+
+// A user's text in a message: short, and on one line.
+std::string excerpt(std::string_view text) {
+  constexpr std::size_t kLongest = 80;
+  std::string shown(beginning(text, kLongest));
+  for (char& c : shown)
+    if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f) c = '?';
+  return text.size() > kLongest ? shown + "..." : shown;
+}
+
+// As observed with Pacemaker 2.1.5, whose crm_verify fails for the options that its scheduler validates.
+bool bad_value_fails_verify(OptionScope scope, const Option& option) {
+  if (option.support != OptionSupport::kImplemented) return false;
+  const std::string_view name = option.name;
+  if (scope == OptionScope::kResource)
+    return name == "target-role" || name == "multiple-active" || name == "requires";
+  return scope == OptionScope::kCluster && name != "cluster-recheck-interval" &&
+         name != "shutdown-escalation" && name != "node-action-limit" && option.type != OptionType::kScore;
+}
+
+std::optional<ConfigProblem> check_known(OptionScope scope, const Option& option, std::string_view name,
+                                         std::string_view value) {
+  const std::string_view noun = scope_noun(scope);
+  if (!option.accepts(value)) {
+    return ConfigProblem{ProblemKind::kBadValue,
+                         fmt::format("{} {} has the invalid value \"{}\": expected {}", noun, name,
+                                     excerpt(value), option.expected()),
+                         bad_value_fails_verify(scope, option)};
+  }
+  std::string_view instead;
+  if (option.ignores(value)) instead = option.description;
+  if (option.name == "no-quorum-policy" && (value == "suicide" || value == "fence"))
+    instead = "a partition without quorum stops its resources and does not fence its own nodes";
+  if (instead.empty()) return std::nullopt;
+  return ConfigProblem{ProblemKind::kNotImplemented,
+                       fmt::format("{} {}={} is not implemented: {}", noun, name, excerpt(value), instead)};
+}
+
+// Where an option of another scope belongs; empty when `name` is none that is likely to be misplaced here.
+std::string_view proper_place(OptionScope scope, std::string_view name) {
+  if (scope == OptionScope::kResource && find_option(OptionScope::kCluster, name))
+    return "it is a cluster property";
+  if (scope != OptionScope::kCluster) return {};
+  if (find_option(OptionScope::kResource, name)) return "set it on a resource or in rsc_defaults";
+  if (find_option(OptionScope::kOperation, name)) return "set it on an operation or in op_defaults";
+  return {};
+}
+
+std::optional<ConfigProblem> check_unknown(OptionScope scope, std::string_view name) {
+  // The agent's own parameters are checked against its metadata.
+  if (scope == OptionScope::kFencing && !name.starts_with("pcmk")) return std::nullopt;
+  std::string advice;
+  if (const std::string nearest = nearest_option(scope, name); !nearest.empty())
+    advice = fmt::format("; did you mean {}?", nearest);
+  else if (const std::string_view place = proper_place(scope, name); !place.empty())
+    advice = fmt::format("; {}", place);
+  else if (scope != OptionScope::kFencing)
+    return std::nullopt;
+  return ConfigProblem{ProblemKind::kMistyped, fmt::format("unknown {} {} has no effect{}", scope_noun(scope),
+                                                           excerpt(name), advice)};
+}
+
+class ConfigurationCheck {
+ public:
+  explicit ConfigurationCheck(const Document& document)
+      : document_(document), configuration_(document.section("configuration")), index_(configuration_) {}
+
+  std::vector<ConfigProblem> run() && {
+    check_properties();
+    for (const pugi::xml_node node : configuration_.child("nodes").children("node")) check_node(node);
+    for (const pugi::xml_node resource : index_.resources()) check_resource(resource);
+    check_sets("rsc_defaults", configuration_.child("rsc_defaults"), "meta_attributes",
+               OptionScope::kResource);
+    check_sets("op_defaults", configuration_.child("op_defaults"), "meta_attributes",
+               OptionScope::kOperation);
+    check_features();
+    for (Unpassable& each : unpassable_parameters(document_))
+      add("", {ProblemKind::kUnpassable, std::move(each.message)});
+    return std::move(problems_);
+  }
+
+ private:
+  void add(std::string_view owner, ConfigProblem problem) {
+    if (!owner.empty()) problem.message = fmt::format("{}: {}", excerpt(owner), problem.message);
+    if (seen_.insert(problem.message).second) problems_.push_back(std::move(problem));
+  }
+
+  void check_sets(std::string_view owner, pugi::xml_node element, const char* set_tag, OptionScope scope) {
+    for (const auto& pair : index_.pairs(element, set_tag))
+      if (auto problem = check_option(scope, pair.name, pair.value)) add(owner, std::move(*problem));
+  }
+
+  void check_properties() {
+    for (const auto& pair : index_.pairs(configuration_.child("crm_config"), "cluster_property_set")) {
+      if (auto problem = check_option(OptionScope::kCluster, pair.name, pair.value)) {
+        add("", std::move(*problem));
+      } else if (pair.set == "cib-bootstrap-options" && !find_option(OptionScope::kCluster, pair.name)) {
+        // Agents keep their properties in sets of their own.
+        add("", {ProblemKind::kUnknown,
+                 fmt::format("unknown cluster property {} is stored, but the cluster does not read it",
+                             excerpt(pair.name))});
+      }
+    }
+  }
+
+  void check_node(pugi::xml_node node) {
+    const std::string_view name = node.attribute("uname").value();
+    if (std::string_view(node.attribute("type").value()) == "remote")
+      add(name, {ProblemKind::kNotImplemented, "remote nodes are not implemented: it never comes online"});
+    check_sets(name, node, "instance_attributes", OptionScope::kNode);
+  }
+
+  void check_resource(pugi::xml_node resource) {
+    const std::string_view id = resource.attribute("id").value();
+    check_agent(id, resource);
+    check_sets(id, resource, "meta_attributes", OptionScope::kResource);
+    if (index_.agent_part(resource, "class") == "stonith")
+      check_sets(id, resource, "instance_attributes", OptionScope::kFencing);
+    for (const pugi::xml_node op : index_.operations(resource)) check_operation(id, op);
+    if (std::string_view(resource.name()) == "bundle" && resource.child("primitive")) {
+      add(id, {ProblemKind::kNotImplemented,
+               "a primitive in a bundle is not implemented: it needs a guest node, and never starts"});
+    }
+  }
+
+  void check_agent(std::string_view id, pugi::xml_node resource) {
+    const std::string_view agent_class = index_.agent_part(resource, "class");
+    if (!is_implemented_class(agent_class)) {
+      add(id, {ProblemKind::kCannotRun,
+               fmt::format("resource class {} is not implemented: the resource cannot run; use an ocf, "
+                           "systemd or lsb agent",
+                           agent_class)});
+    }
+    if (agent_class == "ocf" && index_.agent_part(resource, "provider") == "pacemaker" &&
+        index_.agent_part(resource, "type") == "remote") {
+      add(id, {ProblemKind::kNotImplemented, "remote nodes are not implemented: it never comes online"});
+    }
+  }
+
+  void check_operation(std::string_view id, pugi::xml_node op) {
+    const std::string owner = fmt::format("{}: op {}", id, op.attribute("name").value());
+    for (const pugi::xml_attribute attribute : op.attributes()) {
+      // The schema has checked the names.
+      if (!find_option(OptionScope::kOperation, attribute.name())) continue;
+      if (auto problem = check_option(OptionScope::kOperation, attribute.name(), attribute.value()))
+        add(owner, std::move(*problem));
+    }
+    check_sets(owner, op, "meta_attributes", OptionScope::kOperation);
+    // The shell turns an attribute that it does not know into a parameter for the agent.
+    for (const auto& pair : index_.pairs(op, "instance_attributes")) {
+      if (find_option(OptionScope::kOperation, pair.name)) {
+        add(owner,
+            {ProblemKind::kMistyped,
+             fmt::format("{} in op_params only goes to the agent; set it on the operation", pair.name)});
+      } else if (auto problem = check_unknown(OptionScope::kOperation, pair.name)) {
+        add(owner, std::move(*problem));
+      }
+    }
+  }
+
+  void check_features() {
+    for (const pugi::xml_node alert : configuration_.child("alerts").children("alert")) {
+      add(alert.attribute("id").value(),
+          {ProblemKind::kNotImplemented, "alerts are not implemented: its program is never run"});
+    }
+    for (const pugi::xml_node entry : configuration_.child("acls").children()) {
+      if (entry.type() != pugi::node_element) continue;
+      add(entry.attribute("id").value(),
+          {ProblemKind::kNotImplemented, "ACLs are not implemented: it neither grants nor denies access"});
+    }
+  }
+
+  const Document& document_;
+  pugi::xml_node configuration_;
+  ConfigurationIndex index_;
+  std::vector<ConfigProblem> problems_;
+  std::set<std::string> seen_;
+};
+
+}  // namespace
+
+bool is_implemented_class(std::string_view agent_class) {
+  return agent_class != "upstart" && agent_class != "nagios";
+}
+
+std::optional<ConfigProblem> check_option(OptionScope scope, std::string_view name, std::string_view value) {
+  const Option* option = find_option(scope, name);
+  return option ? check_known(scope, *option, name, value) : check_unknown(scope, name);
+}
+
+std::vector<ConfigProblem> check_configuration(const Document& document) {
+  return ConfigurationCheck(document).run();
+}
+
+}  // namespace systole::cib

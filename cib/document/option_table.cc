@@ -1,0 +1,243 @@
+// The table of options. An option counts as implemented only if the running cluster acts on it.
+#include "cib/document/options.h"
+
+namespace systole::cib {
+namespace option_table {
+namespace {
+
+using enum OptionType;
+
+constexpr Option aliased(Option option, std::string_view newer, std::string_view older) {
+  option.newer_name = newer;
+  option.older_name = older;
+  return option;
+}
+
+constexpr Option formerly(std::string_view older, Option option) { return aliased(option, "", older); }
+
+constexpr Option recorded(std::string_view name, std::string_view description) {
+  return {.name = name, .description = description, .support = OptionSupport::kSetByCluster};
+}
+
+constexpr Option missing(Option option, std::string_view harmless = {}) {
+  option.support = OptionSupport::kNotImplemented;
+  option.harmless_value = harmless;
+  return option;
+}
+
+constexpr std::string_view kNoInputFiles = "scheduler inputs are not saved";
+constexpr std::string_view kNoWatchdog = "no node fences itself by watchdog; configure a fencing device";
+constexpr std::string_view kNoRemotes = "remote and guest nodes never come online";
+constexpr std::string_view kFixedJoin = "a joining node has 20 s to report its resources";
+constexpr std::string_view kOneAttempt = "the action is tried once";
+
+constexpr Option kClusterOptions[] = {
+    {"batch-limit", kInteger, "0", "Most actions that run at once in the cluster; 0: no limit"},
+    formerly("transition_idle_timeout",
+             {"cluster-delay", kDuration, "60s", "How long the DC waits for a result beyond its timeout"}),
+    {"cluster-name", kText, "", "Name of the cluster; taken from corosync.conf if not set"},
+    {"cluster-recheck-interval", kDuration, "15min", "Longest time between two scheduler runs; 0: no limit"},
+    {"concurrent-fencing", kBoolean, "true", "Whether several nodes may be fenced at once"},
+    {"enable-startup-probes", kBoolean, "true", "Whether resources are probed on a node that joins"},
+    {"maintenance-mode", kBoolean, "false",
+     "Whether the cluster neither starts, stops nor monitors resources"},
+    {"migration-limit", kInteger, "-1", "Most live migrations at once on a node; -1: no limit"},
+    formerly("no_quorum_policy",
+             {"no-quorum-policy", kChoice, "stop",
+              "What a partition without quorum does; suicide and fence are not implemented and act as stop",
+              "stop freeze demote ignore suicide fence"}),
+    {"node-action-limit", kInteger, "0", "Most actions that run at once on a node; 0: two for each core"},
+    {"node-health-base", kScore, "0", "Health score that each node starts with (strategy progressive)"},
+    {"node-health-green", kScore, "0", "Score of a green health attribute (progressive, custom)"},
+    {"node-health-red", kScore, "-INFINITY", "Score of a red health attribute (progressive, custom)"},
+    formerly("node_health_strategy",
+             {"node-health-strategy", kChoice, "none", "How the nodes' #health attributes affect placement",
+              "none migrate-on-red only-green progressive custom"}),
+    {"node-health-yellow", kScore, "0", "Score of a yellow health attribute (progressive, custom)"},
+    {"placement-strategy", kChoice, "default", "How utilization affects placement",
+     "default utilization balanced minimal"},
+    {"priority-fencing-delay", kDuration, "0", "Delay before the node with the highest priority is fenced"},
+    {"remove-after-stop", kBoolean, "false", "Whether a resource's history is deleted when it has stopped"},
+    {"shutdown-escalation", kDuration, "20min",
+     "How long a node that shuts down waits for the DC before it stops its resources itself"},
+    {"shutdown-lock", kBoolean, "false", "Whether resources wait for a node that was shut down cleanly"},
+    {"shutdown-lock-limit", kDuration, "0", "How long they wait; 0: no limit"},
+    {"start-failure-is-fatal", kBoolean, "true", "Whether one failed start bans a resource from the node"},
+    formerly("startup_fencing",
+             {"startup-fencing", kBoolean, "true", "Whether nodes that are absent at startup are fenced"}),
+    aliased({"stonith-action", kChoice, "reboot", "How a node is fenced", "reboot off poweroff"},
+            "fencing-action", "stonith_action"),
+    aliased({"stonith-enabled", kBoolean, "true", "Whether failed nodes are fenced"}, "fencing-enabled",
+            "stonith_enabled"),
+    aliased({"stonith-timeout", kDuration, "60s", "How long a fencing action may take"}, "fencing-timeout",
+            ""),
+    {"stop-all-resources", kBoolean, "false", "Whether all resources are stopped"},
+    aliased({"stop-orphan-actions", kBoolean, "true", "Whether deleted recurring operations are cancelled"},
+            "cancel-removed-actions", "stop_orphan_actions"),
+    aliased({"stop-orphan-resources", kBoolean, "true", "Whether deleted resources are stopped"},
+            "stop-removed-resources", "stop_orphan_resources"),
+    formerly("symmetric_cluster", {"symmetric-cluster", kBoolean, "true",
+                                   "Whether a resource may run on a node that no constraint names"}),
+
+    recorded("cluster-infrastructure", "The membership layer"),
+    recorded("dc-version", "Version of the DC"),
+    recorded("last-lrm-refresh", "Time of the last cleanup, written by some tools"),
+
+    missing({"cluster-ipc-limit", kCount, "500", "the limit for slow clients is fixed"}),
+    missing({"dc-deadtime", kDuration, "20s", "a node without quorum waits 20 s before it acts as DC"},
+            "20s"),
+    missing({"default-action-timeout", kDuration, "", "set timeout in op_defaults"}),
+    missing({"default-resource-stickiness", kScore, "", "set resource-stickiness in rsc_defaults"}, "0"),
+    missing({"election-timeout", kDuration, "2min", "the DC is the member with the lowest node id"}),
+    missing({"enable-acl", kBoolean, "false",
+             "ACLs are not evaluated, and every user but root and hacluster is denied access"},
+            "false"),
+    missing({"expected-quorum-votes", kCount, "", "votes are configured in corosync.conf"}),
+    missing(
+        {"fence-reaction", kChoice, "stop",
+         "a node that learns of its own fencing stops its resources and leaves the cluster", "stop panic"},
+        "stop"),
+    missing({"fence-remote-without-quorum", kBoolean, "false", kNoRemotes}, "false"),
+    missing({"have-watchdog", kBoolean, "false", kNoWatchdog}, "false"),
+    missing({"is-managed-default", kBoolean, "", "set is-managed in rsc_defaults"}, "true"),
+    missing(
+        formerly("crmd-finalization-timeout", {"join-finalization-timeout", kDuration, "30min", kFixedJoin})),
+    missing(
+        formerly("crmd-integration-timeout", {"join-integration-timeout", kDuration, "3min", kFixedJoin})),
+    missing({"load-threshold", kText, "80%", "actions are not throttled by load; set node-action-limit"}),
+    missing({"node-pending-timeout", kDuration, "0", kFixedJoin}, "0"),
+    missing({"pe-error-series-max", kInteger, "-1", kNoInputFiles}, "0"),
+    missing({"pe-input-series-max", kInteger, "4000", kNoInputFiles}, "0"),
+    missing({"pe-warn-series-max", kInteger, "5000", kNoInputFiles}, "0"),
+    missing(aliased({"stonith-max-attempts", kScore, "10", "failed fencing is retried without a limit"},
+                    "fencing-max-attempts", ""),
+            "INFINITY"),
+    missing(aliased({"stonith-watchdog-timeout", kDuration, "0", kNoWatchdog, "-1"},
+                    "fencing-watchdog-timeout", ""),
+            "0"),
+    missing(formerly("crmd-transition-delay",
+                     {"transition-delay", kDuration, "0s", "the cluster reacts to each change at once"}),
+            "0"),
+};
+
+constexpr Option kResourceOptions[] = {
+    {"allow-migrate", kBoolean, "false", "Whether it is moved by live migration"},
+    {"allow-unhealthy-nodes", kBoolean, "false",
+     "Whether it may run on a node whose health score bans others"},
+    {"clone-max", kCount, "", "Instances of a clone; by default the number of nodes"},
+    {"clone-min", kCount, "0", "Instances that must run before what is ordered after the clone starts"},
+    {"clone-node-max", kCount, "1", "Instances of a clone on one node"},
+    {"collocated", kBoolean, "true", "Whether the members of a group run on one node"},
+    {"container", kText, "",
+     "The resource that this one runs inside, which is recovered when this one fails"},
+    {"container-attribute-target", kText, "", "host: a bundle's instances use the attributes of their host"},
+    {"critical", kBoolean, "true", "Whether what it is colocated with moves to keep it running"},
+    {"failure-timeout", kDuration, "0", "Time after which failures are forgotten; 0: never", "default"},
+    {"globally-unique", kBoolean, "",
+     "Whether the instances of a clone differ; by default true if clone-node-max is above 1"},
+    {"interleave", kBoolean, "false", "Whether an instance waits only for the other clone's on its own node"},
+    {"is-managed", kBoolean, "true", "Whether the cluster starts and stops it", "default"},
+    {"maintenance", kBoolean, "false", "Whether the cluster neither starts, stops nor monitors it"},
+    {"migration-threshold", kScore, "INFINITY", "Failures after which it is banned from a node", "default"},
+    {"multiple-active", kChoice, "stop_start", "What is done when it is found active on several nodes",
+     "stop_start stop_only stop_unexpected block"},
+    {"notify", kBoolean, "false", "Whether the instances of a clone are notified of each other's actions"},
+    {"ordered", kBoolean, "",
+     "Whether members start in sequence; by default true in groups, false in clones"},
+    {"priority", kScore, "0", "Resources with a higher one are placed first"},
+    {"promotable", kBoolean, "false", "Whether the instances of a clone can be promoted"},
+    formerly("master-max", {"promoted-max", kCount, "1", "Promoted instances of a clone"}),
+    formerly("master-node-max", {"promoted-node-max", kCount, "1", "Promoted instances on one node"}),
+    {"provides", kChoice, "", "Whether a fencing device unfences nodes", "unfencing"},
+    {"requires", kChoice, "", "What it needs in order to start; the default depends on class and fencing",
+     "nothing quorum fencing unfencing"},
+    {"resource-stickiness", kScore, "", "Preference for its current node; by default 1 in clones, else 0",
+     "default"},
+    {"target-role", kChoiceAnyCase, "Started", "The role that the cluster keeps it in",
+     "Started Stopped Promoted Unpromoted Master Slave default"},
+
+    missing({"remote-addr", kText, "", kNoRemotes}),
+    missing({"remote-allow-migrate", kBoolean, "true", kNoRemotes}),
+    missing({"remote-connect-timeout", kDuration, "60s", kNoRemotes}),
+    missing({"remote-node", kText, "", kNoRemotes}),
+    missing({"remote-port", kCount, "3121", kNoRemotes}),
+    missing({"restart-type", kChoice, "ignore", "use a mandatory order constraint", "ignore restart"},
+            "ignore"),
+};
+
+constexpr Option kOperationOptions[] = {
+    {"enabled", kBoolean, "true", "Whether a recurring operation is run"},
+    {"interval", kDuration, "0", "Time between two runs; 0: it does not recur"},
+    {"on-fail", kChoiceAnyCase, "", "What follows a failure; by default restart, after a stop fence or block",
+     "ignore block stop demote restart standby fence restart-container migrate nothing"},
+    {"role", kChoiceAnyCase, "", "The role in which a recurring operation is run",
+     "Started Stopped Promoted Unpromoted Master Slave"},
+    {"start-delay", kDuration, "0", "Wait before the first run"},
+    {"timeout", kDuration, "20s", "Time after which it has failed"},
+
+    missing({"interval-origin", kText, "", "intervals count from the start of the resource"}),
+    missing({"record-pending", kBoolean, "true", "pending operations are always recorded"}, "true"),
+    missing({"requires", kChoice, "", "set the resource's meta attribute requires",
+             "nothing quorum fencing unfencing"}),
+};
+
+constexpr Option kFencingOptions[] = {
+    {"pcmk_host_list", kText, "", "Nodes that the device can fence, separated by blanks or commas"},
+    {"pcmk_host_map", kHostMap, "", "The port or outlet of each node"},
+    {"pcmk_host_check", kChoice, "",
+     "How the nodes that it can fence are found; the default depends on the host list and the agent",
+     "static-list dynamic-list status none"},
+    {"pcmk_host_argument", kText, "",
+     "The agent's parameter that names the node, or none; by default port or plug"},
+    {"pcmk_delay_base", kDelays, "0s", "Fixed delay before fencing"},
+    {"pcmk_delay_max", kDuration, "0s", "Upper limit of a random delay before fencing"},
+    {"pcmk_action_limit", kInteger, "1", "Most actions at once on the device; -1: no limit"},
+    {"pcmk_reboot_action", kText, "reboot", "The agent's action for a reboot"},
+    {"pcmk_reboot_timeout", kTimeout, "", "How long a reboot may take; by default stonith-timeout"},
+    {"pcmk_reboot_retries", kCount, "2", "Retries of a failed reboot"},
+    {"pcmk_off_action", kText, "off", "The agent's action for powering off"},
+    {"pcmk_off_timeout", kTimeout, "", "How long powering off may take; by default stonith-timeout"},
+    {"pcmk_off_retries", kCount, "2", "Retries of a failed power-off"},
+    {"pcmk_on_action", kText, "on", "The agent's action for powering on and unfencing"},
+    {"pcmk_on_timeout", kTimeout, "", "How long powering on may take"},
+    {"pcmk_on_retries", kCount, "2", "Retries of a failed power-on"},
+    {"pcmk_list_action", kText, "list", "The agent's action for listing nodes"},
+    {"pcmk_list_timeout", kTimeout, "20s", "How long listing may take"},
+    {"pcmk_monitor_action", kText, "monitor", "The agent's action for checking the device"},
+    {"pcmk_monitor_timeout", kTimeout, "",
+     "How long that check may take; by default the operation's timeout"},
+    {"pcmk_status_action", kText, "status", "The agent's action for asking about one node"},
+    {"pcmk_status_timeout", kTimeout, "", "How long that question may take"},
+
+    missing({"pcmk_list_retries", kCount, "2", kOneAttempt}, "0"),
+    missing({"pcmk_monitor_retries", kCount, "2", kOneAttempt}, "0"),
+    missing({"pcmk_status_retries", kCount, "2", "the number of status checks is fixed"}),
+};
+
+constexpr Option kNodeOptions[] = {
+    {"maintenance", kBoolean, "false", "Whether the cluster leaves the node's resources alone"},
+    {"standby", kBoolean, "false", "Whether the node runs no resources"},
+
+    missing({"resource-discovery-enabled", kBoolean, "true", "cluster nodes are always probed"}, "true"),
+};
+
+}  // namespace
+}  // namespace option_table
+
+std::span<const Option> options_of(OptionScope scope) {
+  switch (scope) {
+    case OptionScope::kCluster:
+      return option_table::kClusterOptions;
+    case OptionScope::kResource:
+      return option_table::kResourceOptions;
+    case OptionScope::kOperation:
+      return option_table::kOperationOptions;
+    case OptionScope::kFencing:
+      return option_table::kFencingOptions;
+    case OptionScope::kNode:
+      break;
+  }
+  return option_table::kNodeOptions;
+}
+
+}  // namespace systole::cib

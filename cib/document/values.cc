@@ -1,0 +1,152 @@
+#include "cib/document/values.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+
+namespace systole::cib {
+namespace {
+
+constexpr std::int64_t kSecondMs = 1000, kMinuteMs = 60 * kSecondMs, kHourMs = 60 * kMinuteMs;
+constexpr std::int64_t kDayMs = 24 * kHourMs;
+constexpr std::int64_t kLongestMs = 4'000'000'000'000'000'000;  // The sum of two still fits.
+constexpr std::int64_t kLargestCount = 1'000'000'000'000;
+
+// What was read so far.
+struct ScannedDuration {
+  std::int64_t ms = 0;
+  bool regular = true;  // Not negative, not shortened, not empty.
+
+  void add(std::int64_t count, std::int64_t unit_ms) {
+    const std::int64_t most = std::min(kLargestCount, kLongestMs / unit_ms);
+    const std::int64_t sum = ms + std::clamp(count, -most, most) * unit_ms;
+    ms = std::clamp(sum, -kLongestMs, kLongestMs);
+    regular = regular && count >= 0 && count <= most && ms == sum;
+  }
+};
+
+char ascii_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+
+std::string_view without_blanks(std::string_view text) {
+  const auto blank = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
+  while (!text.empty() && blank(text.front())) text.remove_prefix(1);
+  while (!text.empty() && blank(text.back())) text.remove_suffix(1);
+  return text;
+}
+
+// Removes the number that `text` begins with.
+std::optional<std::int64_t> take_count(std::string_view& text, ScannedDuration& duration) {
+  std::int64_t count = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), count);
+  if (error == std::errc::invalid_argument) return std::nullopt;
+  if (error == std::errc::result_out_of_range) {
+    count = INT32_MAX;
+    duration.regular = false;
+  }
+  text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+  return count;
+}
+
+std::optional<ScannedDuration> scan_with_unit(std::string_view text, Milliseconds bare_unit) {
+  static constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
+      {"s", kSecondMs},   {"sec", kSecondMs}, {"ms", 1},       {"msec", 1},  {"m", kMinuteMs},
+      {"min", kMinuteMs}, {"h", kHourMs},     {"hr", kHourMs}, {"d", kDayMs}};
+  ScannedDuration duration;
+  const auto count = take_count(text, duration);
+  if (!count) return std::nullopt;
+  const std::string_view unit = without_blanks(text);
+  if (unit.empty()) {
+    duration.add(*count, std::max<std::int64_t>(bare_unit.count(), 1));
+    return duration;
+  }
+  for (const auto& [name, unit_ms] : kUnits) {
+    if (!equal_ignoring_case(unit, name)) continue;
+    duration.add(*count, unit_ms);
+    return duration;
+  }
+  if (!equal_ignoring_case(unit, "us") && !equal_ignoring_case(unit, "usec")) return std::nullopt;
+  duration.add(*count, 1);
+  duration.ms /= 1000;
+  return duration;
+}
+
+// 0: the letter is no designator.
+std::int64_t designator_ms(char letter, bool after_t) {
+  switch (ascii_lower(letter)) {
+    case 'y':
+      return 365 * kDayMs;
+    case 'm':
+      return after_t ? kMinuteMs : 30 * kDayMs;
+    case 'w':
+      return 7 * kDayMs;
+    case 'd':
+      return kDayMs;
+    case 'h':
+      return kHourMs;
+    case 's':
+      return kSecondMs;
+    default:
+      return 0;
+  }
+}
+
+// `text` is what follows the P. Hours and seconds need no T: "P30S" is common in CIBs.
+std::optional<ScannedDuration> scan_iso8601(std::string_view text) {
+  ScannedDuration duration;
+  bool after_t = false, any = false;
+  while (!text.empty()) {
+    if (ascii_lower(text.front()) == 't') {
+      after_t = true;
+      text.remove_prefix(1);
+      continue;
+    }
+    const auto count = take_count(text, duration);
+    const std::int64_t unit_ms = count && !text.empty() ? designator_ms(text.front(), after_t) : 0;
+    if (unit_ms == 0) return std::nullopt;
+    duration.add(*count, unit_ms);
+    any = true;
+    text.remove_prefix(1);
+  }
+  duration.regular = duration.regular && any;
+  return duration;
+}
+
+std::optional<ScannedDuration> scan_duration(std::string_view text, Milliseconds bare_unit) {
+  text = without_blanks(text);
+  if (text.empty() || ascii_lower(text.front()) != 'p') return scan_with_unit(text, bare_unit);
+  if (const auto duration = scan_iso8601(text.substr(1))) return duration;
+  // Not ISO 8601, but fencing devices have been configured so: "PT5min", "PT100ms".
+  const bool mixed = equal_ignoring_case(text.substr(0, 2), "pt") && ascii_lower(text.back()) >= 'a';
+  return mixed ? scan_with_unit(text.substr(2), bare_unit) : std::nullopt;
+}
+
+}  // namespace
+
+bool equal_ignoring_case(std::string_view a, std::string_view b) {
+  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
+                                            [](char x, char y) { return ascii_lower(x) == ascii_lower(y); });
+}
+
+std::optional<bool> parse_boolean(std::string_view text) {
+  static constexpr std::pair<std::string_view, bool> kWords[] = {
+      {"true", true}, {"false", false}, {"1", true},    {"0", false}, {"yes", true},
+      {"no", false},  {"on", true},     {"off", false}, {"y", true},  {"n", false}};
+  if (text.empty()) return std::nullopt;  // The scheduler's most frequent question.
+  for (const auto& [word, value] : kWords)
+    if (equal_ignoring_case(text, word)) return value;
+  return std::nullopt;
+}
+
+std::optional<Milliseconds> parse_duration(std::string_view text, Milliseconds bare_unit) {
+  const auto duration = scan_duration(text, bare_unit);
+  if (!duration || !duration->regular) return std::nullopt;
+  return Milliseconds(duration->ms);
+}
+
+std::optional<Milliseconds> parse_stored_duration(std::string_view text) {
+  const auto duration = scan_duration(text, Seconds(1));
+  if (!duration) return std::nullopt;
+  return Milliseconds(duration->ms);
+}
+
+}  // namespace systole::cib

@@ -1,0 +1,27 @@
+// Booleans and durations as they are written in a CIB and on command lines. Pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "base/time.h"
+
+namespace systole::cib {
+
+// true, yes, y, on, 1 and false, no, n, off, 0, in any case. Nothing for any other text.
+std::optional<bool> parse_boolean(std::string_view text);
+inline bool is_true(std::string_view text) { return parse_boolean(text).value_or(false); }
+inline bool is_false(std::string_view text) { return !parse_boolean(text).value_or(true); }
+
+// A whole number with a unit (us, usec, ms, msec, s, sec, m, min, h, hr, d; in any case), or an ISO 8601
+// duration ("PT1M30S"; a month has 30 days, a year 365). A number alone counts `bare_unit`, which is at most
+// one day. Nothing for any other text, and for a duration that is negative or too long to represent.
+std::optional<Milliseconds> parse_duration(std::string_view text, Milliseconds bare_unit = Seconds(1));
+
+// The same for the scheduler, which has to act on whatever a CIB holds: a negative duration keeps its sign,
+// one that is too long is shortened, and an ISO 8601 duration without a number ("PT") is 0.
+std::optional<Milliseconds> parse_stored_duration(std::string_view text);
+
+bool equal_ignoring_case(std::string_view a, std::string_view b);  // ASCII letters only.
+
+}  // namespace systole::cib
