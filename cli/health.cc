@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cli/cluster_view.h"
+#include "cli/findings/options.h"
 #include "cli/output.h"
 #include "cli/ring_view.h"
 
@@ -36,6 +37,8 @@ class Checks {
     check_disk();
     check_files();
     check_fencing();
+    if (in_.document != nullptr)
+      for (Finding& each : option_findings(*in_.document)) findings_.push_back(std::move(each));
     return std::move(findings_);
   }
 
