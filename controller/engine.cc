@@ -24,7 +24,6 @@ constexpr unsigned kVoidSteps = 10;
 // Changes of the configuration that come to nothing, one after the other, are not planned faster than this.
 constexpr Duration kPace = Milliseconds(20);
 constexpr std::size_t kPatchesMost = 256;  // For the scheduler to follow; beyond, a snapshot is cheaper.
-constexpr Milliseconds kRecheckDefault = std::chrono::minutes(15);
 
 std::string make_uuid(Random& random) {
   std::uint8_t b[16];
@@ -325,7 +324,8 @@ bool Engine::hold() {
   }
   waited_ = {};
   const Time appeared = may_act_at(seen_) + kStartGrace;
-  if (now < appeared && startup_fencing(document) && !unseen_nodes(document, config_).empty()) {
+  if (now < appeared && startup_fencing(document, effects_.local_now()) &&
+      !unseen_nodes(document, config_).empty()) {
     wake_at(appeared);
     return true;
   }
@@ -406,7 +406,7 @@ TransitionLimits Engine::limits(const pengine::Graph& graph) const {
   bounds.batch = graph.batch_limit;
   bounds.migrations = graph.migration_limit;
   bounds.per_node = static_cast<int>(2 * cores_);
-  if (const auto set = property(replica_.document(), "node-action-limit")) {
+  if (const auto set = property(replica_.document(), "node-action-limit", effects_.local_now())) {
     const auto number = parse_number(*set);
     if (number && *number > 0 && *number < 100'000) bounds.per_node = static_cast<int>(*number);
   }
@@ -417,8 +417,8 @@ void Engine::set_recheck(const pengine::Graph& graph) {
   ports_.timers->cancel(recheck_);
   recheck_ = 0;
   std::optional<Duration> wait;
-  const auto set = property(replica_.document(), "cluster-recheck-interval");
-  const Milliseconds interval = set ? parse_interval(*set).value_or(kRecheckDefault) : kRecheckDefault;
+  const pengine::ClusterProperties properties(replica_.document().root(), effects_.local_now());
+  const Milliseconds interval = properties.duration("cluster-recheck-interval");
   if (interval > Milliseconds::zero()) wait = interval;
   if (graph.recheck_by) {
     // A second's fraction later: what expires is judged in whole seconds.

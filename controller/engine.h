@@ -32,6 +32,7 @@ class Engine {
     std::function<Result<void>(const wire::Message&, membership::Delivery)> send;
     std::function<void(stonith::Request, std::function<void(const stonith::Outcome&)>)> fence;
     std::function<void()> idle;  // The cluster has become stable; may be said again.
+    std::function<LocalTime()> local_now;
   };
   Engine(Ports ports, Logger log, NodeLife self, const membership::ClusterConfig& config, unsigned cores,
          const cib::Replica& replica, SchedulerPort& scheduler, Effects effects);

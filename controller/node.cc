@@ -22,7 +22,6 @@ namespace {
 constexpr Duration kNoDcPatience = LoopWatch::kGiveUpAfter + Seconds(5);
 constexpr Duration kShutdownLook = Seconds(1);  // So often a node that is to stop looks for a DC.
 // And in any case after shutdown-escalation, once no stop is under way that still has time.
-constexpr Milliseconds kShutdownMost = std::chrono::minutes(20);
 constexpr Duration kStopHere = Seconds(60);
 constexpr Duration kStopFenced = Seconds(10);  // When the others wait for it, or take it for dead already.
 constexpr Duration kGivePower = Seconds(20);   // So long a node that leaves is at it at most.
@@ -85,7 +84,7 @@ Node::State::State(Parts p)
               [this](stonith::Request r, std::function<void(const stonith::Outcome&)> done) {
                 fencer.fence(std::move(r), std::move(done));
               },
-              [this] { answer_idle(); }}) {
+              [this] { answer_idle(); }, [this] { return parts.local_now(); }}) {
   bus.receive(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_message(s, m); });
   bus.receive_told(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_told(s, m); });
   bus.receive(Channel::kFencer, [this](NodeId s, ByteView m) { fencer.on_message(s, m); });
@@ -366,8 +365,8 @@ void Node::State::watch_shutdown() {
   shutdown_watched = now;
   if (has_dc() || stood_still) dc_seen = now;
   if (now - dc_seen > kNoDcPatience) return go_unasked("there is no DC");
-  const Milliseconds most = parse_interval(property(replica.document(), "shutdown-escalation").value_or(""))
-                                .value_or(kShutdownMost);
+  const Milliseconds most = pengine::ClusterProperties(replica.document().root(), parts.local_now())
+                                .duration("shutdown-escalation");
   if (most > Milliseconds::zero() && now - stop_asked > most && !runner.stopping())
     return go_unasked("the DC did not let it go in time");
   // The document that had the wish may have given way to another one.
@@ -380,7 +379,7 @@ void Node::State::watch_shutdown() {
 
 // In maintenance mode nothing is touched, not even now; nor is what is not managed.
 void Node::State::go_unasked(const char* why, bool at_once) {
-  if (!property_is(replica.document(), "maintenance-mode", false))
+  if (!property_is(replica.document(), "maintenance-mode", false, parts.local_now()))
     return stop_here(why, at_once ? kStopFenced : kStopHere, at_once, unmanaged());
   log.warning("this node leaves ({}); what it runs goes on: the cluster is in maintenance mode", why);
   leave();
@@ -469,6 +468,7 @@ void Node::check_files(std::function<void(const FilesOnDisk&)> done) {
 }
 void Node::rotate_key(RingChanges::Done done) { state_->ring_changes.rotate_key(std::move(done)); }
 cib::Replica& Node::cib() { return state_->replica; }
+LocalTime Node::local_now() const { return state_->parts.local_now(); }
 lrmd::Executor& Node::executor() { return state_->executor; }
 stonith::Fencer& Node::fencer() { return state_->fencer; }
 membership::Membership& Node::membership() { return *state_->parts.membership; }

@@ -62,7 +62,8 @@ class Node {
     RingHost ring_host;  // Empty: corosync.conf and the key do not change while this node runs.
     unsigned cores = 2;  // Processors of this node: node-action-limit is twice that by default.
     LocalTime (*zone)(WallTime) = nullptr;  // Whose time rules speak of; none: UTC.
-    std::function<void()> stopped;          // The orderly shutdown is complete: the program may exit.
+    LocalTime local_now() const { return zone != nullptr ? zone(ports.clock->wall()) : ports.clock->wall(); }
+    std::function<void()> stopped;  // The orderly shutdown is complete: the program may exit.
   };
   explicit Node(Parts parts);
   ~Node();
@@ -72,6 +73,7 @@ class Node {
   void shutdown();
 
   cib::Replica& cib();
+  LocalTime local_now() const;  // The time at which rules are evaluated.
   lrmd::Executor& executor();
   stonith::Fencer& fencer();
   membership::Membership& membership();

@@ -89,7 +89,7 @@ void Service::request(Connection from, const Caller& caller, Request request) {
   State& s = *state_;
   const std::string& user = caller.user;
   const State::Reply reply(state_, from, request);
-  if (!caller.unrestricted && property_is(s.node.cib().document(), "enable-acl", false))
+  if (!caller.unrestricted && property_is(s.node.cib().document(), "enable-acl", false, s.node.local_now()))
     return reply(
         fail(Errc::kDenied,
              "enable-acl is on, and this version does not know yet what ACLs allow {}: only root and "
