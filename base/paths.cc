@@ -11,6 +11,9 @@ Paths paths_from_environment() {
   std::error_code error;
   const auto beside = std::filesystem::read_symlink("/proc/self/exe", error).parent_path();
   if (!error && std::filesystem::exists(beside / "crm_attribute", error)) paths.tools = beside;
+  // An installation has PREFIX/lib/systole/bin and PREFIX/lib/systole/agents, whatever the prefix is.
+  const auto agents = beside.parent_path() / "agents";
+  if (!beside.empty() && std::filesystem::is_directory(agents / "systole", error)) paths.own_agents = agents;
   const auto take = [](const char* name, std::string& place) {
     if (const char* value = std::getenv(name); value != nullptr && *value != '\0') place = value;
   };
