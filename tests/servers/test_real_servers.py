@@ -1,0 +1,246 @@
+#!/usr/bin/env python3
+"""Systole as an administrator gets it: packages built from a clone, installed on virtual servers with systemd.
+
+SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of building them.
+"""
+import atexit
+import functools
+import os
+import pathlib
+import re
+import shutil
+import sys
+import tempfile
+
+from servers import NETWORK, PATIENCE, ROOT, TESTBEDS, run, servers
+
+sys.path.insert(0, str(ROOT / "tests" / "system"))
+
+from harness import expect, main, wait_for  # noqa: E402
+
+HOST_PACKAGES = """debhelper lintian user-mode-linux kmod nftables ipvsadm openipmi ipmitool fence-agents resource-agents
+    openssh-server dbus systemd nginx redis-server corosync curl""".split()
+README_NETWORK = "192.0.2."
+
+
+def readme_commands():
+    """The commands of "On real servers" as (hosts, command). Each has a prompt such as "build$" or "n1,n2#"."""
+    section = re.search(r"^## On real servers\n(.*?)(?=^## |\Z)", (ROOT / "README.md").read_text(), re.M | re.S)
+    expect(section, 'README.md has no section "On real servers"')
+    lines = [line for line in section[1].replace("\\\n", " ").splitlines() if line.startswith("    ")]
+    matches = [re.fullmatch(r" +([\w,]+)[$#] +(.*)", line) for line in lines]
+    expect(all(matches), f"a command in the README has no prompt: {lines}")
+    expect(0 < len(matches) <= 10, f"the README has {len(matches)} commands")
+    return [(match[1].split(","), match[2]) for match in matches]
+
+
+def scratch_directory():
+    directory = tempfile.mkdtemp(prefix="systole-servers-")
+    atexit.register(shutil.rmtree, directory, ignore_errors=True)
+    return pathlib.Path(directory)
+
+
+@functools.cache
+def build_packages():
+    """Runs the README's commands for the build machine in a fresh clone. Returns the packages by name."""
+    run(TESTBEDS / "install-packages", *HOST_PACKAGES, timeout=None)
+    directory = os.environ.get("SYSTOLE_PACKAGES")
+    if not directory:
+        clone = scratch_directory() / "systole"
+        run("git", "clone", "--quiet", ROOT.as_uri(), clone)
+        for hosts, command in readme_commands():
+            if hosts == ["build"]:
+                run("bash", "-ec", command, cwd=clone, timeout=None)
+        directory = clone / "build" / "packages"
+    packages = {path.name.split("_")[0]: path for path in pathlib.Path(directory).resolve().glob("*.deb")}
+    expect(sorted(packages) == ["systole", "systole-compat", "systole-qnetd"], f"{directory} has {sorted(packages)}")
+    return packages
+
+
+def files_of(package):
+    listing = run("dpkg-deb", "--contents", package).stdout.splitlines()
+    return {line.split()[5][1:] for line in listing if not line.startswith("d")}
+
+
+def packages(suite):
+    with suite.step("the README's build command writes three packages"):
+        built = build_packages()
+    with suite.step("lintian finds no error"):
+        run("lintian", "--fail-on", "error", *built.values(), timeout=None)
+    with suite.step("only systole-compat takes names that Pacemaker, Corosync or crmsh can have"):
+        foreign = [path for name in ("systole", "systole-qnetd") for path in files_of(built[name]) if "systole" not in path]
+        expect(not foreign, f"not in Systole's own places: {foreign}")
+        wanted = {f"/usr/sbin/{tool}" for tool in ("crm", "crm_mon", "cibadmin", "corosync-quorumtool", "corosync-keygen")}
+        expect(wanted <= files_of(built["systole-compat"]), f"systole-compat lacks one of {wanted}")
+    with suite.step("on an empty system, the packages and Debian's agents bring neither Pacemaker nor Corosync"):
+        plan = run("apt-get", "install", "--simulate", "--install-recommends", "-o", "Dir::State::status=/dev/null",
+                   "-o", "Dir::Cache::pkgcache=", built["systole"], "resource-agents", "fence-agents").stdout
+        installed = set(re.findall(r"^Inst (\S+)", plan, re.M))
+        expect({"systole", "resource-agents", "fence-agents"} <= installed, plan)
+        expect(not [name for name in installed if name.startswith(("pacemaker", "corosync", "crmsh"))], plan)
+    with suite.step("the copyright file names the files that follow Pacemaker's source"):
+        root = scratch_directory()
+        run("dpkg-deb", "--extract", built["systole"], root)
+        text = (root / "usr/share/doc/systole/copyright").read_text()
+        stanza = next(part for part in text.split("\n\n") if part.startswith("Files") and "License: GPL-2+" in part)
+        named = set(re.findall(r"pengine/\S+\.(?:cc|h)", (ROOT / "NOTICE").read_text()))
+        expect(named and named <= set(stanza.split()), f"missing: {named - set(stanza.split())}")
+
+
+def another_prefix(suite):
+    with suite.step("cmake --install with a prefix and DESTDIR gives an installation that finds its own agents"):
+        root = scratch_directory()
+        run("cmake", "--install", ROOT / "build" / "release", "--prefix", "/opt/ha", env=os.environ | {"DESTDIR": str(root)})
+        expect(os.listdir(root) == ["opt"], f"files outside the prefix: {os.listdir(root)}")
+        prefix = root / "opt" / "ha"
+        info = run(prefix / "sbin" / "systole", "crm", "ra", "info", "ocf:systole:IPaddr2", env={"OCF_ROOT": str(root)}).stdout
+        expect("cidr_netmask" in info, info)
+        unit = (prefix / "lib/systemd/system/systole.service").read_text()
+        expect("\nExecStart=/opt/ha/lib/systole/bin/systoled\n" in unit, unit)
+        expect(not (prefix / "sbin" / "crm_mon").exists(), "Pacemaker's names were installed unasked")
+        broken = [path for path in prefix.rglob("*") if not path.exists()]
+        expect(not broken, f"broken links: {broken}")
+
+
+def page(lab):
+    return lab.shell("host", f"curl --silent --noproxy '*' --max-time 2 http://{NETWORK}100/", check=False).stdout.strip()
+
+
+def readme_web_server(suite):
+    built = build_packages()
+    with servers(suite, 2, built.values()) as lab:
+        # Each server's page is its name. nginx runs, as it does after its package has been installed.
+        lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl enable --now nginx")
+        for hosts, command in readme_commands():
+            if hosts != ["build"]:
+                with suite.step(f"{','.join(hosts)}# {' '.join(command.split())[:90]}"):
+                    lab.on_each(hosts, command.replace(README_NETWORK, NETWORK))
+        with suite.step("a client gets the page from one node, and nginx does not run on the other"):
+            lab.shell("n1", f"crm_resource --wait --timeout={PATIENCE}s")
+            view = lab.wait("n1", lambda v: v.online == lab.names and v.running_on("nginx") == v.running_on("address") != [],
+                            "the group runs")
+            holder = view.running_on("nginx")[0]
+            survivor = lab.other(holder)
+            wait_for(lambda: page(lab) == holder, PATIENCE, f"the page of {holder}", every=0.5)
+            expect(lab.unit(survivor, "nginx", "ActiveState") == "inactive", f"nginx is not stopped on {survivor}")
+            expect(not view.failures and not lab.power_requests(), f"failed: {view.failures}; fenced: {lab.power_requests()}")
+        with suite.step("the holder is cut off and fenced by IPMI, and only then the other node serves the page"):
+            lab.vmlab("cut", holder)
+            wait_for(lambda: page(lab) == survivor, PATIENCE, f"the page of {survivor}", every=0.2)
+            requests = lab.power_requests()
+            expect((holder, "off") in requests, f"{holder} was not switched off: {requests}")
+            expect(all(node == holder for node, _ in requests), f"{survivor} was fenced: {requests}")
+
+
+REDIS_CONF = "bind 0.0.0.0\nprotected-mode no\ndir /var/lib/redis\nlogfile /var/log/redis/cluster.log\n"
+REDIS_CLUSTER = """
+primitive fence-n1 stonith:fence_ipmilan params ip={n1} username=admin password=secret lanplus=1 cipher=3 pcmk_host_list=n1
+primitive fence-n2 stonith:fence_ipmilan params ip={n2} username=admin password=secret lanplus=1 cipher=3 pcmk_host_list=n2
+primitive redis ocf:heartbeat:redis op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s \
+  op notify timeout=90s op monitor interval=15s timeout=120s op monitor interval=16s timeout=120s role=Promoted
+clone redis-clone redis meta promotable=true notify=true
+"""
+
+
+def promoted(view):
+    return [node.get("name") for resource in view.root.iter("resource")
+            if resource.get("role") == "Promoted" and not resource.get("pending") for node in resource.findall("node")]
+
+
+def redis_without_pacemakers_tools(suite):
+    with servers(suite, 2, [build_packages()["systole"]]) as lab:
+        with suite.step("a cluster forms with the package systole alone"):
+            lab.on_each(lab.names, "dpkg -i systole_*.deb; systemctl disable redis-server")
+            lab.on_each(lab.names, f"echo '{REDIS_CONF}' >/etc/redis/redis.conf")
+            expect(not lab.succeeds("n1", "type crm_attribute || type crm_master || type crm_mon"), "Pacemaker's tools are there")
+            lab.shell("n1", "systole crm cluster init -y -n data")
+            lab.shell("n2", "systole crm cluster join -y -c n1")
+        with suite.step("Debian's redis agent promotes one node, and the other replicates what is written there"):
+            configuration = REDIS_CLUSTER.format(n1=lab.bmc("n1"), n2=lab.bmc("n2"))
+            lab.shell("n1", f"systole crm configure load update - <<'END'\n{configuration}\nEND")
+            primary = promoted(lab.wait("n1", promoted, "redis is promoted"))[0]
+            replica = lab.other(primary)
+            expect(lab.output(primary, "redis-cli set written before-failover") == "OK", "the primary refused the write")
+            wait_for(lambda: lab.shell(replica, "redis-cli get written", check=False).stdout.strip() == "before-failover",
+                     PATIENCE, f"the value on {replica}", every=1)
+        with suite.step("after the primary has lost power, the new primary has the value and takes writes"):
+            lab.vmlab("cut", primary)
+            lab.vmlab("kill", primary)
+            lab.wait(replica, lambda view: promoted(view) == [replica], f"redis is promoted on {replica}")
+            expect(lab.output(replica, "redis-cli get written") == "before-failover", "the value is lost")
+            expect(lab.output(replica, "redis-cli set written after-failover") == "OK", "the new primary refused the write")
+
+
+SINGLE_NODE = """
+sed -e '/two_node/d' -e 's/192.0.2./10.77.0./' /usr/share/doc/systole/examples/corosync.conf |
+  perl -0pe 's/node \\{\\s+name: n2.*?\\}//s' >/etc/corosync/corosync.conf
+systole-keygen
+systemctl enable --now systole
+systole crm cluster wait_for_startup 200s
+mkdir /srv/data
+systole crm configure load update - <<'END'
+property stonith-enabled=false
+primitive data ocf:heartbeat:Filesystem params device=data directory=/srv/data fstype=tmpfs \
+  op start timeout=120s op stop timeout=120s
+primitive worker ocf:heartbeat:anything params binfile=/bin/sleep cmdline_options=3600 pidfile=/run/worker.pid \
+  op start timeout=120s op stop timeout=120s
+END
+"""
+
+
+def both_run(view):
+    return view.running_on("data") == view.running_on("worker") == ["n1"]
+
+
+def package_life_cycle(suite):
+    built = build_packages()
+    with servers(suite, 1, built.values(), keep_corosync=True) as lab:
+        with suite.step("systole and systole-qnetd install beside Corosync, and neither is started or enabled"):
+            lab.shell("n1", "dpkg -i systole_*.deb systole-qnetd_*.deb; dpkg --verify corosync; id systole-qnetd")
+            for unit in ("systole", "systole-qnetd"):
+                state = lab.unit("n1", unit, "ActiveState"), lab.unit("n1", unit, "UnitFileState")
+                expect(state == ("inactive", "disabled"), f"{unit} is {state}")
+        with suite.step("the arbitrator runs as its own user once it has certificates"):
+            expect(not lab.succeeds("n1", "systemctl start systole-qnetd"), "it started without certificates")
+            lab.shell("n1", "systole-qnetd --init; systemctl start systole-qnetd")
+            wait_for(lambda: lab.succeeds("n1", "systole-qnetd-tool -s"), PATIENCE, "the arbitrator answers", every=0.5,
+                     last=lambda: lab.log("n1", "systole-qnetd"))
+            user = lab.output("n1", f"stat -c %U /proc/{lab.unit('n1', 'systole-qnetd', 'MainPID')}/")
+            expect(user == "systole-qnetd", f"it runs as {user}")
+        with suite.step("Systole does not start while a unit named pacemaker is active"):
+            lab.shell("n1", "systemd-run --unit=pacemaker sleep 3600")
+            expect(not lab.succeeds("n1", "systemctl start systole"), "it started")
+            wait_for(lambda: "Pacemaker is running" in lab.log("n1", "systole"), PATIENCE, "the reason in the journal", every=0.5)
+            lab.shell("n1", "systemctl stop systole; systemctl stop pacemaker; systemctl reset-failed")
+        with suite.step("with the example configuration, agents below the unit mount for the whole host and start a daemon"):
+            lab.shell("n1", SINGLE_NODE)
+            lab.wait("n1", both_run, "both resources run")
+            lab.shell("n1", "mountpoint /srv/data")
+            daemon, worker = lab.unit("n1", "systole", "MainPID"), lab.output("n1", "cat /run/worker.pid")
+        with suite.step("an upgrade restarts nothing, and says so"):
+            said = lab.output("n1", "dpkg -i systole_*.deb")
+            expect("was not restarted" in said, said)
+            expect(lab.unit("n1", "systole", "MainPID") == daemon, "systoled was restarted")
+        with suite.step("a killed systoled is restarted, and the agent's daemon survives"):
+            lab.shell("n1", f"kill -9 {daemon}")
+            wait_for(lambda: lab.unit("n1", "systole", "MainPID") not in (daemon, "0"), PATIENCE, "a new systoled", every=0.5)
+            lab.wait("n1", both_run, "both resources are found running")
+            expect(lab.output("n1", f"kill -0 {worker}; cat /run/worker.pid") == worker, "the agent's daemon was restarted")
+        with suite.step("removal stops the resources and keeps the configuration for a new installation"):
+            lab.shell("n1", "dpkg --remove systole systole-qnetd")
+            expect(not lab.succeeds("n1", f"mountpoint /srv/data || kill -0 {worker}"), "a resource still runs")
+            expect(lab.unit("n1", "systole-qnetd", "ActiveState") == "inactive", "the arbitrator still runs")
+            lab.shell("n1", "dpkg -i systole_*.deb; systemctl start systole")
+            lab.wait("n1", both_run, "both resources run again")
+        with suite.step("purging deletes the CIB and leaves /etc/corosync"):
+            lab.shell("n1", "dpkg --purge systole; test ! -e /var/lib/systole; test -s /etc/corosync/authkey")
+
+
+def needs_root(suite):
+    suite.skip("real servers", "the virtual machines need root")
+
+
+if __name__ == "__main__":
+    if os.geteuid() != 0:
+        main("servers", needs_root)
+    main("servers", packages, another_prefix, readme_web_server, redis_without_pacemakers_tools, package_life_cycle)
