@@ -33,7 +33,7 @@ install -m 600 /run/vmlab/share/key /root/.ssh/id_ed25519
 cp /run/vmlab/share/key.pub /root/.ssh/authorized_keys
 ssh-keygen -A
 echo "n? 10.77.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts
-cp /run/vmlab/share/*.deb /root/
+find /run/vmlab/share/ -maxdepth 1 -name '*.deb' -exec cp {} /root/ ';'
 systemctl start dbus ssh
 """
 CLUSTER_PACKAGES = "systole systole-compat systole-qnetd crmsh pacemaker pacemaker-cli-utils"
