@@ -2,7 +2,10 @@
 
 #include <cctype>
 
+#include "base/asio_runtime.h"
 #include "cli/host.h"
+#include "lrmd/agents.h"
+#include "lrmd/systemd/unit_files.h"
 
 namespace systole::cli {
 namespace {
@@ -25,17 +28,8 @@ void merge(std::vector<std::string>& into, std::vector<std::string> more) {
   into.erase(std::unique(into.begin(), into.end()), into.end());
 }
 
-std::vector<std::string> units() {
-  std::vector<std::string> names;
-  for (const char* folder : {"/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"}) {
-    for (const std::string& file : list_folder(folder)) {
-      constexpr std::string_view kSuffix = ".service";
-      if (file.ends_with(kSuffix)) names.push_back(file.substr(0, file.size() - kSuffix.size()));
-    }
-  }
-  std::sort(names.begin(), names.end());
-  names.erase(std::unique(names.begin(), names.end()), names.end());
-  return names;
+std::vector<std::string> units(const Paths& paths) {
+  return lrmd::installed_types("systemd", "", paths, *posix_files());
 }
 
 std::vector<std::string> fence_agents(const Paths& paths) {
@@ -113,8 +107,14 @@ std::string lsb_metadata(const std::string& type, const std::string& script) {
 
 }  // namespace
 
+std::string local_class(const Paths& paths, const std::string& agent_class, const std::string& type) {
+  return lrmd::resolve_class({agent_class, "", type}, paths, *posix_files()).agent_class;
+}
+
 Result<std::string> local_agent_program(const Paths& paths, const std::string& agent_class,
                                         const std::string& provider, const std::string& type) {
+  if (local_class(paths, agent_class, type) == "systemd")
+    return lrmd::find_agent({"systemd", "", type}, paths, *posix_files());
   std::vector<std::string> places;
   if (agent_class == "ocf") {
     places.push_back(resource_folder(paths) + "/" + provider + "/" + type);
@@ -168,10 +168,10 @@ std::vector<std::string> local_types(const Paths& paths, const std::string& agen
   } else if (agent_class == "heartbeat") {
     types = agents_in(paths.heartbeat);
   } else if (agent_class == "systemd") {
-    types = units();
+    types = units(paths);
   } else if (agent_class == "service") {
     types = agents_in(paths.lsb);
-    merge(types, units());
+    merge(types, units(paths));
   } else if (agent_class == "stonith") {
     types = fence_agents(paths);
   }
@@ -187,6 +187,7 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
   }
   const auto program = local_agent_program(paths, agent_class, provider, type);
   if (!program) return fail(program.error());
+  if (local_class(paths, agent_class, type) == "systemd") return lrmd::unit_metadata(type, *posix_files());
   if (agent_class == "lsb" || agent_class == "service") {
     const auto script = read_file(*program);
     if (!script) return fail(script.error());

@@ -3,6 +3,8 @@
 #include "cli/host.h"
 #include "cli/local_agents.h"
 #include "cli/output.h"
+#include "lrmd/invocation.h"
+#include "lrmd/systemd/unit_files.h"
 
 namespace systole::cli {
 namespace {
@@ -21,26 +23,36 @@ std::vector<std::string> environment(const ResourceCall& call, const Agent& agen
                                "OCF_RESOURCE_INSTANCE=" + agent.instance,
                                "OCF_RESOURCE_PROVIDER=" + agent.provider,
                                "OCF_RESOURCE_TYPE=" + agent.type,
-                               "OCF_RESKEY_crm_feature_set=3.16.1",
+                               std::string("OCF_RESKEY_crm_feature_set=") + lrmd::kAgentFeatureSet,
                                "OCF_RESKEY_CRM_meta_timeout=20000",
                                "OCF_RESKEY_CRM_meta_name=" + action,
-                               "OCF_EXIT_REASON_PREFIX=ocf-exit-reason:",
-                               "LC_ALL=C",
-                               "PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
+                               "OCF_EXIT_REASON_PREFIX=ocf-exit-reason:"};
   for (const Found& p : agent.parameters) all.push_back(fmt::format("OCF_RESKEY_{}={}", p.name, p.value));
   // Agents call the tools: they must find the same cluster.
+  const Paths& paths = call.context.paths;
+  lrmd::Environment inherited;
   for (const auto& [name, value] : call.context.environment) {
-    if (name.starts_with("SYSTOLE_") || name.starts_with("COROSYNC_"))
-      all.push_back(fmt::format("{}={}", name, value));
+    if (!name.starts_with("OCF_") || name.starts_with("OCF_TRACE_")) inherited.emplace(name, value);
   }
+  if (file_exists(lrmd::merged_sbin(paths))) inherited.try_emplace("HA_SBIN_DIR", lrmd::merged_sbin(paths));
+  for (const auto& [name, value] : lrmd::common_environment(paths, inherited))
+    all.push_back(fmt::format("{}={}", name, value));
   return all;
 }
 
 Result<Ran> run(const ResourceCall& call, const Agent& agent, const std::string& action) {
   const auto program = local_agent_program(call.context.paths, agent.agent_class, agent.provider, agent.type);
   if (!program) return fail(program.error());
-  const bool script = agent.agent_class != "ocf";
-  const auto limit = parse_interval(call.parsed.value("timeout", "20")).value_or(Milliseconds(20000));
+  const std::string agent_class = local_class(call.context.paths, agent.agent_class, agent.type);
+  const bool script = agent_class != "ocf", unit = agent_class == "systemd";
+  // systemd's own timeouts are 90 s by default.
+  const auto limit =
+      parse_interval(call.parsed.value("timeout", unit ? "100" : "20")).value_or(Milliseconds(20000));
+  if (unit) {
+    return run_program({*program, action == "monitor" ? "probe" : action, lrmd::unit_name(agent.type),
+                        std::to_string(limit.count())},
+                       {}, "", limit);
+  }
   return run_program({*program, script && action == "monitor" ? "status" : action},
                      environment(call, agent, action), "", limit);
 }
@@ -56,6 +68,10 @@ int force(const ResourceCall& call, const std::string& command, const cib::Docum
   if (call.parsed.has("verbose")) {
     call.out(printable_lines(ran->output));
     call.err(printable_lines(ran->errors));
+  } else if (const auto at = ran->errors.rfind(lrmd::kReasonPrefix);
+             ran->code != 0 && at != std::string::npos) {
+    const std::string reason = ran->errors.substr(at + lrmd::kReasonPrefix.size());
+    call.err(fmt::format("crm_resource: {}\n", printable(reason.substr(0, reason.find('\n')))));
   }
   call.out(fmt::format("Operation {} for {} ({}) returned {} ({})\n", command, printable(agent.instance),
                        printable(agent.name()), ran->code, ocf_text(ran->code)));
