@@ -128,8 +128,10 @@ bool is_probe_op(const HistoryOp& op) { return op.task == "monitor" && op.interv
 bool mask_probe_failure(const HistoryOp& op) {
   // The executor could not pass the parameters to the agent, so the agent has not run.
   const bool unpassable = op.status == kExecInvalid && op.rc == kNotConfigured;
-  return is_probe_op(op) &&
-         (unpassable || op.status == kExecNotInstalled || op.rc == kNotInstalled || op.rc == kInvalidParam);
+  // What earlier releases report for a class that they cannot run.
+  const bool unknown_class = op.status == kExecNotSupported && op.rc == kUnimplemented;
+  return is_probe_op(op) && (unpassable || unknown_class || op.status == kExecNotInstalled ||
+                             op.rc == kNotInstalled || op.rc == kInvalidParam);
 }
 
 int compare_history(const HistoryOp& a, const HistoryOp& b, bool same_node) {

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Resources that cannot be run get no node fenced, unless they may be active."""
+import re
+
 from harness import FENCING, Cluster, expect, main, wait_for
 
 AGENT = "/etc/init.d/vanishing"
@@ -10,6 +12,14 @@ stop) rm -f /run/vanishing ;;
 status) test -e /run/vanishing || exit 3 ;;
 esac
 """
+PROBED = """<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
+<configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes><resources>
+<primitive id="fencing" class="stonith" type="fence_test"/><primitive id="x" class="lsb" type="x"><operations>
+<op id="m" name="monitor" interval="10s" on-fail="fence"/></operations></primitive></resources><constraints/></configuration>
+<status><node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"><lrm id="1"><lrm_resources>
+<lrm_resource id="x" class="lsb" type="x"><lrm_rsc_op id="x_last_failure_0" operation_key="x_monitor_0" operation="monitor"
+interval="0" call-id="1" rc-code="{rc}" op-status="{status}" transition-key="1:1:7:00000000-0000-0000-0000-000000000000"/>
+</lrm_resource></lrm_resources></lrm></node_state></status></cib>"""
 PATIENCE = 60
 
 
@@ -17,9 +27,9 @@ def fenced(lab):
     return [event["node"] for event in lab.events() if event["what"] == "off"]
 
 
-def create(lab, name, agent_class, agent_type, meta=""):
+def create(lab, name, agent_class, agent_type):
     lab.exec("n1", "cibadmin", "--force", "-C", "-o", "resources", "-X",
-             f'<primitive id="{name}" class="{agent_class}" type="{agent_type}">{meta}<operations>'
+             f'<primitive id="{name}" class="{agent_class}" type="{agent_type}"><operations>'
              f'<op id="{name}-monitor" name="monitor" interval="1h" on-fail="fence"/></operations></primitive>', check=True)
 
 
@@ -35,6 +45,10 @@ def unrunnable_resources(suite):
             history = lab.exec("n1", "cibadmin", "-Q", "-o", "status", check=True).stdout
             expect('rc-code="5"' in history and 'operation="stop"' not in history, history)
             expect("blocked" not in cluster.text("n1") and not fenced(lab), cluster.text("n1"))
+        with suite.step("so are unpassable parameters and an earlier release's \"not supported\", but not a probe that failed"):
+            for rc, status, acts in ((6, 9, False), (3, 3, False), (1, 0, True)):
+                plan = lab.exec("n1", "crm_simulate", "-R", "-p", input=PROBED.format(rc=rc, status=status), check=True).stdout
+                expect(bool(re.search(r"\* (Fence|(Stop|Recover|Start) +x)", plan)) == acts, plan)
         with suite.step("crm refuses a unit that cannot be run, as it does a missing agent"):
             result = cluster.crm("n1", "configure", "primitive", "app", "systemd:no-such-service", check=False)
             expect(result.returncode != 0 and "no-such-service" in result.stderr, result.stdout + result.stderr)
