@@ -3,6 +3,7 @@
 #include "lrmd/metadata.h"
 #include "lrmd/systemd/test_files.h"
 #include "lrmd/systemd/unit_files.h"
+#include "lrmd/systemd/unit_watch.h"
 
 namespace systole::lrmd {
 namespace {
@@ -130,6 +131,21 @@ TEST_F(UnitResources, AUnitThatDiesIsReportedBeforeItsNextMonitor) {
   std::filesystem::remove(world.dir + "/a.service");
   ASSERT_TRUE(wait_for_results(4)) << "the other unit is still watched";
   EXPECT_EQ(results[3].resource, "a");
+}
+
+TEST_F(UnitResources, AUnitThatKeepsCrashingIsReportedWithADelay) {
+  std::string logged;
+  const Logger log([&](Level, std::string_view, std::string_view line) { logged = line; }, "lrmd");
+  UnitWatch watch(world.ports(), log, unit_program(paths));
+  std::size_t ends = 0;
+  std::function<void()> restart = [&] {
+    ++ends;
+    watch.add(1, "a.service", restart);
+  };
+  watch.add(1, "a.service", restart);
+  ASSERT_TRUE(world.wait_until([&] { return !logged.empty(); }));
+  EXPECT_EQ(ends, UnitWatch::kBurst);
+  EXPECT_TRUE(logged.starts_with("a.service has ended 6 times")) << logged;
 }
 
 TEST_F(UnitResources, ACancelledMonitorEndsTheWatchOfItsUnit) {

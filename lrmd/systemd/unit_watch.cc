@@ -1,5 +1,6 @@
 #include "lrmd/systemd/unit_watch.h"
 
+#include <algorithm>
 #include <csignal>
 #include <utility>
 
@@ -20,16 +21,23 @@ UnitWatch::UnitWatch(Ports ports, Logger log, std::string program)
 UnitWatch::~UnitWatch() {
   *alive_ = false;
   if (timer_ != 0) ports_.timers->cancel(timer_);
+  for (const auto& [key, entry] : entries_) ports_.timers->cancel(entry.report);
   if (process_ != 0) ports_.processes->kill(process_, SIGKILL);
 }
 
 void UnitWatch::add(int key, std::string unit, std::function<void()> inactive) {
   if (!watched_.contains(unit)) update_after(kGatherChanges);
-  entries_[key] = {std::move(unit), std::move(inactive)};
+  Entry& entry = entries_[key];
+  ports_.timers->cancel(entry.report);
+  entry = {std::move(unit), std::move(inactive)};
 }
 
 void UnitWatch::remove(int key) {
-  if (entries_.erase(key) != 0) update_after(kGatherChanges);
+  const auto found = entries_.find(key);
+  if (found == entries_.end()) return;
+  ports_.timers->cancel(found->second.report);
+  entries_.erase(found);
+  update_after(kGatherChanges);
 }
 
 void UnitWatch::update_after(Duration delay) {
@@ -42,7 +50,9 @@ void UnitWatch::update_after(Duration delay) {
 
 void UnitWatch::update() {
   std::set<std::string> wanted;
-  for (const auto& [key, entry] : entries_) wanted.insert(entry.unit);
+  for (const auto& [key, entry] : entries_) {
+    if (entry.report == 0) wanted.insert(entry.unit);
+  }
   if (wanted == watched_) return;
   // Its end leads here again.
   if (process_ != 0) return ports_.processes->kill(process_, SIGKILL);
@@ -69,14 +79,26 @@ void UnitWatch::ended(const ProcessResult& result) {
   }
   failing_ = false;
   const std::string lines = "\n" + result.output;
-  std::vector<std::function<void()>> due;
-  std::erase_if(entries_, [&](const auto& item) {
-    const bool named = lines.find("\n" + item.second.unit + "\n") != std::string::npos;
-    if (named) due.push_back(item.second.inactive);
-    return named;
-  });
+  for (auto& [key, entry] : entries_) {
+    if (entry.report == 0 && lines.find(fmt::format("\n{}\n", entry.unit)) != std::string::npos)
+      report(key, entry);
+  }
   update_after(kGatherChanges);
-  for (const auto& inactive : due) inactive();
+}
+
+void UnitWatch::report(int key, Entry& entry) {
+  const Time now = ports_.clock->now();
+  std::erase_if(recent_ends_, [&](const auto& end) { return now - end.first > kBurstPeriod; });
+  const auto earlier =
+      std::ranges::count_if(recent_ends_, [&](const auto& end) { return end.second == entry.unit; });
+  recent_ends_.emplace_back(now, entry.unit);
+  const bool crashing = static_cast<std::size_t>(earlier) >= kBurst;
+  if (crashing) {
+    log_.warning("{} has ended {} times within {} s; delaying its check by {} s", entry.unit, earlier + 1,
+                 kBurstPeriod / Seconds(1), kBurstDelay / Seconds(1));
+  }
+  entry.report = ports_.timers->after(crashing ? kBurstDelay : Duration::zero(),
+                                      [this, key] { entries_.extract(key).mapped().inactive(); });
 }
 
 }  // namespace systole::lrmd
