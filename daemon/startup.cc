@@ -2,8 +2,11 @@
 
 #include <charconv>
 
+#include "cib/journal/sqlite_file.h"
+#include "controller/local/started_format.h"
 #include "daemon/host.h"
 #include "membership/key.h"
+#include "membership/life.h"
 
 namespace systole::daemon {
 namespace {
@@ -15,6 +18,13 @@ Bytes digest(std::string_view text) {
   Bytes out;
   for (unsigned i = 0; i < 8; ++i) out.push_back(static_cast<std::uint8_t>(hash >> (8 * i)));
   return out;
+}
+
+// Before the daemon writes anything: a newer release must find all of its state as it left it.
+Result<void> check_stored_formats(Files& files, const Paths& paths, NodeId self) {
+  if (auto journal = cib::check_journal_format(paths.journal()); !journal) return journal;
+  if (auto ring = membership::RingState::check_format(files, paths.state, self); !ring) return ring;
+  return controller::check_started_format(files, paths.started());
 }
 
 Result<void> open_disk(Setup& setup) {
@@ -131,8 +141,11 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running) {
 
 Result<Setup> load_setup(Files& files, const Paths& paths) {
   auto setup = load_config(files, paths);
+  if (!setup) return setup;
+  if (auto supported = check_stored_formats(files, paths, setup->self); !supported)
+    return fail(supported.error());
   // A Corosync that runs here seals the frames itself, with a key that only it reads.
-  if (!setup || setup->config.provider == membership::Provider::kCorosync) return setup;
+  if (setup->config.provider == membership::Provider::kCorosync) return setup;
   // Before the key: the process that opens a quorum disk has a copy of all that is known here.
   if (auto loaded = load_device(files, paths, *setup); !loaded) return fail(loaded.error());
   auto key = membership::load_key(files, setup->keyfile);

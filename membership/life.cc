@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "base/mutation.h"
+#include "base/stored_format.h"
 
 namespace systole::membership {
 namespace {
@@ -39,10 +40,25 @@ void set_aside(Files& files, const std::string& path, ByteView content, const ch
     log.warning("{}", kept.error().message);
 }
 
+Result<void> check_header(Files& files, const std::string& path, std::string_view prefix,
+                          const StoredFormat& format) {
+  const auto content = files.read(path);
+  return format.check(path, content ? version_after(prefix, as_text(*content)) : 0);
+}
+
 }  // namespace
+
+Result<void> RingState::check_format(Files& files, const std::string& directory, NodeId self) {
+  auto ring = check_header(files, fmt::format("{}/ring-{}", directory, raw(self)), "systole-ring ",
+                           {"ring state file", 1});
+  if (!ring) return ring;
+  return check_header(files, fmt::format("{}/quorum-{}", directory, raw(self)), "systole-quorum ",
+                      {"quorum state file", 1});
+}
 
 Result<RingState> RingState::begin_life(Files& files, const Clock& clock, const std::string& directory,
                                         NodeId self, const Logger& log, Levels levels) {
+  if (auto supported = check_format(files, directory, self); !supported) return fail(supported.error());
   if (auto made = files.make_directory(directory, 0750); !made) return fail(made.error());
   const std::string path = fmt::format("{}/ring-{}", directory, raw(self));
   Content stored;

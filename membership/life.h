@@ -17,9 +17,12 @@ class RingState {
   // Begins a new life: reads `directory`/ring-NODEID and quorum-NODEID, raises the incarnation above the
   // stored one and not below the wall clock's milliseconds, and stores it. A missing file begins at nothing;
   // a damaged one is set aside with a warning. `levels`: what this program speaks. Errors: kIo, when the
-  // state cannot be stored; kUnsupported, when an earlier life was in a ring of a higher level.
+  // state cannot be stored; kUnsupported, when an earlier life was in a ring of a higher level, or as
+  // check_format().
   static Result<RingState> begin_life(Files& files, const Clock& clock, const std::string& directory,
                                       NodeId self, const Logger& log, Levels levels = kLevels);
+  // Error: kUnsupported if either file has a newer format. Only reads.
+  static Result<void> check_format(Files& files, const std::string& directory, NodeId self);
 
   NodeLife self() const { return self_; }
   std::uint64_t ring_sequence() const { return first_; }  // No earlier life used a greater one.

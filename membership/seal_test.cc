@@ -6,6 +6,7 @@
 #include "membership/key.h"
 #include "membership/life.h"
 #include "membership/memory_files.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::membership {
 namespace {
@@ -249,7 +250,7 @@ TEST(RingStateTest, TheRingsLevelIsKeptAndAnOlderProgramSaysThatItIsTooOld) {
 TEST(RingStateTest, ADamagedFileIsKeptAsideAndAFullDiskIsAnError) {
   FixedClock clock;
   for (const char* text :
-       {"", "nonsense", "systole-ring 1 5", "systole-ring 1 5 x\n", "systole-ring 2 5 6\n"}) {
+       {"", "nonsense", "systole-ring 1 5", "systole-ring 1 5 x\n", "systole-ring x 5 6\n"}) {
     MemoryFiles files;
     files.files["/state/ring-1"] = {to_bytes(text), 0640};
     EXPECT_TRUE(RingState::begin_life(files, clock, "/state", kOne, Logger())) << text;
@@ -263,6 +264,36 @@ TEST(RingStateTest, ADamagedFileIsKeptAsideAndAFullDiskIsAnError) {
   files.full = true;
   EXPECT_TRUE(state.use(state.ring_sequence() + 1));  // Reserved ahead.
   EXPECT_FALSE(state.use(state.ring_sequence() + 1000));
+}
+
+TEST(RingStateTest, StateOfTheLastReleaseOpensWhole) {
+  FixedClock clock;
+  MemoryFiles files;
+  for (const std::string name : {"ring-1", "quorum-1"})
+    files.files["/state/" + name] = {to_bytes(fixtures::content(name)), 0640};
+  const auto state = RingState::begin_life(files, clock, "/state", kOne, Logger());
+  ASSERT_TRUE(state) << state.error().message;
+  EXPECT_GT(raw(state->self().incarnation), 1798231613386U);
+  EXPECT_EQ(state->ring_sequence(), 66U);
+  EXPECT_EQ(state->levels().oldest, 3);
+  EXPECT_EQ(state->quorum().electorates.seated.electors, (std::vector{kOne, kTwo}));
+  EXPECT_EQ(to_text(state->quorum()), fixtures::content("quorum-1"));
+  EXPECT_EQ(files.files.size(), 2U);
+}
+
+TEST(RingStateTest, ANewerFormatIsRefusedAndNothingIsWritten) {
+  FixedClock clock;
+  for (const auto& [path, text] : std::map<std::string, std::string>{
+           {"/state/ring-1", "systole-ring 2 5 6\n"}, {"/state/quorum-1", "systole-quorum 12"}}) {
+    MemoryFiles files;
+    files.files[path] = {to_bytes(text), 0640};
+    const auto state = RingState::begin_life(files, clock, "/state", kOne, Logger());
+    ASSERT_FALSE(state) << path;
+    EXPECT_EQ(state.error().code, Errc::kUnsupported);
+    EXPECT_NE(state.error().message.find(path + " has format version"), std::string::npos);
+    EXPECT_EQ(files.files.size(), 1U);
+    EXPECT_EQ(files.files[path].content, to_bytes(text));
+  }
 }
 
 }  // namespace

@@ -17,6 +17,7 @@
 
 #include "base/check.h"
 #include "base/fd.h"
+#include "base/stored_format.h"
 #include "membership/wire.h"
 #include "qdevice/arbiter.h"
 #include "qdevice/disk_opener.h"
@@ -25,6 +26,7 @@ namespace systole::qdevice {
 namespace {
 
 constexpr std::string_view kHeader = "SYSTOLE QUORUM DISK 1\n";
+constexpr StoredFormat kDiskFormat{"quorum disk", 1};
 
 struct Free {
   void operator()(std::uint8_t* memory) const { std::free(memory); }  // NOLINT
@@ -66,6 +68,21 @@ std::optional<std::string> cluster_in(const std::uint8_t* header) {
   const std::size_t end = rest.find('\n');
   if (end == std::string_view::npos || end == 0) return {};
   return std::string(rest.substr(0, end));
+}
+
+std::uint64_t header_version(const std::uint8_t* header) {
+  return version_after("SYSTOLE QUORUM DISK ", as_text(ByteView(header, kSlotSize)));
+}
+
+// Error: kUnsupported if the header or any slot has a newer format. What cannot be read passes.
+Result<void> check_disk_format(int fd, const std::string& path) {
+  const Block blocks = block(membership::kMaxNodes);
+  std::uint64_t version = read_blocks(fd, blocks.get(), 0, 1) ? header_version(blocks.get()) : 0;
+  if (version != 0 && read_blocks(fd, blocks.get(), 1, membership::kMaxNodes)) {
+    for (std::size_t i = 0; i < membership::kMaxNodes; ++i)
+      version = std::max(version, slot_version(ByteView(blocks.get() + i * kSlotSize, kSlotSize)));
+  }
+  return kDiskFormat.check(path, version);
 }
 
 tl::unexpected<Error> failed(const char* what, const std::string& path) {
@@ -113,6 +130,7 @@ Result<bool> blank(int fd, const std::string& path, off_t from) {
 
 // Filesystems, partition tables, LVM and RAID leave their marks at a disk's beginning or end.
 Result<void> holds_nothing_else(int fd, const std::string& path) {
+  if (auto supported = check_disk_format(fd, path); !supported) return supported;
   const Block header = block(1);
   if (read_blocks(fd, header.get(), 0, 1) && cluster_in(header.get())) return {};
   const off_t spare = ::lseek(fd, 0, SEEK_END) - static_cast<off_t>(Disk::kArea), slot = kSlotSize;
@@ -155,6 +173,7 @@ Result<OpenDisk> open_labelled(const std::string& path, const std::string& clust
   OpenDisk disk;
   disk.fd.reset(open_past_caches(path, O_RDWR, &disk.uncached));
   if (!disk.fd.open()) return failed("open", path);
+  if (auto supported = check_disk_format(disk.fd.get(), path); !supported) return fail(supported.error());
   const Block header = block(1);
   if (!read_blocks(disk.fd.get(), header.get(), 0, 1)) return failed("read", path);
   const auto name = cluster_in(header.get());
@@ -295,7 +314,7 @@ Result<std::unique_ptr<Disk>> Disk::await(const std::string& path, const std::st
   auto disk = state->opener.take(patience);
   if (disk) {
     state->disk = std::move(*disk);
-  } else if (disk.error().code == Errc::kInvalidConfig) {
+  } else if (disk.error().code == Errc::kInvalidConfig || disk.error().code == Errc::kUnsupported) {
     return fail(disk.error());
   }
   return std::make_unique<RealDisk>(std::move(state));
@@ -333,6 +352,7 @@ Result<std::optional<NodeId>> Disk::writer(const std::string& path, Milliseconds
   const Fd fd(open_past_caches(path, O_RDONLY, &uncached));
   if (fd.get() < 0) return failed("open", path);
   const Block before = block(membership::kMaxNodes), now = block(membership::kMaxNodes);
+  if (auto supported = check_disk_format(fd.get(), path); !supported) return fail(supported.error());
   if (!read_blocks(fd.get(), before.get(), 0, 1) || !cluster_in(before.get())) return std::nullopt;
   if (!read_blocks(fd.get(), before.get(), 1, membership::kMaxNodes)) return std::nullopt;
   const ByteView slots(before.get(), kSize);
@@ -352,6 +372,7 @@ Result<std::string> Disk::describe(const std::string& path) {
   bool uncached = false;
   const Fd fd(open_past_caches(path, O_RDONLY, &uncached));
   if (fd.get() < 0) return failed("open", path);
+  if (auto supported = check_disk_format(fd.get(), path); !supported) return fail(supported.error());
   const std::size_t count = 1 + membership::kMaxNodes;
   const Block all = block(count);
   const bool large_enough = ::lseek(fd.get(), 0, SEEK_END) >= static_cast<off_t>(kArea);
@@ -394,7 +415,8 @@ std::vector<std::string> Disk::find(const std::string& cluster, const std::strin
     const Fd fd(open_past_caches(path, O_RDONLY, &uncached));
     if (fd.get() < 0 || !read_blocks(fd.get(), header.get(), 0, 1)) continue;
     const auto label = cluster_in(header.get());
-    if (label && (cluster.empty() || *label == cluster)) found.push_back(path);
+    const bool newer = header_version(header.get()) > kDiskFormat.newest;  // describe() says so.
+    if (cluster.empty() ? label || newer : label == cluster) found.push_back(path);
   }
   return found;
 }

@@ -4,6 +4,9 @@
 //
 // Layout in blocks of kSlotSize bytes: the header (made by `make`), then the slots of nodes 1 to kMaxNodes,
 // each at the place of its id: nodes whose nodelists differ for a while see each other all the same.
+//
+// A disk whose header or slots have a newer format is refused with kUnsupported and left unchanged, except by
+// `make` with `force`.
 #pragma once
 
 #include <functional>

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/sha256.h"
+#include "base/stored_format.h"
 #include "membership/codec.h"
 #include "membership/wire.h"
 
@@ -36,6 +37,13 @@ Sha256Sum digest(ByteView content, std::string_view cluster) {
 }
 
 }  // namespace
+
+std::uint64_t slot_version(ByteView sector) {
+  std::uint64_t magic = Reader(sector).u64();
+  std::string text(sizeof magic, '\0');
+  for (auto c = text.rbegin(); c != text.rend(); ++c, magic >>= 8U) *c = static_cast<char>(magic & 0xffU);
+  return version_after("SYstQK", text);
+}
 
 Bytes encode(const Slot& slot, std::string_view cluster) {
   Bytes sector;

@@ -35,6 +35,9 @@ struct Slot {
   bool operator==(const Slot&) const = default;
 };
 
+// The format version in a sector's magic number, "SYstQK" and two digits; 0 if it has none.
+std::uint64_t slot_version(ByteView sector);
+
 // Sealed with a digest over the content and the cluster's name.
 Bytes encode(const Slot& slot, std::string_view cluster);
 

@@ -14,6 +14,7 @@
 
 #include "base/asio_runtime.h"
 #include "qdevice/disk_opener.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::qdevice {
 namespace {
@@ -238,6 +239,39 @@ TEST_F(DiskFile, ADiskThatFailsSaysSo) {
   ASSERT_EQ(::truncate(path_.c_str(), 0), 0);  // The write comes, the read of what is beyond it does not.
   EXPECT_FALSE(round(**disk, slot_));
   EXPECT_NE((*disk)->problem(), "");
+}
+
+TEST_F(DiskFile, OfTheLastReleaseOpensWhole) {
+  std::string image = fixtures::content("quorum-disk");
+  image.resize(Disk::kArea);
+  fixtures::write_file(path_, image);
+  const auto disk = Disk::open(path_, "fixture");
+  ASSERT_TRUE(disk) << disk.error().message;
+  const auto slots = round(**disk, std::nullopt);
+  ASSERT_TRUE(slots);
+  ASSERT_EQ(slots->size(), 2U);
+  for (const auto& [node, read] : *slots) {
+    EXPECT_EQ(read.state, SlotRead::State::kUsable);
+    EXPECT_TRUE(as_text(encode(read.slot, "fixture")) == image.substr(raw(node) * kSlotSize, kSlotSize));
+  }
+}
+
+TEST_F(DiskFile, WithANewerHeaderOrSlotIsRefusedAndUnchanged) {
+  std::string original = fixtures::content("quorum-disk");
+  original.resize(Disk::kArea);
+  for (const std::size_t digit : {original.find('1'), original.find('1', 2 * kSlotSize)}) {
+    std::string image = original;
+    image[digit] = '2';
+    fixtures::write_file(path_, image);
+    const auto expect_refused = [&](const auto& result) {
+      ASSERT_FALSE(result);
+      EXPECT_THAT(result.error().message, testing::HasSubstr(path_ + " has format version 2"));
+    };
+    expect_refused(Disk::await(path_, "fixture", Seconds(60)));
+    expect_refused(Disk::describe(path_));
+    expect_refused(Disk::make(path_, "fixture", {}));
+    EXPECT_TRUE(fixtures::read_file(path_) == image);
+  }
 }
 
 }  // namespace

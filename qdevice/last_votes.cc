@@ -2,9 +2,22 @@
 
 #include <sstream>
 
+#include "base/stored_format.h"
+
 namespace systole::qdevice {
 namespace {
 constexpr const char* kEnd = "whole";  // So a file ends.
+
+// On a line of its own. Version 1 has it after kEnd, where releases without format numbers stop reading.
+constexpr std::string_view kVotesVersionPrefix = "systole-votes ";
+constexpr StoredFormat kVotesFormat{"arbitrator's state file", 1};
+
+std::uint64_t votes_version(ByteView content) {
+  std::istringstream text{std::string(as_text(content))};
+  for (std::string line; std::getline(text, line);)
+    if (const std::uint64_t version = version_after(kVotesVersionPrefix, line); version != 0) return version;
+  return 0;
+}
 
 void read_nodelist(const std::string& text, LastVote& vote) {
   std::istringstream in(text);
@@ -30,15 +43,20 @@ Result<void> keep_last_votes(Files& files, const std::string& path, const LastVo
     for (const NodeId node : vote.nodes) text += fmt::format("{},", raw(node));
     text += fmt::format(":{} {}\n", vote.changed, cluster);
   }
-  text += kEnd;
+  text += fmt::format("{}\n{}{}\n", kEnd, kVotesVersionPrefix, kVotesFormat.newest);
   return files.write_atomic(path, as_bytes(text), 0644);
+}
+
+Result<void> check_last_votes_format(Files& files, const std::string& path) {
+  const auto content = files.read(path);
+  return kVotesFormat.check(path, content ? votes_version(*content) : 0);
 }
 
 LastVotes take_last_votes(Files& files, const std::string& path, const Logger& log) {
   const auto content = files.read(path);
   if (!content && content.error().code != Errc::kNotFound)
     log.error("which nodelists are the newest is not known: {}", content.error().message);
-  if (!content || content->empty()) return {};
+  if (!content || content->empty() || votes_version(*content) > kVotesFormat.newest) return {};
   LastVotes votes;
   std::istringstream text(std::string(content->begin(), content->end()));
   std::uint64_t sequence = 0, config_version = 0;

@@ -26,6 +26,8 @@ using LastVotes = std::map<std::string, LastVote>;  // By cluster.
 // The same without the rings.
 LastVotes nodelists(LastVotes votes);
 
+// Error: kUnsupported if the file has a newer format; the arbitrator must not start then. Only reads.
+Result<void> check_last_votes_format(Files& files, const std::string& path);
 Result<void> keep_last_votes(Files& files, const std::string& path, const LastVotes& votes);
 // Reads them, and leaves the nodelists alone in the file: the rings are out of date with the next vote.
 // Without the rings where it cannot be written; nothing where there is no such file, or not a whole one.

@@ -8,6 +8,7 @@
 
 #include "base/asio_runtime.h"
 #include "membership/memory_files.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::qdevice {
 namespace {
@@ -57,6 +58,29 @@ TEST_F(LastVotesFile, WhatIsNotWholeIsNotBelieved) {
   for (const char* bad : {"x 2 0 1, a\nwhole", "7 99999999999 0 1, a\nwhole", "7 2\nwhole", "7 2 a\nend"}) {
     ASSERT_TRUE(files_->write_atomic(path_, as_bytes(bad), 0644));
     EXPECT_EQ(take_last_votes(*files_, path_), LastVotes{}) << bad;
+  }
+}
+
+TEST(LastVotes, AnUnnumberedFileOpensWholeAndVersion1OnlyAppendsToIt) {
+  membership::MemoryFiles files;
+  const std::string old = fixtures::content("votes");
+  ASSERT_TRUE(files.write_atomic("/votes", as_bytes(old), 0644));
+  EXPECT_TRUE(check_last_votes_format(files, "/votes"));
+  const LastVotes votes = take_last_votes(files, "/votes");
+  EXPECT_EQ(votes, (LastVotes{{"fixture", {{1, NodeId{1}}, 0, {NodeId{1}, NodeId{2}}}}}));
+  ASSERT_TRUE(keep_last_votes(files, "/votes", votes));
+  EXPECT_EQ(as_text(files.files["/votes"].content), old + "\nsystole-votes 1\n");
+}
+
+TEST(LastVotes, ANewerFormatIsRefusedAndUnchanged) {
+  for (const std::string text : {"systole-votes 2\nanything", "7 2 0 1, a\nwhole\nsystole-votes 2\n"}) {
+    membership::MemoryFiles files;
+    ASSERT_TRUE(files.write_atomic("/votes", as_bytes(text), 0644));
+    const auto checked = check_last_votes_format(files, "/votes");
+    ASSERT_FALSE(checked);
+    EXPECT_THAT(checked.error().message, testing::HasSubstr("/votes has format version 2"));
+    EXPECT_EQ(take_last_votes(files, "/votes"), LastVotes{});
+    EXPECT_EQ(as_text(files.files["/votes"].content), text);
   }
 }
 

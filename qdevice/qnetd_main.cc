@@ -119,6 +119,8 @@ Result<std::unique_ptr<LogWriter>> open_log(const std::string& file) {
 }
 
 int serve(Files& files, const Options& options) {
+  if (auto supported = check_last_votes_format(files, options.state); !supported)
+    return complain(supported.error());
   const auto opened = open_log(options.log);
   if (!opened) return complain(opened.error());
   LogWriter& writer = **opened;

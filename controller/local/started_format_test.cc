@@ -1,0 +1,41 @@
+#include "controller/local/started_format.h"
+
+#include <gmock/gmock.h>
+
+#include "controller/started.h"
+#include "membership/memory_files.h"
+#include "tests/fixtures/fixtures.h"
+
+namespace systole::controller {
+namespace {
+
+TEST(StartedFormat, AnUnnumberedRecordOpensWholeAndIsWrittenAsVersion1) {
+  membership::MemoryFiles files;
+  ASSERT_TRUE(
+      files.write_atomic("/run/web.started", as_bytes(fixtures::content("started/web.started")), 0600));
+  ASSERT_TRUE(check_started_format(files, "/run"));
+  Started started(files, "/run", Logger());
+  ASSERT_NE(started.find("web"), nullptr);
+  const wire::Action action = *started.find("web");
+  EXPECT_EQ(action.agent_class() + ":" + action.provider() + ":" + action.type(), "ocf:pacemaker:Dummy");
+  EXPECT_EQ(action.parameters().at("fake"), "one");
+
+  started.remember(action);
+  wire::Started record;
+  ASSERT_TRUE(record.ParseFromString(std::string(as_text(files.read("/run/web.started").value()))));
+  EXPECT_EQ(record.format(), 1U);
+  EXPECT_TRUE(check_started_format(files, "/run"));
+}
+
+TEST(StartedFormat, ANewerRecordIsRefused) {
+  membership::MemoryFiles files;
+  wire::Started record;
+  record.set_format(2);
+  ASSERT_TRUE(files.write_atomic("/run/web.started", as_bytes(record.SerializeAsString()), 0600));
+  const auto checked = check_started_format(files, "/run");
+  ASSERT_FALSE(checked);
+  EXPECT_THAT(checked.error().message, testing::HasSubstr("/run/web.started has format version 2"));
+}
+
+}  // namespace
+}  // namespace systole::controller
