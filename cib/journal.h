@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -19,18 +20,31 @@ struct JournalEntry {
   std::string digest;  // Document::digest() after this version.
   std::string author;  // user@node via client
   WallTime when{};
-  std::string patch;     // From the previous version; empty for a whole document.
-  std::string document;  // Serialised; may be empty when `patch` suffices.
-  std::string note;      // "loser of a split", "restored"…
+  std::string patch;          // From the previous version; empty for a whole document.
+  std::string document;       // Serialised; may be empty when `patch` suffices.
+  std::string note;           // "loser of a split", "restored"…
+  std::int64_t sequence = 0;  // Set when it is read: its place in the journal, from 1.
 };
 // The note of an entry that only tells of a view with a majority: no change of the configuration.
 inline constexpr const char* kMajorityNote = "seen by a majority";
 
+// Read access to a journal's entries, for Journal::inspect().
+class JournalReader {
+ public:
+  virtual ~JournalReader() = default;
+  virtual Result<std::vector<JournalEntry>> history(std::size_t most) = 0;  // As Journal::history().
+  // Oldest first and with documents: from the newest whole document before entry `first`, or else from the
+  // oldest entry, through entry `last`.
+  virtual Result<std::vector<JournalEntry>> range(std::int64_t first, std::int64_t last) = 0;
+};
+
 class Journal {
  public:
+  using Records = std::map<std::string, std::string>;  // Texts by key, stored beside the entries.
   struct Loaded {
     std::optional<Document> document;  // The newest good version; none: an empty journal.
     std::vector<std::string> damage;   // What was found broken, and what was done: for the log.
+    Records records;
   };
   virtual ~Journal() = default;
   virtual Result<Loaded> load() = 0;
@@ -63,6 +77,12 @@ class Journal {
   // The same, without keeping the caller waiting for the disk; `done` is called on the main loop.
   using History = std::function<void(const Result<std::vector<JournalEntry>>&)>;
   virtual void read_history(std::size_t most, History done) { done(history(most)); }
+  // Runs `work`, possibly on another thread, then `done` with its result on the main loop. The default is
+  // for journals in memory: it runs both at once, on what history() returns.
+  using Inspection = std::function<Result<void>(JournalReader&)>;
+  virtual void inspect(Inspection work, std::function<void(Result<void>)> done);
+  // Adds or replaces all of `records` or none; `done` as for append(). The default stores nothing.
+  virtual void store(Records records, std::function<void(Result<void>)> done);
 };
 
 }  // namespace systole::cib

@@ -36,8 +36,9 @@ std::string kept_text(const Document& document, const std::string& mark) {
 }  // namespace
 
 Keeper::Keeper(Timers& timers, Logger log, Journal& journal, std::function<const Document&()> document,
-               std::function<void()> progressed)
+               std::function<void()> progressed, const Clock* clock)
     : timers_(timers),
+      clock_(clock),
       log_(std::move(log)),
       journal_(journal),
       document_(std::move(document)),
@@ -49,9 +50,10 @@ Keeper::~Keeper() {
   timers_.cancel(retry_);
 }
 
-Result<Document> Keeper::load() {
+Result<Document> Keeper::load(Journal::Records* records) {
   auto loaded = journal_.load();
   if (!loaded) return fail(std::move(loaded.error()));
+  if (records != nullptr) *records = std::move(loaded->records);
   for (const std::string& damage : loaded->damage) log_.error("{}", damage);
   if (!loaded->document) {
     log_.notice("the journal holds no configuration: starting with an empty one");
@@ -67,13 +69,19 @@ Result<Document> Keeper::load() {
   return document;
 }
 
-JournalEntry Keeper::whole(std::string note) const {
+JournalEntry Keeper::current(std::string note) const {
   const Document& document = document_();
   JournalEntry entry;
   entry.version = document.version();
   entry.digest = document.configuration_digest();
-  entry.document = kept_text(document, mark_);
+  if (clock_ != nullptr) entry.when = clock_->wall();
   entry.note = std::move(note);
+  return entry;
+}
+
+JournalEntry Keeper::whole(std::string note) const {
+  JournalEntry entry = current(std::move(note));
+  entry.document = kept_text(document_(), mark_);
   return entry;
 }
 
@@ -93,10 +101,7 @@ void Keeper::keep_mark(const std::string& mark) {
     patches_ = patch_bytes_ = 0;
     return append(whole(kMajorityNote));
   }
-  JournalEntry entry;
-  entry.version = document.version();
-  entry.digest = document.configuration_digest();
-  entry.note = kMajorityNote;
+  JournalEntry entry = current(kMajorityNote);
   Document bare = Document::empty();
   Edit edit(bare);
   edit.set(edit.root(), kMark, mark);
@@ -130,9 +135,10 @@ void Keeper::changed(const Op& op, const Applied& applied, const std::string& au
 
 void Keeper::keep_loser(const std::string& note) {
   JournalEntry entry = whole(note);
-  journal_.append(std::move(entry), [log = log_](Result<void> done) {
+  journal_.append(std::move(entry), [log = log_, note](Result<void> done) {
     if (!done)
-      log.warning("the document that lost could not be kept in the journal: {}", done.error().message);
+      log.warning("Could not save this node's CIB, which {}. Its changes are lost and cannot be listed: {}",
+                  note, done.error().message);
   });
 }
 

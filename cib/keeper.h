@@ -16,13 +16,14 @@ namespace systole::cib {
 
 class Keeper {
  public:
-  // `progressed`: journaled(), failing() or reason() changed.
+  // `progressed`: journaled(), failing() or reason() changed. `clock` dates the entries that have no
+  // author; without it they have no time.
   Keeper(Timers& timers, Logger log, Journal& journal, std::function<const Document&()> document,
-         std::function<void()> progressed);
+         std::function<void()> progressed, const Clock* clock = nullptr);
   ~Keeper();
 
   // The document from the disk, or an empty one. Its status is empty, its num_updates zero.
-  Result<Document> load();
+  Result<Document> load(Journal::Records* records = nullptr);
   // The document is now at a new configuration version. `word`: to be said as soon as it is on the disk, on
   // any thread. What journaled() tells of it may wait for collect().
   void changed(const Op& op, const Applied& applied, const std::string& author, Journal::Word word);
@@ -41,12 +42,14 @@ class Keeper {
 
  private:
   void append(JournalEntry entry, Journal::Word word = {}, bool quiet = false);
+  JournalEntry current(std::string note) const;
   JournalEntry whole(std::string note) const;
   JournalEntry whole_again();
   void written(const Version& version, bool is_whole);
   void refused_by_disk(const Version& version, const Error& error);
 
   Timers& timers_;
+  const Clock* clock_;
   Logger log_;
   Journal& journal_;
   std::function<const Document&()> document_;

@@ -19,16 +19,19 @@ std::string author_of(const Op& op) {
 
 }  // namespace
 
-Replica::State::State(Ports p, Logger l, NodeLife life, std::string name, Journal& journal, Effects e)
+Replica::State::State(Ports p, Logger l, NodeLife life, std::string name, Journal& j, Effects e)
     : ports(p),
       log(std::move(l)),
       self(life),
       node_name(std::move(name)),
       effects(std::move(e)),
       keeper(
-          *ports.timers, log, journal, [this]() -> const Document& { return document; },
-          [this] { disk_progressed(); }),
-      channel(*ports.timers, log, [this](Bytes m) { return effects.multicast(std::move(m)); }) {}
+          *ports.timers, log, j, [this]() -> const Document& { return document; },
+          [this] { disk_progressed(); }, ports.clock),
+      channel(*ports.timers, log, [this](Bytes m) { return effects.multicast(std::move(m)); }),
+      shared(*ports.timers, log, [this](Bytes m) { return effects.share(std::move(m)); }),
+      journal(j),
+      dropped(*ports.timers, log, j, [this](const std::string& xml) { share(xml); }) {}
 
 Replica::State::~State() {
   alive.reset();
@@ -104,6 +107,7 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   if (result->changed_configuration) {
     keeper.changed(op_here, *result, author_of(op),
                    message == nullptr ? Journal::Word{} : word_for(*message));
+    ancestry.add(document, op.origin);
     report_later();
   }
   Change change;
@@ -160,6 +164,24 @@ void Replica::State::dispatch(NodeId sender, ByteView payload) {
   }
 }
 
+void Replica::State::share(const std::string& xml) {
+  if (effects.share && view.members.size() > 1) shared.send(Bytes(xml.begin(), xml.end()));
+}
+
+void Replica::State::on_shared(NodeId sender, ByteView frame) {
+  const auto payload = shared.receive(sender, frame);
+  if (!payload || sender == self.node) return;
+  const auto message = parse_xml(as_text(*payload), kMaxWritten);
+  if (!message)
+    return log.error("Invalid history message from node {}: {}", raw(sender), message.error().message);
+  const pugi::xml_node element = message->document_element();
+  if (auto received = Ancestry::from_xml(element)) {
+    if (chosen && !synced && sender == source) source_ancestry = std::move(received);
+  } else {
+    dropped.receive(element);
+  }
+}
+
 Replica::Replica(Ports ports, Logger log, NodeLife self, std::string node_name, Journal& journal,
                  Effects effects)
     : state_(std::make_unique<State>(ports, std::move(log), self, std::move(node_name), journal,
@@ -167,11 +189,15 @@ Replica::Replica(Ports ports, Logger log, NodeLife self, std::string node_name, 
 Replica::~Replica() = default;
 
 Result<void> Replica::start() {
-  auto loaded = state_->keeper.load();
+  Journal::Records records;
+  auto loaded = state_->keeper.load(&records);
   if (!loaded) return fail(std::move(loaded.error()));
   state_->document = std::move(*loaded);
   state_->document.track_digest();
   state_->stamped.reset();
+  const auto history = state_->journal.history(Ancestry::kLength).value_or(std::vector<JournalEntry>{});
+  state_->ancestry = Ancestry::from_journal(state_->document, history);
+  state_->dropped.start(records, history);
   return {};
 }
 
@@ -194,6 +220,11 @@ void Replica::on_message(NodeId sender, ByteView message) {
 void Replica::submit(Op op, Done done) { state_->submit(std::move(op), std::move(done)); }
 Result<Applied> Replica::apply_local(const Op& op) { return state_->apply_here(op); }
 void Replica::on_told(NodeId sender, ByteView message) { state_->on_told(sender, message); }
+void Replica::on_shared(NodeId sender, ByteView message) { state_->on_shared(sender, message); }
+std::vector<DroppedChange> Replica::dropped_changes() const { return state_->dropped.changes(); }
+void Replica::close_dropped(const std::vector<std::string>& ids, std::function<void(Result<void>)> done) {
+  state_->dropped.close(ids, std::move(done));
+}
 bool Replica::synced() const { return state_->synced; }
 const Document& Replica::document() const { return state_->document; }
 Version Replica::version() const { return state_->document.version(); }

@@ -21,6 +21,7 @@
 #include "base/ports.h"
 #include "cib/document.h"
 #include "cib/journal.h"
+#include "cib/journal/dropped_change.h"
 #include "cib/ops.h"
 #include "membership/membership.h"
 
@@ -49,6 +50,10 @@ class Replica {
     // This node and the other members cannot come to one document: it has to leave them, or there would be no
     // DC as long as the view lasts.
     std::function<void(const std::string& why)> give_up;
+    // To on_shared() of all members, in the same order as `multicast`, by a route that older versions ignore.
+    // Unset: dropped changes are known only where they were made.
+    std::function<Result<void>(Bytes)> share = {};
+    std::function<std::string(NodeId)> name_of = {};  // For messages. Unset: "node 3".
   };
   using Done = std::function<void(Result<Applied>)>;
 
@@ -66,6 +71,7 @@ class Replica {
   void on_transitional(const membership::View& surviving);
   void on_message(NodeId sender, ByteView message);
   void on_told(NodeId sender, ByteView message);
+  void on_shared(NodeId sender, ByteView message);
 
   // Queries answer at once from the local document. Changes: `done` after ordering, application here and, for
   // configuration, durability at a majority. kUnavailable when the node leaves before; kTimeout never.
@@ -73,6 +79,11 @@ class Replica {
   // A status change that every member makes itself at the same place in the order (view changes): applied
   // locally without a message. Only from inside `synced`, `changed` or a message handler of the same order.
   Result<Applied> apply_local(const Op& op);
+
+  // Changes that were lost at a merge and that nobody has reapplied or dismissed yet, oldest first.
+  std::vector<DroppedChange> dropped_changes() const;
+  // Removes them from that list on all nodes; `done` once this node's disk has it. Errors: kNotFound, kIo.
+  void close_dropped(const std::vector<std::string>& ids, std::function<void(Result<void>)> done);
 
   bool synced() const;
   const Document& document() const;

@@ -163,6 +163,7 @@ void Replica::State::disk_progressed() {
   ports.timers->post([this, watch = std::weak_ptr(alive)] {
     if (watch.expired()) return;
     progress_posted = false;
+    if (keeper.journaled() && std::exchange(scan_due, false)) dropped.scan();
     if (!synced) return;  // The next agreement tells it.
     say();
     report_later();

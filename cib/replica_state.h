@@ -7,12 +7,14 @@
 #include "cib/channel.h"
 #include "cib/keeper.h"
 #include "cib/replica.h"
+#include "cib/replica/ancestry.h"
+#include "cib/replica/dropped_list.h"
 #include "cib/wire.h"
 
 namespace systole::cib {
 
 struct Replica::State {
-  State(Ports p, Logger l, NodeLife life, std::string name, Journal& journal, Effects e);
+  State(Ports p, Logger l, NodeLife life, std::string name, Journal& j, Effects e);
   ~State();
 
   // An operation of this node that is not acknowledged yet.
@@ -91,7 +93,12 @@ struct Replica::State {
   void take_over_table();
   void resume_pending();
   std::vector<NodeId> joined() const;
-  std::string name_of_source() const { return fmt::format("node {}", raw(source)); }
+  std::string name_of_source() const {
+    return effects.name_of ? effects.name_of(source) : fmt::format("node {}", raw(source));
+  }
+  void keep_superseded(const Ancestry& winner, const Version& fork);
+  void share(const std::string& xml);
+  void on_shared(NodeId sender, ByteView frame);
 
   void dispatch(NodeId sender, ByteView payload);
 
@@ -104,6 +111,12 @@ struct Replica::State {
   std::optional<Stamp> stamped;  // None after each change of the document.
   Keeper keeper;
   Channel channel;
+  Channel shared;  // For Effects::share. Each message is one XML element.
+  Journal& journal;
+  Ancestry ancestry;                        // Of `document`.
+  std::optional<Ancestry> source_ancestry;  // Of the chosen document, if its source sent it in this round.
+  DroppedList dropped;
+  bool scan_due = false;  // Once the adopted document is on the disk.
   std::shared_ptr<bool> alive = std::make_shared<bool>(true);
 
   membership::View view;

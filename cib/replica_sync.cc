@@ -8,6 +8,7 @@
 #include <charconv>
 
 #include "base/mutation.h"
+#include "cib/journal/notes.h"
 #include "cib/replica_state.h"
 
 namespace systole::cib {
@@ -44,6 +45,7 @@ void Replica::State::on_view(const membership::View& v, bool majority_of_votes) 
   in_view = true;
   queue.clear();  // The senders send them again.
   channel.new_view();
+  shared.new_view();
   resync_asked = attempts = 0;
   begin_round(0);
 }
@@ -52,6 +54,7 @@ void Replica::State::begin_round(std::uint32_t next) {
   round = next;
   synced = chosen = false;
   states.clear();
+  source_ancestry.reset();
   refusing.clear();
   if (round > 0) reread();
   StateMessage message;
@@ -99,7 +102,9 @@ void Replica::State::choose() {
   if (best->second.count == states.size()) return complete();
   log.info("the CIB {} of {} is the best of {} members", to_string(winner.version), name_of_source(),
            states.size());
-  if (source == self.node) channel.send(encode(DocumentMessage{sync_id(), document.serialize()}));
+  if (source != self.node) return;
+  share(ancestry.to_xml());
+  channel.send(encode(DocumentMessage{sync_id(), document.serialize()}));
 }
 
 void Replica::State::on_document(NodeId sender, const DocumentMessage& message) {
@@ -121,17 +126,34 @@ bool Replica::State::adopt(const std::string& xml) {
                  name_of_source());
     return false;
   }
-  const Version mine = document.version();
+  const Version mine = ancestry.head();
+  const bool described = source_ancestry && source_ancestry->ends_at(*parsed);
+  Ancestry winner = described ? std::move(*source_ancestry) : Ancestry(*parsed);
   const bool other_configuration = parsed->configuration_digest() != document.configuration_digest();
-  if (other_configuration && mine != Version{}) {
-    log.notice("the CIB {} of this node gives way to {} of {}; it is kept in the journal", to_string(mine),
-               to_string(expected.version), name_of_source());
-    keeper.keep_loser(
-        fmt::format("gave way to {} of {} when they met", to_string(expected.version), name_of_source()));
-  }
-  replace(std::move(*parsed), fmt::format("taken over from {}", name_of_source()));
+  const Version fork = ancestry.fork_from(winner, {mine.admin_epoch, known_mark().epoch, 0});
+  if (other_configuration) keep_superseded(winner, fork);
+  const bool only_status = !other_configuration && winner.head() == mine;
+  const std::string note =
+      only_status ? kMajorityNote
+                  : adopted_note(name_of_source(), Ancestry::gap_after(fork, winner, name_of_source()));
+  if (described || !only_status) ancestry = std::move(winner);
+  replace(std::move(*parsed), note);
   for (auto& [sequence, p] : pending) p.applied = false;
   return true;
+}
+
+// Versions that the winner does not descend from are kept in the journal, where DroppedList finds them.
+void Replica::State::keep_superseded(const Ancestry& winner, const Version& fork) {
+  const Version mine = ancestry.head();
+  if (fork >= mine)
+    return log.info("Updating this node's CIB from {} to {} of {}", to_string(mine), to_string(winner.head()),
+                    name_of_source());
+  log.info("CIB {} of {} supersedes this node's CIB {}; checking for dropped changes after {}",
+           to_string(winner.head()), name_of_source(), to_string(mine), to_string(fork));
+  keeper.keep_loser(superseded_note(winner.head(), name_of_source(), fork));
+  for (const auto& [sequence, p] : pending)  // Not acknowledged yet: resume_pending() submits them again.
+    if (p.applied && p.result.changed_configuration) dropped.ignore(p.version, p.op.when);
+  scan_due = true;
 }
 
 void Replica::State::replace(Document other, const std::string& note) {
@@ -154,6 +176,7 @@ void Replica::State::reread() {
   if (read->digest() == stamp().digest) return;
   log.critical("the CIB {} of this node is another one when it is read again: that one is taken",
                to_string(document.version()));
+  ancestry = Ancestry(*read);
   replace(std::move(*read), "as it was read again");
 }
 
@@ -203,6 +226,7 @@ void Replica::State::complete() {
   collected = {};
   keeper.collect();
   disk_progressed();
+  dropped.announce();
   const SyncId here = sync_id();
   if (effects.synced) effects.synced(view, newcomers);
   const auto waited = std::exchange(queue, {});

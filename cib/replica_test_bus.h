@@ -75,6 +75,7 @@ class FakeJournal : public Journal {
       EXPECT_EQ(document->configuration_digest(), e.digest) << to_string(e.version);
     }
     loaded.document = std::move(document);
+    loaded.records = records;
     return loaded;
   }
   void append(JournalEntry entry, std::function<void(Result<void>)> done) override {
@@ -88,7 +89,16 @@ class FakeJournal : public Journal {
     for (Waiting& w : waiting_) w.quiet = false;
     take();
   }
-  Result<std::vector<JournalEntry>> history(std::size_t) override { return disk; }
+  Result<std::vector<JournalEntry>> history(std::size_t most) override {
+    std::vector<JournalEntry> newest;
+    for (auto e = disk.rbegin(); e != disk.rend() && newest.size() < most; ++e)
+      if (e->note != kMajorityNote) newest.push_back(*e);
+    return newest;
+  }
+  void store(Records more, std::function<void(Result<void>)> done) override {
+    for (auto& [key, text] : more) records[key] = std::move(text);
+    done({});
+  }
   void release() {
     while (!waiting_.empty()) {
       Waiting w = std::move(waiting_.front());
@@ -117,6 +127,7 @@ class FakeJournal : public Journal {
   }
 
   std::vector<JournalEntry> disk;
+  Records records;
   bool full = false;
 
  private:
@@ -251,6 +262,13 @@ class TestBus {
       outgoing_[id].push_back(std::move(b));
       return {};
     };
+    if (shares) {
+      effects.share = [this, id](Bytes b) -> Result<void> {
+        b.insert(b.begin(), kShared);
+        outgoing_[id].push_back(std::move(b));
+        return {};
+      };
+    }
     effects.synced = [&n](const membership::View&, const std::vector<NodeId>& joined) {
       n.joined = joined;
       ++n.synced;
@@ -306,6 +324,10 @@ class TestBus {
       if (!only.empty() && std::find(only.begin(), only.end(), id) == only.end()) continue;
       TestNode& n = node(id);
       if (!n.replica || n.view != v || n.life != member) continue;
+      if (frame[0] == kShared) {
+        n.replica->on_shared(NodeId{sender}, ByteView(frame).subspan(1));
+        continue;
+      }
       Bytes heard = frame;
       if (n.garbles_sync && frame[1] == 2) heard.back() = '?';  // A DocumentMessage, in one part.
       n.replica->on_message(NodeId{sender}, heard);
@@ -346,10 +368,12 @@ class TestBus {
 
   FakeWorld world;
   bool hold_disks = false, refuse_sending = false;
+  bool shares = false;  // Nodes that start from now on have Effects::share.
   std::size_t longest_frame = 0;
   Duration hears_later{};  // Each member, than the one before.
 
  private:
+  static constexpr std::uint8_t kShared = 0xff;   // Before a frame of Effects::share.
   std::vector<std::unique_ptr<Answer>> answers_;  // Outlive the nodes, which answer when they go.
   std::map<unsigned, std::unique_ptr<TestNode>> nodes_;
   std::map<unsigned, std::deque<Bytes>> outgoing_;

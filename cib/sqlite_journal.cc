@@ -16,6 +16,7 @@
 #include <thread>
 
 #include "base/fd.h"
+#include "cib/journal/sqlite_file.h"
 #include "cib/journal_restore.h"
 #include "cib/sqlite_store.h"
 
@@ -82,17 +83,20 @@ struct SqliteJournal::State {
     JournalEntry entry;
     Word word;
     Outcomes::Done done;
-    bool quiet = false;  // `done` may wait for collect().
+    bool quiet = false;    // `done` may wait for collect().
+    Records records = {};  // Not empty: instead of `entry`.
   };
 
   Result<Loaded> load();
-  Result<Restored> read_good(std::vector<std::string>& damage);
-  Restored salvage();
-  Result<void> write_repaired(const Restored& restored, const std::string& aside);
+  Result<Restored> read_good(Records& records, std::vector<std::string>& damage);
+  Restored salvage(Records& records);
+  Result<void> write_repaired(const Restored& restored, const Records& records, const std::string& aside);
   std::string aside() const;
   Result<void> exchange(const std::string& aside);
   void work();
   void write(std::vector<Waiting> batch);
+  Result<void> attach();
+  void write_records(std::vector<Waiting> batch);
   void tidy();
   void append(Waiting waiting);
   void speak(const std::vector<Waiting>& batch);
@@ -137,7 +141,7 @@ SqliteJournal::~SqliteJournal() {
 Result<Journal::Loaded> SqliteJournal::load() { return state_->load(); }
 
 // Good as it stands: opened, checked, restored up to its last row.
-Result<Restored> SqliteJournal::State::read_good(std::vector<std::string>& damage) {
+Result<Restored> SqliteJournal::State::read_good(Records& records, std::vector<std::string>& damage) {
   std::uint64_t size = 0;
   if (exists(path, &size) && size == 0)
     return fail(Errc::kCorrupt, "the journal {} is empty (0 bytes): it was cut off", path);
@@ -148,6 +152,7 @@ Result<Restored> SqliteJournal::State::read_good(std::vector<std::string>& damag
   bool complete = false;
   // One row more than is needed: its chain digest vouches for the first.
   auto rows = opened->rows(std::max<std::int64_t>(0, whole - 2), kAll, false, complete);
+  if (!complete && opened->read_error().code != Errc::kCorrupt) return fail(opened->read_error());
   std::optional<std::string> before = std::string();
   if (!rows.empty() && rows[0].sequence < whole) {
     before = rows[0].chain;
@@ -162,15 +167,19 @@ Result<Restored> SqliteJournal::State::read_good(std::vector<std::string>& damag
     damage = restored.findings;
     return fail(Errc::kCorrupt, "the journal {} has entries that are not what was written", path);
   }
+  auto stored = opened->records();
+  if (!stored) return fail(std::move(stored.error()));
+  records = std::move(*stored);
   opened->drop_autoincrement();
   store.emplace(std::move(*opened));
   return restored;
 }
 
 // What can still be read of a damaged file, from both ends.
-Restored SqliteJournal::State::salvage() {
+Restored SqliteJournal::State::salvage(Records& records) {
   auto opened = SqliteStore::attach(path, SqliteStore::Mode::kReadOnly);
   if (!opened) return {};
+  records = opened->records().value_or(Records{});
   bool complete = false;
   std::vector<StoredEntry> rows = opened->rows(0, kAll, false, complete);
   if (!complete) {
@@ -183,15 +192,18 @@ Restored SqliteJournal::State::salvage() {
 }
 
 // Complete and on the disk when this returns: nothing of the damaged file is touched before.
-Result<void> SqliteJournal::State::write_repaired(const Restored& restored, const std::string& aside) {
+Result<void> SqliteJournal::State::write_repaired(const Restored& restored, const Records& records,
+                                                  const std::string& aside) {
   for (const char* suffix : kSuffixes) std::remove((repaired + suffix).c_str());
   {
     auto opened = SqliteStore::attach(repaired, SqliteStore::Mode::kWrite);
     if (!opened) return fail(std::move(opened.error()));
+    if (auto ok = opened->store(records); !ok) return ok;
     if (restored.document) {
       JournalEntry entry;
       entry.version = restored.version;
       entry.digest = restored.digest;
+      entry.when = std::chrono::time_point_cast<Duration>(std::chrono::system_clock::now());
       entry.document = restored.document->serialize();
       entry.note = fmt::format("restored from {}", aside);
       if (auto ok = opened->append({&entry}); !ok) return ok;
@@ -226,6 +238,9 @@ Result<void> SqliteJournal::State::exchange(const std::string& aside) {
 }
 
 Result<Journal::Loaded> SqliteJournal::State::load() {
+  if (auto supported = check_journal_format(path); !supported) return fail(std::move(supported.error()));
+  if (auto restricted = restrict_journal_files(path); !restricted)
+    log.warning("{}", restricted.error().message);
   Loaded loaded;
   if (!exists(path) && exists(repaired)) {
     const std::string kept = aside();
@@ -236,15 +251,15 @@ Result<Journal::Loaded> SqliteJournal::State::load() {
                     path, kept));
   }
   std::vector<std::string> details;
-  auto good = read_good(details);
+  auto good = read_good(loaded.records, details);
   if (good) {
     loaded.document = std::move(good->document);
     return loaded;
   }
   if (good.error().code != Errc::kCorrupt) return fail(std::move(good.error()));
-  Restored restored = salvage();
+  Restored restored = salvage(loaded.records);
   const std::string kept = aside();
-  if (auto ok = write_repaired(restored, kept); !ok) return fail(std::move(ok.error()));
+  if (auto ok = write_repaired(restored, loaded.records, kept); !ok) return fail(std::move(ok.error()));
   if (auto ok = exchange(kept); !ok) return fail(std::move(ok.error()));
   auto opened = SqliteStore::attach(path, SqliteStore::Mode::kWrite);
   if (!opened) return fail(std::move(opened.error()));
@@ -268,6 +283,11 @@ void SqliteJournal::append(JournalEntry entry, std::function<void(Result<void>)>
 
 void SqliteJournal::append_quietly(JournalEntry entry, Word word, std::function<void(Result<void>)> done) {
   state_->append({std::move(entry), std::move(word), std::move(done), true});
+}
+
+void SqliteJournal::store(Records records, std::function<void(Result<void>)> done) {
+  if (records.empty()) return done({});
+  state_->append({{}, {}, std::move(done), false, std::move(records)});
 }
 
 void SqliteJournal::State::append(Waiting waiting) {
@@ -316,12 +336,16 @@ void SqliteJournal::State::work() {
       }
       wake.wait(lock, called);
       if (queue.empty()) return;
-      while (!queue.empty() && batch.size() < kMaxBatch) {
+      const bool entries = queue.front().records.empty();  // A batch is of one kind.
+      while (!queue.empty() && batch.size() < kMaxBatch && queue.front().records.empty() == entries) {
         batch.push_back(std::move(queue.front()));
         queue.pop_front();
       }
     }
-    write(std::move(batch));
+    if (batch.front().records.empty())
+      write(std::move(batch));
+    else
+      write_records(std::move(batch));
     if (store && store->log_is_long()) store->checkpoint();
   }
 }
@@ -329,6 +353,23 @@ void SqliteJournal::State::work() {
 void SqliteJournal::State::tidy() {
   untidy = false;
   if (store) store->tidy();
+}
+
+Result<void> SqliteJournal::State::attach() {
+  if (store) return {};
+  auto opened = SqliteStore::attach(path, SqliteStore::Mode::kWrite);
+  if (!opened) return fail(std::move(opened.error()));
+  store.emplace(std::move(*opened));
+  return {};
+}
+
+void SqliteJournal::State::write_records(std::vector<Waiting> batch) {
+  Records records;
+  for (auto w = batch.rbegin(); w != batch.rend(); ++w) records.merge(w->records);  // The newest wins.
+  Result<void> result = attach();
+  if (result) result = store->store(records);
+  untidy = true;
+  answer(std::move(batch), result);
 }
 
 void SqliteJournal::State::write(std::vector<Waiting> batch) {
@@ -343,11 +384,7 @@ void SqliteJournal::State::write(std::vector<Waiting> batch) {
                                     path));
     if (batch.empty()) return;
   }
-  if (!store) {
-    auto opened = SqliteStore::attach(path, SqliteStore::Mode::kWrite);
-    if (!opened) return answer(std::move(batch), fail(std::move(opened.error())));
-    store.emplace(std::move(*opened));
-  }
+  if (auto attached = attach(); !attached) return answer(std::move(batch), attached);
   std::vector<const JournalEntry*> entries;
   entries.reserve(batch.size());
   for (const Waiting& w : batch) entries.push_back(&w.entry);
@@ -402,6 +439,11 @@ void SqliteJournal::State::answer(std::vector<Waiting> batch, const Result<void>
 
 namespace {
 
+tl::unexpected<Error> unreadable(const SqliteStore& store, const std::string& path) {
+  if (store.read_error().code != Errc::kCorrupt) return fail(store.read_error());
+  return fail(Errc::kCorrupt, "the journal {} cannot be read: restart the daemon, which repairs it", path);
+}
+
 Result<std::vector<JournalEntry>> read_changes(const std::string& path, std::size_t most) {
   if (!exists(path)) return std::vector<JournalEntry>{};
   auto opened = SqliteStore::attach(path, SqliteStore::Mode::kReadOnly);
@@ -409,10 +451,32 @@ Result<std::vector<JournalEntry>> read_changes(const std::string& path, std::siz
   bool complete = false;
   std::vector<JournalEntry> out;
   for (StoredEntry& row : opened->changes(most, complete)) out.push_back(std::move(row.entry));
-  if (!complete && out.size() < most)
-    return fail(Errc::kCorrupt, "the journal {} cannot be read: restart the daemon, which repairs it", path);
+  if (!complete && out.size() < most) return unreadable(*opened, path);
   return out;
 }
+
+class FileReader : public JournalReader {
+ public:
+  explicit FileReader(std::string path) : path_(std::move(path)) {}
+
+  Result<std::vector<JournalEntry>> history(std::size_t most) override { return read_changes(path_, most); }
+
+  Result<std::vector<JournalEntry>> range(std::int64_t first, std::int64_t last) override {
+    auto opened = SqliteStore::attach(path_, SqliteStore::Mode::kReadOnly);
+    if (!opened) return fail(std::move(opened.error()));
+    const std::int64_t after = std::max<std::int64_t>(opened->newest_whole(first) - 1, 0);
+    const auto count = static_cast<std::size_t>(std::max<std::int64_t>(last - after, 0));
+    bool complete = false;
+    std::vector<JournalEntry> out;
+    for (StoredEntry& row : opened->rows(after, count, false, complete))
+      if (row.sequence <= last) out.push_back(std::move(row.entry));
+    if (!complete) return unreadable(*opened, path_);
+    return out;
+  }
+
+ private:
+  std::string path_;
+};
 
 }  // namespace
 
@@ -421,14 +485,27 @@ Result<std::vector<JournalEntry>> SqliteJournal::history(std::size_t most) {
 }
 
 void SqliteJournal::read_history(std::size_t most, History done) {
+  const auto entries = std::make_shared<std::vector<JournalEntry>>();
+  inspect(
+      [entries, most](JournalReader& reader) {
+        return reader.history(most).map([&](std::vector<JournalEntry> read) { *entries = std::move(read); });
+      },
+      [entries, done = std::move(done)](const Result<void>& read) {
+        if (!read) return done(fail(read.error()));
+        done(std::move(*entries));
+      });
+}
+
+void SqliteJournal::inspect(Inspection work, std::function<void(Result<void>)> done) {
   std::erase_if(state_->readers, [](const std::future<void>& reader) {
     return reader.wait_for(Seconds(0)) == std::future_status::ready;
   });
   if (state_->readers.size() >= kReaders)
     return done(fail(Errc::kUnavailable, "the journal is being read by {} others: try again", kReaders));
-  const auto read = [path = state_->path, &timers = state_->timers, most, done] {
+  const auto read = [path = state_->path, &timers = state_->timers, work = std::move(work), done] {
     pthread_setname_np(pthread_self(), "history");
-    timers.post([done, entries = read_changes(path, most)] { done(entries); });
+    FileReader reader(path);
+    timers.post([done, result = work(reader)] { done(result); });
   };
   try {
     state_->readers.push_back(std::async(std::launch::async, read));

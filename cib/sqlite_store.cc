@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/sha256.h"
+#include "cib/journal/sqlite_file.h"
 
 namespace systole::cib {
 namespace {
@@ -27,6 +28,9 @@ constexpr const char* kCreate =
     " written INTEGER NOT NULL, patch TEXT NOT NULL, document TEXT NOT NULL, note TEXT NOT NULL,"
     " chain TEXT NOT NULL);"
     "CREATE INDEX IF NOT EXISTS whole ON entry (sequence) WHERE document <> ''";
+
+constexpr const char* kCreateRecords =
+    "CREATE TABLE IF NOT EXISTS record (key TEXT PRIMARY KEY, value TEXT NOT NULL)";
 
 class Statement {
  public:
@@ -63,7 +67,7 @@ void put(sqlite3_stmt* to, int index, std::uint64_t value) {
 
 StoredEntry read_row(sqlite3_stmt* row) {
   StoredEntry out;
-  out.sequence = sqlite3_column_int64(row, 0);
+  out.sequence = out.entry.sequence = sqlite3_column_int64(row, 0);
   out.entry.version = {number(row, 1), number(row, 2), number(row, 3)};
   out.entry.digest = text(row, 4);
   out.entry.author = text(row, 5);
@@ -92,6 +96,7 @@ SqliteStore::SqliteStore(SqliteStore&& other) noexcept { *this = std::move(other
 
 SqliteStore& SqliteStore::operator=(SqliteStore&& other) noexcept {
   std::swap(path_, other.path_);
+  std::swap(read_error_, other.read_error_);
   std::swap(db_, other.db_);
   std::swap(begin_, other.begin_);
   std::swap(insert_, other.insert_);
@@ -108,12 +113,14 @@ SqliteStore::~SqliteStore() {
 
 tl::unexpected<Error> SqliteStore::failure(const char* what) const {
   const int code = sqlite3_errcode(db_) & 0xff;
-  if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB || code == SQLITE_SCHEMA || code == SQLITE_ERROR)
+  if (code == SQLITE_CORRUPT || code == SQLITE_NOTADB)
     return fail(Errc::kCorrupt, "{} the journal {}: {}", what, path_, sqlite3_errmsg(db_));
-  const char* const remedy = code == SQLITE_FULL ? "; make room on its file system"
-                             : code == SQLITE_CANTOPEN
-                                 ? "; its directory must be there and writable for this user"
-                                 : "";
+  const char* const remedy =
+      code == SQLITE_FULL       ? "; make room on its file system"
+      : code == SQLITE_CANTOPEN ? "; its directory must be there and writable for this user"
+      : code == SQLITE_ERROR ? "; its tables are not those that Systole writes. Restore it from a backup, or "
+                               "move it away to get the CIB from the other nodes"
+                             : "";
   return fail(Errc::kIo, "{} the journal {}: {}{}", what, path_, sqlite3_errmsg(db_), remedy);
 }
 
@@ -127,6 +134,7 @@ Result<SqliteStore> SqliteStore::attach(const std::string& path, Mode mode) {
   store.path_ = path;
   const int flags =
       mode == Mode::kReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+  if (mode == Mode::kWrite) create_private_file(path);
   if (sqlite3_open_v2(path.c_str(), &store.db_, flags, kLocking) != SQLITE_OK)
     return store.failure("cannot open");
   sqlite3_busy_timeout(store.db_, 2000);
@@ -134,6 +142,7 @@ Result<SqliteStore> SqliteStore::attach(const std::string& path, Mode mode) {
   if (auto ok = store.prepare(); !ok) return fail(std::move(ok.error()));
   bool complete = false;
   const auto last = store.rows(0, 1, true, complete);
+  if (!complete) return fail(store.read_error_);
   if (!last.empty()) store.chain_ = last[0].chain;
   return store;
 }
@@ -154,8 +163,49 @@ Result<void> SqliteStore::prepare() {
     return sqlite3_prepare_v3(db_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr) == SQLITE_OK;
   };
   if (ready("BEGIN IMMEDIATE", begin_) && ready(insert.c_str(), insert_) && ready("COMMIT", commit_))
-    return {};
+    return upgrade();
   return failure("cannot use");
+}
+
+// Version 1 adds a table that older releases ignore.
+Result<void> SqliteStore::upgrade() {
+  const Statement version(db_, "PRAGMA user_version");
+  if (version.step() != SQLITE_ROW) return failure("cannot read");
+  const std::uint64_t found = number(version.get(), 0);
+  sqlite3_reset(version.get());
+  if (found != 0) return kJournalFormat.check(path_, found);
+  // A full disk must not keep the node from starting: the next attach() tries again.
+  if (!run(fmt::format("BEGIN IMMEDIATE; {}; PRAGMA user_version = {}; COMMIT", kCreateRecords,
+                       kJournalFormat.newest)
+               .c_str()))
+    (void)run("ROLLBACK");
+  return {};
+}
+
+Result<Journal::Records> SqliteStore::records() const {
+  Journal::Records records;
+  const Statement table(db_, "SELECT 1 FROM sqlite_master WHERE name = 'record'");
+  if (table.step() == SQLITE_DONE) return records;
+  const Statement all(db_, "SELECT key, value FROM record");
+  int status = all.step();
+  for (; status == SQLITE_ROW; status = all.step()) records.emplace(text(all.get(), 0), text(all.get(), 1));
+  if (status != SQLITE_DONE) return failure("cannot read");
+  return records;
+}
+
+Result<void> SqliteStore::store(const Journal::Records& records) {
+  if (auto ok = step(begin_, "cannot use"); !ok) return ok;
+  Result<void> result = run(kCreateRecords);
+  const Statement insert(db_, "INSERT OR REPLACE INTO record (key, value) VALUES (?,?)");
+  if (result && insert.get() == nullptr) result = failure("cannot write");
+  for (auto record = records.begin(); result && record != records.end(); ++record) {
+    put(insert.get(), 1, record->first);
+    put(insert.get(), 2, record->second);
+    result = step(insert.get(), "cannot write");
+  }
+  if (result) result = step(commit_, "cannot write");
+  if (!result) (void)run("ROLLBACK");
+  return result;
 }
 
 void SqliteStore::drop_autoincrement() {
@@ -225,17 +275,22 @@ std::vector<StoredEntry> SqliteStore::select(const std::string& columns, const s
   std::vector<StoredEntry> out;
   const Statement statement(db_, fmt::format("SELECT {} FROM entry {} LIMIT ?", columns, which));
   complete = false;
-  if (statement.get() == nullptr) return out;
+  if (statement.get() == nullptr) {
+    read_error_ = failure("cannot read").value();
+    return out;
+  }
   sqlite3_bind_int64(statement.get(), 1, after);
   sqlite3_bind_int64(statement.get(), 2, static_cast<sqlite3_int64>(std::min<std::size_t>(most, 1U << 30)));
   int status = statement.step();
   for (; status == SQLITE_ROW; status = statement.step()) out.push_back(read_row(statement.get()));
   complete = status == SQLITE_DONE;
+  if (!complete) read_error_ = failure("cannot read").value();
   return out;
 }
 
-std::int64_t SqliteStore::newest_whole() const {
-  const Statement statement(db_, "SELECT max(sequence) FROM entry WHERE document <> ''");
+std::int64_t SqliteStore::newest_whole(std::int64_t before) const {
+  const Statement statement(
+      db_, fmt::format("SELECT max(sequence) FROM entry WHERE document <> '' AND sequence < {}", before));
   return statement.step() == SQLITE_ROW ? sqlite3_column_int64(statement.get(), 0) : 0;
 }
 

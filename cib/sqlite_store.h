@@ -32,7 +32,7 @@ std::string chain_digest(const std::string& previous, const JournalEntry& entry)
 class SqliteStore {
  public:
   enum class Mode { kWrite, kReadOnly };
-  // Errors: kCorrupt when the file is no database of ours, kIo otherwise.
+  // Errors: kCorrupt when the file is damaged or no database, kIo otherwise.
   static Result<SqliteStore> attach(const std::string& path, Mode mode);
   SqliteStore(SqliteStore&&) noexcept;
   SqliteStore& operator=(SqliteStore&&) noexcept;
@@ -44,7 +44,12 @@ class SqliteStore {
   std::vector<StoredEntry> rows(std::int64_t after, std::size_t most, bool backwards, bool& complete);
   // The newest first, without those of kMajorityNote, and without their documents.
   std::vector<StoredEntry> changes(std::size_t most, bool& complete);
-  std::int64_t newest_whole() const;  // Sequence of the last row with a document; 0: none.
+  // Why the last of those calls that was not `complete` stopped. Only kCorrupt means damage.
+  const Error& read_error() const { return read_error_; }
+  // Sequence of the last row with a document before row `before`; 0: none.
+  std::int64_t newest_whole(std::int64_t before = INT64_MAX) const;
+  Result<Journal::Records> records() const;
+  Result<void> store(const Journal::Records& records);  // In one durable transaction.
   // All of them in one durable transaction, or none. Error: kIo.
   Result<void> append(const std::vector<const JournalEntry*>& entries);
 
@@ -62,6 +67,7 @@ class SqliteStore {
 
   SqliteStore() = default;
   Result<void> prepare();
+  Result<void> upgrade();
   std::vector<StoredEntry> select(const std::string& columns, const std::string& which, std::int64_t after,
                                   std::size_t most, bool& complete);
   void reserve_log();
@@ -71,6 +77,7 @@ class SqliteStore {
   tl::unexpected<Error> failure(const char* what) const;
 
   std::string path_;
+  Error read_error_{Errc::kIo, {}};
   sqlite3* db_ = nullptr;
   sqlite3_stmt *begin_ = nullptr, *insert_ = nullptr, *commit_ = nullptr;
   std::unique_ptr<int> log_pages_ = std::make_unique<int>(0);  // In use; its place is known to SQLite.

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <optional>
 
+#include "cib/document/op_target.h"
 #include "cib/path_cost.h"
 #include "cli/cluster_view.h"
 #include "cli/document_session.h"
@@ -172,6 +173,7 @@ class LiveSession : public Session {
       if (!applied) return fail(applied.error());
       return std::move(applied->answer);
     }
+    const bool configures = op.kind != cib::Op::Kind::kQuery && !dry_run && !cib::is_for_status(op);
     Request request;
     ipc::CibRequest& body = *request.mutable_cib();
     body.set_kind(wire_kind(op.kind));
@@ -185,6 +187,9 @@ class LiveSession : public Session {
     body.set_dry_run(dry_run);
     auto response = call(std::move(request));
     if (!response) return fail(response.error());
+    if (response->acceptance() == Response::WITHOUT_QUORUM ||
+        (response->acceptance() == Response::UNREPORTED && configures && lacks_quorum()))
+      warn_without_quorum();
     return std::move(*response->mutable_text());
   }
 
@@ -252,9 +257,34 @@ class LiveSession : public Session {
     if (!response) return fail(response.error());
     std::vector<JournalVersion> versions;
     for (const auto& v : response->journal()) {
-      versions.push_back({v.version(), v.author(), v.note(), v.patch(), v.when()});
+      versions.push_back({v.version(), v.author(), v.note(), v.patch(), v.when(), v.entry()});
     }
     return versions;
+  }
+
+  Result<std::string> history_difference(std::int64_t entry) override {
+    if (entry == 0)
+      return fail(Errc::kUnsupported,
+                  "The daemon on this node is too old to show this entry; upgrade and restart it");
+    Request request;
+    request.mutable_history()->set_entry(entry);
+    auto response = call(std::move(request));
+    if (!response) return fail(response.error());
+    return std::move(*response->mutable_text());
+  }
+
+  Result<std::vector<DroppedChange>> dropped_changes(const std::vector<std::string>& close) override {
+    Request request;
+    request.mutable_dropped()->mutable_close()->Add(close.begin(), close.end());
+    const auto response = call(std::move(request));
+    if (!response && response.error().code == Errc::kUnsupported)
+      return fail(Errc::kUnsupported,
+                  "The daemon on this node is too old to list dropped changes; use an upgraded node");
+    if (!response) return fail(response.error());
+    std::vector<DroppedChange> changes;
+    for (const auto& c : response->dropped())
+      changes.push_back({c.id(), c.version(), c.author(), c.summary(), c.before(), c.after(), c.when()});
+    return changes;
   }
 
   // Read from the document: what is there is what every node agrees on.
@@ -391,6 +421,24 @@ class LiveSession : public Session {
     return error.code == Errc::kUnavailable || error.code == Errc::kDenied;
   }
 
+  bool lacks_quorum() {
+    const auto now = info(false);
+    return now && !now->quorate;
+  }
+
+  // Once for a command that makes several changes, and again for the next command in a shell.
+  void warn_without_quorum() {
+    constexpr Seconds kPause{2};
+    const Time now = std::chrono::steady_clock::now();
+    const auto last = std::exchange(last_without_quorum_, now);
+    if (last && now - *last < kPause) return;
+    std::fprintf(
+        stderr,
+        "%s: warning: This partition has no quorum. The change was accepted, but may be superseded when "
+        "the cluster merges; check `crm cluster health` then\n",
+        client_name_.c_str());
+  }
+
   // By a connection of its own: the other one waits for the node's end.
   void tell_of_stop(std::string node) const {
     LiveSession other(paths_, client_name_, user_);
@@ -470,6 +518,7 @@ class LiveSession : public Session {
   Paths paths_;
   std::string client_name_, user_;
   bool user_judged_ = false;
+  std::optional<Time> last_without_quorum_;
   std::optional<ipc::Client> client_, events_;
 };
 

@@ -55,7 +55,16 @@ Node::State::State(Parts p)
                [this](const cib::Change& c) { on_change(c); },
                [this](const membership::View& v, const std::vector<NodeId>& joined) { on_synced(v, joined); },
                [this](NodeId member, Bytes m) { bus.tell(Channel::kCib, member, std::move(m)); },
-               [this](const std::string& why) { go_unasked(why.c_str(), true); }}),
+               [this](const std::string& why) { go_unasked(why.c_str(), true); },
+               [this](const Bytes& m) {
+                 wire::Message message;
+                 message.set_history(m.data(), m.size());
+                 return send(message);
+               },
+               [this](NodeId id) {
+                 const auto* node = parts.config.find(id);
+                 return node != nullptr ? node->name : fmt::format("node{}", raw(id));
+               }}),
       executor(parts.ports, parts.log.named("lrmd"), parts.paths, name),
       fencer(parts.ports, parts.log.named("stonith"), parts.paths, parts.self, name,
              {[this](Bytes m) { return bus.multicast(Channel::kFencer, std::move(m)); },

@@ -73,6 +73,7 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
     log.error("node {} sent the controller something that is not a message", raw(sender));
     return;
   }
+  if (!message.history().empty()) return replica.on_shared(sender, as_bytes(message.history()));
   switch (message.body_case()) {
     case wire::Message::kActions:
       return on_actions(sender, message.actions());

@@ -1,10 +1,34 @@
 #include "controller/service.h"
 
 #include "controller/cluster_properties.h"
+#include "controller/dc.h"
 #include "controller/properties.h"
 #include "controller/service_state.h"
 
 namespace systole::controller {
+namespace {
+
+// The others may have to time out this node's previous incarnation before they admit the new one.
+Duration startup_wait(const membership::TotemOptions& totem) {
+  constexpr Duration kShortest = Seconds(5), kLongest = Seconds(15);
+  return std::clamp<Duration>(totem.token + totem.consensus.value_or(totem.token * 6 / 5), kShortest,
+                              kLongest);
+}
+
+// A lone node of two may be quorate and still be superseded by the other.
+bool has_joined(Node& node) {
+  return node.cib().synced() && node.quorum().quorate &&
+         (excludes_others(node.quorum()) || node.view().members.size() == node.config().nodes.size());
+}
+
+}  // namespace
+
+Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection, const Response&)> s)
+    : ports(p),
+      log(std::move(l)),
+      node(n),
+      send(std::move(s)),
+      gate(*ports.clock, *ports.timers, startup_wait(node.config().totem), [&n] { return has_joined(n); }) {}
 
 void add_outcome(Response& response, const stonith::Outcome& outcome) {
   ipc::FenceOutcome& f = *response.add_fencing();
@@ -83,7 +107,10 @@ Service::Service(Ports ports, Logger log, Node& node, std::function<void(Connect
     : state_(std::make_shared<State>(ports, std::move(log), node, std::move(send))) {
   state_->observe();
 }
-Service::~Service() { state_->over = true; }
+Service::~Service() {
+  state_->over = true;
+  state_->gate.clear();
+}
 
 void Service::request(Connection from, const Caller& caller, Request request) {
   State& s = *state_;
@@ -121,6 +148,7 @@ void Service::request(Connection from, const Caller& caller, Request request) {
       return reply(Result<void>());
     }
     case Request::kDropped:
+      return s.dropped(request.dropped(), reply);
     case Request::BODY_NOT_SET:
       break;
   }

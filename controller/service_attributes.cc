@@ -24,9 +24,15 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
   }
   if (later) return dampen(key, value, body.is_private(), Milliseconds(body.dampen_ms()), reply);
   reply.arm();
-  node.set_attribute(
-      on, body.name(), value, body.permanent(), [reply](const Result<void>& r) { reply(r); },
-      body.is_private());
+  const auto set = [self = shared_from_this(), on, body, value, reply] {
+    const auto done = [self, reply, permanent = body.permanent()](const Result<void>& result) {
+      if (!result || self->over) return reply(result);
+      reply(self->accepted(permanent, "a node attribute request"));
+    };
+    self->node.set_attribute(on, body.name(), value, body.permanent(), done, body.is_private());
+  };
+  if (body.permanent()) return gate.pass(reply.timeout() / 2, set);
+  set();
 }
 
 // The caller need not wait; the value counts if it is still the same after that time.

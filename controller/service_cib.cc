@@ -1,5 +1,6 @@
-// The local API's requests about the document and its journal.
+// The local API's requests about the document.
 #include "cib/admission.h"
+#include "cib/document/op_target.h"
 #include "controller/node_states.h"
 #include "controller/properties.h"
 #include "controller/service_state.h"
@@ -77,27 +78,31 @@ void Service::State::cib(const ipc::CibRequest& body, const std::string& user, c
     cib::Document copy = node.cib().document().clone();
     return answer(cib::apply(copy, op));
   }
-  if (op.kind != cib::Op::Kind::kQuery) reply.arm();
-  node.cib().submit(std::move(op), answer);
+  if (op.kind == cib::Op::Kind::kQuery) return node.cib().submit(std::move(op), answer);
+  reply.arm();
+  // A request that changed nothing may rest on an earlier change that is just as provisional.
+  const bool of_status = cib::is_for_status(op);
+  const auto changed = [self = shared_from_this(), reply, of_status,
+                        author =
+                            fmt::format("{} via {}", user, op.client)](const Result<cib::Applied>& applied) {
+    if (!applied) return reply(fail(applied.error()));
+    if (self->over) return reply(Result<void>());
+    reply(self->accepted(applied->changed_configuration || (!applied->changed_status && !of_status), author));
+  };
+  if (of_status) return node.cib().submit(std::move(op), changed);
+  gate.pass(reply.timeout() / 2, [this, op = std::move(op), changed]() mutable {
+    op.when = ports.clock->wall();
+    node.cib().submit(std::move(op), changed);
+  });
 }
 
-void Service::State::history(const ipc::HistoryRequest& body, const Reply& reply) {
-  constexpr std::uint32_t kDefault = 50, kMost = 10'000;
-  reply.arm();
-  const auto answer = [reply](const Result<std::vector<cib::JournalEntry>>& entries) {
-    if (!entries) return reply(fail(entries.error()));
-    Response response;
-    for (const cib::JournalEntry& entry : *entries) {
-      ipc::JournalVersion& v = *response.add_journal();
-      v.set_version(cib::to_string(entry.version));
-      v.set_author(entry.author);
-      v.set_when(epoch_seconds(entry.when));
-      v.set_note(entry.note);
-      v.set_patch(entry.patch);
-    }
-    reply(std::move(response));
-  };
-  node.journal().read_history(std::min(body.most() == 0 ? kDefault : body.most(), kMost), answer);
+Response Service::State::accepted(bool configuration, const std::string& author) const {
+  const bool at_risk = configuration && !node.quorum().quorate;
+  if (at_risk)
+    log.warning("Accepted a configuration change from {} without quorum; it may be superseded", author);
+  Response response;
+  response.set_acceptance(at_risk ? Response::WITHOUT_QUORUM : Response::NORMAL);
+  return response;
 }
 
 }  // namespace systole::controller

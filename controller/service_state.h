@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "controller/api/startup_gate.h"
 #include "controller/service.h"
 #include "ipc/systole.pb.h"
 
@@ -21,8 +22,7 @@ void add_outcome(Response& response, const stonith::Outcome& outcome);
 struct Service::State : std::enable_shared_from_this<Service::State> {
   static constexpr std::uint32_t kDefaultTimeoutMs = 30'000, kTimeoutMostMs = 86'400'000;
 
-  State(Ports p, Logger l, Node& n, std::function<void(Connection, const Response&)> s)
-      : ports(p), log(std::move(l)), node(n), send(std::move(s)) {}
+  State(Ports p, Logger l, Node& n, std::function<void(Connection, const Response&)> s);
 
   // One request: answered once, by whoever is first. Copies share it.
   class Reply {
@@ -85,6 +85,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
 
   void cib(const ipc::CibRequest& body, const std::string& user, const std::string& client,
            const Reply& reply);
+  // The answer to a successful change; `configuration`: it was one of the configuration.
+  Response accepted(bool configuration, const std::string& author) const;
   void status(const ipc::StatusRequest& body, const Reply& reply);
   void attribute(const ipc::AttributeRequest& body, const Reply& reply);
   using AttributeKey = std::tuple<std::string, std::string, bool>;  // Node, name, permanent.
@@ -99,6 +101,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void shutdown(const std::string& target, const Reply& reply);
   void cleanup(const ipc::CleanupRequest& body, const Reply& reply);
   void history(const ipc::HistoryRequest& body, const Reply& reply);
+  void history_entry(std::int64_t entry, const Reply& reply);
+  void dropped(const ipc::DroppedRequest& body, const Reply& reply);
   void observe();
   void count_joins(const membership::View& view);
   template <typename Wanted, typename Fill>
@@ -108,6 +112,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   Logger log;
   Node& node;
   std::function<void(Connection, const Response&)> send;
+  StartupGate gate;
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::vector<Reply> stopping;
   struct Dampened {

@@ -71,8 +71,7 @@ TEST_F(ServiceTest, AQueryIsAnsweredAndAChangeIsMadeInTheNameOfItsUser) {
   history.mutable_history();
   const Response versions = ask(history);
   ASSERT_GT(versions.journal_size(), 0);
-  EXPECT_NE(versions.journal(versions.journal_size() - 1).author().find("root@n2 via test"),
-            std::string::npos);
+  EXPECT_NE(versions.journal(0).author().find("root@n2 via test"), std::string::npos);
 }
 
 TEST_F(ServiceTest, AProgramsNameIsCleanedBeforeItIsWrittenDown) {

@@ -207,7 +207,12 @@ class TestJournal : public cib::Journal {
       done({});
     });
   }
-  Result<std::vector<cib::JournalEntry>> history(std::size_t) override { return disk_; }
+  Result<std::vector<cib::JournalEntry>> history(std::size_t most) override {
+    std::vector<cib::JournalEntry> newest;
+    for (auto e = disk_.rbegin(); e != disk_.rend() && newest.size() < most; ++e)
+      if (e->note != cib::kMajorityNote) newest.push_back(*e);
+    return newest;
+  }
 
  private:
   std::vector<cib::JournalEntry>& disk_;

@@ -1,0 +1,156 @@
+#include "cib/journal/inspection.h"
+
+#include <algorithm>
+
+#include "cib/journal/delta.h"
+#include "cib/journal/notes.h"
+#include "cib/ops.h"
+
+namespace systole::cib {
+namespace {
+
+using EntryVisitor = std::function<void(const JournalEntry&, const Document& before, const Document& after)>;
+
+Result<void> advance_to(Document& document, const JournalEntry& entry) {
+  if (entry.document.empty()) return replay(document, entry.patch);
+  auto parsed = Document::parse(entry.document, kMaxWritten);
+  if (!parsed) return fail(std::move(parsed.error()));
+  document = std::move(*parsed);
+  return {};
+}
+
+// Visits the entries `first` to `last`. Before the journal's oldest whole document the CIB counts as empty.
+Result<void> visit_entries(JournalReader& journal, std::int64_t first, std::int64_t last,
+                           const EntryVisitor& visit) {
+  const auto entries = journal.range(first, last);
+  if (!entries) return fail(entries.error());
+  Document document = Document::empty();
+  const auto whole =
+      std::ranges::find_if(*entries, [](const JournalEntry& e) { return !e.document.empty(); });
+  for (auto entry = whole; entry != entries->end(); ++entry) {
+    const bool wanted = entry->sequence >= first && entry->note != kMajorityNote;
+    const Document before = wanted ? document.clone() : Document::empty();
+    if (auto replayed = advance_to(document, *entry); !replayed)
+      return fail(Errc::kCorrupt, "Could not rebuild CIB {} from the journal: {}", to_string(entry->version),
+                  replayed.error().message);
+    if (wanted) visit(*entry, before, document);
+  }
+  return {};
+}
+
+std::string configuration_patch(const Document& before, const Document& after) {
+  return before.configuration_digest() == after.configuration_digest() ? "" : diff(before, after, true);
+}
+
+// The entries that led from the fork to a superseded CIB.
+struct Branch {
+  std::int64_t base = 0;           // The newest entry at or before the fork; 0: the journal has none.
+  std::set<std::int64_t> entries;  // After it, including the superseded CIB.
+};
+
+// Entries that were dropped at an earlier merge are not part of the branch.
+Branch branch_of(const std::vector<JournalEntry>& history, std::size_t loser) {
+  const Version fork = fork_in_note(history[loser].note).value_or(history[loser].version);
+  Branch branch{0, {history[loser].sequence}};
+  Version ceiling = history[loser].version;
+  for (std::size_t i = loser + 1; i < history.size() && branch.base == 0; ++i) {
+    const Version version{history[i].version.admin_epoch, history[i].version.epoch, 0};
+    if (was_superseded(history, i))
+      ceiling = std::min(ceiling, fork_in_note(history[i].note).value_or(ceiling));
+    if (version > ceiling) continue;
+    if (version <= fork)
+      branch.base = history[i].sequence;
+    else
+      branch.entries.insert(history[i].sequence);
+  }
+  return branch;
+}
+
+struct DivergedChange {
+  JournalEntry entry;
+  Delta delta;
+};
+
+bool is_made_by_cluster(const JournalEntry& entry) {
+  return entry.author.starts_with("hacluster") && entry.author.find(" via crmd") != std::string::npos;
+}
+
+// The paths that the changes, taken together, leave different from the winner.
+std::set<std::string> lost_paths(const std::vector<DivergedChange>& changes,
+                                 const FlatConfiguration& winner) {
+  std::set<std::string> lost;
+  for (const DivergedChange& change : changes) {
+    for (const auto& [path, value] : change.delta.values) {
+      const auto theirs = winner.find(path);
+      if (theirs == winner.end() ? value.has_value() : value != theirs->second)
+        lost.insert(path);
+      else
+        lost.erase(path);
+    }
+  }
+  return lost;
+}
+
+// A change that revises a listed one is listed too, so that applying the list gives the final values.
+std::vector<DroppedChange> list_lost(std::vector<DivergedChange> changes, const FlatConfiguration& winner) {
+  std::set<std::string> paths = lost_paths(changes, winner);
+  std::vector<DroppedChange> dropped;
+  for (auto& [entry, delta] : changes) {
+    if (std::ranges::none_of(delta.values, [&](const auto& value) { return paths.contains(value.first); }))
+      continue;
+    for (const auto& value : delta.values) paths.insert(value.first);
+    dropped.push_back({change_id(entry.version, entry.when), entry.version,
+                       entry.author.empty() ? "an unknown author" : entry.author, entry.when,
+                       std::move(delta.summary), std::move(delta.before), std::move(delta.after)});
+  }
+  return dropped;
+}
+
+}  // namespace
+
+bool was_superseded(const std::vector<JournalEntry>& history, std::size_t index) {
+  return index > 0 && fork_in_note(history[index].note) && history[index - 1].patch.empty() &&
+         history[index - 1].digest != history[index].digest;
+}
+
+Result<std::string> entry_difference(JournalReader& journal, std::int64_t sequence) {
+  std::optional<std::string> patch;
+  bool superseded = false;
+  const auto visited = visit_entries(
+      journal, sequence, sequence + 1,
+      [&](const JournalEntry& entry, const Document& before, const Document& after) {
+        if (entry.sequence == sequence) {
+          patch = configuration_patch(before, after);
+          superseded = is_superseded_note(entry.note);
+        } else if (superseded) {
+          patch = configuration_patch(after, before);  // NOLINT(readability-suspicious-call-argument)
+        }
+      });
+  if (!visited) return fail(visited.error());
+  if (!patch) return fail(Errc::kNotFound, "The journal of this node has no entry {}", sequence);
+  return *patch;
+}
+
+Result<std::vector<DroppedChange>> find_dropped_changes(JournalReader& journal,
+                                                        const std::vector<JournalEntry>& history,
+                                                        std::size_t loser,
+                                                        const std::set<std::string>& ignored) {
+  const Branch branch = branch_of(history, loser);
+  const std::int64_t winner_sequence = history[loser - 1].sequence;
+  std::vector<DivergedChange> changes;
+  Document previous = Document::empty();  // On the branch.
+  FlatConfiguration winner;
+  const auto visit = [&](const JournalEntry& entry, const Document& /*before*/, const Document& after) {
+    if (entry.sequence == winner_sequence) winner = flatten_configuration(after.root());
+    const bool on_branch = branch.entries.contains(entry.sequence);
+    if (on_branch && !is_made_by_cluster(entry) && !ignored.contains(change_id(entry.version, entry.when)))
+      changes.push_back(
+          {{entry.version, {}, entry.author, entry.when, {}, {}, {}}, delta_between(previous, after)});
+    if (on_branch || entry.sequence == branch.base) previous = after.clone();
+  };
+  const auto visited = visit_entries(journal, branch.base, winner_sequence, visit);
+  if (!visited) return fail(visited.error());
+  return list_lost(std::move(changes), winner);
+}
+
+}  // namespace systole::cib

@@ -1,0 +1,104 @@
+#include "cib/replica/ancestry.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+namespace systole::cib {
+namespace {
+
+constexpr std::size_t kStepDigestLength = 16;
+
+// "n1" of "root@n1 via crm".
+std::string origin_of_author(std::string_view author) {
+  author = author.substr(0, author.find(" via "));
+  const std::size_t at = author.rfind('@');
+  return at == std::string_view::npos ? std::string() : std::string(author.substr(at + 1));
+}
+
+Version previous_epoch(const Version& version) {
+  return {version.admin_epoch, std::max<std::uint64_t>(version.epoch, 1) - 1, 0};
+}
+
+}  // namespace
+
+Ancestry::Step Ancestry::make_step(Version version, const std::string& digest, std::string origin) {
+  version.num_updates = 0;
+  return {version, digest.substr(0, kStepDigestLength), std::move(origin)};
+}
+
+Ancestry Ancestry::from_journal(const Document& document, const std::vector<JournalEntry>& history) {
+  Ancestry ancestry;
+  ancestry.steps_.clear();
+  for (const JournalEntry& entry : history) {
+    Step step = make_step(entry.version, entry.digest, origin_of_author(entry.author));
+    if (!ancestry.steps_.empty() && step.version >= ancestry.steps_.front().version) break;
+    ancestry.steps_.push_front(std::move(step));
+    if (entry.patch.empty()) break;  // An adopted or restored CIB need not descend from the entry before.
+  }
+  return !ancestry.steps_.empty() && ancestry.ends_at(document) ? ancestry : Ancestry(document);
+}
+
+std::optional<Ancestry> Ancestry::from_xml(pugi::xml_node element) {
+  if (std::string_view(element.name()) != "ancestry") return std::nullopt;
+  Ancestry ancestry;
+  ancestry.steps_.clear();
+  for (const pugi::xml_node step : element.children("step")) {
+    const auto version = parse_version(step.attribute("version").value());
+    if (!version || (!ancestry.steps_.empty() && *version <= ancestry.head())) return std::nullopt;
+    ancestry.steps_.push_back(
+        make_step(*version, step.attribute("digest").value(), step.attribute("origin").value()));
+  }
+  if (ancestry.steps_.empty()) return std::nullopt;
+  return ancestry;
+}
+
+std::string Ancestry::to_xml() const {
+  pugi::xml_document xml;
+  pugi::xml_node root = xml.append_child("ancestry");
+  for (const Step& step : steps_) {
+    pugi::xml_node element = root.append_child("step");
+    element.append_attribute("version") = to_string(step.version).c_str();
+    element.append_attribute("digest") = step.digest.c_str();
+    element.append_attribute("origin") = step.origin.c_str();
+  }
+  return cib::to_xml(root);
+}
+
+void Ancestry::add(const Document& document, std::string origin) {
+  steps_.push_back(make_step(document.version(), document.configuration_digest(), std::move(origin)));
+  while (steps_.size() > kLength) steps_.pop_front();
+}
+
+bool Ancestry::ends_at(const Document& document) const {
+  const Step step = make_step(document.version(), document.configuration_digest(), {});
+  return step.version == head() && contains(step);
+}
+
+bool Ancestry::contains(const Step& step) const {
+  const auto found = std::ranges::lower_bound(steps_, step.version, {}, &Step::version);
+  return found != steps_.end() && found->version == step.version && found->digest == step.digest;
+}
+
+Version Ancestry::fork_from(const Ancestry& winner, const Version& seen_by_majority) const {
+  const auto common =
+      std::find_if(steps_.rbegin(), steps_.rend(), [&](const Step& step) { return winner.contains(step); });
+  if (common != steps_.rend()) return common->version;
+  const Version known_to_both = std::max(steps_.front().version, winner.steps_.front().version);
+  return std::min({head(), previous_epoch(known_to_both), seen_by_majority});
+}
+
+// The node on which a change was submitted has it in its journal.
+std::optional<HistoryGap> Ancestry::gap_after(const Version& fork, const Ancestry& winner,
+                                              const std::string& source) {
+  if (fork >= winner.head()) return std::nullopt;
+  std::set<std::string> holders;
+  if (winner.steps_.front().version > fork) holders.insert(source);
+  for (const Step& step : winner.steps_)
+    if (step.version > fork) holders.insert(step.origin.empty() ? source : step.origin);
+  return HistoryGap{std::min(Version{fork.admin_epoch, fork.epoch + 1, 0}, winner.head()), winner.head(),
+                    fmt::format("{}", fmt::join(holders, ", "))};
+}
+
+}  // namespace systole::cib

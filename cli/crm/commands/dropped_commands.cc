@@ -1,0 +1,156 @@
+#include "cli/crm/commands/dropped_commands.h"
+
+#include <algorithm>
+
+#include "cli/crm/commit.h"
+#include "cli/crm/merge.h"
+#include "cli/crm/move.h"
+#include "cli/crm/xml.h"
+#include "cli/output.h"
+
+namespace systole::crm {
+namespace {
+
+using DroppedChanges = std::vector<cli::DroppedChange>;
+
+std::string dropped_title(const cli::DroppedChange& change) {
+  return cli::printable(
+      fmt::format("{} ({} by {}: {})", change.id, change.version, change.author, change.summary));
+}
+
+// The changes that `names` gives by id or version; all if it is empty.
+Result<DroppedChanges> select_dropped(Shell& shell, const Words& names) {
+  auto session = shell.session();
+  if (!session) return fail(session.error());
+  auto changes = (*session)->dropped_changes({});
+  if (!changes) return changes;
+  if (changes->empty() && names.empty()) shell.info("No dropped changes");
+  if (names.empty()) return changes;
+  const auto is_named = [](const cli::DroppedChange& change, const std::string& name) {
+    return change.id == name || change.version == name;
+  };
+  for (const std::string& name : names)
+    if (std::ranges::none_of(*changes, [&](const auto& change) { return is_named(change, name); }))
+      return fail(Errc::kNotFound, "There is no dropped change {}; `crm history dropped` lists them", name);
+  std::erase_if(*changes, [&](const cli::DroppedChange& change) {
+    return std::ranges::none_of(names, [&](const std::string& name) { return is_named(change, name); });
+  });
+  return changes;
+}
+
+bool close_dropped(Shell& shell, const DroppedChanges& changes, std::string_view verb) {
+  std::vector<std::string> ids;
+  for (const cli::DroppedChange& change : changes) ids.push_back(change.id);
+  auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  if (const auto closed = (*session)->dropped_changes(ids); !closed) return shell.error(closed.error());
+  for (const cli::DroppedChange& change : changes)
+    shell.info(fmt::format("{} {}", verb, dropped_title(change)));
+  return true;
+}
+
+pugi::xml_node same_child(pugi::xml_node parent, pugi::xml_node like) {
+  const pugi::xml_attribute id = like.attribute("id");
+  return id ? parent.find_child_by_attribute(like.name(), "id", id.value()) : parent.child(like.name());
+}
+
+// Tools create sections and attribute sets on demand, under predictable ids, so both partitions may have
+// created the same one. With an empty one in `base`, the merge compares their contents.
+void add_shared_containers(pugi::xml_node base, pugi::xml_node mine, pugi::xml_node live) {
+  for (const pugi::xml_node child : elements(mine)) {
+    const pugi::xml_node theirs = same_child(live, child);
+    if (!theirs) continue;
+    pugi::xml_node old = same_child(base, child);
+    if (!old && (name_of(mine) == "configuration" || name_of(child) == "operations" || child.child("nvpair")))
+      old = add_child(base, name_of(child), attr(child, "id"));
+    if (old) add_shared_containers(old, child, theirs);
+  }
+}
+
+// What the cluster would refuse in `after` that it did not in `before`.
+std::vector<std::string> new_dangling_references(const cib::Document& before, const cib::Document& after) {
+  const auto known = dangling_references(Configuration(before.root()));
+  auto found = dangling_references(Configuration(after.root()));
+  std::erase_if(found,
+                [&](const std::string& text) { return std::ranges::find(known, text) != known.end(); });
+  return found;
+}
+
+}  // namespace
+
+Result<std::string> dropped_patch(const cli::DroppedChange& change) {
+  const auto before = cib::Document::parse(change.before), after = cib::Document::parse(change.after);
+  if (!before || !after) return fail(before ? after.error() : before.error());
+  return cib::diff(*before, *after, false);
+}
+
+std::vector<std::string> merge_dropped(const cli::DroppedChange& change, cib::Document& cib) {
+  const auto before = cib::Document::parse(change.before), after = cib::Document::parse(change.after);
+  if (!before || !after) return {(before ? after.error() : before.error()).message};
+  cib::Document merged = cib.clone();
+  const pugi::xml_node base = before->section("configuration"), mine = after->section("configuration");
+  add_shared_containers(base, mine, merged.section("configuration"));
+  std::vector<std::string> conflicts;
+  for (Conflict& conflict : merge_configuration(base, mine, merged.section("configuration")))
+    conflicts.push_back(std::move(conflict.what));
+  const std::string_view old_schema = attr(before->root(), "validate-with"),
+                         new_schema = attr(after->root(), "validate-with"),
+                         live_schema = attr(cib.root(), "validate-with");
+  if (old_schema != new_schema && live_schema == old_schema)
+    set_attr(merged.root(), "validate-with", new_schema);
+  else if (old_schema != new_schema && live_schema != new_schema)
+    conflicts.push_back(
+        fmt::format("validate-with was set to {} here and to {} meanwhile", new_schema, live_schema));
+  if (conflicts.empty()) conflicts = new_dangling_references(cib, merged);
+  if (conflicts.empty()) cib = std::move(merged);
+  return conflicts;
+}
+
+bool run_dropped(Shell& shell, const Invocation& call) {
+  const auto changes = select_dropped(shell, call.args);
+  if (!changes) return shell.error(changes.error());
+  for (const cli::DroppedChange& change : *changes) {
+    shell.out(fmt::format("{} {:<10} {} {}  {}\n", cli::printable(change.id), change.version,
+                          utc_text(WallTime(Seconds(change.when))), cli::printable(change.author),
+                          cli::printable(change.summary)));
+    if (call.args.empty()) continue;
+    const auto patch = dropped_patch(change);
+    if (!patch) return shell.error(patch.error());
+    shell.out(*patch + '\n');
+  }
+  return true;
+}
+
+// In one commit, so that the cluster does not act on intermediate states.
+bool run_reapply(Shell& shell, const Invocation& call) {
+  const auto changes = select_dropped(shell, call.args);
+  if (!changes) return shell.error(changes.error());
+  if (changes->empty()) return true;
+  const auto live = shell.fresh_document();
+  if (!live) return shell.error(live.error());
+  WorkingCopy copy{live->clone(), live->clone()};
+  DroppedChanges merged;
+  for (const cli::DroppedChange& change : *changes) {
+    const auto conflicts = merge_dropped(change, copy.mine);
+    if (conflicts.empty()) merged.push_back(change);
+    for (const std::string& conflict : conflicts)
+      shell.error(fmt::format("Change {} conflicts with the current configuration: {}", dropped_title(change),
+                              cli::printable(conflict)));
+  }
+  if (copy.changed() && !commit_copy(shell, copy, shell.options().force, false)) return false;
+  if (!close_dropped(shell, merged, "Reapplied") || !shell.settle()) return false;
+  if (merged.size() == changes->size()) return true;
+  return shell.error(
+      fmt::format("{} of {} changes were not applied. Review each with `crm history dropped ID`, make it by "
+                  "hand if it is "
+                  "still wanted, then run `crm history dismiss ID`",
+                  changes->size() - merged.size(), changes->size()));
+}
+
+bool run_dismiss(Shell& shell, const Invocation& call) {
+  const auto changes = select_dropped(shell, call.args);
+  if (!changes) return shell.error(changes.error());
+  return close_dropped(shell, *changes, "Dismissed");
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,75 @@
+// The local API's requests about the journal and about dropped changes.
+#include "cib/journal/inspection.h"
+#include "controller/service_state.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr std::uint32_t kListedByDefault = 50, kListedAtMost = 10'000;
+
+Response history_response(const std::vector<cib::JournalEntry>& entries) {
+  Response response;
+  for (const cib::JournalEntry& entry : entries) {
+    ipc::JournalVersion& version = *response.add_journal();
+    version.set_version(cib::to_string(entry.version));
+    version.set_author(entry.author);
+    version.set_when(epoch_seconds(entry.when));
+    version.set_note(entry.note);
+    version.set_patch(entry.patch);
+    version.set_entry(entry.sequence);
+  }
+  return response;
+}
+
+Response dropped_response(const std::vector<cib::DroppedChange>& changes) {
+  Response response;
+  for (const cib::DroppedChange& change : changes) {
+    ipc::DroppedChange& dropped = *response.add_dropped();
+    dropped.set_id(change.id);
+    dropped.set_version(cib::to_string(change.version));
+    dropped.set_author(change.author);
+    dropped.set_when(epoch_seconds(change.when));
+    dropped.set_summary(change.summary);
+    dropped.set_before(change.before);
+    dropped.set_after(change.after);
+  }
+  return response;
+}
+
+}  // namespace
+
+void Service::State::history(const ipc::HistoryRequest& body, const Reply& reply) {
+  reply.arm();
+  if (body.entry() != 0) return history_entry(body.entry(), reply);
+  node.journal().read_history(std::min(body.most() == 0 ? kListedByDefault : body.most(), kListedAtMost),
+                              [reply](const Result<std::vector<cib::JournalEntry>>& entries) {
+                                if (!entries) return reply(fail(entries.error()));
+                                reply(history_response(*entries));
+                              });
+}
+
+void Service::State::history_entry(std::int64_t entry, const Reply& reply) {
+  const auto response = std::make_shared<Response>();
+  node.journal().inspect(
+      [entry, response](cib::JournalReader& journal) {
+        return cib::entry_difference(journal, entry).map([&](const std::string& patch) {
+          response->set_text(patch);
+        });
+      },
+      [reply, response](const Result<void>& read) {
+        if (!read) return reply(read);
+        reply(std::move(*response));
+      });
+}
+
+void Service::State::dropped(const ipc::DroppedRequest& body, const Reply& reply) {
+  if (body.close().empty()) return reply(dropped_response(node.cib().dropped_changes()));
+  reply.arm();
+  node.cib().close_dropped({body.close().begin(), body.close().end()},
+                           [self = shared_from_this(), reply](const Result<void>& closed) {
+                             if (!closed || self->over) return reply(closed);
+                             reply(dropped_response(self->node.cib().dropped_changes()));
+                           });
+}
+
+}  // namespace systole::controller
