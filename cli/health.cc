@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cli/cluster_view.h"
+#include "cli/findings/dropped_changes.h"
 #include "cli/findings/options.h"
 #include "cli/output.h"
 #include "cli/ring_view.h"
@@ -39,6 +40,7 @@ class Checks {
     check_fencing();
     if (in_.document != nullptr)
       for (Finding& each : option_findings(*in_.document)) findings_.push_back(std::move(each));
+    for (Finding& each : dropped_change_findings(in_.dropped)) findings_.push_back(std::move(each));
     return std::move(findings_);
   }
 

@@ -4,6 +4,7 @@
 
 #include "base/mutation.h"
 #include "controller/digest.h"
+#include "controller/local/started_format.h"
 
 namespace systole::controller {
 namespace {
@@ -60,6 +61,7 @@ std::string Started::path(const std::string& resource) const {
 
 void Started::store(const Entry& entry) {
   wire::Started kept;
+  kept.set_format(kStartedFormat.newest);
   kept.set_number(entry.number);
   *kept.mutable_action() = entry.action;
   auto done = files_.make_directory(folder_, 0700);
