@@ -32,7 +32,7 @@ install -d -m 700 /root/.ssh
 install -m 600 /run/vmlab/share/key /root/.ssh/id_ed25519
 cp /run/vmlab/share/key.pub /root/.ssh/authorized_keys
 ssh-keygen -A
-echo "n? 10.77.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts
+echo "n?,10.77.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_hosts
 find /run/vmlab/share/ -maxdepth 1 -name '*.deb' -exec cp {} /root/ ';'
 systemctl start dbus ssh
 """
