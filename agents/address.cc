@@ -59,4 +59,15 @@ Address broadcast_of(const Address& address, unsigned prefix) {
   return result;
 }
 
+std::optional<Address> offset_address(const Address& address, unsigned offset) {
+  Address result = address;
+  std::uint64_t carry = offset;
+  for (std::size_t at = address.size(); at-- > 0;) {
+    carry += result.bytes[at];
+    result.bytes[at] = static_cast<std::uint8_t>(carry & 0xffU);
+    carry >>= 8U;
+  }
+  return carry == 0 ? std::optional(result) : std::nullopt;
+}
+
 }  // namespace systole::agents

@@ -31,5 +31,7 @@ std::string to_string(const Mac& mac);
 Result<unsigned> parse_prefix(std::string_view text, bool v6);
 bool within(const Address& address, const Address& network, unsigned prefix);
 Address broadcast_of(const Address& address, unsigned prefix);  // IPv4 only.
+// The address `offset` places further on; nothing beyond the last address of its family.
+std::optional<Address> offset_address(const Address& address, unsigned offset);
 
 }  // namespace systole::agents

@@ -5,7 +5,9 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <chrono>
+#include <climits>
 #include <cstdio>
 #include <thread>
 
@@ -15,6 +17,9 @@
 
 namespace systole::agents {
 namespace {
+
+constexpr unsigned kMostAnnouncements = 1000, kMostIntervalMs = 60000, kMostConflictCheckMs = 10000;
+constexpr unsigned kMostLifetimeS = 0xfffffffeU;
 
 struct Settings {
   Wish wish;
@@ -46,44 +51,80 @@ Ocf report(const Error& error) {
 AnnounceOptions announce_options() {
   // IPaddr's names are honoured where IPaddr2's are not given.
   AnnounceOptions options;
-  options.count = number_parameter("arp_count", number_parameter("ARP_REPEAT", 5, 1000), 1000);
-  options.interval_ms =
-      number_parameter("arp_interval", number_parameter("ARP_INTERVAL_MS", 200, 60000), 60000);
+  options.count = number_parameter("arp_count", number_parameter("ARP_REPEAT", 5, kMostAnnouncements),
+                                   kMostAnnouncements);
+  options.interval_ms = number_parameter(
+      "arp_interval", number_parameter("ARP_INTERVAL_MS", 200, kMostIntervalMs), kMostIntervalMs);
   options.background = boolean_parameter("arp_bg", boolean_parameter("ARP_BACKGROUND", true));
   return options;
 }
 
-Result<Settings> settings() {
-  Settings s;
+Result<Address> instance_address() {
   const std::string ip = parameter("ip");
   if (ip.empty())
     return fail(Errc::kInvalidArgument, "the parameter ip is missing: which address is to float?");
   const auto address = parse_address(ip);
   if (!address) return fail(Errc::kInvalidArgument, "the parameter ip: {}", address.error().message);
+  const unsigned offset =
+      boolean_parameter("unique_clone_address", false) ? unique_instance().value_or(0) : 0;
+  if (const auto own = offset_address(*address, offset)) return *own;
+  return fail(Errc::kInvalidArgument, "the parameter ip: {} leaves no address for clone instance {}", ip,
+              offset);
+}
+
+// Fails only if the parameters name no address. Other bad values are left to check_parameters(), so that stop
+// and monitor still find an address that is set.
+Result<Settings> settings() {
+  const auto address = instance_address();
+  if (!address) return fail(address.error());
+  Settings s;
   s.wish = {*address, parameter("nic"), std::nullopt, parameter("broadcast"), parameter("iflabel")};
-  if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
-    const auto prefix = parse_prefix(mask, address->v6);
-    if (!prefix)
-      return fail(Errc::kInvalidArgument, "the parameter cidr_netmask: {}", prefix.error().message);
-    s.wish.prefix = *prefix;
-  }
+  if (const auto prefix = parse_prefix(parameter("cidr_netmask"), address->v6)) s.wish.prefix = *prefix;
   s.options.no_prefix_route = boolean_parameter("noprefixroute", false);
   s.options.no_dad =
       true;  // Our own check comes before, and takes milliseconds where the kernel's takes a second.
   if (const std::string life = parameter("preferred_lft", "forever"); life != "forever")
-    s.options.preferred_lft_s = number_parameter("preferred_lft", 0, 0xfffffffeU);
+    s.options.preferred_lft_s = number_parameter("preferred_lft", 0, kMostLifetimeS);
   s.announce = announce_options();
-  s.conflict_check_ms = number_parameter("conflict_check", 20, 10000);
+  s.conflict_check_ms = number_parameter("conflict_check", 20, kMostConflictCheckMs);
   if (boolean_parameter("nodad", false)) s.conflict_check_ms = 0;
   s.lvs_support = boolean_parameter("lvs_support", false);
   s.check_link = boolean_parameter("check_link_status", true);
-  if (boolean_parameter("CRM_meta_globally_unique", false) &&
-      number_parameter("CRM_meta_clone_max", 1, 100000) > 1)
-    return fail(Errc::kUnsupported,
-                "a globally unique clone of an address needs the kernel's CLUSTERIP, which Linux no longer "
-                "has: use a "
-                "load balancer");
   return s;
+}
+
+Result<void> check_clone() {
+  if (number_parameter("CRM_meta_clone_max", 1, UINT_MAX) <= 1) return {};
+  const bool unique = boolean_parameter("CRM_meta_globally_unique", false);
+  if (unique == boolean_parameter("unique_clone_address", false)) return {};
+  if (!unique)
+    return fail(Errc::kInvalidArgument,
+                "the parameter unique_clone_address needs a clone with globally-unique=true");
+  return fail(Errc::kInvalidArgument,
+              "instances of a globally unique clone cannot share one address, because Linux no longer has "
+              "CLUSTERIP: set unique_clone_address=true, or use a load balancer");
+}
+
+// For start and validate-all.
+Result<void> check_parameters(const Settings& s) {
+  if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
+    if (const auto prefix = parse_prefix(mask, s.wish.ip.v6); !prefix)
+      return fail(Errc::kInvalidArgument, "the parameter cidr_netmask: {}", prefix.error().message);
+  }
+  for (const auto& [name, most] :
+       {std::pair("arp_count", kMostAnnouncements), std::pair("ARP_REPEAT", kMostAnnouncements),
+        std::pair("arp_interval", kMostIntervalMs), std::pair("ARP_INTERVAL_MS", kMostIntervalMs),
+        std::pair("conflict_check", kMostConflictCheckMs)}) {
+    if (auto valid = check_number_parameter(name, most); !valid) return valid;
+  }
+  if (s.options.preferred_lft_s) {
+    if (auto valid = check_number_parameter("preferred_lft", kMostLifetimeS); !valid) return valid;
+  }
+  for (const char* name : {"arp_bg", "ARP_BACKGROUND", "check_link_status", "lvs_support", "nodad",
+                           "noprefixroute", "unique_clone_address"}) {
+    if (auto valid = check_boolean_parameter(name); !valid) return valid;
+  }
+  return check_clone();
 }
 
 // The whole agent may act in a named network namespace (ip-netns(8)).
@@ -95,9 +136,12 @@ Result<void> enter_network_namespace() {
   const int fd = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0)
     return fail(Errc::kNotFound, "there is no network namespace {} (parameter network_namespace)", name);
-  const int entered = ::setns(fd, CLONE_NEWNET);
+  const int problem = ::setns(fd, CLONE_NEWNET) == 0 ? 0 : errno;
   ::close(fd);
-  if (entered != 0) return fail(Errc::kDenied, "entering the network namespace {} is not permitted", name);
+  if (problem == EINVAL)
+    return fail(Errc::kNotFound, "/run/netns/{} is not a network namespace (parameter network_namespace)",
+                name);
+  if (problem != 0) return fail(Errc::kDenied, "entering the network namespace {} is not permitted", name);
   return {};
 }
 
@@ -249,32 +293,32 @@ Ocf validate(Netlink& netlink, const Settings& s) {
 
 Ocf done(const Result<void>& result) { return result ? Ocf::kSuccess : report(result.error()); }
 
+// The parameters describe an address that cannot exist on this host. So it does not run, and stop has nothing
+// to do: a failed stop would get the node fenced.
+Ocf cannot_exist(std::string_view action, const Error& why) {
+  if (action == "stop") return Ocf::kSuccess;
+  return action == "monitor" || action == "status" ? Ocf::kNotRunning : report(why);
+}
+
 }  // namespace
 
 Ocf ip_action(std::string_view action) {
-  auto s = settings();
-  if (!s) {
-    if (s.error().code == Errc::kUnsupported) {
-      exit_reason(s.error().message);
-      return Ocf::kUnimplemented;
-    }
-    // What cannot be a resource cannot be running either, and must not keep a node from being cleaned.
-    if (action == "stop") return Ocf::kSuccess;
-    return report(s.error());
+  const bool checks = action == "start" || action == "validate-all";
+  if (!checks && action != "stop" && action != "monitor" && action != "status") {
+    exit_reason(fmt::format("the action {} is not one of start stop monitor validate-all meta-data", action));
+    return Ocf::kUnimplemented;
   }
-  if (auto entered = enter_network_namespace(); !entered) {
-    if (entered.error().code == Errc::kNotFound && action == "stop") return Ocf::kSuccess;
-    if (entered.error().code == Errc::kNotFound && action == "monitor") return Ocf::kNotRunning;
-    return report(entered.error());
-  }
+  const auto s = settings();
+  if (!s) return cannot_exist(action, s.error());
+  if (const auto valid = checks ? check_parameters(*s) : Result<void>(); !valid) return report(valid.error());
+  if (const auto entered = enter_network_namespace(); !entered)
+    return entered.error().code == Errc::kDenied ? report(entered.error())
+                                                 : cannot_exist(action, entered.error());
   auto netlink = Netlink::open();
   if (!netlink) return report(netlink.error());
   if (action == "start") return done(start(*netlink, *s));
   if (action == "stop") return done(stop(*netlink, *s));
-  if (action == "monitor" || action == "status") return monitor(*netlink, *s);
-  if (action == "validate-all") return validate(*netlink, *s);
-  exit_reason(fmt::format("the action {} is not one of start stop monitor validate-all meta-data", action));
-  return Ocf::kUnimplemented;
+  return action == "validate-all" ? validate(*netlink, *s) : monitor(*netlink, *s);
 }
 
 }  // namespace systole::agents

@@ -78,6 +78,7 @@ class IpAgent : public ::testing::Test {
       ::dup2(pipe[1], 2);
       for (const auto& [name, value] : environment_)
         ::setenv(("OCF_RESKEY_" + name).c_str(), value.c_str(), 1);
+      ::setenv("OCF_RESOURCE_INSTANCE", instance_.c_str(), 1);
       ::setenv("HA_RSCTMP", "/tmp", 1);
       ::execl(kAgent, kAgent, action, nullptr);
       ::_exit(127);
@@ -127,6 +128,7 @@ class IpAgent : public ::testing::Test {
   }
 
   std::map<std::string, std::string> environment_;
+  std::string instance_ = "ip";
   static std::string problem_;
 };
 std::string IpAgent::problem_;
@@ -226,6 +228,8 @@ TEST_F(IpAgent, NamesWhatIsWrongWithItsParameters) {
     const Ran ran = run("validate-all");
     EXPECT_EQ(ran.code, code) << word;
     EXPECT_NE(ran.errors.find(word), std::string::npos) << ran.errors;
+    EXPECT_EQ(run("start").code, code) << word;
+    EXPECT_EQ(run("monitor").code, 7) << word;
     EXPECT_EQ(run("stop").code, 0) << "what cannot be set is not there";
   };
   refused({}, 6, "parameter ip is missing");
@@ -233,9 +237,55 @@ TEST_F(IpAgent, NamesWhatIsWrongWithItsParameters) {
   refused({{"ip", kAddress}, {"cidr_netmask", "99"}}, 6, "cidr_netmask");
   refused({{"ip", kAddress}, {"nic", "nosuch0"}}, 5, "nosuch0");
   refused({{"ip", "203.0.113.1"}}, 5, "no network of this host contains 203.0.113.1");
-  environment_ = {{"ip", kAddress}};
+  for (const char* name : {"arp_count", "arp_interval", "arp_bg", "ARP_REPEAT", "ARP_INTERVAL_MS",
+                           "ARP_BACKGROUND", "broadcast", "check_link_status", "conflict_check",
+                           "lvs_support", "nodad", "noprefixroute", "preferred_lft", "unique_clone_address"})
+    refused({{"ip", kAddress}, {name, "abc"}}, 6, name);
+  refused({{"ip", kAddress}, {"arp_count", "1001"}}, 6, "from 0 to 1000");
+  refused({{"ip", kAddress}, {"iflabel", "much-too-long-a-label"}}, 6, "iflabel");
+  refused({{"ip", "fe80::77"}}, 6, "link-local");
+  refused({{"ip", kAddress}, {"network_namespace", "a/b"}}, 6, "network namespace");
+  refused({{"ip", kAddress}, {"network_namespace", "nosuch"}}, 5, "network_namespace");
+  refused({{"ip", kAddress}, {"network_namespace", ".."}}, 5, "network_namespace");
+  refused({{"ip", kAddress}, {"CRM_meta_globally_unique", "true"}, {"CRM_meta_clone_max", "3"}}, 6,
+          "unique_clone_address=true");
+  refused({{"ip", kAddress}, {"unique_clone_address", "true"}, {"CRM_meta_clone_max", "3"}}, 6,
+          "globally-unique=true");
+  instance_ = "ip:2";
+  refused({{"ip", "255.255.255.254"}, {"unique_clone_address", "true"}}, 6, "clone instance 2");
+  environment_ = {{"ip", kAddress}, {"preferred_lft", "forever"}, {"arp_bg", "No"}};
   EXPECT_EQ(run("validate-all").code, 0);
   EXPECT_EQ(run("dance").code, 3);
+}
+
+TEST_F(IpAgent, FindsAndRemovesItsAddressThoughOtherParametersAreBad) {
+  ASSERT_EQ(run("start").code, 0);
+  environment_["cidr_netmask"] = "99";
+  environment_["arp_count"] = "abc";
+  EXPECT_EQ(run("monitor").code, 0);
+  EXPECT_EQ(run("stop").code, 0);
+  EXPECT_FALSE(entry(kAddress));
+}
+
+TEST_F(IpAgent, GivesEachInstanceOfAUniqueCloneItsOwnAddress) {
+  for (const auto& [first, third] :
+       {std::pair(kAddress, "10.77.0.102"), std::pair("fd77::ff", "fd77::101")}) {
+    const std::map<std::string, std::string> parameters{
+        {"ip", first}, {"unique_clone_address", "true"}, {"arp_count", "1"}};
+    environment_ = parameters;
+    environment_.insert({{"CRM_meta_globally_unique", "true"}, {"CRM_meta_clone_max", "3"}});
+    for (const char* instance : {"ip:0", "ip:2"}) {
+      instance_ = instance;
+      EXPECT_EQ(run("monitor").code, 7);
+      EXPECT_EQ(run("start").code, 0);
+      EXPECT_EQ(run("monitor").code, 0);
+    }
+    EXPECT_TRUE(entry(third));
+    environment_ = parameters;  // The clone has been deleted.
+    EXPECT_EQ(run("stop").code, 0);
+    EXPECT_FALSE(entry(third));
+    EXPECT_TRUE(entry(first));
+  }
 }
 
 // A director's real servers have it on their loopback.

@@ -56,7 +56,9 @@ constexpr Parameter kParameters[] = {
     {"mac", "string", "", "Accepted for compatibility", "Has no effect."},
     {"clusterip_hash", "string", "sourceip-sourceport", "Accepted for compatibility",
      "Has no effect: Linux no longer has CLUSTERIP."},
-    {"unique_clone_address", "boolean", "false", "Accepted for compatibility", "Has no effect."},
+    {"unique_clone_address", "boolean", "false", "One address for each clone instance",
+     "In a globally unique clone, instance N gets the address ip + N. Required for such a clone with more "
+     "than one instance."},
     {"network_namespace", "string", "", "Network namespace",
      "Name of the network namespace (ip-netns) to act in."},
     {"ARP_INTERVAL_MS", "integer", "200", "IPaddr's name of arp_interval", "See arp_interval."},

@@ -18,6 +18,12 @@ void line(std::string_view prefix, std::string_view text) {
   std::fwrite(whole.data(), 1, whole.size(), stderr);
 }
 
+std::optional<unsigned> whole_number(std::string_view text) {
+  unsigned number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
+}
+
 }  // namespace
 
 std::string parameter(const char* name, std::string_view otherwise) {
@@ -33,12 +39,35 @@ bool boolean_parameter(const char* name, bool otherwise) {
 }
 
 unsigned number_parameter(const char* name, unsigned otherwise, unsigned most) {
-  const std::string value = parameter(name);
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (value.empty() || error != std::errc{} || end != value.data() + value.size() || number > most)
-    return otherwise;
-  return number;
+  const auto number = whole_number(parameter(name));
+  return number && *number <= most ? *number : otherwise;
+}
+
+Result<void> check_boolean_parameter(const char* name) {
+  if (boolean_parameter(name, true)) return {};
+  const std::string value = lower(parameter(name));
+  for (const char* word : {"no", "false", "0", "off", "n", "f", "nein"})
+    if (value == word) return {};
+  return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is neither true nor false", name,
+              parameter(name));
+}
+
+Result<void> check_number_parameter(const char* name, unsigned most) {
+  const std::string value = parameter(name, "0");
+  if (const auto number = whole_number(value); number && *number <= most) return {};
+  return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is not a number from 0 to {}", name, value,
+              most);
+}
+
+// The name comes first: once its clone is deleted, an instance is stopped without the clone's meta
+// attributes.
+std::optional<unsigned> unique_instance() {
+  const char* variable = std::getenv("OCF_RESOURCE_INSTANCE");
+  const std::string_view name = variable != nullptr ? variable : "";
+  if (const std::size_t colon = name.rfind(':'); colon != std::string_view::npos)
+    return whole_number(name.substr(colon + 1));
+  if (!boolean_parameter("CRM_meta_globally_unique", false)) return std::nullopt;
+  return whole_number(parameter("CRM_meta_clone"));
 }
 
 std::string state_directory() {

@@ -4,8 +4,11 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <string>
 #include <string_view>
+
+#include "base/result.h"
 
 namespace systole::agents {
 
@@ -26,6 +29,12 @@ std::string parameter(const char* name, std::string_view otherwise = "");
 bool boolean_parameter(const char* name, bool otherwise);
 // A number in [0, most]; absent or not a number: `otherwise`.
 unsigned number_parameter(const char* name, unsigned otherwise, unsigned most);
+// What the two functions above pass over: kInvalidArgument, naming the parameter, if it is set to something
+// else.
+Result<void> check_boolean_parameter(const char* name);
+Result<void> check_number_parameter(const char* name, unsigned most);
+// N of an instance "NAME:N" of a globally unique clone; nothing for any other resource.
+std::optional<unsigned> unique_instance();
 
 // Where agents keep what a reboot may forget: HA_RSCTMP.
 std::string state_directory();

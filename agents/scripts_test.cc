@@ -82,6 +82,27 @@ TEST_F(Scripts, StatefulHasTwoRoles) {
   }
 }
 
+TEST_F(Scripts, BadParametersFailTheStartButNeitherProbeNorStop) {
+  const auto refused = [&](const char* agent, const std::string& parameter, int code) {
+    const std::string variable = "OCF_RESKEY_" + parameter;
+    EXPECT_EQ(run(agent, "monitor", variable), 7) << agent << " " << parameter;
+    EXPECT_EQ(run(agent, "stop", variable), 0) << agent << " " << parameter;
+    EXPECT_EQ(run(agent, "start", variable), code) << agent << " " << parameter;
+    EXPECT_NE(output_.find("ocf-exit-reason:"), std::string::npos) << output_;
+    EXPECT_EQ(run(agent, "stop", variable), 0) << agent << " " << parameter;
+  };
+  for (const char* agent : {"systole/Dummy", "systole/Stateful"}) {
+    for (const std::string& path : {state_, std::string("/dev/null/x"), state_ + "/" + std::string(300, 'x')})
+      refused(agent, "state=" + path, 1);
+  }
+  for (const char* value : {"abc", "-1", "1.2.3", "1s2"})
+    refused("systole/Dummy", std::string("op_sleep=") + value, 6);
+  refused("systole/Stateful", "promoted_score=high", 6);
+  EXPECT_EQ(run("systole/Dummy", "validate-all", "OCF_RESKEY_op_sleep=abc"), 6);
+  EXPECT_EQ(run("systole/Dummy", "start", "OCF_RESKEY_op_sleep=0.01"), 0);
+  EXPECT_EQ(run("systole/Stateful", "validate-all", "OCF_RESKEY_unpromoted_score=-INFINITY"), 0);
+}
+
 TEST_F(Scripts, EveryAgentHasMetadataThatNamesItsActions) {
   for (const char* agent :
        {"systole/IPaddr2", "systole/Dummy", "systole/Stateful", "pacemaker/Dummy", "pacemaker/Stateful"}) {
