@@ -1,6 +1,7 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
 #include "cli/output.h"
 #include "cli/status_words.h"
+#include "pengine/analysis/stop_failures.h"
 
 namespace systole::cli {
 namespace {
@@ -26,6 +27,7 @@ class Text {
     else if (o_.failcounts)
       fail_counts();
     if (o_.failures) failures();
+    if (o_.failures) blocked();
     fencing();
     if (o_.tickets) tickets();
     if (o_.bans) bans();
@@ -263,6 +265,15 @@ class Text {
     heading("Failed Resource Actions");
     for (const OperationView& f : view_.failures)
       item(coloured(o_.detail ? failure_in_detail(f) : failure(f), kRed));
+  }
+
+  void blocked() {
+    const auto all = pengine::blocked_stops(document_, local_time(data_.input->now));
+    if (!all.empty()) heading("Blocked Resources");
+    for (const pengine::BlockedStop& b : all) {
+      item(coloured(printable(b.cause), kRed));
+      item(printable(b.remedy), 2);
+    }
   }
 
   static std::string failure_in_detail(const OperationView& f) {

@@ -48,6 +48,11 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
       replica_(replica),
       scheduler_(scheduler),
       effects_(std::move(effects)),
+      stop_failures_(log_, replica,
+                     {[this](cib::Op op, cib::Replica::Done done) {
+                        effects_.submit(as_dc(std::move(op)), std::move(done));
+                      },
+                      [this] { poke(); }}),
       uuid_(make_uuid(*ports.random)),
       alive_(std::make_shared<bool>(true)) {
   seen_.started = ports_.clock->now();
@@ -82,6 +87,7 @@ void Engine::resign() {
   void_since_.reset();
   voids_ = 0;
   writes_ = std::make_shared<unsigned>(0);  // Those under way are counted for nobody.
+  stop_failures_.reset();
   drop_transition();
   ports_.timers->cancel(wake_);
   ports_.timers->cancel(recheck_);
@@ -175,12 +181,16 @@ void Engine::write_properties() {
     submit(std::move(*update), "cluster properties");
 }
 
-void Engine::submit(cib::Op op, const char* what, bool wait) {
+cib::Op Engine::as_dc(cib::Op op) const {
   op.when = ports_.clock->wall();
   op.of_dc = true;
   if (const auto* self = config_.find(self_.node)) op.origin = self->name;
+  return op;
+}
+
+void Engine::submit(cib::Op op, const char* what, bool wait) {
   if (wait) ++*writes_;
-  effects_.submit(std::move(op),
+  effects_.submit(as_dc(std::move(op)),
                   [this, what, wait, writes = writes_, alive = alive_](const Result<cib::Applied>& applied) {
                     if (!*alive) return;
                     // Of an earlier view it is another DC's business, or is written again. What is not found
@@ -234,6 +244,7 @@ void Engine::on_change(const cib::Change& change) {
   else if (patches_)
     patches_->emplace_back(change.patch);
   if (!acting_) return;
+  stop_failures_.on_change(change);
   const std::string_view client = change.op == nullptr ? std::string_view() : change.op->client;
   if (change.configuration) {
     reconfigured_ = true;
@@ -287,6 +298,8 @@ void Engine::wake_at(Time when) {
 void Engine::evaluate() {
   if (transition_ && transition_->finished()) complete();
   if (!acting_ || scheduling_) return;
+  if (!transition_) stop_failures_.revise(true);
+  if (stop_failures_.writing()) return;
   if (!due_) {
     if (idle() && effects_.idle) effects_.idle();
     return;
@@ -375,6 +388,7 @@ void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
   }
   void_since_.reset();
   voids_ = 0;
+  if (!stop_failures_.admit(plan, ports_.clock->wall())) return due(true, "a failed stop was recorded");
   begin(std::move(plan));
 }
 
@@ -433,7 +447,9 @@ void Engine::set_recheck(const pengine::Graph& graph) {
   });
 }
 
-bool Engine::idle() const { return acting_ && !due_ && !scheduling_ && !transition_ && !fence_retry_; }
+bool Engine::idle() const {
+  return acting_ && !due_ && !scheduling_ && !transition_ && !fence_retry_ && !stop_failures_.writing();
+}
 
 const char* Engine::state() const {
   if (!synced_) return "S_STARTING";

@@ -18,6 +18,7 @@
 #include "base/ports.h"
 #include "cib/replica.h"
 #include "controller/dc.h"
+#include "controller/dc/stop_failure_recorder.h"
 #include "controller/messages.pb.h"
 #include "controller/node.h"
 #include "controller/results.h"
@@ -68,6 +69,7 @@ class Engine {
   void confirm_down(const std::string& target, const NodeLife& life);
   void must_be_unfenced(const std::string& name);
   bool speaks_for_who_stayed(const std::vector<NodeId>& joined) const;
+  cib::Op as_dc(cib::Op op) const;
   void submit(cib::Op op, const char* what,
               bool wait = false);  // wait: nothing is planned before it is applied.
 
@@ -118,6 +120,7 @@ class Engine {
   const cib::Replica& replica_;
   SchedulerPort& scheduler_;
   Effects effects_;
+  StopFailureRecorder stop_failures_;
 
   membership::View view_;
   membership::Quorum quorum_;

@@ -317,6 +317,8 @@ void Engine::drop_transition() {
 void Engine::on_results(const cib::Op& op) {
   pugi::xml_document change;
   if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result cannot be read");
+  // Now, because the start that follows takes the stop's place in the history.
+  if (change.select_node("//lrm_rsc_op[@operation='stop']")) stop_failures_.revise(false);
   std::set<std::string> keys;
   bool unexpected = false;
   for (const pugi::xpath_node& found : change.select_nodes("//lrm_rsc_op")) {

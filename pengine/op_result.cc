@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "pengine/analysis/stop_failures.h"
 #include "pengine/because.h"
 #include "pengine/engine.h"
 #include "pengine/history.h"
@@ -341,7 +342,11 @@ void apply_op(Cluster& c, Resource* r, Node& node, HistoryOp& recorded, const Hi
   Entry e{c, r, node, recorded, recorded.task, recorded.rc, recorded.status, recorded.target_rc};
   Resource* whole = r->unique ? r : top(r);
   const Because why(c, whole, Cause::kFailure, recorded.key, node.name);
-  const bool expired = check_expiry(e);
+  // A failed stop that fencing will not resolve does not expire either: the resource may still be active.
+  const bool unfenced =
+      e.task == "stop" && (e.rc != kOk || e.status != kExecDone) && e.status != kExecPending &&
+      stop_failure_blocks(*c.document, node.name, recorded.xml.parent().attribute("id").value());
+  const bool expired = !unfenced && check_expiry(e);
   remap(e, on_fail, expired);
   if (expired && ignore_expired(e)) return;
   if (!is_bundled(r) && mask_probe_failure(recorded)) {
@@ -367,6 +372,7 @@ void apply_op(Cluster& c, Resource* r, Node& node, HistoryOp& recorded, const Hi
   const std::string task(recorded.task);
   const Meta meta = op_meta(c, r, &node, task, recorded.interval_ms, op);
   OnFail strategy = on_fail_of(c, r, task, recorded.interval_ms, meta, &fail_role);
+  if (unfenced && strategy == OnFail::kFence) strategy = OnFail::kBlock;
   if (e.status == kExecNotInstalled) {
     if (strategy == OnFail::kIgnore) *on_fail = OnFail::kBan;
     add_location_score(c, whole, &node, -kInfinity);

@@ -1,0 +1,165 @@
+#include "controller/dc/stop_failure_changes.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "cib/path.h"
+#include "controller/attributes.h"
+#include "controller/configured.h"
+#include "controller/properties.h"
+#include "controller/results.h"
+#include "pengine/analysis/stop_failures.h"
+
+namespace systole::controller {
+namespace {
+
+using pengine::FailedStop;
+using pengine::StopFailureRecord;
+
+pugi::xml_node history_on(pugi::xml_node state, const std::string& resource) {
+  return state.child("lrm")
+      .child("lrm_resources")
+      .find_child_by_attribute("lrm_resource", "id", resource.c_str());
+}
+
+pugi::xml_node node_entry(const cib::Document& document, const std::string& name) {
+  return document.section("nodes").find_child_by_attribute("node", "uname", name.c_str());
+}
+
+enum class LastSuccess { kNone, kStop, kStart };
+
+// The resource's last action on a node, if it succeeded and nothing failed after it. Probes prove nothing: an
+// agent that cannot start or stop may well report either state.
+LastSuccess last_success(pugi::xml_node history) {
+  pugi::xml_node last;
+  int failed_call = -1;
+  for (const pugi::xml_node op : history.children("lrm_rsc_op")) {
+    const int call = op.attribute("call-id").as_int(-1);
+    if (op.attribute("op-status").as_int() == static_cast<int>(lrmd::OpStatus::kPending))
+      return LastSuccess::kNone;
+    if (std::string_view(op.attribute("id").value()).ends_with("_last_failure_0")) {
+      // The scheduler acts on a failed stop as long as it is in the history, whatever came later.
+      if (std::string_view(op.attribute("operation").value()) == "stop") return LastSuccess::kNone;
+      failed_call = call;
+    } else if (op.attribute("interval").as_int() == 0 && call > last.attribute("call-id").as_int(-1)) {
+      last = op;
+    }
+  }
+  if (last.attribute("call-id").as_int(-1) <= failed_call || last.attribute("op-status").as_int() != 0 ||
+      last.attribute("rc-code").as_int() != 0)
+    return LastSuccess::kNone;
+  const std::string_view task = last.attribute("operation").value();
+  if (task == "stop") return LastSuccess::kStop;
+  const bool started = task == "start" || task == "promote" || task == "demote" || task == "migrate_from";
+  return started ? LastSuccess::kStart : LastSuccess::kNone;
+}
+
+bool runs_on_a_member(const cib::Document& document, const std::string& resource) {
+  return !document.section("status")
+              .find_child([&](pugi::xml_node state) {
+                return std::string_view(state.attribute("join").value()) == "member" &&
+                       last_success(history_on(state, resource)) == LastSuccess::kStart;
+              })
+              .empty();
+}
+
+bool is_obsolete(const cib::Document& document, const ConfiguredResources& configured,
+                 const FailedStop& failure, bool between_transitions) {
+  const pugi::xml_node history = history_on(node_state(document, failure.node), failure.resource);
+  const LastSuccess success = last_success(history);
+  if (success == LastSuccess::kStop || (success == LastSuccess::kStart && between_transitions)) return true;
+  // A deleted resource is still stopped wherever it has a history.
+  const auto has_history = [&](pugi::xml_node state) { return !history_on(state, failure.resource).empty(); };
+  return !configured.has(failure.resource) && document.section("status").find_child(has_history).empty();
+}
+
+cib::Op record_op(cib::Op::Kind kind) {
+  cib::Op op;
+  op.kind = kind;
+  op.user = "hacluster";
+  op.client = kStopFailureClient;
+  return op;
+}
+
+pugi::xml_node find_or_append(pugi::xml_node parent, const char* name, const std::string& id) {
+  pugi::xml_node child = parent.find_child_by_attribute(name, "id", id.c_str());
+  if (!child.empty()) return child;
+  child = parent.append_child(name);
+  child.append_attribute("id") = id.c_str();
+  return child;
+}
+
+std::optional<cib::Op> write_records(const cib::Document& document,
+                                     const std::vector<StopFailureRecord>& records) {
+  if (records.empty()) return {};
+  pugi::xml_document change;
+  const pugi::xml_node nodes = change.append_child("nodes");
+  for (const StopFailureRecord& record : records) {
+    const pugi::xml_node entry = node_entry(document, record.failure.node);
+    const std::string id = entry.attribute("id").value();
+    const std::string name = record.attribute_name();
+    const pugi::xml_node known = find_pair(entry, name);
+    const std::string set_id = known.empty() ? "nodes-" + id : known.parent().attribute("id").value();
+    const std::string pair_id = known.empty() ? set_id + "-" + id_part(name) : known.attribute("id").value();
+    pugi::xml_node pair = find_or_append(find_or_append(nodes, "node", id), "instance_attributes", set_id)
+                              .append_child("nvpair");
+    pair.append_attribute("id") = pair_id.c_str();
+    pair.append_attribute("name") = name.c_str();
+    pair.append_attribute("value") = record.attribute_value().c_str();
+  }
+  cib::Op op = record_op(cib::Op::Kind::kModify);
+  op.section = "nodes";
+  op.allow_create = true;
+  op.xml = cib::to_xml(nodes);
+  return op;
+}
+
+// As many as one XPath has room for; the next revision takes the rest.
+cib::Op delete_records(const cib::Document& document, const std::vector<StopFailureRecord>& records) {
+  cib::Op op = record_op(cib::Op::Kind::kDeleteAll);
+  for (const StopFailureRecord& record : records) {
+    if (op.xpath.size() > cib::kMaxPath / 2) break;
+    const pugi::xml_node pair = find_pair(node_entry(document, record.failure.node), record.attribute_name());
+    op.xpath += fmt::format("{}/cib/configuration/nodes/node/instance_attributes/nvpair[@id='{}']",
+                            op.xpath.empty() ? "" : " | ", pair.attribute("id").value());
+  }
+  return op;
+}
+
+}  // namespace
+
+std::optional<cib::Op> record_failed_stops(const cib::Document& document,
+                                           const std::vector<std::string>& targets) {
+  std::vector<StopFailureRecord> all = pengine::stop_failure_records(document);
+  std::vector<StopFailureRecord> added;
+  for (const std::string& target : targets) {
+    if (node_entry(document, target).empty()) continue;
+    for (const FailedStop& failure : pengine::failed_stops(node_state(document, target))) {
+      if (std::ranges::count(all, failure, &StopFailureRecord::failure) > 0 ||
+          pengine::forbidding_record(all, failure))
+        continue;
+      added.push_back({failure, runs_on_a_member(document, failure.resource)});
+      all.push_back(added.back());
+    }
+  }
+  return write_records(document, added);
+}
+
+std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions) {
+  const std::vector<StopFailureRecord> records = pengine::stop_failure_records(document);
+  if (records.empty()) return {};
+  const ConfiguredResources configured(document.section("resources"));
+  std::vector<StopFailureRecord> obsolete;
+  std::vector<StopFailureRecord> recovered;
+  for (const StopFailureRecord& record : records) {
+    if (is_obsolete(document, configured, record.failure, between_transitions))
+      obsolete.push_back(record);
+    else if (between_transitions && !record.recovered && runs_on_a_member(document, record.failure.resource))
+      recovered.push_back({record.failure, true});
+  }
+  if (!obsolete.empty()) return delete_records(document, obsolete);
+  return write_records(document, recovered);
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,28 @@
+// The changes that keep the stop failure records (pengine/analysis/stop_failures.h) up to date. Pure: CIB in,
+// one ordinary CIB operation out, which daemons of every version apply alike.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cib/document.h"
+#include "cib/ops.h"
+
+namespace systole::controller {
+
+inline constexpr const char* kStopFailureClient = "crmd-stop-failure";  // cib::Op::client of these changes.
+
+// Records the failed stops on `targets`, the nodes that a transition graph would fence. Where one resource
+// failed on several of them and runs nowhere, only the first gets a record, which then protects the others.
+// Nothing if there is nothing new to record.
+std::optional<cib::Op> record_failed_stops(const cib::Document& document,
+                                           const std::vector<std::string>& targets);
+
+// Deletes the records of resources that have since stopped or started successfully on the record's node, and
+// of resources that no longer exist. Failing that, marks those that run on another node as recovered. A start
+// counts only if nothing has failed after it, and only `between_transitions`, when its first monitor has run.
+// Nothing if all records are up to date.
+std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions);
+
+}  // namespace systole::controller

@@ -1,0 +1,196 @@
+// Stop failure records: what the DC writes, and what the scheduler makes of it.
+#include "controller/dc/stop_failure_changes.h"
+
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "controller/results.h"
+#include "pengine/analysis/stop_failures.h"
+#include "pengine/scheduler.h"
+
+namespace systole::controller {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class StopFailures : public testing::Test {
+ protected:
+  static std::string web(const std::string& inside = "") {
+    return R"(<primitive id="web" class="ocf" provider="pacemaker" type="Dummy">)" + inside + "</primitive>";
+  }
+  void SetUp() override {
+    auto parsed = cib::Document::parse(
+        R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">)"
+        R"(<configuration><crm_config/><nodes><node id="1" uname="n1"/><node id="2" uname="n2"/>)"
+        R"(<node id="3" uname="n3"/></nodes><resources/><constraints/></configuration><status/></cib>)");
+    ASSERT_TRUE(parsed);
+    document_ = std::move(*parsed);
+    configure(web());
+    for (const int node : {1, 2, 3}) boot(node);
+  }
+  void configure(const std::string& resources) {
+    const std::string xml = R"(<primitive id="fencing" class="stonith" type="fence_test"/>)" + resources;
+    document_.section("resources").remove_children();
+    document_.section("resources").append_buffer(xml.data(), xml.size());
+  }
+  pugi::xml_node state(int node) {
+    return document_.section("status").find_child_by_attribute("id", std::to_string(node).c_str());
+  }
+  void boot(int node) {
+    const std::string xml = fmt::format(R"(<node_state id="{0}" uname="n{0}" in_ccm="true" crmd="online" )"
+                                        R"(join="member" expected="member" incarnation="{1}"/>)",
+                                        node, ++counter_);
+    document_.section("status").remove_child(state(node));
+    document_.section("status").append_buffer(xml.data(), xml.size());
+  }
+  void ran(int node, const std::string& task, int rc, const std::string& resource = "web",
+           int interval_ms = 0) {
+    Recorded op;
+    op.resource = resource;
+    op.kind = {"ocf", "pacemaker", "Dummy"};
+    op.task = task;
+    op.interval_ms = interval_ms;
+    op.transition_key = to_string(TransitionKey{1, 1, task == "monitor" && interval_ms == 0 ? 7 : 0, "x"});
+    op.call_id = ++counter_;
+    op.rc = rc;
+    op.status = 0;
+    op.changed = 1000;
+    append_history(state(node), std::to_string(node), resource, op.kind, history_entries(op));
+  }
+  void apply(const std::optional<cib::Op>& op) {
+    if (!op) return;
+    const auto applied = cib::apply(document_, *op);
+    ASSERT_TRUE(applied) << applied.error().message;
+    EXPECT_TRUE(applied->changed_configuration);
+  }
+  pengine::Plan plan() const { return pengine::schedule(document_, {.now = kNow}); }
+  // Whom the DC fences, after it has written the records.
+  std::vector<std::string> fenced() {
+    apply(record_failed_stops(document_, plan().fence));
+    EXPECT_FALSE(record_failed_stops(document_, plan().fence));
+    return plan().fence;
+  }
+  void fence_for_failed_stop(int node) {
+    ran(node, "stop", 1);
+    ASSERT_THAT(fenced(), ElementsAre(fmt::format("n{}", node)));
+    boot(node);
+  }
+  void revise(bool between_transitions = true) {
+    apply(revise_stop_failure_records(document_, between_transitions));
+  }
+  std::size_t records() const { return pengine::stop_failure_records(document_).size(); }
+  std::vector<pengine::BlockedStop> blocked() const { return pengine::blocked_stops(document_, kNow); }
+  bool starts_web() const {
+    return std::ranges::count(plan().graph.actions, "web_start_0", &pengine::Action::key) > 0;
+  }
+
+  static constexpr WallTime kNow{Seconds(5000)};
+  cib::Document document_ = cib::Document::empty();
+  int counter_ = 0;
+};
+
+TEST_F(StopFailures, TheSecondFailureOnANodeBlocksAndDoesNotExpire) {
+  configure(
+      web(R"(<meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="2h"/></meta_attributes>)"));
+  fence_for_failed_stop(2);
+  EXPECT_TRUE(starts_web());
+  ran(2, "monitor", 7);
+  revise();
+  configure(
+      web(R"(<meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="1s"/></meta_attributes>)"));
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), IsEmpty());
+  EXPECT_FALSE(starts_web());
+  ASSERT_EQ(blocked().size(), 1U);
+  EXPECT_THAT(blocked()[0].cause, HasSubstr("failed to stop again after n2 was fenced"));
+  EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
+}
+
+TEST_F(StopFailures, OfSeveralNodesOnlyOneIsFenced) {
+  for (const int node : {1, 2, 3}) ran(node, "stop", 1);
+  EXPECT_EQ(plan().fence.size(), 3U);
+  EXPECT_EQ(fenced().size(), 1U);
+  EXPECT_EQ(blocked().size(), 2U);
+}
+
+TEST_F(StopFailures, InstancesOfAUniqueCloneShareTheLimit) {
+  configure(R"(<clone id="c"><meta_attributes id="m"><nvpair id="u" name="globally-unique" value="true"/>)"
+            "</meta_attributes>" +
+            web() + "</clone>");
+  for (const int node : {1, 2, 3}) ran(node, "stop", 1, fmt::format("web:{}", node - 1));
+  EXPECT_EQ(fenced().size(), 1U);
+  EXPECT_EQ(blocked().size(), 2U);
+}
+
+TEST_F(StopFailures, ACloneThatRunsElsewhereHasEachFailedNodeFencedOnce) {
+  configure(R"(<clone id="c">)" + web() + "</clone>");
+  ran(1, "start", 0);
+  for (const int node : {2, 3}) ran(node, "stop", 1);
+  EXPECT_EQ(fenced().size(), 2U);
+  boot(2);
+  boot(3);
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), IsEmpty());
+  EXPECT_EQ(blocked().size(), 1U);
+}
+
+TEST_F(StopFailures, AfterARecoveryElsewhereTheNextNodeIsFencedAndTheFirstIsNot) {
+  fence_for_failed_stop(2);
+  ran(3, "start", 0);
+  revise();
+  fence_for_failed_stop(3);
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), IsEmpty());
+}
+
+TEST_F(StopFailures, ASuccessfulStopDeletesTheRecordAtOnceAndAStartAfterItsTransition) {
+  fence_for_failed_stop(2);
+  ran(2, "stop", 0);
+  revise(false);
+  EXPECT_EQ(records(), 0U);
+  fence_for_failed_stop(2);
+  ran(2, "start", 0);
+  revise(false);
+  EXPECT_EQ(records(), 1U);
+  revise();
+  EXPECT_EQ(records(), 0U);
+}
+
+TEST_F(StopFailures, NeitherAProbeNorAStartWhoseMonitorFailsIsASuccess) {
+  fence_for_failed_stop(2);
+  ran(2, "monitor", 0);
+  EXPECT_FALSE(revise_stop_failure_records(document_, true));
+  ran(2, "start", 0);
+  ran(2, "monitor", 1, "web", 10000);
+  EXPECT_FALSE(revise_stop_failure_records(document_, true));
+}
+
+TEST_F(StopFailures, TheRecordOfADeletedResourceStaysAsLongAsItsHistory) {
+  fence_for_failed_stop(2);
+  ran(2, "stop", 1);
+  configure("");
+  revise();
+  EXPECT_THAT(fenced(), IsEmpty());
+  EXPECT_EQ(blocked().size(), 1U);
+  state(2).remove_child("lrm");
+  revise();
+  EXPECT_EQ(records(), 0U);
+}
+
+TEST_F(StopFailures, OtherReasonsStillFenceAndOnFailIgnoreStillIgnores) {
+  fence_for_failed_stop(2);
+  ran(2, "stop", 1);
+  state(2).attribute("in_ccm") = "false";
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  EXPECT_THAT(blocked(), IsEmpty());
+  state(2).attribute("in_ccm") = "true";
+  configure(web(R"(<operations><op id="s" name="stop" interval="0" on-fail="ignore"/></operations>)"));
+  EXPECT_THAT(fenced(), IsEmpty());
+  EXPECT_THAT(blocked(), IsEmpty());
+}
+
+}  // namespace
+}  // namespace systole::controller

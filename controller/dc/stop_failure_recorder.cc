@@ -1,0 +1,78 @@
+#include "controller/dc/stop_failure_recorder.h"
+
+#include <algorithm>
+
+#include "controller/dc/stop_failure_changes.h"
+#include "controller/properties.h"
+#include "pengine/analysis/stop_failures.h"
+
+namespace systole::controller {
+namespace {
+
+// The DC comes last: where only one node is fenced, the cluster keeps its DC.
+std::vector<std::string> fencing_targets(const cib::Document& document, const pengine::Plan& plan) {
+  std::vector<std::string> targets;
+  for (const pengine::Decision& decision : plan.decisions)
+    if (decision.action == "Fence" && decision.fence_action != "on") targets.push_back(decision.from);
+  const std::string_view dc = document.root().attribute("dc-uuid").value();
+  std::stable_partition(targets.begin(), targets.end(), [&](const std::string& name) {
+    return node_state(document, name).attribute("id").value() != dc;
+  });
+  return targets;
+}
+
+}  // namespace
+
+StopFailureRecorder::StopFailureRecorder(Logger log, const cib::Replica& replica, Effects effects)
+    : log_(std::move(log)), replica_(replica), effects_(std::move(effects)) {}
+
+bool StopFailureRecorder::admit(const pengine::Plan& plan, WallTime now) {
+  const cib::Document& document = replica_.document();
+  if (writing() || write(record_failed_stops(document, fencing_targets(document, plan)))) return false;
+  tried_.clear();
+  log_blocked(now);
+  return true;
+}
+
+void StopFailureRecorder::revise(bool between_transitions) {
+  if (!writing()) write(revise_stop_failure_records(replica_.document(), between_transitions));
+}
+
+void StopFailureRecorder::on_change(const cib::Change& change) {
+  if (writing() && change.op != nullptr && change.op->client == kStopFailureClient) written();
+}
+
+void StopFailureRecorder::reset() {
+  writing_.reset();
+  tried_.clear();
+}
+
+bool StopFailureRecorder::write(std::optional<cib::Op> op) {
+  if (!op || !tried_.insert(op->xml + op->xpath).second) return false;
+  writing_ = std::make_shared<bool>();
+  // The answer comes before on_change() only if the change was refused or changed nothing.
+  effects_.submit(std::move(*op),
+                  [this, awaited = std::weak_ptr(writing_)](const Result<cib::Applied>& applied) {
+                    if (awaited.expired()) return;
+                    if (!applied)
+                      log_.error("Could not update the stop failure records: {}", applied.error().message);
+                    written();
+                  });
+  return true;
+}
+
+void StopFailureRecorder::written() {
+  writing_.reset();
+  effects_.resume();
+}
+
+void StopFailureRecorder::log_blocked(WallTime now) {
+  std::set<std::string> causes;
+  for (const pengine::BlockedStop& blocked : pengine::blocked_stops(replica_.document(), LocalTime(now))) {
+    if (!logged_.contains(blocked.cause)) log_.error("{}. {}", blocked.cause, blocked.remedy);
+    causes.insert(blocked.cause);
+  }
+  logged_ = std::move(causes);
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,156 @@
+#!/usr/bin/env python3
+"""A resource that cannot be run gets nobody fenced; one that cannot be stopped gets one node fenced, once.
+
+Real daemons in network namespaces, with a fencing device that really cuts their power.
+"""
+import os
+
+from harness import FENCING, Cluster, expect, files, main, wait_for
+
+PATIENCE = 60
+AGENT = """#!/bin/sh
+# An init script whose status and stop fail until /run/lab/repaired exists.
+[ -e /run/lab/repaired ] || { [ "$1" = status ] && exit 4; exit 1; }
+case $1 in
+start) touch /run/stubborn ;;
+stop) rm -f /run/stubborn ;;
+status) [ -e /run/stubborn ] || exit 3 ;;
+esac
+"""
+
+
+def fencings(lab):
+    return [event["node"] for event in lab.events() if event["what"] == "off"]
+
+
+def probed(lab, resource):
+    states = lab.exec("n1", "cibadmin", "-Q", "-o", "status").stdout.split("<node_state ")[1:]
+    return len(states) == len(lab.names) and all(f'<lrm_resource id="{resource}' in state for state in states)
+
+
+def start_cluster(lab):
+    cluster = Cluster(lab)
+    cluster.wait_online(*lab.names, seconds=PATIENCE)
+    cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)), "primitive bystander ocf:pacemaker:Dummy",
+                 "location bystander-on-n1 bystander inf: n1")
+    cluster.wait_running("bystander", "n1", seconds=PATIENCE)
+    return cluster
+
+
+def expect_bystander_undisturbed(lab, cluster):
+    expect(cluster.view("n1").running_on("bystander") == ["n1"], cluster.text("n1"))
+    expect("Stop       bystander" not in lab.log("n1"), "bystander was stopped")
+
+
+def pairs(element, owner, **values):
+    inside = "".join(f'<nvpair id="{owner}-{name}" name="{name.replace("__", "-")}" value="{value}"/>'
+                     for name, value in values.items())
+    return f'<{element} id="{owner}-{element}">{inside}</{element}>'
+
+
+def primitive(name, agent, inside=""):
+    kind, *provider, agent_type = agent.split(":")
+    provided = f' provider="{provider[0]}"' if provider else ""
+    return f'<primitive id="{name}" class="{kind}"{provided} type="{agent_type}">{inside}</primitive>'
+
+
+def address_clone(name, **parameters):
+    meta = pairs("meta_attributes", f"{name}-clone", globally__unique="true", clone__max=3)
+    address = primitive(name, "ocf:systole:IPaddr2", pairs("instance_attributes", name, **parameters))
+    return f'<clone id="{name}-clone">{meta}{address}</clone>'
+
+
+def resources_that_cannot_run(suite):
+    unrunnable = {
+        "unit": primitive("unit", "systemd:no-such-unit"),
+        "job": primitive("job", "upstart:cron"),
+        "check": primitive("check", "nagios:check_tcp"),
+        "shared": address_clone("shared", ip="10.77.0.120"),
+        "no-address": primitive("no-address", "ocf:systole:IPaddr2"),
+    }
+    with suite.laboratory(3) as lab:
+        cluster = start_cluster(lab)
+
+        def create(xml, check=True):
+            return lab.exec("n1", "cibadmin", "--create", "--force", "-o", "resources", "--xml-pipe", input=xml, check=check)
+
+        with suite.step("a parameter that is too long for an agent's environment is refused"):
+            huge = primitive("huge", "ocf:pacemaker:Dummy", pairs("instance_attributes", "huge", fake="x" * 140000))
+            answer = create(huge, check=False)
+            expect(answer.returncode != 0 and "cannot be passed to the agent" in answer.stderr, answer.stderr)
+        for name, xml in unrunnable.items():
+            with suite.step(f"the resource {name} stays stopped, and nobody is fenced"):
+                create(xml)
+                wait_for(lambda name=name: probed(lab, name), PATIENCE, f"{name} probed on all nodes")
+                cluster.idle("n1", PATIENCE)
+                expect(fencings(lab) == [], f"fenced: {fencings(lab)}")
+                expect("FAILED" not in cluster.text("n1") and f"* {name}\t" not in cluster.text("n1"), cluster.text("n1"))
+        with suite.step("with unique_clone_address each instance of a unique clone has its own address"):
+            create(address_clone("own", ip="10.77.0.130", unique_clone_address="true"))
+            addresses = [f"10.77.0.{last}" for last in (130, 131, 132)]
+            wait_for(lambda: all(len(cluster.holders(a)) == 1 for a in addresses), PATIENCE, "three addresses",
+                     last=lambda: cluster.text("n1"))
+        with suite.step("deleting that clone while it runs removes all of its addresses"):
+            lab.exec("n1", "cibadmin", "--delete", "--xml-text", '<clone id="own-clone"/>', check=True)
+            wait_for(lambda: not any(cluster.holders(a) for a in addresses), PATIENCE, "no address left",
+                     last=lambda: cluster.text("n1"))
+        with suite.step("the unrelated resource has run all along"):
+            expect_bystander_undisturbed(lab, cluster)
+            expect(fencings(lab) == [], f"fenced: {fencings(lab)}")
+
+
+def resource_that_cannot_stop(suite):
+    def wait_blocked(node):
+        wait_for(lambda: f"Resource stubborn is blocked on {node}" in cluster.text("n1"), PATIENCE,
+                 f"stubborn blocked on {node}", last=lambda: cluster.text("n1"))
+        wait_for(lambda: fencings(lab), PATIENCE, "a fencing")
+        cluster.wait_online("n1", "n2", seconds=PATIENCE)
+        cluster.idle("n1", PATIENCE)
+        expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
+
+    with suite.laboratory(2, two_node=True) as lab:
+        for node in lab.names:
+            lab.write(node, "/etc/init.d/stubborn", AGENT, 0o755)
+        cluster = start_cluster(lab)
+        with suite.step("probe and stop fail on both nodes: one is fenced, once, and the resource is blocked"):
+            cluster.load("n1", "primitive stubborn lsb:stubborn")
+            wait_blocked("n1")
+            expect_bystander_undisturbed(lab, cluster)
+        with suite.step("after a power loss of both nodes it is blocked again, without fencing"):
+            for node in lab.names:
+                lab.kill(node)
+            for node in lab.names:
+                lab.start(node)
+            wait_blocked("n2")
+        with suite.step("status, health and the log say why, and how to go on"):
+            health = cluster.crm("n2", "cluster", "health", check=False)
+            expect(health.returncode != 0, health.stdout)
+            for text in (cluster.crm("n2", "status").stdout, health.stdout, lab.log("n1")):
+                expect("failed to stop again after n2 was fenced" in text, text)
+                expect("crm resource cleanup stubborn" in text, text)
+        with suite.step("a cleanup without a repair fences nobody"):
+            cluster.crm("n2", "resource", "cleanup", "stubborn")
+            wait_blocked("n2")
+        with suite.step("after a repair and a cleanup the resource runs"):
+            files.write(lab.shared("repaired"), "")
+            cluster.crm("n2", "resource", "cleanup", "stubborn")
+            cluster.wait_running("stubborn", "n2", seconds=PATIENCE)
+            wait_for(lambda: "stop-failure-stubborn" not in cluster.crm("n1", "configure", "show").stdout, PATIENCE,
+                     "no record left")
+            expect("Blocked" not in cluster.text("n1"), cluster.text("n1"))
+        with suite.step("a new stop failure after that success fences again"):
+            os.unlink(lab.shared("repaired"))
+            cluster.crm("n1", "resource", "stop", "stubborn")
+            wait_for(lambda: "again after n2 was fenced" in cluster.text("n1"), PATIENCE, "stubborn blocked on n2",
+                     last=lambda: cluster.text("n1"))
+            expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
+        with suite.step("deleting the resource and a cleanup leave nothing of it behind"):
+            cluster.crm("n1", "-F", "configure", "delete", "stubborn")
+            cluster.crm("n1", "resource", "cleanup", "stubborn")
+            wait_for(lambda: "stubborn" not in lab.exec("n1", "cibadmin", "-Q").stdout, PATIENCE, "stubborn gone from the CIB",
+                     last=lambda: cluster.text("n1"))
+            expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
+
+
+if __name__ == "__main__":
+    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop)
