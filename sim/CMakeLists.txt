@@ -14,7 +14,7 @@ fuzzer(internal_fuzz SOURCES internal_fuzz.cc USES sim_ring sim_world membership
 
 if(TARGET pengine)
   component(sim_cluster
-    SOURCES admin.cc admin_ring.cc arbitrator.cc bundles.cc campaign.cc check_cib.cc check_device.cc check_elections.cc check_failover.cc check_fencing.cc check_keys.cc check_orders.cc check_places.cc
+    SOURCES admin.cc admin_ring.cc arbitrator.cc broken_resources.cc bundles.cc campaign.cc check_cib.cc check_device.cc check_elections.cc check_failover.cc check_fencing.cc check_keys.cc check_orders.cc check_places.cc
             check_requests.cc check_rest.cc check_ring.cc check_services.cc checkers.cc cluster.cc cluster_world.cc fault_kinds.cc
             faults.cc jobs.cc programs.cc quorum_device.cc rare_ties.cc ring_files.cc run_seed.cc scenarios.cc shared_disk.cc shrink.cc
             sim_journal.cc stream.cc workload.cc

@@ -80,6 +80,9 @@ constexpr CheckerName kNames[] = {
     {"L12 failover",
      "what nothing keeps from running runs: at rest, and in each part with quorum two minutes after the last "
      "trouble, whoever stays dead; and its DC plans anew as often as cluster-recheck-interval says"},
+    {"L13 no fencing loop",
+     "no node is fenced three times for failed stops of a resource, with no successful action of it there in "
+     "between"},
     {"D determinism", "one seed gives one story (--twice)"},
 };
 
@@ -150,6 +153,7 @@ Checkers::Checkers(Cluster& cluster, const Workload& workload) : bench_{cluster,
   checkers_.push_back(check_documents(bench_));
   checkers_.push_back(check_failover(bench_));
   checkers_.push_back(check_fencing(bench_));
+  checkers_.push_back(check_fencing_loops(bench_));
   checkers_.push_back(check_requests(bench_));
   checkers_.push_back(check_orders(bench_));
   checkers_.push_back(check_places(bench_));

@@ -74,8 +74,11 @@ class ClusterWorld {
 
   World& world() { return world_; }
   AgentFaults agents;
-  std::map<std::string, FenceFaults> devices;          // By program: fence_sim, fence_sim2.
-  bool two_feeds = false;                              // A host has power while one of two devices gives it.
+  // By resource: the exit code of every monitor of an agent whose start and stop always fail.
+  std::map<std::string, int> broken_agents;
+  std::map<std::string, int> exec_errors;      // By resource: errno with which its agent cannot be executed.
+  std::map<std::string, FenceFaults> devices;  // By program: fence_sim, fence_sim2.
+  bool two_feeds = false;                      // A host has power while one of two devices gives it.
   std::map<std::string, HeuristicsFaults> heuristics;  // Of a quorum device, by node where they are not good.
   Duration heuristics_take = Milliseconds(20);         // At the longest, where they are.
 

@@ -62,6 +62,12 @@ constexpr FaultKind kKinds[] = {
      &Injector::minority},
     {"mended", 0, "disks, agents, fencing devices and the network's datagrams are all right again; cuts stay",
      &Injector::mended},
+    {"stops-fail", 0, "most stops fail, and some starts and monitors", &Injector::stops_fail},
+    {"broken-class", 0, "a resource of a class that cannot be run is added", &Injector::broken_class},
+    {"broken-exec", 0, "a resource is added whose agent cannot be executed", &Injector::broken_exec},
+    {"broken-stop", 0,
+     "a resource is added whose start and stop, and perhaps its probe, fail for 2 to 3 minutes",
+     &Injector::broken_stop},
     {"clock-jump", 2, "a wall clock jumps by up to an hour", &Injector::clock_jumps},
     {"shutdown", 3, "a node is stopped in good order and started again", &Injector::shutdown},
     {"rolling-restart", 1, "all nodes are stopped and started in turn", &Injector::rolling_restart},
@@ -168,6 +174,13 @@ void draw_newcomer(SeededRandom& random, Workload& w, unsigned nodes) {
   if (w.newcomer) w.cib.erase(w.cib.find(plain(nodes)), plain(nodes).size());
 }
 
+// From a random stream of its own, so that it changes no other fault of the seed.
+void draw_broken_resource(SeededRandom& random, Workload& w) {
+  const char* kind = random.chance(0.5) ? "broken-stop" : random.chance(0.5) ? "broken-class" : "broken-exec";
+  w.faults.push_back({kind, random.between({}, w.faults_end), random.next()});
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
 Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   Workload w = draw_cluster(seed, 0, drop);
   // What happens to fewer nodes is what happened to all of them.
@@ -187,6 +200,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   SeededRandom growth(seed ^ 0x67726f777468ULL);
   if (w.device_votes == 0 && w.nodes >= 4 && w.nodes <= 9 && growth.chance(hunted ? 0.5 : 0.1))
     draw_newcomer(growth, w, nodes);
+  SeededRandom broken(seed ^ 0x62726f6b656eULL);
+  if (broken.chance(0.1)) draw_broken_resource(broken, w);
   SeededRandom versions(seed ^ 0x76657273696f6eULL);
   if (versions.chance(0.25)) w.older = versions.next();
   w.nodes = nodes;

@@ -37,6 +37,7 @@ Injector::Injector(Cluster& cluster, const Workload& workload, Administration ad
 }
 
 void Injector::schedule() {
+  clean_up_blocked();
   for (const Fault& fault : workload_.faults) {
     if (fault.kind == "attack") record();
   }
@@ -469,6 +470,7 @@ void Injector::calm() {
   next_fencing_ = nullptr;
   next_reading_ = nullptr;
   cluster_.real().agents = {};
+  cluster_.real().broken_agents.clear();
   cluster_.real().devices.clear();
   if (cluster_.device() != nullptr) device_good(*cluster_.machines()[0], world_.random());
   for (const auto& m : cluster_.machines()) {

@@ -76,6 +76,10 @@ class Injector : public Cluster::Observer {
   void agents_hang(Cluster::Machine&, SeededRandom&);
   void agents_lie(Cluster::Machine&, SeededRandom&);
   void agents_good(Cluster::Machine&, SeededRandom&);
+  void stops_fail(Cluster::Machine&, SeededRandom&);
+  void broken_class(Cluster::Machine&, SeededRandom&);
+  void broken_exec(Cluster::Machine&, SeededRandom&);
+  void broken_stop(Cluster::Machine&, SeededRandom&);
   void service_dies(Cluster::Machine&, SeededRandom&);
   void fencing_bad(Cluster::Machine&, SeededRandom&);
   void fencing_lies(Cluster::Machine&, SeededRandom&);
@@ -143,6 +147,8 @@ class Injector : public Cluster::Observer {
       administration_.answered(what);
     };
   }
+  std::string add_broken(Cluster::Machine& m, const std::string& agent);  // Returns the resource's id.
+  void clean_up_blocked();
   void copy_keys();
   void copy_conf(const Cluster::Machine* forgotten);
   void finish_adding();
@@ -153,7 +159,7 @@ class Injector : public Cluster::Observer {
   World& world_;
   const Workload& workload_;
   Administration administration_;
-  unsigned marks_ = 0;
+  unsigned marks_ = 0, broken_ = 0;
   std::vector<std::string> standing_marks_;
   std::multiset<std::pair<NodeId, std::string>> questions_;  // Who was asked what.
   RingFiles::Conf conf_;                                     // The newest corosync.conf.

@@ -49,6 +49,8 @@ constexpr Mutation kMutations[] = {
     {"unreadable-is-off", "a node whose device cannot be read counts as off", Arena::kCluster, ""},
     {"no-tie-break", "two nodes that lose each other shoot at once", Arena::kCluster, "death-match"},
     {"no-storm-brake", "a minority shoots whom it wants", Arena::kCluster, ""},
+    {"no-stop-failure-limit", "every failed stop gets its node fenced, however often that was done before",
+     Arena::kCluster, "broken-resources"},
     {"token-reused", "activation tokens begin anew with each DC", Arena::kCluster, ""},
     {"stale-view-accepted", "actions of an earlier view are carried out", Arena::kCluster, ""},
     {"old-dc-acts", "who was DC in the last view goes on as one", Arena::kCluster, ""},

@@ -176,7 +176,11 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
   }
   const Duration time = between(faults.least, faults.most);
   if (action == "meta-data") return exit_after(id, time, kOk, std::string(kAgentMetadata));
+  if (const auto error = world_.exec_errors.find(resource); error != world_.exec_errors.end())
+    return finish_after(id, time, {.end = ProcessResult::End::kFailedToStart, .code = error->second});
   began(id, {Kind::kAgentRuns, node_, resource, action, node_, token});
+  if (const auto broken = world_.broken_agents.find(resource); broken != world_.broken_agents.end())
+    return exit_after(id, time, action == "monitor" ? broken->second : kFailed);
   if (action == "notify") return exit_after(id, time, kOk);
   if (chance(faults.hangs)) {
     // It hangs before or after its effect, until somebody kills it.

@@ -187,6 +187,25 @@ constexpr Scenario kScenarios[] = {
          add(w, random, "heal", at + Seconds(100));
        }
      }},
+    {{"broken-resources",
+      "resources are added that cannot be run or never stop: no node is fenced in a loop"},
+     2,
+     5,
+     [](SeededRandom& random, Workload& w) {
+       for (const char* kind : {"broken-class", "broken-exec", "broken-stop"})
+         add(w, random, kind, kUp + random.between({}, Seconds(10)));
+       add(w, random, random.chance(0.5) ? "crash-host" : "blackout", kUp + Seconds(100));
+     }},
+    {{"failing-stops",
+      "most stops fail for a while: what is blocked is not started elsewhere, and recovers after a cleanup"},
+     2,
+     5,
+     [](SeededRandom& random, Workload& w) {
+       add(w, random, "stops-fail", kUp);
+       for (int i = 1; i <= 3; ++i)
+         add(w, random, random.chance(0.5) ? "admin-standby" : "admin-move", kUp + Seconds(20 * i));
+       add(w, random, "agents-good", kUp + Seconds(90));
+     }},
     {{"cold-start", "all hosts lose power at once, several times, some while they still start"},
      2,
      8,

@@ -1,0 +1,68 @@
+// L13: a node is not fenced again and again for the same stop failure.
+#include <algorithm>
+
+#include "sim/checkers.h"
+
+namespace systole::sim {
+namespace {
+
+class FencingLoops : public Checker {
+ public:
+  using Checker::Checker;
+
+  void on_boot(Cluster::Machine& m) override {
+    nodes_[m.name].failed.clear();
+    nodes_[m.name].counted = false;
+  }
+  void happened(const ClusterWorld::Event& event) override {
+    using Kind = ClusterWorld::Event::Kind;
+    if (event.kind == Kind::kAgentEnds) agent_ended(event);
+    if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") fenced(event);
+  }
+
+ private:
+  // One more than the daemons aim at: their record can be lost with disks that fail.
+  static constexpr unsigned kMostFencings = 2;
+
+  struct NodeHistory {
+    std::set<std::string> failed;              // Resources that failed to stop in this incarnation.
+    bool counted = false;                      // This incarnation's fencing.
+    std::map<std::string, unsigned> fencings;  // By resource, since its last successful action here.
+  };
+
+  void agent_ended(const ClusterWorld::Event& event) {
+    NodeHistory& node = nodes_[event.node];
+    if (event.action == "stop" && event.code != 0) node.failed.insert(event.resource);
+    if (event.code == 0 && event.action != "monitor" && event.action != "notify")
+      node.fencings.erase(event.resource);
+  }
+
+  // A node that is lost, or whose ticket is revoked, has another reason. What a partition without quorum has
+  // recorded may be dropped when it rejoins.
+  bool is_for_failed_stop(const ClusterWorld::Event& event) {
+    const Cluster::Machine& by = bench_.cluster.machine(event.by);
+    if (!by.member() || !by.quorum.quorate) return false;
+    if (bench_.workload.ticket_loss == "fence" && !ticket_granted(by.node->cib().document())) return false;
+    return std::ranges::count(by.view.members, bench_.cluster.machine(event.node).life) > 0;
+  }
+
+  void fenced(const ClusterWorld::Event& event) {
+    NodeHistory& node = nodes_[event.node];
+    if (node.failed.empty() || node.counted || !is_for_failed_stop(event)) return;
+    node.counted = true;
+    bool loop = true;
+    for (const std::string& resource : node.failed) loop = ++node.fencings[resource] > kMostFencings && loop;
+    if (!loop) return;
+    bench_.violated("L13 no fencing loop",
+                    fmt::format("{} is fenced {} times in a row because {} fails to stop", event.node,
+                                kMostFencings + 1, fmt::join(node.failed, " and ")));
+  }
+
+  std::map<std::string, NodeHistory> nodes_;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> check_fencing_loops(Bench& bench) { return std::make_unique<FencingLoops>(bench); }
+
+}  // namespace systole::sim
