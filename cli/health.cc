@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cli/cluster_view.h"
+#include "cli/findings/blocked_resources.h"
 #include "cli/findings/dropped_changes.h"
 #include "cli/findings/options.h"
 #include "cli/output.h"
@@ -425,6 +426,8 @@ void Checks::check_fencing() {
                         printable(event->reason)),
             "make its device work, or, if it is certainly off: stonith_admin --confirm " + printable(target));
   }
+  for (const Finding& blocked : blocked_resource_findings(*in_.document, in_.now))
+    wrong(blocked.text, blocked.remedy);
   good(devices.empty() ? "by watchdog"
                        : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));
 }
