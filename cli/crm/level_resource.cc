@@ -177,7 +177,14 @@ bool clean(Shell& shell, const Invocation& call, bool refresh) {
   if (call.args.size() > 1) what.node = call.args[1];
   what.refresh = refresh;
   const Configuration configuration(document->root());
-  if (!what.resource.empty() && !configuration.find_resource(what.resource))
+  // A deleted resource keeps its history until it has stopped, which may never happen.
+  const auto is_history = [&](pugi::xml_node node) {
+    const std::string_view id = node.attribute("id").value();
+    return std::string_view(node.name()) == "lrm_resource" &&
+           (id == what.resource || id.substr(0, id.rfind(':')) == what.resource);
+  };
+  if (!what.resource.empty() && !configuration.find_resource(what.resource) &&
+      !document->section("status").find_node(is_history))
     return shell.error(configuration.missing("resource", what.resource));
   if (!what.node.empty() && !configuration.find_node(what.node))
     return shell.error(fmt::format("node {} does not exist", what.node));
