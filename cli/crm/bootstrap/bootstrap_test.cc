@@ -18,6 +18,7 @@ const std::string kSampleConf = "nodelist {\nnode {\nname: node1\nnodeid: 1\nrin
 void form_cluster(FakeSite& site, int size) {
   for (auto& [name, machine] : site.machines) {
     machine.files[kFakeConf] = kSampleConf;
+    machine.files[kFakeKey + ".next"] = "foreign key";
     machine.state.insert("foreign-journal");
   }
   for (int number = 1; number <= size; ++number)
@@ -33,6 +34,7 @@ void expect_cluster(FakeSite& site, const CommandWords& names) {
     EXPECT_EQ(machine.units[kUnit].enabled, wanted) << name;
     if (!wanted) continue;
     EXPECT_EQ(site.members_with(machine), names);
+    EXPECT_FALSE(machine.files.contains(kFakeKey + ".next"));
     EXPECT_EQ(site.cib_nodes[machine.loaded_key], std::set(names.begin(), names.end()));
     EXPECT_EQ(machine.loaded->text(), site.machines[names.front()].files[kFakeConf]);
     EXPECT_EQ(machine.loaded->text(), machine.files[kFakeConf]);
@@ -213,6 +215,10 @@ TEST_F(BootstrapTest, StopsAndStartsNodes) {
   const std::string key = std::exchange(site.machines["n3"].files[kFakeKey], "old");
   expect_refusal("n1", {"start", "--all"}, "authkey differs between n1 and n3");
   site.machines["n3"].files[kFakeKey] = key;
+  site.machines["n3"].units["corosync.service"].enabled = true;
+  ASSERT_EQ(site.run("n3", {"start"}), "");
+  EXPECT_THAT(site.output, HasSubstr("WARNING: Another cluster stack starts at boot on n3"));
+  EXPECT_THAT(site.output, HasSubstr("n3 has no quorum yet"));
   site.cib.units = {{"web", "nginx", false}};
   site.machines["n2"].units["nginx"].enabled = true;
   for (const char* verb : {"start", "start", "restart", "disable", "enable"})

@@ -61,7 +61,7 @@ Result<void> check_can_start(Machine& machine) {
   return {};
 }
 
-Result<void> check_no_other_stack(Operation& op, Machine& machine) {
+Result<void> check_no_other_stack(Operation& op, Machine& machine, bool is_new) {
   std::vector<std::string> found;
   bool active = false;
   for (const char* name : {"pacemaker.service", "corosync.service", "heartbeat.service"}) {
@@ -76,7 +76,9 @@ Result<void> check_no_other_stack(Operation& op, Machine& machine) {
       "systemctl disable --now {2}",
       active ? "is running" : "starts at boot", machine.name(), fmt::join(found, " "));
   if (active) return fail(Errc::kInvalidConfig, "{}", problem);
-  return op.refuse_unless_forced(problem);
+  if (is_new) return op.refuse_unless_forced(problem);
+  op.warn(problem);
+  return {};
 }
 
 Result<void> check_new_node(Operation& op, Machine& machine) {
@@ -86,7 +88,7 @@ Result<void> check_new_node(Operation& op, Machine& machine) {
                 "The host name \"{}\" cannot be a node name. Set a unique one: hostnamectl set-hostname NAME",
                 cli::printable(name));
   if (auto able = check_can_start(machine); !able) return able;
-  return check_no_other_stack(op, machine);
+  return check_no_other_stack(op, machine, true);
 }
 
 Result<void> check_clocks(Operation& op, Machine& a, Machine& b) {
@@ -124,7 +126,11 @@ Result<void> check_managed_units(Operation& op, Machine& machine, const CibSumma
   std::vector<std::string> problems;
   for (const ManagedUnit& managed : cib.units) {
     const auto unit = machine.host->unit(managed.unit);
-    if (!unit) return fail(unit.error());
+    if (!unit) {
+      problems.push_back(
+          fmt::format("Cannot check the unit of resource {}: {}", managed.resource, unit.error().message));
+      continue;
+    }
     if (!unit->installed)
       op.warn(fmt::format("{} is not installed on {}, so resource {} cannot run there", managed.unit,
                           machine.name(), managed.resource));

@@ -9,8 +9,9 @@ namespace systole::crm::bootstrap {
 
 // The caller is root, systemd runs, and the unit is installed.
 Result<void> check_can_start(Machine& machine);
-// Corosync, Pacemaker and Heartbeat neither run nor start at boot.
-Result<void> check_no_other_stack(Operation& op, Machine& machine);
+// Corosync, Pacemaker and Heartbeat neither run nor start at boot. The latter alone must not keep an existing
+// node down, so it is a warning unless the node `is_new`.
+Result<void> check_no_other_stack(Operation& op, Machine& machine, bool is_new);
 // Both of the above, and the host name can be a node name.
 Result<void> check_new_node(Operation& op, Machine& machine);
 Result<void> check_clocks(Operation& op, Machine& a, Machine& b);

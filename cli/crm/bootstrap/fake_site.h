@@ -64,10 +64,9 @@ class FakeSite final : public Environment {
       for (const auto& [path, content] : machine.files) text += fmt::format("{}: {}\n", path, content);
     }
     for (const auto& [key, nodes] : cib_nodes)
-      if (std::ranges::any_of(machines, [&key = key](const auto& m) {
-            return m.second.loaded && m.second.loaded_key == key;
-          }))
-        text += fmt::format("CIB: {}\n", fmt::join(nodes, " "));
+      for (const auto& [name, machine] : machines)
+        if (machine.loaded && machine.loaded_key == key)
+          text += fmt::format("CIB: {}\n", fmt::join(nodes, " "));
     return text;
   }
 

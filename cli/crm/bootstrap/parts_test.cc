@@ -93,6 +93,11 @@ TEST(BootstrapUnit, AQueuedStartIsActiveAndARestartLoopHasFailed) {
   EXPECT_FALSE(masked.installed || masked.enabled || masked.active || masked.failed);
 }
 
+TEST(BootstrapUnit, AnInitScriptIsEnabledIfATargetWantsIt) {
+  EXPECT_TRUE(parse_unit_state("UnitFileState=generated\nWantedBy=multi-user.target\nRequiredBy=").enabled);
+  EXPECT_FALSE(parse_unit_state("UnitFileState=generated\nWantedBy=\nRequiredBy=").enabled);
+}
+
 TEST(BootstrapState, IsSavedAndRestoredWhole) {
   std::string directory = testing::TempDir() + "state-XXXXXX";
   ASSERT_NE(mkdtemp(directory.data()), nullptr);

@@ -10,6 +10,7 @@ namespace systole::crm::bootstrap {
 namespace {
 
 constexpr Duration kQuorumLimit = Seconds(60);
+constexpr Duration kQuorumGlance = Seconds(3);
 
 struct Targets {
   std::optional<ConfFile> conf;  // Of the local node; empty if no nodes were named.
@@ -36,7 +37,9 @@ Result<Targets> select_targets(Operation& op, const NodeSelection& selection) {
     if (!selection.all && std::ranges::count(selection.nodes, node.name) == 0) continue;
     const auto machine = op.reach(*targets.conf, node);
     if (!machine)
-      return fail(machine.error().code, "{}\nNothing was changed. To leave {} out, name the other nodes.",
+      return fail(machine.error().code,
+                  "{}\nNothing was changed. To leave {} out, name the other nodes; a cluster that starts "
+                  "without it may fence it.",
                   machine.error().message, node.name);
     targets.machines.push_back(*machine);
   }
@@ -64,7 +67,7 @@ Result<void> check_startable(Operation& op, const Targets& targets, Machine& mac
   if (!conf) return fail(conf.error());
   const bool over_corosync = *conf && (*conf)->config().provider == membership::Provider::kCorosync;
   if (over_corosync) return {};
-  if (auto alone = check_no_other_stack(op, machine); !alone) return alone;
+  if (auto alone = check_no_other_stack(op, machine, false); !alone) return alone;
   return targets.conf ? check_same_files(op, *targets.conf, machine) : Result<void>();
 }
 
@@ -93,11 +96,21 @@ Result<void> wait_for_all_nodes(Operation& op, const Targets& targets) {
   return {};
 }
 
+// Some nodes were started. Says so if that is not enough for resources to run.
+Result<void> report_missing_quorum(Operation& op, Machine& machine) {
+  auto quorate = op.wait_for("quorum", kQuorumGlance, [&] {
+    return machine.host->daemon().map([](const DaemonState& daemon) { return daemon.quorate; });
+  });
+  if (quorate || quorate.error().code != Errc::kTimeout) return quorate;
+  op.info(fmt::format("{} has no quorum yet; resources start once enough nodes have joined", machine.name()));
+  return {};
+}
+
 Result<void> start_machines(Operation& op, const Targets& targets, const std::vector<Machine*>& machines) {
   if (auto started = start_together(op, machines); !started) return started;
-  if (targets.whole_cluster()) {
-    if (auto formed = wait_for_all_nodes(op, targets); !formed) return formed;
-  }
+  auto formed = targets.whole_cluster() ? wait_for_all_nodes(op, targets)
+                                        : report_missing_quorum(op, *machines.front());
+  if (!formed) return formed;
   for (Machine* machine : machines) {
     op.info(fmt::format("cluster started on {}", targets.conf ? machine->name() : "this node"));
     // A daemon that has only just started may not serve the CIB yet; the warning is not worth a failure.

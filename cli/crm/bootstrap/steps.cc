@@ -2,6 +2,8 @@
 
 #include <fmt/chrono.h>
 
+#include "membership/key.h"
+
 namespace systole::crm::bootstrap {
 namespace {
 
@@ -120,6 +122,9 @@ Result<void> install_files(Operation& op, Machine& machine, const ConfFile& conf
     if (auto saved = set_state_aside(op, machine, *tag); !saved) return saved;
     op.undo().add(fmt::format("delete the new files in the state directory of {}", machine.name()),
                   [&machine] { return machine.host->discard_state(); });
+    // The daemon would also accept the key of a rotation that the previous cluster did not finish.
+    const FileChange next_key{machine.key_path(conf) + membership::kNextKey, {}, kKeyMode};
+    if (auto done = replace_file(op, machine, next_key, *tag); !done) return done;
   }
   if (auto done = replace_file(op, machine, {machine.key_path(conf), key, kKeyMode}, *tag); !done)
     return done;

@@ -37,7 +37,9 @@ UnitState parse_unit_state(std::string_view properties) {
   const bool job_queued = !has("Job=") && !has("Job=0");
   UnitState unit;
   unit.installed = has("LoadState=loaded");
-  unit.enabled = has("UnitFileState=enabled");
+  // Init scripts and fstab entries have generated units, which start at boot if another unit pulls them in.
+  const bool pulled_in = !has("WantedBy=") || !has("RequiredBy=");
+  unit.enabled = has("UnitFileState=enabled") || (has("UnitFileState=generated") && pulled_in);
   unit.active = job_queued || !(has("ActiveState=inactive") || has("ActiveState=failed"));
   unit.failed = (has("ActiveState=failed") && !job_queued) || has("SubState=auto-restart");
   return unit;
@@ -47,7 +49,8 @@ Result<UnitState> query_unit(const std::string& name) {
   if (!systemd_runs()) return UnitState{};
   return run_systemd_tool(
              "systemctl",
-             {"show", "--all", "--property=LoadState,ActiveState,SubState,UnitFileState,Job", "--", name})
+             {"show", "--all",
+              "--property=LoadState,ActiveState,SubState,UnitFileState,Job,WantedBy,RequiredBy", "--", name})
       .map(parse_unit_state);
 }
 
