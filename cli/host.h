@@ -1,5 +1,5 @@
-// The host as a tool sees it: clock, files, standard streams, other programs. The only file of the tools that
-// calls the operating system; everything else is handed what it needs.
+// The host as a tool sees it: clock, files, standard streams, other programs. Apart from crm/bootstrap/, the
+// only file of the tools that calls the operating system; everything else is handed what it needs.
 #pragma once
 
 #include <optional>

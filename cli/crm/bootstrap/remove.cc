@@ -63,10 +63,11 @@ Result<Machine*> give_up_on(Operation& op, const LiveCluster& cluster, const std
   if (quorum.two_node && !quorum.wait_for_all.value_or(true))
     return fail(why.code, "{}\nWith wait_for_all: 0, {} would have quorum on its own when it comes back.",
                 why.message, name);
-  auto allowed =
-      op.refuse_unless_forced(fmt::format("{0}\n{1} will keep its corosync.conf and key. If it comes back, "
-                                          "run on it: crm cluster remove --force {1}",
-                                          why.message, name));
+  auto allowed = op.refuse_unless_forced(fmt::format(
+      "{0}\n{1} will keep its corosync.conf and key. If it comes back, "
+      "run on it: crm cluster remove --force {1}\n"
+      "Bring removed nodes back one at a time: together they could form a second cluster with quorum.",
+      why.message, name));
   if (!allowed) return fail(allowed.error());
   return nullptr;
 }
