@@ -206,11 +206,11 @@ class FakeHost final : public Host {
     return DaemonState{true,
                        true,
                        site_.quorate(machine_),
-                       machine_.loaded->text() != machine_.files[kFakeConf],
                        config.quorum.two_node ? 1 : static_cast<unsigned>(config.nodes.size() / 2 + 1),
                        static_cast<unsigned>(members.size()),
                        members};
   }
+  Result<bool> conf_differs() override { return machine_.loaded->text() != machine_.files[kFakeConf]; }
   Result<CibSummary> cib() override {
     if (!machine_.loaded) return fail(Errc::kUnavailable, "not running");
     CibSummary summary = site_.cib;

@@ -41,10 +41,9 @@ struct DaemonState {
   bool running = false;  // False: the other members are empty.
   bool synced = false;   // It has the CIB of its partition.
   bool quorate = false;
-  bool conf_differs = false;  // corosync.conf on the disk is not the one in use.
   unsigned threshold = 0, votes = 0;
   std::vector<std::string> members;
-  auto fields() { return std::tie(running, synced, quorate, conf_differs, threshold, votes, members); }
+  auto fields() { return std::tie(running, synced, quorate, threshold, votes, members); }
 };
 
 struct CibNode {
@@ -114,6 +113,7 @@ class Host {
 
   // -- The daemon.
   virtual Result<DaemonState> daemon() = 0;
+  virtual Result<bool> conf_differs() = 0;  // corosync.conf on the disk is not the one in use.
   virtual Result<CibSummary> cib() = 0;
   virtual Result<void> reload() = 0;                              // corosync.conf, on all members.
   virtual Result<void> forget_node(const std::string& name) = 0;  // Deletes a stopped node from the CIB.

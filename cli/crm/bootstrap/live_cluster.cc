@@ -77,15 +77,15 @@ Result<void> include_member(NodelistChange& change, Machine& member, const Machi
         "corosync.conf differs between {} and {}. Copy the right one to all nodes and run: crm cluster "
         "reload",
         contact.name(), member.name());
-  const auto daemon = member.host->daemon();
-  if (!daemon) return fail(daemon.error());
+  const auto unloaded = member.host->conf_differs();
+  if (!unloaded) return fail(unloaded.error());
   const bool edited = before->text() != after->text();
-  if (edited && daemon->conf_differs)
+  if (edited && *unloaded)
     return fail(Errc::kConflict,
                 "corosync.conf on {} has changes that the cluster has not loaded. Revert them, or run: crm "
                 "cluster reload",
                 member.name());
-  change.needed = change.needed || edited || daemon->conf_differs;
+  change.needed = change.needed || edited || *unloaded;
   change.members.push_back(&member);
   return {};
 }

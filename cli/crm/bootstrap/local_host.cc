@@ -106,11 +106,12 @@ class LocalHost final : public Host {
     const auto info = (*session)->info();
     if (!info && info.error().code == Errc::kUnavailable) return DaemonState{};
     if (!info) return named<DaemonState>(fail(info.error()));
-    DaemonState state = daemon_state_of(*info);
-    if (info->shutting_down) return state;
-    const auto files = (*session)->check_files();
-    state.conf_differs = files && files->conf_differs;
-    return state;
+    return daemon_state_of(*info);
+  }
+  Result<bool> conf_differs() override {
+    return named(context_.cluster()
+                     .and_then([](const auto& session) { return session->check_files(); })
+                     .map([](const cli::FilesOnDisk& files) { return files.conf_differs; }));
   }
   Result<CibSummary> cib() override {
     return named(

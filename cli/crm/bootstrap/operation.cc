@@ -5,7 +5,7 @@
 namespace systole::crm::bootstrap {
 namespace {
 
-constexpr Duration kPollInterval = Milliseconds(250);
+constexpr Duration kShortestPoll = Milliseconds(250), kLongestPoll = Seconds(2);
 constexpr Duration kProgressInterval = Seconds(10);
 
 std::int64_t whole_seconds(Duration time) { return to_ms(time) / 1000; }
@@ -131,7 +131,8 @@ Result<void> Operation::wait_for(const std::string& what, Duration limit,
       info(fmt::format("Waiting for {} ({} s)", what, whole_seconds(waited)));
       next_report = waited + kProgressInterval;
     }
-    environment_.sleep(kPollInterval);
+    // A host that is slow to answer is not helped by being asked often.
+    environment_.sleep(std::clamp(waited / 4, kShortestPoll, kLongestPoll));
   }
 }
 

@@ -39,6 +39,7 @@ class RemoteHost final : public Host {
   Result<void> service(ServiceAction action) override { return call<void>("service", action); }
   Result<std::string> service_log() override { return call<std::string>("service_log"); }
   Result<DaemonState> daemon() override { return call<DaemonState>("daemon"); }
+  Result<bool> conf_differs() override { return call<bool>("conf_differs"); }
   Result<CibSummary> cib() override { return call<CibSummary>("cib"); }
   Result<void> reload() override { return call<void>("reload"); }
   Result<void> forget_node(const std::string& name) override { return call<void>("forget_node", name); }
@@ -127,6 +128,7 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "service") return run_method(host, &Host::service, in);
   if (method == "service_log") return run_method(host, &Host::service_log, in);
   if (method == "daemon") return run_method(host, &Host::daemon, in);
+  if (method == "conf_differs") return run_method(host, &Host::conf_differs, in);
   if (method == "cib") return run_method(host, &Host::cib, in);
   if (method == "reload") return run_method(host, &Host::reload, in);
   if (method == "forget_node") return run_method(host, &Host::forget_node, in);
