@@ -278,9 +278,8 @@ std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed)
 }
 
 std::string version_text() {
-  return fmt::format(
-      "Pacemaker {}-{}\nSystole 0.1.0, an implementation of its own under the Apache License 2.0\n",
-      kPacemakerVersion, kBuild);
+  return fmt::format("Pacemaker {}-{}\nSystole 0.1.0; its NOTICE file names the licences\n",
+                     kPacemakerVersion, kBuild);
 }
 
 std::optional<Milliseconds> parse_interval(std::string_view text, Milliseconds unit) {

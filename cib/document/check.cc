@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 #include "base/text.h"
@@ -128,12 +129,29 @@ class ConfigurationCheck {
     const std::string_view id = resource.attribute("id").value();
     check_agent(id, resource);
     check_sets(id, resource, "meta_attributes", OptionScope::kResource);
+    check_clone_options(id, resource);
     if (index_.agent_part(resource, "class") == "stonith")
       check_sets(id, resource, "instance_attributes", OptionScope::kFencing);
     for (const pugi::xml_node op : index_.operations(resource)) check_operation(id, op);
     if (std::string_view(resource.name()) == "bundle" && resource.child("primitive")) {
       add(id, {ProblemKind::kNotImplemented,
                "a primitive in a bundle is not implemented: it needs a guest node, and never starts"});
+    }
+  }
+
+  // The scheduler reads these from the clone alone, not from what is inside it.
+  void check_clone_options(std::string_view id, pugi::xml_node resource) {
+    static constexpr std::string_view kOfClones[] = {"clone-max",  "clone-node-max", "globally-unique",
+                                                     "promotable", "promoted-max",   "promoted-node-max"};
+    const std::string_view tag = resource.name();
+    if (tag == "clone" || tag == "master" || tag == "bundle") return;
+    for (const auto& pair : index_.pairs(resource, "meta_attributes")) {
+      const Option* option = find_option(OptionScope::kResource, pair.name);
+      if (option == nullptr ||
+          std::find(std::begin(kOfClones), std::end(kOfClones), option->name) == std::end(kOfClones))
+        continue;
+      add(id, {ProblemKind::kMistyped,
+               fmt::format("meta attribute {} has no effect on a {}; set it on a clone", pair.name, tag)});
     }
   }
 

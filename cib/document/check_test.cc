@@ -53,6 +53,7 @@ TEST_F(ConfigCheck, EachKindOfOptionIsJudged) {
       {kCluster, "no-quorum-policy", "Ignore", Kind::kBadValue, "one of stop, freeze"},
       {kCluster, "maintenance", "true", Kind::kMistyped, "did you mean maintenance-mode?"},
       {kCluster, "maintenance-mod", "true", Kind::kMistyped, "did you mean maintenance-mode?"},
+      {kCluster, "transition-idle-timeout", "1", Kind::kMistyped, "did you mean cluster-delay?"},
       {kCluster, "resource-stickiness", "1", Kind::kMistyped, "rsc_defaults"},
       {kCluster, "no-quorum-policy", "suicide", Kind::kNotImplemented, "does not fence"},
       {kCluster, "stonith-watchdog-timeout", "10s", Kind::kNotImplemented, "watchdog"},
@@ -100,6 +101,14 @@ TEST_F(ConfigCheck, FeaturesThatAreNotImplementedAreNamed) {
       testing::ElementsAre(StartsWith("t: resource class upstart"), StartsWith("u: resource class upstart"),
                            StartsWith("far: remote nodes"), StartsWith("b: a primitive in a bundle"),
                            StartsWith("mail: alerts"), StartsWith("reader: ACLs")));
+}
+
+TEST_F(ConfigCheck, CloneOptionsBelongOnTheClone) {
+  const std::string promotable = pair("meta_attributes", "promotable", "true");
+  EXPECT_THAT(messages(with(R"(<clone id="c">)" + promotable + dummy("a") + "</clone>")), testing::IsEmpty());
+  EXPECT_THAT(
+      messages(with(R"(<clone id="c">)" + dummy("a", promotable) + "</clone>")),
+      testing::ElementsAre("a: meta attribute promotable has no effect on a primitive; set it on a clone"));
 }
 
 TEST_F(ConfigCheck, ReferencedSetsCountForTheirUsers) {

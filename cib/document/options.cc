@@ -165,7 +165,7 @@ std::string nearest_option(OptionScope scope, std::string_view name) {
     if (option.name.starts_with(first_words) || option.name.ends_with(last_words))
       longer.push_back(option.name);
   }
-  if (std::string nearest = nearest_name(name, known); !nearest.empty()) return nearest;
+  if (const Option* option = find_option(scope, nearest_name(name, known))) return std::string(option->name);
   // Short words such as "type" or "node" are likely to be the user's own.
   constexpr std::size_t kShortestPart = 7;
   return longer.size() == 1 && name.size() >= kShortestPart ? std::string(longer.front()) : std::string();

@@ -1,6 +1,7 @@
 #include "cli/crm/attribute_commands.h"
 
 #include "cli/crm/attributes.h"
+#include "cli/crm/commit.h"
 #include "cli/crm/xml.h"
 
 namespace systole::crm {
@@ -85,12 +86,12 @@ bool resource_attribute_command(Shell& shell, const Invocation& call, const char
   return shell.change([&](Configuration& configuration) -> Result<void> {
     const auto resource = configuration.find_resource(request->owner);
     if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", request->owner));
-    if (request->action == "set") {
+    if (request->action == "set")
       set_resource_attribute(configuration, resource, element, request->name, request->value);
-      return {};
-    }
-    if (!delete_attribute(resource, element, request->name))
+    else if (!delete_attribute(resource, element, request->name))
       return fail(Errc::kNotFound, "{}: {} is not set", request->owner, request->name);
+    if (std::string_view(element) == "instance_attributes")
+      warn_of_parameters(shell, configuration, resource);
     return {};
   }) && shell.settle();
 }

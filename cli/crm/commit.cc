@@ -32,7 +32,7 @@ std::string default_timeout(const Configuration& configuration) {
   for (const auto set : elements(configuration.section("op_defaults")))
     if (const auto pair = find_nvpair(set, "timeout"); pair && !set.child("rule"))
       return std::string(attr(pair, "value"));
-  return "20s";
+  return std::string(cib::find_option(cib::OptionScope::kOperation, "timeout")->default_value);
 }
 
 // The sets that give a resource its parameters: its own, those it refers to, its template's.
@@ -212,6 +212,13 @@ Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& 
   judge_agents(shell, in(old), in(after), judgement);
   judge_schedule(before, after, shell.context().now(), judgement);
   return judgement;
+}
+
+void warn_of_parameters(Shell& shell, const Configuration& configuration, pugi::xml_node resource) {
+  if (name_of(resource) != "primitive") return;
+  Judgement judgement;
+  judge_resource(shell, configuration, resource, judgement);
+  tell(judgement.errors, [&](std::string_view message) { shell.warn(message); });
 }
 
 bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep) {

@@ -22,6 +22,9 @@ struct Judgement {
 // `deep` also asks the agents and the scheduler.
 Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& after, bool deep);
 
+// Warns of a primitive's unknown and missing parameters, for commands that scripts expect to take any name.
+void warn_of_parameters(Shell& shell, const Configuration& configuration, pugi::xml_node resource);
+
 // True: it is in the cluster, and `copy` begins anew from there. False: said why; `copy` is as it was.
 bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep);
 

@@ -1,9 +1,9 @@
 #include "cli/crm/move.h"
 
 #include <algorithm>
-#include <charconv>
 #include <ctime>
 
+#include "cib/document/values.h"
 #include "cli/crm/agents.h"
 #include "cli/crm/running.h"
 #include "cli/crm/xml.h"
@@ -103,38 +103,15 @@ std::string use_clear(const std::string& rsc) {
 }  // namespace
 
 Result<Seconds> parse_lifetime(std::string_view text) {
-  if (!text.starts_with('P')) {
-    const auto ms = parse_interval(text);
-    if (ms < 1000) return fail(Errc::kParse, "'{}' is no lifetime (PT1H, P1D, 30min)", text);
-    return Seconds(ms / 1000);
-  }
-  const std::string_view given = text;
-  text.remove_prefix(1);
-  Seconds sum{0};
-  bool time = false;
-  while (!text.empty()) {
-    if (text.front() == 'T' && !time) {
-      time = true;
-      text.remove_prefix(1);
-      continue;
-    }
-    std::int64_t number = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-    if (error != std::errc{} || number < 0 || number > 100'000 || end == text.data() + text.size())
-      return fail(Errc::kParse, "'{}' is no duration (PT1H30M)", given);
-    const char unit = *end;
-    text.remove_prefix(static_cast<std::size_t>(end - text.data()) + 1);
-    const std::int64_t factor = unit == 'W' && !time   ? 604'800
-                                : unit == 'D' && !time ? 86'400
-                                : unit == 'H' && time  ? 3600
-                                : unit == 'M' && time  ? 60
-                                : unit == 'S' && time  ? 1
-                                                       : 0;
-    if (factor == 0) return fail(Errc::kParse, "'{}' is no duration (PT1H30M)", given);
-    sum += Seconds(number * factor);
-  }
-  if (sum <= Seconds(0)) return fail(Errc::kParse, "'{}' is no duration (PT1H30M)", given);
-  return sum;
+  constexpr auto kLongest = std::chrono::hours(200 * 365 * 24);  // Its end has to be a WallTime.
+  // Only weeks and days before the T: whoever writes "P30M" means minutes, not months.
+  const std::string_view date = text.substr(0, text.find_first_of("Tt"));
+  const bool doubtful =
+      date.find_first_of("Pp") != date.npos && date.find_first_not_of("Pp0123456789WDwd") != date.npos;
+  const auto length = cib::parse_duration(text);
+  if (doubtful || !length || *length < Seconds(1) || *length > kLongest)
+    return fail(Errc::kParse, "'{}' is no lifetime (PT1H30M, P1D, 30min)", text);
+  return std::chrono::duration_cast<Seconds>(*length);
 }
 
 std::string utc_text(WallTime when) {

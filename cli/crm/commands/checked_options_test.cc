@@ -58,6 +58,7 @@ TEST_F(CheckedOptions, MistypedNamesAreWarnedOf) {
   EXPECT_THAT(run_ok("configure primitive b Dummy op monitor intervall=10s"),
               has("WARNING: b: op monitor: unknown operation attribute intervall has no effect; did you mean "
                   "interval?"));
+  EXPECT_THAT(run_ok("resource param a set faek 1"), has("WARNING: a: parameter faek does not exist"));
   EXPECT_EQ(tool("crm_verify -L"), 0);
   EXPECT_THAT(console_.all, has("did you mean target-role?"));
 }
