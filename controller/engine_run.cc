@@ -218,6 +218,11 @@ void Engine::clear_failcount(const pengine::Action& action) {
       "{3}/lrm/lrm_resources/lrm_resource/lrm_rsc_op[@id={4}]",
       pairs, quoted("fail-count-" + resource + "#"), quoted("last-failure-" + resource + "#"), state,
       quoted(resource + "_last_failure_0"));
+  // A probe that could not look for the resource is its last operation too, and would keep it off the node.
+  op.xpath += fmt::format(
+      " | {}/lrm/lrm_resources/lrm_resource[lrm_rsc_op[@id={}][@operation='monitor']"
+      "[@rc-code='2' or @rc-code='5' or (@rc-code='6' and @op-status='9')]]",
+      state, quoted(resource + "_last_0"));
   op.user = "hacluster";
   op.client = clients::kCleanup;
   submit(std::move(op), "a cleared fail count");
