@@ -81,9 +81,9 @@ UnitOutcome UnitControl::start() {
   auto state = read();
   if (!state) return from_error(state.error());
   if (state->load_state != "loaded" && !state->up()) return not_loadable(*state);
+  manager_.reset_failed(unit_);
   adopt(*state, options_.timeout / 2);
   if (state->up() && state->job == 0) return {};
-  manager_.reset_failed(unit_);
   state = run_job(Verb::kStart, [](const UnitState& s) { return is_at_rest(s) || awaits_restart(s); });
   if (state) state = confirm_start(std::move(*state));
   if (!state) return from_error(state.error());
@@ -238,6 +238,8 @@ void UnitControl::adopt(const UnitState& state, Duration patience) {
 
 void UnitControl::release(const UnitState& state) {
   auto done = manager_.set_drop_in(drop_in_path(state), "");
+  // A failed unit stays loaded, so its recovery would cost two reloads.
+  if (has_drop_in(state)) manager_.reset_failed(unit_);
   const auto fresh = manager_.state(unit_);
   const Duration left = options_.timeout - elapsed();
   if (done && fresh && has_drop_in(*fresh) && left > Duration::zero())
