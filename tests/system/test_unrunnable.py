@@ -12,6 +12,10 @@ stop) rm -f /run/vanishing ;;
 status) test -e /run/vanishing || exit 3 ;;
 esac
 """
+PICKY = """#!/bin/sh
+[ "$OCF_RESKEY_fake" != bad ] || exit 2
+exec /usr/lib/systole/agents/pacemaker/Dummy "$@"
+"""
 PROBED = """<cib validate-with="pacemaker-3.7" admin_epoch="0" epoch="1" num_updates="0" have-quorum="1" dc-uuid="1">
 <configuration><crm_config/><nodes><node id="1" uname="n1"/></nodes><resources>
 <primitive id="fencing" class="stonith" type="fence_test"/><primitive id="x" class="lsb" type="x"><operations>
@@ -52,6 +56,14 @@ def unrunnable_resources(suite):
         with suite.step("crm refuses a unit that cannot be run, as it does a missing agent"):
             result = cluster.crm("n1", "configure", "primitive", "app", "systemd:no-such-service", check=False)
             expect(result.returncode != 0 and "no-such-service" in result.stderr, result.stdout + result.stderr)
+        with suite.step("a resource starts once the parameter that its probe refused is corrected"):
+            for node in lab.names:
+                lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/picky", input=PICKY, check=True)
+            cluster.load("n1", "primitive picky ocf:test:picky params fake=bad")
+            cluster.idle("n1")
+            expect("monitor of picky on n1 failed: rc 2" in lab.log("n1"), cluster.text("n1"))
+            lab.exec("n1", "crm_resource", "-r", "picky", "-p", "fake", "-v", "good", check=True)
+            cluster.wait_running("picky", seconds=PATIENCE)
         with suite.step("an agent that vanishes between probe and start gets nobody fenced"):
             for node in lab.names:
                 lab.write(node, AGENT, SCRIPT, 0o755)
