@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "base/time.h"
+
 namespace systole::daemon {
 namespace {
 
