@@ -10,10 +10,12 @@ option(SYSTOLE_FUZZ "Build only the fuzz targets; needs clang" OFF)
 option(SYSTOLE_MUTATIONS "Known mistakes can be switched on in systole-sim, the only program that links then" OFF)
 option(BUILD_TESTING "Build tests, benchmarks, fuzz targets and the simulator; they need test libraries" ON)
 
-# Without a preset, a build type or flags, CMake would not optimise.
+# Without a preset, a build type or flags, CMake would not optimise. These are the flags of the release preset.
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
-  set(CMAKE_CXX_FLAGS -O2)
-  add_compile_options($<$<CXX_COMPILER_ID:GNU>:-Wno-maybe-uninitialized>)
+  set(CMAKE_CXX_FLAGS "-O2 -g1 -D_FORTIFY_SOURCE=2 -fstack-protector-strong")
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    string(APPEND CMAKE_CXX_FLAGS " -Wno-maybe-uninitialized")
+  endif()
 endif()
 
 find_package(Threads REQUIRED)
