@@ -17,6 +17,11 @@ if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
     string(APPEND CMAKE_CXX_FLAGS " -Wno-maybe-uninitialized")
   endif()
 endif()
+# GNU ld refuses the static link of systole-execd, whose libraries include a shared one that it does not use.
+if(NOT CMAKE_EXE_LINKER_FLAGS MATCHES "-fuse-ld=")
+  find_program(MOLD mold REQUIRED)
+  string(APPEND CMAKE_EXE_LINKER_FLAGS " -fuse-ld=mold")
+endif()
 
 find_package(Threads REQUIRED)
 find_package(PkgConfig REQUIRED)
