@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <regex>
 
+#include "cib/document/values.h"
+
 namespace systole::pengine {
 namespace {
 
@@ -81,6 +83,11 @@ FencingPaths::FencingPaths(const cib::Document& document) {
                    [](const auto& a, const auto& b) { return a.second.level < b.second.level; });
 }
 
+bool FencingPaths::Device::reaches(const std::string& node) const {
+  return any ||
+         std::ranges::any_of(hosts, [&](const auto& host) { return cib::equal_ignoring_case(host, node); });
+}
+
 bool FencingPaths::is_device(const std::string& id) const {
   return std::any_of(devices_.begin(), devices_.end(), [&](const Device& d) { return d.id == id; });
 }
@@ -92,13 +99,13 @@ std::vector<FencingPath> FencingPaths::paths(const std::string& node) const {
     if (name != node) continue;
     has_topology = true;
     const auto is_for_others = [&node, &ids = path.devices](const Device& d) {
-      return !d.any && !d.hosts.contains(node) && std::ranges::count(ids, d.id) != 0;
+      return !d.reaches(node) && std::ranges::count(ids, d.id) != 0;
     };
     if (std::ranges::none_of(devices_, is_for_others)) out.push_back(path);
   }
   if (has_topology) return out;
   for (const Device& d : devices_)
-    if (!d.disabled && (d.any || d.hosts.contains(node))) out.push_back({0, {d.id}});
+    if (!d.disabled && d.reaches(node)) out.push_back({0, {d.id}});
   return out;
 }
 

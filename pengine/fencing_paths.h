@@ -30,6 +30,7 @@ class FencingPaths {
     std::string id;
     std::set<std::string> hosts;  // Empty and `any`: whatever it is asked for.
     bool any = false, disabled = false;
+    bool reaches(const std::string& node) const;
   };
   bool usable(const std::string& id, const std::set<std::string>& failed) const;
 

@@ -221,11 +221,17 @@ bool matches(const std::string& pattern, const std::string& name) {
 std::optional<Milliseconds> parse_span(std::string_view text) { return cib::parse_duration(text); }
 
 bool Device::names_host(const std::string& node) const {
-  return host_map.count(node) != 0 || std::find(hosts.begin(), hosts.end(), node) != hosts.end();
+  const auto is_node = [&](const std::string& host) { return cib::equal_ignoring_case(host, node); };
+  return std::ranges::any_of(hosts, is_node) ||
+         std::ranges::any_of(host_map, [&](const auto& entry) { return is_node(entry.first); });
 }
 
 std::string Device::port_of(const std::string& node) const {
-  const auto found = host_map.find(node);
+  auto found = host_map.find(node);
+  if (found == host_map.end()) {
+    found = std::ranges::find_if(
+        host_map, [&](const auto& entry) { return cib::equal_ignoring_case(entry.first, node); });
+  }
   return found == host_map.end() ? node : found->second;
 }
 

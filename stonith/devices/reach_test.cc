@@ -34,6 +34,12 @@ TEST(Reach, ALevelWithAnotherNodesDeviceIsPassedOver) {
             PowerCalls{"n1 f3 off n3"});
 }
 
+TEST(Reach, NodeNamesAreComparedWithoutCase) {
+  EXPECT_EQ(fencing_n3(device("f", {{"pcmk_host_list", "N3"}}), level_for_all(1, "f")),
+            PowerCalls{"n1 f off n3"});
+  EXPECT_EQ(fencing_n3(device("f", {{"pcmk_host_map", "N3:7"}})), PowerCalls{"n1 f off 7"});
+}
+
 TEST(Reach, NoFeedIsCutIfAnotherOfItsLevelIsOutOfReach) {
   EXPECT_EQ(fencing_n3(device("a", {{"pcmk_host_map", "n3:3"}}) + device("b", {{"pcmk_host_map", "n2:2"}}),
                        level_for_all(1, "a,b")),
