@@ -314,7 +314,7 @@ void unpack_ordering(Cluster& c, pugi::xml_node xml) {
 void unpack_order_constraint(Cluster& c, pugi::xml_node xml) {
   const auto before = static_cast<std::ptrdiff_t>(c.orderings.size());
   unpack_ordering(c, xml);
-  if (!c.options.strict) return;
+  if (!c.options.strict || c.orderings.empty()) return;  // An empty Store has null iterators.
   // Where there is an order between two actions already, a second one adds nothing: none that binds may come
   // after an optional one.
   const auto optional = std::stable_partition(c.orderings.begin() + before, c.orderings.end(),
