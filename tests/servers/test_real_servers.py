@@ -151,7 +151,8 @@ def redis_without_pacemakers_tools(suite):
     with servers(suite, 2, [build_packages()["systole"]]) as lab:
         with suite.step("a cluster forms with the package systole alone"):
             lab.on_each(lab.names, "dpkg -i systole_*.deb; systemctl disable redis-server")
-            lab.on_each(lab.names, f"echo '{REDIS_CONF}' >/etc/redis/redis.conf")
+            # The guests start with this machine's files, and a log or dump of its redis would get in the way.
+            lab.on_each(lab.names, f"rm -rf /var/log/redis/* /var/lib/redis/*; echo '{REDIS_CONF}' >/etc/redis/redis.conf")
             expect(not lab.succeeds("n1", "type crm_attribute || type crm_master || type crm_mon"), "Pacemaker's tools are there")
             lab.shell("n1", "systole crm cluster init -y -n data")
             lab.shell("n2", "systole crm cluster join -y -c n1")
