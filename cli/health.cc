@@ -9,6 +9,7 @@
 #include "cli/findings/blocked_resources.h"
 #include "cli/findings/dropped_changes.h"
 #include "cli/findings/options.h"
+#include "cli/findings/unfenceable_nodes.h"
 #include "cli/output.h"
 #include "cli/ring_view.h"
 
@@ -410,10 +411,13 @@ void Checks::check_fencing() {
   }
   if (!view.fencing)
     wrong("it is disabled (stonith-enabled=false): a lost node's resources may run twice",
-          "configure a device, then: crm configure property stonith-enabled=true");
+          std::string(devices.empty() ? "configure a device, then: " : "") +
+              "crm configure property stonith-enabled=true");
   else if (!view.status.properties.can_fence)
     wrong("it is enabled, but there is no device: resources are not started",
           "configure one: crm ra list stonith; crm configure primitive ... stonith:...");
+  else
+    for (const Finding& node : unfenceable_node_findings(*in_.document)) wrong(node.text, node.remedy);
   std::map<std::string, const FenceEvent*> last;
   for (const FenceEvent& event : in_.fencing) {
     const auto found = last.find(event.target);

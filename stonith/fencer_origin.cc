@@ -116,7 +116,10 @@ void Fencer::State::issue(Key key) {
     if (!chosen) {
       const std::string none =
           p.failures.empty()
-              ? fmt::format("no device and node can fence {}: configure a stonith resource", p.request.target)
+              ? fmt::format(
+                    "no device and node can fence {}: configure a stonith resource for it, and check "
+                    "pcmk_host_list, pcmk_host_map and the fencing topology",
+                    p.request.target)
               : fmt::format("{}", fmt::join(p.failures, "; "));
       return give_up(key, none);
     }

@@ -39,6 +39,10 @@ def pause_and_cut(suite):
             cluster.wait_running("app", "n1", "n2", asking="n1", seconds=30)
             wait_for(lambda: switched_off(lab), 5, "a power action")
             expect(switched_off(lab) == ["n3"], f"switched off: {switched_off(lab)}")
+        with suite.step("crm cluster health names a node whose topology has only another node's device"):
+            cluster.load("n1", "fencing_topology n1: f-n1 n2: f-n3 n3: f-n3")
+            said = lab.exec("n1", "crm", "cluster", "health").stdout
+            expect("no device can fence n2" in said and "no device can fence n1" not in said, said)
 
 
 if __name__ == "__main__":

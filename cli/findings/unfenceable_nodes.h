@@ -1,0 +1,14 @@
+// Findings of `crm cluster health` about nodes that no configured device can fence. Pure.
+#pragma once
+
+#include <vector>
+
+#include "cli/health.h"
+
+namespace systole::cli {
+
+// One finding in the area "fencing" for each such node, by host lists, host maps and the topology. None if
+// there is no enabled device at all, or only one node.
+std::vector<Finding> unfenceable_node_findings(const cib::Document& document);
+
+}  // namespace systole::cli
