@@ -131,7 +131,7 @@ def groups(suite):
 def ipv6(suite):
     for how, options, section in (("unicast", {}, ""),
                                   ("the group ff15::77", {"totem.transport": "udp"}, "  interface {\n    mcastaddr: ff15::77\n  }\n")):
-        with suite.laboratory(3, options=options, start=False) as lab:
+        with suite.laboratory(3, token=1000, options=options, start=False) as lab:
             cluster = Cluster(lab)
             with suite.step(f"IPv6, {how}: three nodes form a view and work together"):
                 rewrite(lab, lambda text, more=section: text.replace("10.77.0.", "fd77::").replace("}\n", more + "}\n", 1))
@@ -148,8 +148,7 @@ def ipv6(suite):
                     began = time.time()
                     kill("n3")
                     taken = cluster.wait_without("n3", "n1", began, 5) - began
-                    print(f"     out after {taken * 1000:.0f} ms")
-                    expect(taken < bound, f"the view came {taken:.3f} s later")
+                    deadline(taken, bound, "the view without n3 came after")
                     lab.start("n3")
                     cluster.wait_online(*lab.names)
 
