@@ -17,7 +17,9 @@ TEST(StartedFormat, AnUnnumberedRecordOpensWholeAndIsWrittenAsVersion1) {
   Started started(files, "/run", Logger());
   ASSERT_NE(started.find("web"), nullptr);
   const wire::Action action = *started.find("web");
-  EXPECT_EQ(action.agent_class() + ":" + action.provider() + ":" + action.type(), "ocf:pacemaker:Dummy");
+  EXPECT_EQ(action.agent_class(), "ocf");
+  EXPECT_EQ(action.provider(), "pacemaker");
+  EXPECT_EQ(action.type(), "Dummy");
   EXPECT_EQ(action.parameters().at("fake"), "one");
 
   started.remember(action);
