@@ -44,6 +44,7 @@ def install(lab):
     for program in pathlib.Path(binaries()).glob("systole*"):
         if not program.is_symlink() and program.name != "systole-sim":
             run("strip", "-o", share / "bin" / program.name, program)
+    (share / "bin" / "crm_attribute").symlink_to("systole")  # Programs recognise the tools' directory by it.
     unit = (ROOT / "packaging" / "systemd" / "systole.service.in").read_text()
     (share / "systole.service").write_text(unit.replace("@PREFIX@", "/usr"))
     lab.on_each(lab.names, INSTALL)
