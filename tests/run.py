@@ -2,8 +2,8 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/testing.md describes each part.
-  default parts   layout fmt lint models sim unit system servers asan-core
-  further parts   asan tsan deadlines
+  default parts   layout fmt lint models sim unit system readme asan-core
+  further parts   servers asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
 
@@ -19,8 +19,8 @@ from typing import Callable, Iterable, Optional
 from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "system", "servers", "asan-core"]
-NAMED = ["asan", "tsan", "deadlines"]
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "system", "readme", "asan-core"]
+NAMED = ["servers", "asan", "tsan", "deadlines"]
 SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -126,6 +126,9 @@ def plan_parts(parts: list[str]) -> Plan:
     for part in ("system", "servers"):
         if part in parts:
             plan.real(part, scripts_in(part))
+    if "readme" in parts and "servers" not in parts:  # One scenario of that part.
+        command = [sys.executable, "tests/servers/test_real_servers.py", "--only", "readme"]
+        plan.add("readme", [Job("readme", command, results.of_script)], plan.programs())
     if "sim" in parts:
         plan.programs()
     if "unit" in parts:

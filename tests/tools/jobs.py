@@ -167,4 +167,4 @@ def progress_in(log: pathlib.Path) -> str:
     if shares := re.findall(r"^\[(\d+/\d+)", output, re.M):
         return f" ({shares[-1]})"
     steps = len(re.findall(r"^ok ", output, re.M))
-    return f" ({steps} steps)" if steps else ""
+    return f" (step {steps + 1})" if steps else ""
