@@ -5,7 +5,7 @@ if(NOT TARGET ipc OR NOT TARGET cib OR NOT TARGET pengine)
   return()
 endif()
 
-compile_apart(status_test.cc tools_test.cc)
+compile_apart(ring_view_test.cc status_test.cc tools_test.cc)
 component(cli
   SOURCES attrd_updater.cc attributes.cc cibadmin.cc cluster_view.cc context.cc cfgtool.cc cmap.cc cmapctl.cc corosync_tools.cc crm_attribute.cc crm_diff.cc
           crm_error.cc crm_mon.cc crm_mon_screen.cc crm_node.cc crm_resource.cc crm_shadow.cc crm_simulate.cc crm_ticket.cc
