@@ -42,6 +42,8 @@ std::vector<Input> seeds() {
 void run(const Input& input) {
   static constexpr std::uint8_t kNothing = 0;  // Not null, as libFuzzer has it.
   const std::uint8_t* data = input.empty() ? &kNothing : input.data();
+  std::remove(
+      last_input.c_str());  // ext4 would write a file that is truncated and rewritten to disk at once.
   if (std::FILE* file = std::fopen(last_input.c_str(), "wb")) {
     std::fwrite(data, 1, input.size(), file);
     std::fclose(file);
