@@ -122,10 +122,10 @@ endfunction()
 # fuzzer(name SOURCES x_fuzz.cc USES component...): a libFuzzer target of the fuzz preset, run by ./dev fuzz NAME; in
 # all other presets the test NAME_smoke, which feeds it the seeds of tests/corpus/NAME and a fixed number of mutations of
 # them: 3000, or for a slow target the two numbers below, without and with sanitizers.
-set(mutations_datagram_fuzz 1700 350)
-set(mutations_internal_fuzz 1500 300)
-set(mutations_liar_fuzz 200 30)
-set(mutations_message_fuzz 1200 250)
+set(mutations_datagram_fuzz 3000 350)
+set(mutations_internal_fuzz 3000 300)
+set(mutations_liar_fuzz 1500 30)
+set(mutations_message_fuzz 2000 250)
 set(mutations_schedule_fuzz 3000 2000)
 add_custom_target(fuzzers)
 if(BUILD_TESTING AND NOT SYSTOLE_FUZZ)
