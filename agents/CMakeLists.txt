@@ -15,3 +15,5 @@ foreach(type Dummy Stateful)
     configure_file(scripts/${type} ${agents_dir}/${provider}/${type} COPYONLY)
   endforeach()
 endforeach()
+
+subdirectories(fence lvs)

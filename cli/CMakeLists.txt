@@ -15,7 +15,7 @@ component(cli
           resources_text.cc ring.cc ring_view.cc screen.cc session.cc simulation_tree.cc small_tools.cc status.cc status_text.cc
           status_tree.cc status_words.cc stonith_admin.cc stopping.cc tools.cc
   TESTS corosync_tools_test.cc crm_simulate_test.cc options_test.cc output_test.cc ring_view_test.cc session_test.cc status_test.cc tools_test.cc
-  DIRECTORIES findings
+  DIRECTORIES fencing findings
   USES ipc pengine cib lrmd_agents base
   LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)

@@ -41,7 +41,8 @@ file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/places.h CONTENT [[
 add_custom_target(suites)
 
 # What has no hot path is optimised less, which takes a third less time: tests, programs' main functions, and these.
-set(seldom_run agents cli crm_language crm_shell daemon_parts qdevice stonith)
+set(seldom_run agents balancer_config balancer_director balancer_ipvs cli crm_language crm_shell daemon_parts
+               fence_plugins lvs_agents qdevice stonith)
 function(optimise_less target)
   if(CMAKE_CXX_FLAGS MATCHES "-O2")
     target_compile_options(${target} PRIVATE -O1)
@@ -98,6 +99,16 @@ function(component name)
     set_tests_properties(${name}_test PROPERTIES TIMEOUT 300)
     add_dependencies(suites ${name}_test)
   endif()
+endfunction()
+
+# subdirectories(name...): adds those that have a CMakeLists.txt.
+function(subdirectories)
+  foreach(name ${ARGN})
+    file(GLOB found CONFIGURE_DEPENDS ${name}/CMakeLists.txt)
+    if(found)
+      add_subdirectory(${name})
+    endif()
+  endforeach()
 endfunction()
 
 # program(name SOURCES main.cc... [USES component...] [LINKS imported-library...]): lands in build/PRESET/bin.

@@ -19,7 +19,7 @@ if(TARGET pengine)
             faults.cc jobs.cc programs.cc quorum_device.cc rare_ties.cc ring_files.cc run_seed.cc scenarios.cc shared_disk.cc shrink.cc
             sim_journal.cc stream.cc workload.cc
     TESTS check_services_test.cc checkers_test.cc cluster_sim_test.cc quorum_device_test.cc
-    DIRECTORIES checks
+    DIRECTORIES checks fencing
     USES controller qdevice pengine stonith lrmd cib membership sim_ring sim_world base)
   fuzzer(arbiter_fuzz SOURCES arbiter_fuzz.cc USES qdevice sim_world base)
   fuzzer(message_fuzz SOURCES message_fuzz.cc USES sim_cluster)

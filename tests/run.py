@@ -3,7 +3,7 @@
 
 Without a name it runs the default parts, as CI does. docs/testing.md describes each part.
   default parts   layout fmt lint models sim unit system readme asan-core
-  further parts   servers asan tsan deadlines
+  further parts   servers fencing lvs asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
 
@@ -20,7 +20,7 @@ from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "system", "readme", "asan-core"]
-NAMED = ["servers", "asan", "tsan", "deadlines"]
+NAMED = ["servers", "fencing", "lvs", "asan", "tsan", "deadlines"]
 SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -123,7 +123,7 @@ def is_simulated(suite: str) -> bool:
 def plan_parts(parts: list[str]) -> Plan:
     plan = Plan()
     plan.sources(parts)
-    for part in ("system", "servers"):
+    for part in ("system", "servers", "fencing", "lvs"):
         if part in parts:
             plan.real(part, scripts_in(part))
     if "readme" in parts and "servers" not in parts:  # One scenario of that part.
@@ -182,6 +182,8 @@ def plan_changed(files: set[str]) -> Plan:
         plan.suites("asan", "asan", plan.build("asan", "asan", quick, background=False), quick.__contains__)
     plan.real("system", sorted(set(system)))
     plan.real("servers", changed_scripts(files, "servers", ["tests/testbeds/*", "packaging/*", "cmake/install.cmake"]))
+    plan.real("fencing", changed_scripts(files, "fencing", ["agents/fence/*"]))
+    plan.real("lvs", changed_scripts(files, "lvs", ["agents/lvs/*", "balancer/ipvs/*"]))
     plan.lint(sorted(files))
     if touched("systole-sim", sources):
         plan.sim()

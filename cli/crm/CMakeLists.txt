@@ -18,6 +18,6 @@ component(crm_shell
           level_configure.cc level_history.cc level_node.cc level_options.cc level_ra.cc level_resource.cc
           level_root.cc main.cc move.cc properties.cc running.cc select.cc shell.cc simulate.cc terminal.cc whatif.cc
   TESTS configure_files_test.cc merge_property_test.cc shell_test.cc terminal_test.cc
-  DIRECTORIES bootstrap commands
+  DIRECTORIES bootstrap commands fencing lvs
   USES crm_language cli pengine cib membership base
   LINKS PkgConfig::LIBEDIT)
