@@ -1,0 +1,142 @@
+#include "agents/fence/ipmi/session.h"
+
+namespace systole::fence::ipmi {
+namespace {
+
+constexpr std::uint8_t kApplication = 0x06;
+constexpr std::uint8_t kGetCapabilities = 0x38, kGetChallenge = 0x39, kActivateSession = 0x3a,
+                       kSetPrivilege = 0x3b, kCloseSession = 0x3c;
+constexpr std::uint8_t kThisChannel = 0x0e, kExtended = 0x80, kHasLanplus = 0x02;
+// How far an answer's sequence number may be ahead: the answers in between were lost.
+constexpr std::uint32_t kSequenceWindow = 64;
+
+const char* completion_text(const Request& request, std::uint8_t code) {
+  const std::uint8_t command = request.function == kApplication ? request.command : 0;
+  if (command == kGetChallenge && (code == 0x81 || code == 0x82)) return "unknown user";
+  if (command == kActivateSession && code >= 0x81 && code <= 0x83) return "no free session";
+  if (command == kActivateSession && code == 0x86) return "privilege level not allowed";
+  if (command == kSetPrivilege && (code == 0x80 || code == 0x81)) return "privilege level not allowed";
+  switch (code) {
+    case 0xc0:
+      return "busy";
+    case 0xc1:
+      return "unknown command";
+    case 0xcc:
+      return "invalid data";
+    case 0xd4:
+      return "insufficient privilege";
+    case 0xd5:
+      return "not possible in the present state";
+    default:
+      return "error";
+  }
+}
+
+}  // namespace
+
+tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy) {
+  return fail(cause.code, "{}: {}. Check {}", step, cause.message, remedy);
+}
+
+Bytes Channel::wrap(Bytes message) {
+  const Packet packet{bmc_session, next_sequence, std::move(message)};
+  if (next_sequence != 0 && ++next_sequence == 0) next_sequence = 1;
+  return keys ? encode_lanplus(packet, *keys) : encode_lan(packet, lan);
+}
+
+Result<Bytes> Channel::unwrap(ByteView datagram) {
+  auto packet = keys ? decode_lanplus(datagram, *keys) : decode_lan(datagram, lan);
+  if (!packet) return fail(packet.error());
+  if (next_sequence == 0) return std::move(packet->payload);
+  if (packet->session != own_session) return fail(Errc::kOld, "belonged to another session");
+  if (last_received && packet->sequence - *last_received - 1 >= kSequenceWindow)
+    return fail(Errc::kOld, "had an old or invalid sequence number");
+  last_received = packet->sequence;
+  return std::move(packet->payload);
+}
+
+Session::~Session() {
+  if (channel_.next_sequence == 0) return;
+  link_.send(channel_.wrap(
+      encode_request({kApplication, kCloseSession, le32(channel_.bmc_session)}, next_number())));
+}
+
+Result<Bytes> Session::call(const Request& request, std::size_t least, Milliseconds limit) {
+  const std::uint8_t number = next_number();
+  Response response;
+  const auto accept = [&](ByteView datagram) {
+    return channel_.unwrap(datagram)
+        .and_then([&](const Bytes& message) { return decode_response(message, request, number); })
+        .map([&](Response decoded) { response = std::move(decoded); });
+  };
+  const auto done =
+      link_.exchange([&] { return channel_.wrap(encode_request(request, number)); }, accept, limit);
+  if (!done) return fail(done.error());
+  if (response.completion != 0) {
+    return fail(Errc::kConflict, "the BMC answered \"{}\" (completion code {:#04x})",
+                completion_text(request, response.completion), response.completion);
+  }
+  if (response.data.size() < least) return fail(Errc::kParse, "the BMC's answer is too short");
+  return std::move(response.data);
+}
+
+Result<Bytes> Session::capabilities(const Login& login) {
+  const auto ask = [&](std::uint8_t channel) {
+    return call({kApplication, kGetCapabilities, {channel, login.privilege}}, 4, login.limit);
+  };
+  if (!login.lanplus.value_or(true)) return ask(kThisChannel);
+  auto answer = ask(kThisChannel | kExtended);
+  // A BMC that knows only IPMI 1.5 rejects the extended question.
+  return !answer && answer.error().code == Errc::kConflict ? ask(kThisChannel) : answer;
+}
+
+Result<void> Session::open(const Login& login) {
+  const auto offer = capabilities(login);
+  if (!offer)
+    return failed_step("connecting", offer.error(), "ip, ipport, and that IPMI over LAN is enabled");
+  const bool has_lanplus = ((*offer)[1] & kExtended) != 0 && ((*offer)[3] & kHasLanplus) != 0;
+  if (login.lanplus.value_or(has_lanplus)) {
+    auto channel = open_lanplus(link_, login, trace_);
+    if (!channel) return fail(channel.error());
+    channel_ = std::move(*channel);
+  } else if (auto opened = open_lan(login, (*offer)[1]); !opened) {
+    return opened;
+  }
+  // A session starts at the level "user" at most.
+  if (login.privilege <= 2) return {};
+  const auto raised = call({kApplication, kSetPrivilege, {login.privilege}}, 1, login.limit);
+  if (!raised)
+    return failed_step("setting the privilege level", raised.error(), "privlvl and the user's rights");
+  return {};
+}
+
+Result<void> Session::open_lan(const Login& login, std::uint8_t offered) {
+  constexpr std::string_view kStep = "logging in with IPMI 1.5";
+  const auto type = static_cast<std::uint8_t>(login.auth);
+  if ((offered & (1U << type)) == 0)
+    return failed_step(kStep, {Errc::kDenied, "the BMC does not offer this authentication"},
+                       "auth and lanplus");
+  if (login.password.size() > 16)
+    return failed_step(kStep, {Errc::kDenied, "the password exceeds 16 bytes"}, "password and lanplus");
+  const auto challenge =
+      call({kApplication, kGetChallenge, concat({Bytes{type}, padded(login.user, 16)})}, 20, login.limit);
+  if (!challenge) return failed_step(kStep, challenge.error(), "username");
+  channel_.lan = {login.auth, padded(login.password, 16)};
+  channel_.bmc_session = read_le32(*challenge, 0);
+  // Random, so that no answer of an earlier session fits. Far from 0, which a sequence skips.
+  const std::uint32_t first = read_le32(random_bytes(4), 0) / 2 + 1;
+  const Bytes data = concat({Bytes{type, login.privilege}, ByteView(*challenge).subspan(4, 16), le32(first)});
+  const auto active = call({kApplication, kActivateSession, data}, 9, login.limit);
+  if (!active) return failed_step(kStep, active.error(), "password and privlvl");
+  if ((*active)[0] != type) {
+    return failed_step(kStep, {Errc::kDenied, "the BMC would not authenticate its answers"},
+                       "that per-message authentication is enabled, or set lanplus=1");
+  }
+  channel_.bmc_session = channel_.own_session = read_le32(*active, 1);
+  channel_.next_sequence = std::max(read_le32(*active, 5), 1U);
+  channel_.last_received = first - 1;
+  trace_.note("Logged in with IPMI 1.5");
+  return {};
+}
+
+}  // namespace systole::fence::ipmi
