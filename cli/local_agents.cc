@@ -32,10 +32,17 @@ std::vector<std::string> units(const Paths& paths) {
   return lrmd::installed_types("systemd", "", paths, *posix_files());
 }
 
+// Our fence plugins are the programs systole-fence-TYPE. The adapter for cluster-glue is not a type itself.
+constexpr std::string_view kFencePluginPrefix = "systole-fence-", kGlueAdapter = "systole-fence-glue";
+
 std::vector<std::string> fence_agents(const Paths& paths) {
   std::vector<std::string> names{"fence_test"};
   for (const std::string& file : agents_in(paths.fence_agents)) {
     if (file.starts_with("fence_")) names.push_back(file);
+  }
+  for (const std::string& file : agents_in(paths.tools)) {
+    if (file.starts_with(kFencePluginPrefix) && file != kGlueAdapter)
+      names.push_back(file.substr(kFencePluginPrefix.size()));
   }
   std::sort(names.begin(), names.end());
   names.erase(std::unique(names.begin(), names.end()), names.end());
@@ -121,6 +128,8 @@ Result<std::string> local_agent_program(const Paths& paths, const std::string& a
     places.push_back(paths.own_agents + "/" + provider + "/" + type);
     if (provider == "heartbeat") places.push_back(paths.own_agents + "/systole/" + type);
   } else if (agent_class == "stonith") {
+    const std::string plugin = fmt::format("{}{}", kFencePluginPrefix, type);
+    if (!type.starts_with("fence_") && plugin != kGlueAdapter) places.push_back(paths.tools + "/" + plugin);
     places.push_back(paths.fence_agents + "/" + type);
   } else if (agent_class == "lsb" || agent_class == "service") {
     places.push_back(paths.lsb + "/" + type);
