@@ -149,6 +149,7 @@ void Service::request(Connection from, const Caller& caller, Request request) {
     }
     case Request::kDropped:
       return s.dropped(request.dropped(), reply);
+    case Request::kSecret:
     case Request::BODY_NOT_SET:
       break;
   }
