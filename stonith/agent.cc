@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 
 #include "stonith/devices/reach.h"
@@ -12,7 +13,21 @@ namespace {
 using Environment = std::vector<std::pair<std::string, std::string>>;
 
 Environment environment() {
-  return {{"PATH", "/usr/sbin:/usr/bin:/sbin:/bin"}, {"HOME", "/root"}, {"LC_ALL", "C"}};
+  // With this PCMK_service, fence agents drop their own login and power timeouts and leave the limit to us.
+  return {{"PATH", "/usr/sbin:/usr/bin:/sbin:/bin"},
+          {"HOME", "/root"},
+          {"LC_ALL", "C"},
+          {"PCMK_service", "pacemaker-fenced"}};
+}
+
+// A file name that cannot leave its directory, break a line, or be taken for an option.
+bool is_plain_name(std::string_view name) {
+  const auto alphanumeric = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+  };
+  return !name.empty() && name.size() <= 128 && alphanumeric(name.front()) &&
+         std::ranges::all_of(name,
+                             [&](char c) { return alphanumeric(c) || c == '_' || c == '-' || c == '.'; });
 }
 
 std::string called_for(const Device& device, const std::string& action) {
@@ -95,7 +110,10 @@ AgentFacts parse_facts(std::string_view xml) {
   if (!document.load_buffer(xml.data(), xml.size())) return facts;
   const auto root = document.document_element();
   for (const auto action : root.child("actions").children("action")) {
-    facts.actions.insert(action.attribute("name").value());
+    const std::string name = action.attribute("name").value();
+    facts.actions.insert(name);
+    if (action.attribute("on_target").as_bool()) facts.on_target.insert(name);
+    if (name == "on" && action.attribute("automatic").as_bool()) facts.unfences = true;
   }
   for (const auto parameter : root.child("parameters").children("parameter")) {
     const std::string name = parameter.attribute("name").value();
@@ -146,27 +164,39 @@ pcmk_host_map gives for it). Exit status 0 is success.</longdesc>
 )";
 }
 
-bool is_agent_type(std::string_view type) {
-  if (!type.starts_with("fence_") || type.size() > 128) return false;
-  for (const char c : type) {
-    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                       c == '_' || c == '-' || c == '.';
-    if (!plain) return false;
+bool is_agent_type(std::string_view type) { return type.starts_with("fence_") && is_plain_name(type); }
+
+Result<AgentProgram> find_program(const std::string& type, const Paths& paths, Files& files) {
+  if (is_agent_type(type)) {
+    const std::string path = paths.fence_agents + "/" + type;
+    if (files.status(path)) return AgentProgram{path, ""};
+    return fail(Errc::kNotFound, "fence agent {} is not installed: no program {}", type, path);
   }
-  return true;
+  const std::string_view name = type;
+  const std::size_t slash = name.find('/');
+  const bool valid =
+      is_plain_name(name.substr(0, slash)) && (slash == name.npos || is_plain_name(name.substr(slash + 1)));
+  if (!valid || type == kGlueAdapter)
+    return fail(Errc::kInvalidArgument, "\"{}\" is not a fencing device type; see crm ra list stonith", type);
+  const std::string prefix = fmt::format("{}/{}", paths.tools, kPluginPrefix);
+  if (slash == name.npos && files.status(prefix + type)) return AgentProgram{prefix + type, ""};
+  const std::string adapter = prefix + std::string(kGlueAdapter);
+  if (files.status(adapter)) return AgentProgram{adapter, type};
+  return fail(Errc::kNotFound, "fencing plugin {} is not installed; see crm ra list stonith", type);
 }
 
-ProcessSpec metadata_spec(const std::string& program) {
+ProcessSpec metadata_spec(const std::string& program, const std::string& plugin) {
   ProcessSpec spec;
   spec.argv = {program, "-o", "metadata"};
   spec.input = "action=metadata\n";
+  if (!plugin.empty()) spec.input += "plugin=" + plugin + "\n";
   spec.environment = environment();
   spec.output_limit = 1 << 20;
   return spec;
 }
 
 Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, const std::string& action,
-                                const std::string& target, const Paths& paths) {
+                                const std::string& target, const Paths& paths, const AgentProgram& program) {
   if (!device.defect.empty()) {
     return fail(Errc::kInvalidConfig, "device {} cannot be used: {}", device.id, device.defect);
   }
@@ -174,12 +204,12 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
     return fail(Errc::kInvalidArgument, "the target's name holds a line break");
   }
   if (device.type == kTestAgent) return test_spec(device, action, target);
-  if (!is_agent_type(device.type)) {
+  if (program.path.empty() && !is_agent_type(device.type)) {
     return fail(Errc::kInvalidConfig, "device {} has the type \"{}\", which is no fence agent's name",
                 device.id, device.type);
   }
   ProcessSpec spec;
-  spec.argv = {paths.fence_agents + "/" + device.type};
+  spec.argv = {program.path.empty() ? paths.fence_agents + "/" + device.type : program.path};
   spec.environment = environment();
   spec.urgent = true;
   spec.input = "action=" + called_for(device, action) + "\n";
@@ -188,6 +218,7 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
   std::erase_if(parameters, [&](const auto& parameter) {
     return is_outlet(parameter.first) && (parameter.second.empty() || parameter.second == "dynamic");
   });
+  if (!program.plugin.empty()) parameters["plugin"] = program.plugin;
   for (const auto& [name, value] : parameters) spec.input += fmt::format("{}={}\n", name, value);
   if (target.empty()) return spec;
   spec.input += "nodename=" + target + "\n";

@@ -16,7 +16,9 @@ constexpr int kStatusOn = 0, kStatusOff = 2;
 struct AgentFacts {
   bool known = false;  // Its metadata could be read. If not, the standard actions are assumed.
   std::set<std::string> actions, parameters;
-  bool cycles = false;  // Its method is "cycle" unless told otherwise: its "on" does not follow its "off".
+  bool cycles = false;    // Its method is "cycle" unless told otherwise: its "on" does not follow its "off".
+  bool unfences = false;  // Its "on" is automatic: a node needs it before it starts anything.
+  std::set<std::string> on_target;  // Actions that must run on the target.
   bool offers(const std::string& action) const;
   bool one_machine() const;  // A device is one machine's, as an IPMI board: it has an address and no plugs.
 };
@@ -30,11 +32,24 @@ std::string unassigned(const Device& device, const AgentFacts& facts);
 // A file name "fence_…", and nothing that leaves its folder.
 bool is_agent_type(std::string_view type);
 
-ProcessSpec metadata_spec(const std::string& program);
+constexpr std::string_view kPluginPrefix = "systole-fence-";  // Of programs in Paths::tools.
+constexpr std::string_view kGlueAdapter = "glue";             // The one that runs cluster-glue's plugins.
+
+struct AgentProgram {
+  std::string path;
+  std::string plugin;  // The type, if `path` is the adapter for cluster-glue.
+};
+// The program for a device type: a fence_* agent, one of our plugins, or the adapter for any other name.
+// Errors: kInvalidArgument, kNotFound.
+Result<AgentProgram> find_program(const std::string& type, const Paths& paths, Files& files);
+
+ProcessSpec metadata_spec(const std::string& program, const std::string& plugin = "");
 // `action` is ours ("reboot"); what is called for it may be another (pcmk_reboot_action). `target` is empty
-// for monitor and list. Errors: kInvalidConfig, with what is wrong with the device.
+// for monitor and list. Without `program` the type must be a fence_* agent. Errors: kInvalidConfig, with what
+// is wrong with the device.
 Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, const std::string& action,
-                                const std::string& target, const Paths& paths);
+                                const std::string& target, const Paths& paths,
+                                const AgentProgram& program = {});
 
 // Every name in the answer to the action list: "plug,alias" lines.
 std::set<std::string> parse_list(std::string_view output);

@@ -10,6 +10,7 @@ namespace {
 
 // A check waits so long for its turn, beyond its own time, as the DC does for its result.
 constexpr Milliseconds kTurnMost{60000};
+constexpr std::size_t kMostPlugins = 1024;
 
 std::string words_of(const ProcessResult& result) {
   std::string said = lrmd::printable(result.errors.empty() ? result.output : result.errors, 300);
@@ -30,10 +31,7 @@ std::string words_of(const ProcessResult& result) {
 }  // namespace
 
 DeviceRunner::DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name)
-    : ports_(ports),
-      log_(std::move(log)),
-      paths_(paths),
-      metadata_(ports, std::move(paths), std::move(node_name)) {}
+    : ports_(ports), log_(std::move(log)), paths_(std::move(paths)), node_name_(std::move(node_name)) {}
 
 DeviceRunner::~DeviceRunner() {
   *alive_ = false;
@@ -45,6 +43,17 @@ DeviceRunner::~DeviceRunner() {
 
 DeviceRunner::Id DeviceRunner::run(const Device& device, const std::string& action, const std::string& target,
                                    Milliseconds timeout, Done done) {
+  const Rank rank = action == "monitor" || action == "list" ? Rank::kCheck : Rank::kAction;
+  return submit(rank, device, action, target, timeout, std::move(done));
+}
+
+DeviceRunner::Id DeviceRunner::query(const Device& device, const std::string& action,
+                                     const std::string& target, Milliseconds timeout, Done done) {
+  return submit(Rank::kQuery, device, action, target, timeout, std::move(done));
+}
+
+DeviceRunner::Id DeviceRunner::submit(Rank rank, const Device& device, const std::string& action,
+                                      const std::string& target, Milliseconds timeout, Done done) {
   auto job = std::make_shared<Job>();
   job->id = ++last_;
   job->device = device;
@@ -52,28 +61,37 @@ DeviceRunner::Id DeviceRunner::run(const Device& device, const std::string& acti
   job->target = target;
   job->done = std::move(done);
   job->timeout = timeout;
-  job->background = action == "monitor" || action == "list";
+  job->rank = rank;
   jobs_[job->id] = job;
-  give_time(job, job->background ? timeout + kTurnMost : timeout);
-  Lane& lane = lanes_[device.id];
-  if (job->background) {
-    lane.waiting.push_back(job);
-  } else {
-    // Before the checks that wait, after the power actions that wait.
-    auto place =
-        std::find_if(lane.waiting.begin(), lane.waiting.end(), [](const JobPtr& j) { return j->background; });
-    lane.waiting.insert(place, job);
-  }
+  give_time(job, rank == Rank::kQuery ? timeout : timeout + kTurnMost);
+  enqueue(lanes_[device.id], job);
   next(device.id);
   return job->id;
+}
+
+DeviceRunner::Id DeviceRunner::refuse(std::string why, Done done) {
+  auto job = std::make_shared<Job>();
+  job->id = ++last_;
+  job->done = std::move(done);
+  jobs_[job->id] = job;
+  answer_later(job, {Answer::Kind::kFailed, 0, "", std::move(why)});
+  return job->id;
+}
+
+void DeviceRunner::enqueue(Lane& lane, const JobPtr& job) {
+  const auto place = std::ranges::find_if(lane.waiting, [&](const JobPtr& j) { return j->rank < job->rank; });
+  lane.waiting.insert(place, job);
 }
 
 void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
   ports_.timers->cancel(job->timer);
   job->timer = ports_.timers->after(time, [this, job, time] {
     job->timer = 0;
-    if (job->process != 0) ports_.processes->kill(job->process, SIGKILL);
-    answer(job, {Answer::Kind::kTimedOut, 0, "", fmt::format("did not answer within {} ms", time.count())});
+    const bool runs = job->process != 0;
+    if (runs) ports_.processes->kill(job->process, SIGKILL);
+    answer(job, {Answer::Kind::kTimedOut, 0, "",
+                 runs ? fmt::format("did not answer within {} ms", time.count())
+                      : fmt::format("was not run within {} ms: the device was busy", time.count())});
   });
 }
 
@@ -110,11 +128,11 @@ void DeviceRunner::next(const std::string& device) {
 bool DeviceRunner::make_room(Lane& lane, const Job& job) {
   const int limit = job.device.action_limit;
   if (limit < 0 || lane.running.size() < static_cast<std::size_t>(limit)) return true;
-  if (job.background) return false;
   for (const auto& running : lane.running) {
-    if (!running->background || running->set_aside) continue;
+    if (running->rank >= job.rank || running->set_aside) continue;
     running->set_aside = true;
-    if (jobs_.count(running->id) != 0) give_time(running, running->timeout + kTurnMost);
+    if (running->rank == Rank::kCheck && jobs_.count(running->id) != 0)
+      give_time(running, running->timeout + kTurnMost);
     ports_.processes->kill(running->process, SIGKILL);
     break;
   }
@@ -122,10 +140,15 @@ bool DeviceRunner::make_room(Lane& lane, const Job& job) {
 }
 
 void DeviceRunner::start(Lane& lane, const JobPtr& job) {
-  auto spec = device_spec(job->device, known_facts(job->device), job->action, job->target, paths_);
+  Result<AgentProgram> program = AgentProgram{};
+  if (!job->device.type.starts_with("fence_"))
+    program = find_program(job->device.type, paths_, *ports_.files);
+  if (!program) return answer_later(job, {Answer::Kind::kFailed, 0, "", program.error().message});
+  auto spec = device_spec(job->device, known_facts(job->device), job->action, job->target, paths_, *program);
   if (!spec) return answer_later(job, {Answer::Kind::kFailed, 0, "", spec.error().message});
   job->set_aside = false;
-  if (job->background) give_time(job, job->timeout);  // That it had to wait is not the device's fault.
+  if (job->rank != Rank::kQuery)
+    give_time(job, job->timeout);  // That it had to wait is not the device's fault.
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
   job->process =
@@ -141,7 +164,7 @@ void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
   job->process = 0;
   const bool waiting_for_it = jobs_.count(job->id) != 0;
   if (job->set_aside && waiting_for_it) {
-    lane.waiting.push_back(job);
+    enqueue(lane, job);
   } else if (waiting_for_it) {
     Answer a;
     a.kind = result.end == ProcessResult::End::kExited ? Answer::Kind::kExited : Answer::Kind::kFailed;
@@ -173,15 +196,13 @@ void DeviceRunner::metadata(const std::string& type, std::function<void(Result<s
     });
   };
   if (type == kTestAgent) return later(test_metadata());
-  if (!is_agent_type(type)) {
-    return later(
-        fail(Errc::kInvalidArgument, "\"{}\" is no fence agent's name; they begin with fence_", type));
-  }
-  const std::string program = paths_.fence_agents + "/" + type;
-  if (!ports_.files->status(program)) {
-    return later(fail(Errc::kNotFound, "fence agent {} is not installed: no program {}", type, program));
-  }
-  metadata_.ask("stonith:" + type, program, metadata_spec(program), std::move(done));
+  const auto program = find_program(type, paths_, *ports_.files);
+  if (!program) return later(fail(program.error()));
+  if (metadata_.size() >= kMostPlugins && !program->plugin.empty() && !metadata_.contains(program->plugin))
+    return later(fail(Errc::kUnavailable, "more than {} cluster-glue plugins were asked for", kMostPlugins));
+  lrmd::MetadataCache& cache =
+      metadata_.try_emplace(program->plugin, ports_, paths_, node_name_).first->second;
+  cache.ask("stonith:" + type, program->path, metadata_spec(program->path, program->plugin), std::move(done));
 }
 
 void DeviceRunner::facts(const Device& device, std::function<void(const AgentFacts&)> done) {

@@ -1,7 +1,7 @@
 // DeviceRunner: runs single actions of fencing devices on this node. As many at a time as a device bears
 // (pcmk_action_limit); an action that cuts or gives power does not wait behind a check of the device, which
-// is set aside and run again. An answer that comes after its time never counts; a check's time begins when it
-// is run.
+// is set aside and run again. An answer that comes after its time never counts; the time begins when the
+// agent is run, except for a query.
 #pragma once
 
 #include <deque>
@@ -35,6 +35,10 @@ class DeviceRunner {
   // `done` is called once, not from inside; never after cancel().
   Id run(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
          Done done);
+  // The same for a question that must be answered soon: `timeout` includes the time it waits.
+  Id query(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
+           Done done);
+  Id refuse(std::string why, Done done);      // Fails in the same way, without running anything.
   void cancel(Id id);                         // Kills it if it runs.
   bool has(const std::string& action) const;  // Running or waiting.
 
@@ -44,12 +48,13 @@ class DeviceRunner {
   const AgentFacts& known_facts(const Device& device) const;  // As far as they are here already.
 
  private:
+  enum class Rank { kCheck, kQuery, kAction };  // A higher one sets a lower one aside.
   struct Job {
     Id id = 0;
     Device device;
     std::string action, target;
     Done done;
-    bool background = false;
+    Rank rank = Rank::kAction;
     bool set_aside = false;
     Processes::Id process = 0;
     Timers::Id timer = 0;
@@ -61,6 +66,9 @@ class DeviceRunner {
     std::vector<JobPtr> running;
   };
 
+  Id submit(Rank rank, const Device& device, const std::string& action, const std::string& target,
+            Milliseconds timeout, Done done);
+  static void enqueue(Lane& lane, const JobPtr& job);
   void give_time(const JobPtr& job, Milliseconds time);
   void next(const std::string& device);
   bool make_room(Lane& lane, const Job& job);
@@ -72,7 +80,9 @@ class DeviceRunner {
   Ports ports_;
   Logger log_;
   Paths paths_;
-  lrmd::MetadataCache metadata_;
+  std::string node_name_;
+  // By AgentProgram::plugin: a cache holds one answer for each program, and the adapter has many.
+  std::map<std::string, lrmd::MetadataCache> metadata_;
   std::map<std::string, AgentFacts> facts_;  // By type.
   std::map<std::string, Lane> lanes_;        // By device.
   std::map<Id, JobPtr> jobs_;

@@ -22,10 +22,20 @@ Fencer::~Fencer() {
   for (auto& [key, execution] : s.executions) execution.shot->abandon();
 }
 
-void Fencer::configure(const cib::Document& document) {
-  State& s = *state_;
-  Registry before = std::exchange(s.registry, parse_registry(document.root()));
-  for (const auto& [id, device] : s.registry.devices) {
+void Fencer::configure(const cib::Document& document) { state_->configure(document); }
+
+// Rules depend on the time and on transient attributes, and neither is a change of the configuration.
+void Fencer::State::evaluate_rules() {
+  if (registry.has_rules && effects.document) configure(effects.document());
+}
+
+void Fencer::State::configure(const cib::Document& document) {
+  Registry before = std::exchange(registry, parse_registry(document.root(), name, effects.rule_holds));
+  elsewhere.clear();
+  for (const auto& [node, id] : registry.nodes)
+    if (registry.has_rules && node != name)
+      elsewhere[node] = parse_registry(document.root(), node, effects.rule_holds);
+  for (const auto& [id, device] : registry.devices) {
     const auto known = before.devices.find(id);
     const bool same = known != before.devices.end() && known->second.type == device.type &&
                       known->second.parameters == device.parameters &&
@@ -33,16 +43,19 @@ void Fencer::configure(const cib::Document& document) {
                       known->second.host_check == device.host_check && known->second.hosts == device.hosts &&
                       known->second.host_map == device.host_map;
     if (same) continue;
-    s.lists.erase(id);
-    if (!device.defect.empty()) s.log.error("fencing device {} cannot be used: {}", id, device.defect);
-    s.refresh_list(device);
+    lists.erase(id);
+    if (!device.defect.empty()) log.error("fencing device {} cannot be used: {}", id, device.defect);
+    if (device.type != kWatchdogAgent) refresh_list(device);
   }
-  std::erase_if(s.lists, [&](const auto& item) { return s.registry.devices.count(item.first) == 0; });
+  std::erase_if(lists, [&](const auto& item) { return registry.devices.count(item.first) == 0; });
 }
 
 void Fencer::set_nodes(std::size_t configured) { state_->configured = configured; }
 
-void Fencer::on_quorum(bool quorate) {
+void Fencer::set_fallback(Fallback* fallback) { state_->fallback = fallback; }
+
+void Fencer::on_quorum(bool quorate, bool sole) {
+  state_->sole_quorum = sole;
   if (std::exchange(state_->quorate, quorate) && !quorate) state_->fail_what_must_not_go_on();
 }
 
@@ -55,8 +68,15 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
     s.names[view.members[i].node] = names[i];
     s.last_lives[names[i]] = view.members[i];
   }
-  for (const auto& [id, entry] : s.open)
-    if (cuts(entry.request.action)) s.brake.saw(entry.request.target, s.ports.clock->now());
+  for (const auto& [id, entry] : s.open) {
+    if (!cuts(entry.request.action)) continue;
+    s.brake.saw(entry.request.target, s.ports.clock->now());
+    if (entry.request.target == s.name) s.expect_late_shot(entry.request, s.name_of(entry.executor));
+  }
+  if (view.members.size() > 1) {
+    s.race_began.reset();
+    s.send(TakesTurns{s.self.incarnation});
+  }
   s.open.clear();
   s.successes.clear();
   s.stop_what_must_not_go_on();
@@ -71,33 +91,41 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
     mine.push_back(key);
     const bool own = p.request.target == s.name && cuts(p.request.action);
     if (own && raw(p.executor.node) != 0 && s.member(p.executor.node) == nullptr)
-      s.own_end = std::max(s.own_end, p.deadline);
+      s.expect_late_shot(p.request, s.name_of(p.executor.node));
   }
   for (const auto key : mine) {
     const auto found = s.pending.find(key);
     if (found == s.pending.end()) continue;
     Pending& p = found->second;
     // What was ended in another partition under the old name does not end it here.
-    p.id = {s.self, s.next_number++};
+    Details::Entry known = std::move(s.details[p.id]);
+    s.details.erase(p.id);
+    known.id = p.id = {s.self, s.next_number++};
     p.merged = false;
     p.let_go = false;
     const NodeLife* executor = s.member(p.executor.node);
     if (raw(p.executor.node) != 0 && (executor == nullptr || *executor != p.executor)) {
       p.failures.push_back(fmt::format("{} left while it was at it", s.name_of(p.executor.node)));
+      known.attempts.push_back({0, "", s.name_of(p.executor.node), p.request.action, "left the cluster"});
       p.executor = {};
     }
+    if (!known.attempts.empty()) s.send(Details{{std::move(known)}});
     s.issue(key);
   }
 }
 
 void Fencer::State::send_history() {
   HistoryPage page;
+  Details more;
   std::size_t size = 0;
   for (const auto& entry : history) {
     size += encode(Message(entry)).size();
     if (size > kHistoryBytes) break;
     page.entries.push_back(entry);
+    if (entry.outcome.called_off || !entry.outcome.attempts.empty())
+      more.entries.push_back({entry.id, entry.outcome.attempts, entry.outcome.called_off});
   }
+  if (!more.entries.empty()) send(std::move(more));
   if (!page.entries.empty()) send(std::move(page));
 }
 
@@ -135,6 +163,7 @@ std::vector<std::string> Fencer::devices(const std::string& target) const {
   if (!target.empty()) {
     for (const auto& level : plan_levels(state_->registry, state_->lists, target, "off"))
       ids.insert(level.begin(), level.end());
+    if (state_->has_fallback(target)) ids.emplace(kWatchdogDevice);
   } else {
     for (const auto& [id, device] : state_->registry.devices) ids.insert(id);
   }
@@ -146,9 +175,29 @@ bool Fencer::can_fence(const std::string& target) const {
   request.target = target;
   request.action = "off";
   const auto& members = state_->view.members;
-  return std::any_of(members.begin(), members.end(),
-                     [&](const NodeLife& m) { return state_->able(state_->name_of(m.node), request); });
+  return state_->has_fallback(target) || std::any_of(members.begin(), members.end(), [&](const NodeLife& m) {
+           return state_->able(state_->name_of(m.node), request);
+         });
 }
+
+bool Fencer::State::has_fallback(const std::string& target) const {
+  return fallback != nullptr && fallback->time_needed({target, completed(target, {}), "reboot"}).has_value();
+}
+
+Plan Fencer::State::plan(const Task& what) const {
+  const auto there = elsewhere.find(what.executor);
+  return plan_fencing(
+      there == elsewhere.end() ? registry : there->second, lists,
+      [this](const Device& device) { return runner.known_facts(device); }, what);
+}
+
+Plan Fencer::plan(const std::string& target, const std::string& action, const std::string& executor) const {
+  return state_->plan({target, action, executor.empty() ? state_->name : executor, state_->registry.timeout});
+}
+
+const Registry& Fencer::registry() const { return state_->registry; }
+
+const AgentFacts& Fencer::facts(const Device& device) const { return state_->runner.known_facts(device); }
 
 bool Fencer::gives_power() const { return state_->runner.has("on"); }
 
@@ -165,6 +214,12 @@ std::vector<std::string> Fencer::types() const {
     if (!is_agent_type(agent) || no_agents.count(agent) != 0) continue;
     const auto status = state_->ports.files->status(state_->paths.fence_agents + "/" + agent);
     if (status && !status->directory && (status->mode & 0111U) != 0) found.push_back(agent);
+  }
+  const auto tools = state_->ports.files->list(state_->paths.tools);
+  for (const auto& program : tools.value_or(std::vector<std::string>{})) {
+    if (!program.starts_with(kPluginPrefix)) continue;
+    const std::string type = program.substr(kPluginPrefix.size());
+    if (type != kGlueAdapter) found.push_back(type);
   }
   found.emplace_back(kTestAgent);
   std::sort(found.begin(), found.end());

@@ -24,8 +24,11 @@
 #include "base/ports.h"
 #include "cib/document.h"
 #include "membership/membership.h"
+#include "stonith/requests/plan.h"
 
 namespace systole::stonith {
+
+class Fallback;
 
 struct Request {
   std::string target;  // Node name.
@@ -39,12 +42,32 @@ struct Request {
   bool operator==(const Request&) const = default;
 };
 
+// A device that failed, or a node that left while it ran the devices.
+struct Attempt {
+  int level = 0;       // Of the topology; 0: none.
+  std::string device;  // Empty: no single device is at fault.
+  std::string node;    // That ran it.
+  std::string step;    // "off", "reboot", "on", "status" (reading the state), or "setup" (nothing was run).
+  std::string reason;
+  bool operator==(const Attempt&) const = default;
+};
+
 struct Outcome {
   Request request;
   bool succeeded = false;
   std::string device, executed_by;  // Names; empty if none could.
   std::string reason;               // Why it failed, per device tried.
   WallTime completed{};
+  std::vector<Attempt> attempts;  // Every failure, in order, also if a later level succeeded.
+  bool called_off = false;        // The target rejoined: no device is at fault.
+};
+
+struct DeviceReply {
+  enum class Power { kUnknown, kOn, kOff };
+  Power power = Power::kUnknown;  // Of "status".
+  bool succeeded = false;         // For "status": the power state is known.
+  std::string reason;             // Why not.
+  std::string output;             // The agent's standard output.
 };
 
 class Fencer {
@@ -53,6 +76,9 @@ class Fencer {
     std::function<Result<void>(Bytes)> multicast;  // To this fencer's channel.
     // Every outcome, on every node, in total order; requested here or not.
     std::function<void(const Outcome&)> outcome;
+    // For devices that depend on rules, which are evaluated again before each use. May be empty.
+    std::function<const cib::Document&()> document;
+    RuleTest rule_holds;
   };
   Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects);
   ~Fencer();
@@ -66,14 +92,16 @@ class Fencer {
   // `slept`: this node's host, or its daemon, stood still before the view came about.
   void on_view(const membership::View& view, const std::vector<std::string>& names, bool slept = false);
   // Before on_view(), and when it changes in a view. What was asked for with quorum is not begun without it.
-  void on_quorum(bool quorate);
+  // `sole`: no other partition can have quorum meanwhile, unlike with two_node.
+  void on_quorum(bool quorate, bool sole = false);
+  // What to turn to when no device has fenced a node; null: nothing. It must outlive its use.
+  void set_fallback(Fallback* fallback);
   // Every message of the fencer's channel, this node's own too, in the total order.
   void on_message(NodeId sender, ByteView message);
 
-  // Asks. `done` is called once, with the outcome or, after timeout * 1.2, with a failure; later by what
-  // devices have as delays and times of their own. Requests for the same life and an equal or stronger action
-  // are merged. The time is shared out, first among members, then among levels. If that was in vain, the next
-  // request for the same gives each level the whole of it, on one member: a slow device needs that.
+  // Asks. `done` is called once. Requests for the same life and an equal or stronger action are merged. Each
+  // device has the whole of `request.timeout`, or its own; each member that can run the devices tries in
+  // turn, for attempt_time() at most. One of two nodes first waits for its turn (requests/turns.h).
   void fence(Request request, std::function<void(const Outcome&)> done);
   // An administrator's word that the node is off: recorded as success by "manual confirmation".
   void confirm(const std::string& target, const std::string& who);
@@ -82,6 +110,17 @@ class Fencer {
   // rc is an OCF code.
   void device_operation(const std::string& resource, const std::string& task, Milliseconds timeout,
                         std::function<void(int rc, std::string reason)> done);
+
+  // Runs "status" for `target`, "monitor" or "list" on a device from this node. It goes before the device's
+  // monitor and yields to fencing; `timeout` includes the time it waits. `done` is called once, on a later
+  // turn, unless the returned id is cancelled.
+  std::uint64_t query(const std::string& device, const std::string& action, const std::string& target,
+                      Milliseconds timeout, std::function<void(const DeviceReply&)> done);
+  void cancel_query(std::uint64_t id);
+  // What `executor` (empty: this node) would run, with the configured stonith-timeout.
+  Plan plan(const std::string& target, const std::string& action, const std::string& executor = "") const;
+  const Registry& registry() const;                     // Valid until the next call that is not const.
+  const AgentFacts& facts(const Device& device) const;  // As far as its metadata has been read.
 
   std::vector<Outcome> history() const;                                    // Newest first; replicated.
   std::vector<std::string> devices(const std::string& target = "") const;  // Only those that can fence it.

@@ -3,6 +3,62 @@
 #include "stonith/fencer_state.h"
 
 namespace systole::stonith {
+namespace {
+
+DeviceReply reply_to(const std::string& action, const DeviceRunner::Answer& answer) {
+  DeviceReply reply;
+  reply.output = answer.output;
+  reply.succeeded = answer.succeeded();
+  if (action == "status" && answer.kind == DeviceRunner::Answer::Kind::kExited) {
+    if (answer.code == kStatusOn) reply.power = DeviceReply::Power::kOn;
+    if (answer.code == kStatusOff) reply.power = DeviceReply::Power::kOff;
+    reply.succeeded = reply.power != DeviceReply::Power::kUnknown;
+  }
+  if (!reply.succeeded) reply.reason = fmt::format("{} {}", action, answer.words);
+  return reply;
+}
+
+}  // namespace
+
+std::uint64_t Fencer::query(const std::string& device, const std::string& action, const std::string& target,
+                            Milliseconds timeout, std::function<void(const DeviceReply&)> done) {
+  state_->evaluate_rules();
+  return state_->query(device, action, target, timeout, std::move(done));
+}
+
+void Fencer::cancel_query(std::uint64_t id) { state_->runner.cancel(id); }
+
+// Why a device cannot be asked from this node; empty if it can.
+std::string Fencer::State::why_not_asked(const std::string& id, const std::string& action,
+                                         const std::string& target) const {
+  if (action != "status" && action != "monitor" && action != "list")
+    return fmt::format("cannot be asked for \"{}\": a query is status, monitor or list", action);
+  const auto found = registry.devices.find(id);
+  if (found == registry.devices.end()) return "is not configured, or is stopped";
+  const Device& device = found->second;
+  if (device.banned_nodes.contains(name))
+    return fmt::format("is banned from {} by a location constraint", name);
+  const AgentFacts facts = device.type == kTestAgent ? test_facts(device) : runner.known_facts(device);
+  if (device.type == kWatchdogAgent || !facts.offers(action)) return fmt::format("has no action {}", action);
+  if (action != "status") return {};
+  // The answer would be about another machine.
+  return target.empty() ? "needs a node for status"
+                        : why_out_of_reach(registry, lists, device, facts, target);
+}
+
+DeviceRunner::Id Fencer::State::query(const std::string& id, const std::string& action,
+                                      const std::string& target, Milliseconds timeout,
+                                      std::function<void(const DeviceReply&)> done) {
+  if (const std::string why = why_not_asked(id, action, target); !why.empty()) {
+    return runner.refuse(why, [done = std::move(done)](const DeviceRunner::Answer& answer) {
+      done({.reason = answer.words});
+    });
+  }
+  return runner.query(registry.devices.at(id), action, action == "status" ? target : "", timeout,
+                      [action, done = std::move(done)](const DeviceRunner::Answer& answer) {
+                        done(reply_to(action, answer));
+                      });
+}
 
 void Fencer::State::refresh_list(const Device& device) {
   runner.facts(device, [this, guard = alive, device](const AgentFacts& facts) {
@@ -27,6 +83,7 @@ void Fencer::device_operation(const std::string& resource, const std::string& ta
                               std::function<void(int rc, std::string reason)> done) {
   namespace ocf = lrmd::ocf;
   State& s = *state_;
+  s.evaluate_rules();
   const auto later = [&](int rc, std::string reason) {
     s.ports.timers->post([guard = s.alive, done, rc, reason = std::move(reason)] {
       if (*guard) done(rc, reason);
@@ -46,10 +103,13 @@ void Fencer::device_operation(const std::string& resource, const std::string& ta
   }
   const Device device = found->second;
   if (!device.defect.empty()) return later(ocf::kNotConfigured, device.defect);
-  const std::string program = s.paths.fence_agents + "/" + device.type;
-  if (device.type != kTestAgent && (!is_agent_type(device.type) || !s.ports.files->status(program))) {
-    return later(ocf::kNotInstalled,
-                 fmt::format("fence agent {} is not installed: no program {}", device.type, program));
+  if (device.type == kWatchdogAgent) {
+    s.started.insert(resource);
+    return later(ocf::kOk, "");
+  }
+  if (device.type != kTestAgent) {
+    const auto program = find_program(device.type, s.paths, *s.ports.files);
+    if (!program) return later(ocf::kNotInstalled, program.error().message);
   }
   s.check_device(device, timeout,
                  [&s, guard = s.alive, task, resource, device, done](int rc, std::string reason) {

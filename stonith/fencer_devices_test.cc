@@ -99,7 +99,10 @@ TEST(Fencer, AHangingFirstLevelLeavesTimeForTheSecond) {
   c.plant.devices["ipmi"].hangs = true;
   c.view({1});
   c.fence(1, c.request("n2"));
-  c.time.run(Seconds(15));
+  c.time.run(Seconds(20));
+  EXPECT_EQ(c.plant.calls.front(), "n1 ipmi off n2");
+  EXPECT_TRUE(c.answers.empty());
+  c.time.run(Seconds(1));
   ASSERT_EQ(c.answers.size(), 1U);
   EXPECT_TRUE(c.answers[0].succeeded) << c.answers[0].reason;
   EXPECT_EQ(c.answers[0].device, "pdu");

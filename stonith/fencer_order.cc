@@ -41,7 +41,7 @@ void Fencer::State::on(NodeId, const Order& order) {
   for (std::size_t i = order.successes; i < successes.size(); ++i) {
     if (covers(successes[i], order.request)) return;
   }
-  Open entry{order.request, order.attempt, std::nullopt};
+  Open entry{order.request, order.attempt, std::nullopt, order.executor};
   if (const auto known = open.find(order.id); known != open.end()) {
     if (known->second.merged || order.attempt <= known->second.attempt) return;
   } else {
@@ -57,9 +57,32 @@ void Fencer::State::on(NodeId, const Order& order) {
   if (order.executor == self.node) execute(order);
 }
 
+void Fencer::State::on(NodeId, const Details& message) {
+  for (const Details::Entry& entry : message.entries) {
+    if (ended.contains(entry.id)) continue;
+    // What belongs to requests that will never end here must not pile up.
+    if (details.size() > 2 * kMostHistory) details.erase(details.begin());
+    Details::Entry& known = details[entry.id];
+    for (const Attempt& attempt : entry.attempts)
+      if (known.attempts.size() < kMostAttempts) known.attempts.push_back(attempt);
+    known.called_off = entry.called_off;
+    known.never_ordered = entry.never_ordered;
+  }
+}
+
+Ended Fencer::State::with_details(Ended entry) {
+  if (auto known = details.extract(entry.id)) {
+    entry.outcome.attempts = std::move(known.mapped().attempts);
+    entry.outcome.called_off = known.mapped().called_off && !entry.outcome.succeeded;
+  }
+  return entry;
+}
+
 void Fencer::State::on(NodeId sender, const Failed& failed) {
   for (auto& [key, p] : pending) {
-    if (p.id != failed.id || p.merged || failed.attempt != p.attempt || sender != p.executor.node) continue;
+    if (p.id != failed.id || p.merged || p.with_fallback || failed.attempt != p.attempt ||
+        sender != p.executor.node)
+      continue;
     p.failures.push_back(failed.reason);
     p.tried.insert(sender);
     p.executor = {};
@@ -71,13 +94,16 @@ void Fencer::State::on(NodeId, const Ended& message) {
   std::erase_if(telling, [&](const Telling& t) { return t.id == message.id; });
   if (message.outcome.succeeded) successes.push_back(message.outcome.request);
   if (ended.count(message.id) != 0) return;
-  const Outcome& outcome = message.outcome;
-  record(message);
+  const bool harmless = details.contains(message.id) && details.at(message.id).never_ordered;
+  const Ended whole = with_details(message);
+  const Outcome& outcome = whole.outcome;
+  record(whole);
   // Who ordered it knows no device of a shot that failed: it may have been cut off all the same.
   const bool ordered = open.count(message.id) != 0 || !outcome.device.empty();
   if (cuts(outcome.request.action) && ordered) brake.saw(outcome.request.target, ports.clock->now());
-  if (cuts(outcome.request.action) && !outcome.succeeded && view.members.size() > 1)
-    late_shot = ports.clock->now() + kLateShot;
+  if (cuts(outcome.request.action) && !outcome.succeeded && !harmless && outcome.request.target == name)
+    expect_late_shot(outcome.request, name_of(message.id.origin.node));
+  if (cuts(outcome.request.action) && outcome.succeeded) race_began.reset();
   log.log(outcome.succeeded ? systole::Level::kNotice : systole::Level::kError, "fencing of {} ({}) {}{}{}{}",
           outcome.request.target, outcome.request.action, outcome.succeeded ? "succeeded" : "failed",
           outcome.executed_by.empty() ? "" : " on " + outcome.executed_by,
@@ -129,7 +155,7 @@ void Fencer::State::on(NodeId, const Confirmed& message) {
 
 void Fencer::State::on(NodeId, const HistoryPage& page) {
   for (const auto& entry : page.entries) {
-    if (ended.count(entry.id) == 0) record(entry);
+    if (ended.count(entry.id) == 0) record(with_details(entry));
   }
 }
 
@@ -161,6 +187,11 @@ std::string Fencer::State::objection(const Request& request, const Grounds& had)
   if (had.quorate && !quorate) return fmt::format("{} has lost quorum since it was asked", name);
   if (!had.absent && grounds(request).absent && !quorate)
     return fmt::format("{} has left since it was asked for, and {} has no quorum", request.target, name);
+  return rejoined(request, had);
+}
+
+std::string Fencer::State::rejoined(const Request& request, const Grounds& had) const {
+  if (!cuts(request.action)) return {};
   for (const auto& member : view.members) {
     const bool is_target = raw(request.life.node) != 0 ? member.node == request.life.node
                                                        : name_of(member.node) == request.target;
@@ -195,15 +226,6 @@ bool Fencer::State::lost_majority(const Request& request, const Grounds& had) co
   return !(target_left && without_others && quorate && !slept && (had.own_wish || goes_first(request)));
 }
 
-// Of two nodes that have lost each other, as held() has it.
-bool Fencer::State::goes_first(const Request& request) const {
-  const Milliseconds mine = configured_delay(request.target, request.action);
-  const Milliseconds others = configured_delay(name, request.action);
-  if (nodes() == 2 && mine != others) return mine < others;
-  return tie_break(nodes(), self.node, view.members.size(), id_of(request.target), false, false) ==
-         Milliseconds::zero();
-}
-
 bool Fencer::State::majority() const { return 2 * view.members.size() > nodes(); }
 
 void Fencer::State::execute(const Order& order) {
@@ -219,6 +241,7 @@ void Fencer::State::execute(const Order& order) {
     execution.latest = order.id;
     return;
   }
+  evaluate_rules();
   const std::uint64_t key = next_execution++;
   Execution& execution = executions[key];
   execution.request = order.request;
@@ -238,7 +261,7 @@ void Fencer::State::execute(const Order& order) {
       name,
       [this, request = order.request, had = execution.grounds] { return objection(request, had); },
       [this, request = order.request, had = execution.grounds] { return outvoted(request, had); }};
-  execution.shot = std::make_shared<Shot>(std::move(world), registry, lists, order.request, order.budget,
+  execution.shot = std::make_shared<Shot>(std::move(world), registry, lists, order.request,
                                           [this, guard = alive, key](const Shot::Result& result) {
                                             if (*guard) executed(key, result);
                                           });
@@ -251,6 +274,11 @@ void Fencer::State::executed(std::uint64_t key, const Shot::Result& result) {
   const Execution execution = std::move(found->second);
   executions.erase(found);
   const std::string reason = lrmd::printable(result.reason, 1000);
+  if (!result.attempts.empty()) {
+    Details news;
+    for (const auto& [id, attempt] : execution.answers) news.entries.push_back({id, result.attempts});
+    send(std::move(news));
+  }
   if (result.succeeded || mutation("failed-fencing-done")) {
     telling.push_back({execution.latest, execution.request, ports.clock->now()});
     // It ends every request that it covers.

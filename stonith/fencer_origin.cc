@@ -9,12 +9,15 @@ namespace systole::stonith {
 namespace {
 
 constexpr std::size_t kMostPending = 256;
-constexpr Seconds kNews{1};  // Until an executor's word that its time is over is here.
+constexpr std::size_t kMostAhead = 3;
+constexpr Seconds kMostBudget{1'000'000};  // That an Order can carry.
+constexpr Seconds kNews{1};                // Until an executor's word that its time is over is here.
 
 }  // namespace
 
 void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
   State& s = *state_;
+  s.evaluate_rules();
   request.life = s.completed(request.target, request.life);
   for (auto& [key, p] : s.pending) {
     if (!covers(p.request, request)) continue;
@@ -41,26 +44,20 @@ void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
   p.grounds = s.grounds(p.request);
   p.done.push_back(std::move(done));
   p.vain = s.tried_in_vain(p.request);
-  p.deadline = s.ports.clock->now();
-  std::size_t whole = 1;
-  if (p.vain > 0)
-    whole = std::max(whole, plan_levels(s.registry, s.lists, p.request.target, p.request.action).size());
-  s.allow(key, p.request.timeout * static_cast<int>(whole));
+  p.began = s.ports.clock->now();
+  s.allow(key, p.request.timeout);
   s.log.notice("fencing of {} ({}) is asked for by {}", p.request.target, p.request.action, p.request.origin);
   s.issue(key);
 }
 
-// More time for a request.
-void Fencer::State::allow(Key key, Milliseconds more) {
+// The request fails unless its next stage ends within `time` from now.
+void Fencer::State::allow(Key key, Milliseconds time) {
   Pending& p = pending.at(key);
-  p.allowed += more;
-  p.deadline += more;
-  const Duration left = p.deadline - ports.clock->now();
   for (const auto timer : {p.deadline_timer, p.last_timer}) ports.timers->cancel(timer);
-  p.deadline_timer = ports.timers->after(left + std::min<Duration>(kNews, p.allowed / 10),
-                                         [this, key] { out_of_time(key); });
+  p.deadline_timer =
+      ports.timers->after(time + std::min<Duration>(kNews, time / 10), [this, key] { out_of_time(key); });
   // If even that cannot be told to the others, the asker learns of it all the same.
-  p.last_timer = ports.timers->after(left + p.allowed / 5, [this, key] {
+  p.last_timer = ports.timers->after(time + time / 5, [this, key] {
     const auto late = pending.find(key);
     if (late == pending.end()) return;
     // For when they hear again: a request that stays open would take in every later one.
@@ -71,7 +68,31 @@ void Fencer::State::allow(Key key, Milliseconds more) {
 }
 
 void Fencer::State::out_of_time(Key key) {
-  give_up(key, fmt::format("no success within {} s", pending.at(key).allowed.count() / 1000));
+  const Pending& p = pending.at(key);
+  const std::string why = fmt::format("no success within {} s", to_ms(ports.clock->now() - p.began) / 1000);
+  // What the rate limit has held back is not handed to the fallback either.
+  if (p.attempt == 0) return give_up(key, why);
+  devices_failed(key, why);
+}
+
+void Fencer::State::devices_failed(Key key, const std::string& why) {
+  Pending& p = pending.at(key);
+  if (fallback == nullptr || !cuts(p.request.action) || p.with_fallback) return give_up(key, why);
+  const auto time = fallback->time_needed(p.request);
+  if (!time)
+    return give_up(key, time.error().code == Errc::kUnsupported ? why : why + "; " + time.error().message);
+  p.with_fallback = true;
+  p.executor = {};
+  allow(key, *time + kNews);
+  fallback->fence(p.request, [this, guard = alive, key, why](const Result<void>& result) {
+    if (!*guard || !pending.contains(key)) return;
+    if (!result) return give_up(key, why + "; " + result.error().message);
+    const Pending& waiting = pending.at(key);
+    if (const std::string objected = objection(waiting.request, waiting.grounds); !objected.empty())
+      return give_up(key, objected);
+    send(Ended{waiting.id,
+               {waiting.request, true, std::string(kWatchdogDevice), name, "", ports.clock->wall()}});
+  });
 }
 
 // So many requests since the last that succeeded. Every member knows them, so a new DC goes on where the old
@@ -109,6 +130,7 @@ void Fencer::State::issue(Key key) {
   Pending& p = pending.at(key);
   if (view.members.empty()) return;  // The first view will come here again.
   if (const std::string why = objection(p.request, p.grounds); !why.empty()) return give_up(key, why);
+  if (p.with_fallback) return;
   if (cuts(p.request.action) && (raw(p.executor.node) == 0 || !p.let_go) && held(key, p)) return;
   const bool fresh = raw(p.executor.node) == 0;
   if (fresh) {
@@ -121,58 +143,36 @@ void Fencer::State::issue(Key key) {
                     "pcmk_host_list, pcmk_host_map and the fencing topology",
                     p.request.target)
               : fmt::format("{}", fmt::join(p.failures, "; "));
-      return give_up(key, none);
+      return devices_failed(key, none);
     }
-    if (ports.clock->now() >= p.deadline) return out_of_time(key);
     p.executor = *chosen;
     ++p.attempt;
   }
   Order order{p.id, view.id,   p.attempt,  p.executor.node,
               {},   p.request, p.failures, static_cast<std::uint32_t>(successes.size())};
-  const Duration left = std::max<Duration>(p.deadline - ports.clock->now(), Milliseconds(1));
-  // Something is kept for another member, where there is one. If that was in vain, a device may need more
-  // than a share: then all is one member's, and the next time another's.
-  Pending others = p;
-  others.tried.insert(p.executor.node);
-  others.done.clear();
-  const bool shared = p.vain == 0 && choose(others).has_value();
-  order.budget = std::chrono::duration_cast<Milliseconds>(shared ? left / 2 : left);
-  if (fresh) allow(key, time_on_top(registry, lists, p.request));
+  if (p.delay_served) order.request.delay = std::min(order.request.delay, Milliseconds::zero());
+  // An older version shares the budget out among the levels.
+  order.budget =
+      std::min<Milliseconds>(attempt_time(plan(task(p.request, name_of(p.executor.node)))), kMostBudget);
+  // Requests for other nodes may be ahead of it in the device's queue.
+  const auto ahead = static_cast<int>(std::min(others_under_way(p), kMostAhead));
+  if (fresh) allow(key, order.budget * (1 + ahead) + std::max(order.request.delay, Milliseconds::zero()));
   send(std::move(order));
 }
 
-// As Shot waits for the devices that are tried first, but for what is drawn.
-Milliseconds Fencer::State::configured_delay(const std::string& target, const std::string& action) const {
-  Milliseconds sum{};
-  const auto levels = plan_levels(registry, lists, target, action);
-  if (levels.empty()) return sum;
-  for (const std::string& id : levels.front()) {
-    const auto device = registry.devices.find(id);
-    if (device != registry.devices.end()) sum += device->second.delay_for(target);
-  }
-  return sum;
+std::size_t Fencer::State::others_under_way(const Pending& p) const {
+  std::set<std::string> targets;
+  for (const auto& [id, entry] : open) targets.insert(entry.request.target);
+  for (const auto& [key, other] : pending) targets.insert(other.request.target);
+  targets.erase(p.request.target);
+  return targets.size();
 }
 
 // Waits, if it must, and comes back to issue().
 bool Fencer::State::held(Key key, Pending& p) {
   const Time now = ports.clock->now();
-  if (!p.not_before) {
-    // An administrator has decided who goes first only if the two do not wait alike.
-    const bool decided =
-        p.request.delay != Milliseconds::zero() ||
-        configured_delay(p.request.target, p.request.action) != configured_delay(name, p.request.action);
-    Duration wait =
-        tie_break(nodes(), self.node, view.members.size(), id_of(p.request.target), decided, slept);
-    if (nodes() == 2 && view.members.size() == 1 && p.request.target != name) {
-      if (late_shot > now) wait += late_shot - now;
-      // The other may still be at what this node has asked it for.
-      wait = std::max<Duration>(wait, own_end - now);
-    }
-    p.not_before = now + wait;
-    if (wait > Duration::zero()) {
-      log.notice("fencing of {} waits {} ms: of two nodes, one goes first", p.request.target, to_ms(wait));
-    }
-  }
+  if (!p.not_before) wait_for_turn(key, p);
+  if (faces(p.request.target) && !race_began) race_began = now;
   Duration wait = *p.not_before - now;
   if (wait <= Duration::zero() && !p.let_go) {
     std::set<std::string> under_way;
@@ -217,14 +217,11 @@ std::optional<NodeLife> Fencer::State::choose(const Pending& p) const {
 }
 
 bool Fencer::State::able(const std::string& node, const Request& request) const {
-  for (const auto& level : plan_levels(registry, lists, request.target, request.action)) {
-    const bool all = std::all_of(level.begin(), level.end(), [&](const std::string& id) {
-      const auto device = registry.devices.find(id);
-      return device != registry.devices.end() && device->second.banned_nodes.count(node) == 0;
-    });
-    if (all) return true;
-  }
-  return false;
+  // For a target that is no member another node tries, and tells why it cannot.
+  const bool elsewhere_only = node != request.target && !grounds(request).absent;
+  return std::ranges::any_of(plan(task(request, node)), [&](const PlannedLevel& level) {
+    return !elsewhere_only || std::ranges::none_of(level.steps, &Step::on_target);
+  });
 }
 
 void Fencer::State::give_up(Key key, const std::string& why) {
@@ -235,6 +232,8 @@ void Fencer::State::give_up(Key key, const std::string& why) {
   if (!p.failures.empty() && why.find(p.failures.back()) == std::string::npos) {
     reason = fmt::format("{}: {}", why, fmt::join(p.failures, "; "));
   }
+  const bool called_off = !rejoined(p.request, p.grounds).empty();
+  if (called_off || p.attempt == 0) send(Details{{{p.id, {}, called_off, p.attempt == 0}}});
   send(Ended{p.id, {p.request, false, "", "", lrmd::printable(reason, 1000), ports.clock->wall()}});
 }
 

@@ -14,7 +14,9 @@
 #include "stonith/fencer.h"
 #include "stonith/guard.h"
 #include "stonith/messages.h"
+#include "stonith/requests/turns.h"
 #include "stonith/shot.h"
+#include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {
 
@@ -38,11 +40,12 @@ struct Pending {
   bool merged = false;  // Into another's request.
   Grounds grounds;
   std::optional<Time> not_before;
+  bool delay_served = false;   // Request::delay is part of not_before.
+  bool with_fallback = false;  // The devices have failed, and the fallback is at work.
   bool brake_logged = false;
   bool let_go = false;   // By the brake, in this view.
   std::size_t vain = 0;  // So many requests for the same have failed before.
-  Time deadline{};
-  Milliseconds allowed{0};  // From its beginning to the deadline.
+  Time began{};
   Timers::Id deadline_timer = 0, last_timer = 0, hold_timer = 0;
 };
 
@@ -51,6 +54,7 @@ struct Open {
   Request request;
   std::uint32_t attempt = 0;
   std::optional<RequestId> merged;
+  NodeId executor{};
 };
 
 // What this node is carrying out.
@@ -92,17 +96,31 @@ struct Fencer::State {
   // Origin.
   void issue(Key key);
   bool held(Key key, Pending& pending);
-  Milliseconds configured_delay(const std::string& target, const std::string& action) const;
   Pending* find(const RequestId& id);
   NodeLife completed(const std::string& target, NodeLife life) const;
   std::optional<NodeLife> choose(const Pending& pending) const;
   bool able(const std::string& node, const Request& request) const;
-  void allow(Key key, Milliseconds more);
+  void allow(Key key, Milliseconds time);
+  void devices_failed(Key key, const std::string& why);
+  std::size_t others_under_way(const Pending& p) const;
   void out_of_time(Key key);
   std::size_t tried_in_vain(const Request& request) const;
   void give_up(Key key, const std::string& why);
   void close(Key key, const Outcome& outcome);
+  // Two nodes: requests/race.cc.
+  bool faces(const std::string& target) const;  // This node is alone, and `target` is the other of two.
+  Turns turns_against(const std::string& peer) const;
+  void expect_late_shot(const Request& request, const std::string& executor);
+  std::optional<Milliseconds> wait_of_old_peer(const Request& request) const;
+  Time start_of_turn(Pending& p);
+  void wait_for_turn(Key key, Pending& p);
+  void poll_power(Key key);
+  void poll_level(Key key, const std::vector<Step>& steps, std::size_t next);
   // Messages.
+  void on(NodeId sender, const TakesTurns& message);
+  void on(NodeId sender, const Details& message);
+  void on(NodeId, const Unknown&) {}
+  Ended with_details(Ended entry);
   void on(NodeId sender, const Order& order);
   void on(NodeId sender, const Failed& failed);
   void on(NodeId sender, const Ended& ended);
@@ -116,6 +134,7 @@ struct Fencer::State {
   void execute(const Order& order);
   void executed(std::uint64_t key, const Shot::Result& result);
   std::string objection(const Request& request, const Grounds& grounds) const;
+  std::string rejoined(const Request& request, const Grounds& had) const;
   Grounds grounds(const Request& request) const;
   bool outvoted(const Request& request, const Grounds& had) const;
   bool lost_majority(const Request& request, const Grounds& had) const;
@@ -133,6 +152,17 @@ struct Fencer::State {
   std::string name_of(NodeId node) const;
   NodeId id_of(const std::string& node) const;
   // Devices.
+  void configure(const cib::Document& document);
+  void evaluate_rules();
+  static Task task(const Request& request, const std::string& executor) {
+    return {request.target, request.action, executor, request.timeout};
+  }
+  Plan plan(const Task& what) const;
+  bool has_fallback(const std::string& target) const;
+  std::string why_not_asked(const std::string& id, const std::string& action,
+                            const std::string& target) const;
+  DeviceRunner::Id query(const std::string& id, const std::string& action, const std::string& target,
+                         Milliseconds timeout, std::function<void(const DeviceReply&)> done);
   void refresh_list(const Device& device);
   void check_device(const Device& device, Milliseconds timeout, std::function<void(int, std::string)> done);
 
@@ -144,14 +174,19 @@ struct Fencer::State {
   Effects effects;
   DeviceRunner runner;
   Registry registry;
+  std::map<std::string, Registry> elsewhere;  // As the other nodes see it, if there are rules.
+  Fallback* fallback = nullptr;
   std::size_t configured = 0;
   Lists lists;
   StormBrake brake;
   membership::View view;
   bool quorate = true;
   bool slept = false;  // This node, before the view came about.
-  Time own_end{};      // Until then the other of two may be at what this node asked it for: its own fencing.
-  Time late_shot{};    // Until then a device may yet hit one of two nodes: kLateShot.
+  bool sole_quorum = false;
+  Time exposed_until{};            // Until then a device may still carry out an order to fence this node.
+  std::optional<Time> race_began;  // The first request since the other of two nodes was lost.
+  std::map<NodeId, Incarnation> turn_takers;
+  std::map<RequestId, Details::Entry> details;  // Of requests that have not ended.
   std::map<NodeId, std::string> names;
   std::map<std::string, NodeLife> last_lives;
   std::map<Key, Pending> pending;

@@ -155,7 +155,7 @@ TEST(Fencer, AHangingDeviceIsKilledAndTheRequestFailsInTime) {
   c.plant.devices["pdu"].hangs = true;
   c.view({1, 2});
   c.fence(1, c.request("n3"));
-  c.time.run(Seconds(24));
+  c.time.run(Seconds(41));  // 20 s on each member.
   ASSERT_EQ(c.answers.size(), 1U);
   EXPECT_FALSE(c.answers[0].succeeded);
   EXPECT_NE(c.answers[0].reason.find("did not answer within"), std::string::npos) << c.answers[0].reason;
@@ -175,11 +175,11 @@ int requests_until_success(TestCluster& c, const std::string& action = "off") {
   return 0;
 }
 
-TEST(Fencer, ADeviceThatNeedsMoreThanAMembersShareGetsItTheNextTime) {
+TEST(Fencer, ADeviceHasTheWholeTimeoutAtTheFirstAttempt) {
   TestCluster c(3, device("pdu", {}));
   c.plant.devices["pdu"].late = Seconds(14);
   c.view({1, 2});
-  EXPECT_EQ(requests_until_success(c), 2);
+  EXPECT_EQ(requests_until_success(c), 1);
   EXPECT_EQ(c.answers[0].executed_by, "n1");
 }
 
@@ -188,7 +188,7 @@ TEST(Fencer, ASlowDeviceThatOneMemberDoesNotReachIsGivenTimeOnTheNext) {
   c.plant.devices["pdu"].late = Seconds(14);
   c.view({1, 2});
   c.nodes[1]->processes->dead = true;
-  EXPECT_EQ(requests_until_success(c), 3);
+  EXPECT_EQ(requests_until_success(c), 1);
   EXPECT_EQ(c.answers[0].executed_by, "n2");
 }
 
@@ -199,7 +199,7 @@ TEST(Fencer, ASlowDeviceOfASecondLevelGetsItsTimeToo) {
   c.plant.devices["ipmi"].hangs = true;
   c.plant.devices["pdu"].late = Seconds(14);
   c.view({1, 2});
-  EXPECT_EQ(requests_until_success(c), 2);
+  EXPECT_EQ(requests_until_success(c), 1);
 }
 
 TEST(Fencer, ATimeConfiguredForWhatWasAskedIsGivenInFullWhateverIsDoneForIt) {
@@ -218,7 +218,8 @@ TEST(Fencer, ADevicesDelayIsNotTakenFromItsTime) {
 
 TEST(Fencer, ASlowDeviceThatWasKilledIsNotSwitchedOnWhileTheNextMemberSwitchesItOff) {
   TestCluster c(3, device("pdu", {}));
-  c.plant.devices["pdu"].late = Seconds(14);
+  c.plant.devices["pdu"].late = Seconds(24);
+  c.time.after(Seconds(30), [&] { c.plant.devices["pdu"].late = Seconds(14); });
   c.view({1, 2});
   EXPECT_EQ(requests_until_success(c, "reboot"), 2);
   c.time.run(Seconds(30));
@@ -230,10 +231,10 @@ TEST(Fencer, ADeviceThatWasKilledGetsItsOnWhenTheNextLevelHasDoneIt) {
   TestCluster c(3, device("ipmi", {}) + device("pdu", {}),
                 R"(<fencing-level id="l1" target="n3" index="1" devices="ipmi"/>)"
                 R"(<fencing-level id="l2" target="n3" index="2" devices="pdu"/>)");
-  c.plant.devices["ipmi"].late = Seconds(8);
+  c.plant.devices["ipmi"].late = Seconds(28);
   c.view({1, 2});
   EXPECT_EQ(requests_until_success(c, "reboot"), 1);
-  c.time.run(Seconds(30));
+  c.time.run(Seconds(10));
   EXPECT_EQ(c.plant.calls, (Calls{"n1 ipmi off n3", "n1 pdu off n3", "n1 ipmi on n3", "n1 pdu on n3"}));
 }
 
@@ -272,8 +273,8 @@ TEST(Fencer, WithoutADeviceTheRequestFailsAtOnceAndSaysSo) {
   EXPECT_NE(c.answers[0].reason.find("no device and node can fence n3"), std::string::npos);
 }
 
-TEST(Fencer, AConfiguredDelayTakesThePlaceOfTheTieBreak) {
-  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "n1:300ms"}}));
+TEST(Fencer, TheNodeWithTheShorterDelayGoesFirst) {
+  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "n1:300ms;n2:5s"}}));
   c.view({2});
   c.fence(2, c.request("n1"));
   c.time.run(Milliseconds(250));
@@ -336,7 +337,7 @@ TEST(Fencer, WhoAsksGetsAnAnswerEvenWhenNoMessageGoesOut) {
   c.view({1, 2});
   c.refuse_messages = true;
   c.fence(1, c.request("n3"));
-  c.time.run(Milliseconds(23900));
+  c.time.run(Milliseconds(53900));  // 1.2 times metadata, off and status: 5, 20 and 20 s.
   EXPECT_TRUE(c.answers.empty());
   c.time.run(Milliseconds(200));
   ASSERT_EQ(c.answers.size(), 1U);

@@ -75,30 +75,31 @@ TEST(Fencer, WhoAskedTheOtherOfTwoForItsOwnFencingGoesSecond) {
   c.time.run(Seconds(1));
   c.view({1});
   c.fence(1, c.request("n2"));
-  c.time.run(Seconds(15));
+  c.time.run(Seconds(43));  // Its next turn comes after its own and the other's, 22 s each.
   EXPECT_EQ(c.plant.calls, Calls{"n2 pdu off n1"});
-  c.time.run(Seconds(6));
+  c.time.run(Seconds(2));
   EXPECT_EQ(c.plant.calls, (Calls{"n2 pdu off n1", "n1 pdu off n2"}));
 }
 
-// If only its target waited, there would be a moment to part at which both shoot at once.
-TEST(Fencer, AfterAShotThatWasCalledOffBothOfTwoWaitAndStillOneGoesFirst) {
+// The device may still carry out the order, so its target lets a turn pass.
+TEST(Fencer, AfterAnAttemptThatWasCalledOffItsTargetWaitsForTheDevicesTimeout) {
   for (const unsigned left : {1U, 2U})
-    for (const Seconds together : {Seconds(1), Seconds(9), Seconds(20)}) {
+    for (const Seconds together : {Seconds(1), Seconds(20), Seconds(30)}) {
       SCOPED_TRACE(fmt::format("n{} is alone after {} s", left, together.count()));
       TestCluster c(2, device("pdu", {}));
       c.plant.devices["pdu"].time = Seconds(5);
       c.view({2});
       c.fence(2, c.request("n1"));
-      c.time.run(Seconds(2));
+      c.time.run(Seconds(23));
+      ASSERT_EQ(c.plant.calls, Calls{"n2 pdu off n1"});
       c.view({1, 2});
       c.time.run(together);
       c.view({left});
       c.fence(left, c.request(fmt::format("n{}", 3 - left)));
       Milliseconds waited{};
-      for (; c.plant.calls.size() < 2 && waited < Seconds(30); waited += Milliseconds(10))
+      for (; c.plant.calls.size() < 2 && waited < Seconds(60); waited += Milliseconds(10))
         c.time.run(Milliseconds(10));
-      const Milliseconds due = std::max(kLateShot - together, Seconds(0)) + kTieBreak * (left - 1);
+      const Milliseconds due = Seconds(left == 2 ? 22 : together < Seconds(22) ? 44 : 0);
       EXPECT_LT(std::chrono::abs(waited - due).count(), 200) << waited.count();
     }
 }
@@ -151,7 +152,7 @@ TEST(Fencer, TheHigherOfTwoWaitsLongerWhateverElseIsConfigured) {
     c.view({2});
     c.fence(2, c.request("n1"));
     const Duration wait = std::string_view(delay) == "0s" ? Duration{} : Duration(Seconds(5));
-    c.time.run(wait + kTieBreak - Milliseconds(100));
+    c.time.run(2 * wait + Seconds(22) - Milliseconds(100));  // The other's turn, then its own delay.
     EXPECT_TRUE(c.plant.off.empty());
     c.time.run(Seconds(2));
     EXPECT_FALSE(c.plant.off.empty());
@@ -402,7 +403,7 @@ TEST(Fencer, OfTwoNodesThatLostEachOtherTheLowerGoesFirst) {
   TestCluster c(2, device("pdu", {}));
   c.view({2});
   c.fence(2, c.request("n1"));
-  c.time.run(Milliseconds(1400));
+  c.time.run(Milliseconds(21900));
   EXPECT_TRUE(c.plant.calls.empty());
   c.time.run(Seconds(1));
   EXPECT_EQ(c.plant.calls, Calls{"n2 pdu off n1"});

@@ -12,17 +12,15 @@
 
 namespace systole::stonith {
 
-// In a cluster of two, alone, facing the other: the lower node id shoots at once, the higher one waits this
-// long, so that of two that lost only each other one survives. An administrator's own delays (of the request,
-// or of the devices that are tried first) take the place of this if they have decided who goes first. Who has
-// `slept` waits twice that longer: the other may have been at it for a while.
+// In a cluster of two, alone, facing the other: the lower node id fences at once, the higher one waits this
+// long, unless delays have `decided` who goes first. Who has `slept` waits twice that longer. This is too
+// short for slow devices, so it is used only where quorum lets just one of the two fence; otherwise the nodes
+// take turns (requests/turns.h). Older versions always use it.
 constexpr Milliseconds kTieBreak{1500};
 Milliseconds tie_break(std::size_t nodes, NodeId self, std::size_t view_size, NodeId target, bool decided,
                        bool slept);
 
-// A device may carry out a shot that was called off, or has failed, all the same. Should the two nodes lose
-// each other within this time, neither shoots before it is over: both might end without power. The tie-break
-// follows it, and so both wait alike, whichever was the target.
+// With the tie-break, the most that a node waits for a cancelled attempt at itself to take effect.
 constexpr Seconds kLateShot{10};
 
 // A view that is not a majority of the configured nodes cuts the power of at most as many different targets

@@ -95,8 +95,74 @@ Ended ended(Reader& r) {
   return {id, outcome(r)};
 }
 
+// Extension: a message that every version reads without complaint, so that it needs no protocol level. It has
+// the form of an Order for no view, with its kind as the attempt and its bytes as the earlier failures.
+enum Extension : std::uint32_t { kNoExtension, kDetails, kTakesTurns };
+constexpr std::size_t kMostExtension = 60 * kMostText;
+
+Order extension(Extension kind, const Bytes& payload) {
+  Order carrier;
+  carrier.attempt = kind;
+  for (std::size_t at = 0; at < payload.size(); at += kMostText)
+    carrier.already_failed.emplace_back(as_text(payload).substr(at, kMostText));
+  return carrier;
+}
+
+Bytes entry_bytes(const Details::Entry& entry) {
+  Writer w;
+  put(w, entry.id);
+  const std::size_t count = std::min(entry.attempts.size(), kMostAttempts);
+  w.u8(entry.called_off ? 1 : 0).u8(entry.never_ordered ? 1 : 0).u32(static_cast<std::uint32_t>(count));
+  for (const Attempt& attempt : std::span(entry.attempts).first(count)) {
+    w.u32(static_cast<std::uint32_t>(attempt.level));
+    for (const std::string* name : {&attempt.device, &attempt.node, &attempt.step})
+      w.text(beginning(*name, 255));
+    put(w, attempt.reason);
+  }
+  return w.take();
+}
+
+Details details(Reader& r) {
+  Details out;
+  while (r.ok() && !r.at_end()) {
+    Details::Entry& entry = out.entries.emplace_back();
+    entry.id = request_id(r);
+    entry.called_off = r.u8() == 1;
+    entry.never_ordered = r.u8() == 1;
+    for (std::size_t n = r.count(kMostAttempts); n > 0 && r.ok(); --n)
+      entry.attempts.push_back({static_cast<int>(r.u32()), text(r), text(r), text(r), text(r)});
+  }
+  return out;
+}
+
+Message order_or_extension(Reader& outer) {
+  Order read = order(outer);
+  if (read.view != RingId{} || !read.request.action.empty()) return read;
+  std::string payload;
+  for (const std::string& part : read.already_failed) payload += part;
+  Reader r(as_bytes(payload));
+  Message message = Unknown{};
+  if (read.attempt == kDetails) message = details(r);
+  if (read.attempt == kTakesTurns) message = TakesTurns{Incarnation{r.u64()}};
+  if (!r.ok()) outer.refuse();
+  return message;
+}
+
 struct Encoder {
   Writer& w;
+  void operator()(const Details& m) const {
+    Bytes payload;
+    for (const Details::Entry& entry : m.entries) {
+      const Bytes bytes = entry_bytes(entry);
+      if (payload.size() + bytes.size() > kMostExtension) break;
+      payload.insert(payload.end(), bytes.begin(), bytes.end());
+    }
+    (*this)(extension(kDetails, payload));
+  }
+  void operator()(const TakesTurns& m) const {
+    (*this)(extension(kTakesTurns, Writer().u64(raw(m.incarnation)).take()));
+  }
+  void operator()(const Unknown&) const { (*this)(extension(kNoExtension, {})); }
   void operator()(const Order& m) const {
     w.u8(kOrder);
     put(w, m.id);
@@ -148,7 +214,7 @@ Result<Message> decode(ByteView bytes) {
   Message message;
   switch (r.u8()) {
     case kOrder:
-      message = order(r);
+      message = order_or_extension(r);
       break;
     case kFailed: {
       Failed failed;

@@ -49,7 +49,25 @@ struct Confirmed {
 struct HistoryPage {
   std::vector<Ended> entries;
 };
-using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage>;
+// What Failed, Ended and HistoryPage have no room for; it is sent before them. Older versions ignore it.
+struct Details {
+  struct Entry {
+    RequestId id;
+    std::vector<Attempt> attempts;  // Added to those that are known.
+    bool called_off = false;
+    bool never_ordered = false;  // No device has heard of the request.
+  };
+  std::vector<Entry> entries;  // Those that do not fit into 60 KiB are left out.
+};
+// The sender keeps to requests/turns.h. Older versions ignore it, and do not send it.
+struct TakesTurns {
+  Incarnation incarnation{};
+};
+// An extension of a newer version.
+struct Unknown {};
+using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, TakesTurns, Unknown>;
+
+constexpr std::size_t kMostAttempts = 32;  // Of one outcome.
 
 constexpr std::size_t kMostHistory = 500;
 

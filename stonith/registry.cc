@@ -7,6 +7,7 @@
 #include <cstring>
 #include <regex>
 
+#include "cib/document/options.h"
 #include "cib/document/values.h"
 
 namespace systole::stonith {
@@ -41,10 +42,45 @@ pugi::xml_node resolved(pugi::xml_node cib, pugi::xml_node node, const char* nam
   });
 }
 
-// Name-value pairs of all sets called `set_name` below `owner`; the first to name one wins.
-void read_pairs(pugi::xml_node cib, pugi::xml_node owner, const char* set_name, Pairs& into) {
-  for (const auto set : owner.children(set_name)) {
-    for (const auto pair : resolved(cib, set, set_name).children("nvpair")) {
+int score_of(std::string_view text) {
+  constexpr int kInfinity = 1'000'000;
+  if (text.starts_with('+')) text.remove_prefix(1);
+  if (cib::equal_ignoring_case(text, "INFINITY")) return kInfinity;
+  if (cib::equal_ignoring_case(text, "-INFINITY")) return -kInfinity;
+  return std::clamp(to_number(text).value_or(0), -kInfinity, kInfinity);
+}
+
+// The document, and the node for which its rules are evaluated.
+struct Reading {
+  pugi::xml_node cib;
+  const std::string& node;
+  const RuleTest& test;
+  bool& has_rules;
+  pugi::xml_node agent;
+
+  bool holds(pugi::xml_node rule) const {
+    has_rules = true;
+    return test && test(resolved(cib, rule, "rule"), node, agent);
+  }
+  Reading on(const std::string& other) const { return {cib, other, test, has_rules, agent}; }
+};
+
+// Name-value pairs of the sets called `set_name` below `owner` whose rule holds. The first to name one wins:
+// cib-bootstrap-options, then by score.
+void read_pairs(const Reading& reading, pugi::xml_node owner, const char* set_name, Pairs& into) {
+  const pugi::xml_node cib = reading.cib;
+  std::vector<pugi::xml_node> sets;
+  for (const auto set : owner.children(set_name)) sets.push_back(resolved(cib, set, set_name));
+  const auto rank = [](pugi::xml_node set) {
+    return std::pair(std::strcmp(set.attribute("id").value(), "cib-bootstrap-options") == 0,
+                     score_of(set.attribute("score").value()));
+  };
+  std::stable_sort(sets.begin(), sets.end(), [&](auto a, auto b) { return rank(a) > rank(b); });
+  for (const auto set : sets) {
+    const auto rules = set.children("rule");
+    const auto holds = [&](pugi::xml_node rule) { return reading.holds(rule); };
+    if (set.child("rule") && std::none_of(rules.begin(), rules.end(), holds)) continue;
+    for (const auto pair : set.children("nvpair")) {
       const auto real = resolved(cib, pair, "nvpair");
       const char* name =
           pair.attribute("name") ? pair.attribute("name").value() : real.attribute("name").value();
@@ -153,7 +189,8 @@ void read_parameter(const std::string& name, const std::string& value, Device& d
   if (name != "action" && name != "option") device.parameters[name] = value;
 }
 
-std::optional<Device> read_device(pugi::xml_node cib, pugi::xml_node primitive, const Pairs& defaults) {
+std::optional<Device> read_device(Reading reading, pugi::xml_node primitive) {
+  const pugi::xml_node cib = reading.cib;
   pugi::xml_node type_holder = primitive;
   pugi::xml_node found_template;
   if (const char* name = primitive.attribute("template").value(); *name != '\0') {
@@ -163,13 +200,14 @@ std::optional<Device> read_device(pugi::xml_node cib, pugi::xml_node primitive, 
     type_holder = found_template;
   }
   if (std::strcmp(type_holder.attribute("class").value(), "stonith") != 0) return std::nullopt;
+  reading.agent = type_holder;
   Pairs parameters, meta;
   for (const auto owner : {primitive, found_template}) {
-    read_pairs(cib, owner, "instance_attributes", parameters);
-    read_pairs(cib, owner, "meta_attributes", meta);
+    read_pairs(reading, owner, "instance_attributes", parameters);
+    read_pairs(reading, owner, "meta_attributes", meta);
   }
-  for (auto p = primitive.parent(); p; p = p.parent()) read_pairs(cib, p, "meta_attributes", meta);
-  meta.insert(defaults.begin(), defaults.end());
+  for (auto p = primitive.parent(); p; p = p.parent()) read_pairs(reading, p, "meta_attributes", meta);
+  read_pairs(reading, cib.child("configuration").child("rsc_defaults"), "meta_attributes", meta);
   if (cib::equal_ignoring_case(meta["target-role"], "Stopped")) return std::nullopt;
   Device device;
   device.id = primitive.attribute("id").value();
@@ -179,16 +217,6 @@ std::optional<Device> read_device(pugi::xml_node cib, pugi::xml_node primitive, 
   parameters.erase("provides");
   for (const auto& [name, value] : parameters) read_parameter(name, value, device);
   return device;
-}
-
-void read_bans(pugi::xml_node constraints, Registry& registry) {
-  for (const auto location : constraints.children("rsc_location")) {
-    const std::string score = location.attribute("score").value();
-    const auto device = registry.devices.find(location.attribute("rsc").value());
-    const char* node = location.attribute("node").value();
-    const bool never = score == "-INFINITY" || to_number(score).value_or(0) <= -1'000'000;
-    if (device != registry.devices.end() && *node != '\0' && never) device->second.banned_nodes.insert(node);
-  }
 }
 
 void read_levels(pugi::xml_node topology, Registry& registry) {
@@ -214,6 +242,59 @@ bool matches(const std::string& pattern, const std::string& name) {
   } catch (const std::regex_error&) {
     return false;
   }
+}
+
+// Whether a location constraint is about `primitive`, itself or through its group, clone or template.
+bool constrains(pugi::xml_node location, pugi::xml_node primitive) {
+  const std::string pattern = location.attribute("rsc-pattern").value();
+  const auto names = [&](const char* id) {
+    if (*id == '\0') return false;
+    if (std::strcmp(location.attribute("rsc").value(), id) == 0) return true;
+    const auto sets = location.children("resource_set");
+    return std::any_of(sets.begin(), sets.end(), [&](pugi::xml_node set) {
+      return !set.find_child_by_attribute("resource_ref", "id", id).empty();
+    });
+  };
+  std::string top;
+  for (auto owner = primitive; owner.attribute("id"); owner = owner.parent()) {
+    top = owner.attribute("id").value();
+    if (names(top.c_str())) return true;
+  }
+  if (names(primitive.attribute("template").value())) return true;
+  return pattern.starts_with('!') ? !matches(pattern.substr(1), top) : matches(pattern, top);
+}
+
+void read_bans(const Reading& reading, const Registry& registry, pugi::xml_node primitive, Device& device) {
+  const auto bans = [](pugi::xml_node e) { return score_of(e.attribute("score").value()) <= -1'000'000; };
+  for (const auto location :
+       reading.cib.child("configuration").child("constraints").children("rsc_location")) {
+    const bool by_rule = !location.child("rule").empty();
+    if (!(by_rule || bans(location)) || !constrains(location, primitive)) continue;
+    if (!by_rule) device.banned_nodes.insert(location.attribute("node").value());
+    for (const auto rule : location.children("rule")) {
+      if (!bans(resolved(reading.cib, rule, "rule"))) continue;
+      for (const auto& [node, id] : registry.nodes)
+        if (reading.on(node).holds(rule)) device.banned_nodes.insert(node);
+    }
+  }
+}
+
+void read_properties(const Reading& reading, Registry& registry) {
+  Pairs set;
+  read_pairs(reading, reading.cib.child("configuration").child("crm_config"), "cluster_property_set", set);
+  const auto value = [&](std::string_view name) {
+    const auto* option = cib::find_option(cib::OptionScope::kCluster, name);
+    if (const auto own = set.find(std::string(name)); own != set.end()) return own->second;
+    for (const auto& [alias, text] : set)
+      if (cib::find_option(cib::OptionScope::kCluster, alias) == option) return text;
+    return std::string();
+  };
+  registry.timeout = cib::parse_stored_duration(value("stonith-timeout")).value_or(registry.timeout);
+  registry.priority_delay =
+      cib::parse_stored_duration(value("priority-fencing-delay")).value_or(registry.priority_delay);
+  if (const std::string action = value("stonith-action"); action == "off" || action == "poweroff")
+    registry.action = "off";
+  registry.ignores_quorum = value("no-quorum-policy") == "ignore";
 }
 
 }  // namespace
@@ -259,21 +340,22 @@ std::vector<Level> Registry::topology_of(const std::string& target) const {
   });
 }
 
-Registry parse_registry(pugi::xml_node cib) {
+Registry parse_registry(pugi::xml_node cib, const std::string& node, const RuleTest& holds) {
   Registry registry;
+  const Reading reading{cib, node, holds, registry.has_rules, {}};
   const auto configuration = cib.child("configuration");
-  for (const auto node : configuration.child("nodes").children("node")) {
-    const std::string name = node.attribute("uname").value();
-    registry.nodes[name] = NodeId{node.attribute("id").as_uint()};
-    read_pairs(cib, node, "instance_attributes", registry.attributes[name]);
+  for (const auto element : configuration.child("nodes").children("node")) {
+    const std::string name = element.attribute("uname").value();
+    registry.nodes[name] = NodeId{element.attribute("id").as_uint()};
+    read_pairs(reading.on(name), element, "instance_attributes", registry.attributes[name]);
   }
-  Pairs defaults;
-  read_pairs(cib, configuration.child("rsc_defaults"), "meta_attributes", defaults);
   for (const auto found : configuration.child("resources").select_nodes(".//primitive")) {
-    auto device = read_device(cib, found.node(), defaults);
-    if (device && !device->id.empty()) registry.devices.emplace(device->id, std::move(*device));
+    auto device = read_device(reading, found.node());
+    if (!device || device->id.empty()) continue;
+    read_bans(reading, registry, found.node(), *device);
+    registry.devices.emplace(device->id, std::move(*device));
   }
-  read_bans(configuration.child("constraints"), registry);
+  read_properties(reading, registry);
   read_levels(configuration.child("fencing-topology"), registry);
   return registry;
 }

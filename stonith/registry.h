@@ -4,6 +4,7 @@
 // parameters pcmk_* of its "Special Meta-Attributes for Fencing Resources".
 #pragma once
 
+#include <functional>
 #include <map>
 #include <optional>
 #include <pugixml.hpp>
@@ -60,12 +61,22 @@ struct Registry {
   std::map<std::string, NodeId> nodes;                                   // Configured cluster nodes.
   std::map<std::string, std::map<std::string, std::string>> attributes;  // Permanent, by node.
 
+  // Cluster properties.
+  Milliseconds timeout{60000}, priority_delay{0};  // stonith-timeout, priority-fencing-delay
+  std::string action = "reboot";                   // stonith-action
+  bool ignores_quorum = false;                     // no-quorum-policy=ignore
+  bool has_rules = false;                          // The above may differ by node and with time.
+
   // The levels that topology gives `target`, by index; none: topology says nothing of it. A name goes before
   // a pattern, a pattern before an attribute.
   std::vector<Level> topology_of(const std::string& target) const;
 };
 
+// Whether a <rule> holds on `node`. `agent` is the element with the device's class and type, or null.
+using RuleTest = std::function<bool(pugi::xml_node rule, const std::string& node, pugi::xml_node agent)>;
+
+// The devices as `node` runs them. Without `holds`, no rule holds.
 // Whatever the document holds; what cannot be understood is left out, or becomes a device's defect.
-Registry parse_registry(pugi::xml_node cib);
+Registry parse_registry(pugi::xml_node cib, const std::string& node = "", const RuleTest& holds = {});
 
 }  // namespace systole::stonith

@@ -3,88 +3,33 @@
 #include <fmt/ranges.h>
 
 #include "base/mutation.h"
+#include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {
 
-namespace {
-
-// For what was asked, or for what is done in its place.
-std::optional<Milliseconds> configured_time(const Device& device, const std::string& asked,
-                                            const std::string& done) {
-  for (const std::string& action : {asked, done})
-    if (const auto own = device.timeouts.find(action); own != device.timeouts.end()) return own->second;
-  return std::nullopt;
-}
-
-}  // namespace
-
-std::vector<std::vector<std::string>> plan_levels(const Registry& registry, const Lists& lists,
-                                                  const std::string& target, const std::string& action) {
-  std::vector<std::vector<std::string>> levels;
-  int index = 0;
-  for (const auto& level : registry.topology_of(target)) {
-    if (level.index != index) levels.emplace_back();
-    index = level.index;
-    levels.back().insert(levels.back().end(), level.devices.begin(), level.devices.end());
-  }
-  const auto reaches = [&](const Device& device) {
-    return why_out_of_reach(registry, lists, device, {}, target).empty();
-  };
-  if (!levels.empty()) {
-    std::erase_if(levels, [&](const std::vector<std::string>& level) {
-      return std::ranges::any_of(level, [&](const std::string& id) {
-        return registry.devices.contains(id) && !reaches(registry.devices.at(id));
-      });
-    });
-    return levels;
-  }
-  std::vector<const Device*> able;
-  std::vector<std::string> unfencing;
-  for (const auto& [id, device] : registry.devices) {
-    if (!device.defect.empty() || !reaches(device)) continue;
-    able.push_back(&device);
-    if (device.unfences) unfencing.push_back(id);
-  }
-  if (action == "on" && !unfencing.empty()) return {unfencing};
-  std::stable_sort(able.begin(), able.end(),
-                   [](const Device* a, const Device* b) { return a->priority > b->priority; });
-  for (const Device* device : able) levels.push_back({device->id});
-  return levels;
-}
-
-Milliseconds time_on_top(const Registry& registry, const Lists& lists, const Request& request) {
-  const bool cuts = request.action != "on", delayed = cuts && request.delay >= Milliseconds::zero();
-  Milliseconds sum = delayed ? request.delay : Milliseconds::zero();
-  bool first = true;
-  for (const auto& level : plan_levels(registry, lists, request.target, request.action)) {
-    for (const auto& id : level) {
-      const auto found = registry.devices.find(id);
-      if (found == registry.devices.end()) continue;
-      const Device& device = found->second;
-      sum += configured_time(device, request.action, cuts ? "off" : "on").value_or(Milliseconds::zero());
-      if (delayed && first) sum += std::max(device.delay_for(request.target), device.delay_max);
-    }
-    first = false;
-  }
-  return sum;
-}
-
-Shot::Shot(World world, Registry registry, Lists lists, Request request, Milliseconds budget,
-           std::function<void(Result)> done)
+Shot::Shot(World world, Registry registry, Lists lists, Request request, std::function<void(Result)> done)
     : world_(std::move(world)),
       registry_(std::move(registry)),
+      lists_(std::move(lists)),
       request_(std::move(request)),
-      done_(std::move(done)),
-      levels_(plan_levels(registry_, lists, request_.target, request_.action)),
-      budget_(budget) {}
+      done_(std::move(done)) {}
 
 void Shot::begin() {
   awake_ = world_.ports.clock->now();
-  end_ = awake_ + budget_;
   tick();
+  // Which devices need unfencing is in their metadata.
+  std::vector<const Device*> devices;
+  for (const auto& [id, device] : registry_.devices)
+    if (!cuts_power() && device.type != kWatchdogAgent) devices.push_back(&device);
+  with_facts(devices, [this] { plan(); });
+}
+
+void Shot::plan() {
+  levels_ = select_levels(registry_, lists_, request_.target, request_.action,
+                          [this](const Device& device) { return world_.runner->known_facts(device); });
   if (levels_.empty())
     failures_.push_back(fmt::format("no device is configured that reaches {}", request_.target));
-  after(Duration::zero(), [this] { try_level(); });
+  try_level();
 }
 
 void Shot::abandon() {
@@ -107,7 +52,9 @@ bool Shot::may_give_back() {
     const auto device = registry_.devices.find(id);
     return device != registry_.devices.end() && tells_state(device->second);
   };
-  const auto safe = [&](const auto& level) { return level.size() == 1 || std::ranges::all_of(level, tells); };
+  const auto safe = [&](const Level& level) {
+    return level.devices.size() == 1 || std::ranges::all_of(level.devices, tells);
+  };
   return std::ranges::all_of(levels_, safe) || !(stood_still_ || world_.outvoted());
 }
 
@@ -139,7 +86,7 @@ std::string Shot::objection() {
 void Shot::fail() {
   leave_unclear();
   const auto over = [self = shared_from_this()] {
-    self->finish({false, "", fmt::format("{}", fmt::join(self->failures_, "; "))});
+    self->finish({false, "", fmt::format("{}", fmt::join(self->failures_, "; ")), self->attempts_});
   };
   if (to_give_back_.empty()) return over();
   if (!may_give_back()) {
@@ -168,40 +115,44 @@ void Shot::finish(Result result) {
 }
 
 void Shot::try_level() {
-  const Time now = world_.ports.clock->now();
-  if (level_ >= levels_.size() || now >= end_) {
-    if (level_ < levels_.size()) failures_.push_back("no time is left");
-    return fail();
+  if (level_ >= levels_.size()) return fail();
+  step_ = "setup";
+  // No feed is cut unless all of the level's devices can be used.
+  for (const std::string& id : levels_[level_].devices) {
+    const auto device = registry_.devices.find(id);
+    if (device == registry_.devices.end()) return level_failed(id, "is not configured, or is stopped");
+    if (device->second.banned_nodes.count(world_.self) != 0)
+      return level_failed(id, "must not be used from here, a location constraint says");
   }
-  level_end_ = now + (end_ - now) / static_cast<std::int64_t>(levels_.size() - level_);
+  delays_ = !std::exchange(delayed_, true);
   device_ = 0;
   next_device();
 }
 
 void Shot::next_device() {
-  const auto& devices = levels_[level_];
+  const auto& devices = levels_[level_].devices;
   if (device_ == devices.size()) return look_again(0);
-  const std::string id = devices[device_];
-  const auto device = registry_.devices.find(id);
-  if (device == registry_.devices.end()) return level_failed(id, "is not configured, or is stopped");
-  if (!device->second.defect.empty()) return level_failed(id, device->second.defect);
-  if (device->second.banned_nodes.count(world_.self) != 0) {
-    return level_failed(id, "must not be used from here, a location constraint says");
-  }
-  use(device->second, [this, id](bool ok, const std::string& why) {
-    if (!ok) return level_failed(id, why);
-    ++device_;
-    next_device();
+  const Device& device = registry_.devices.at(devices[device_]);
+  step_ = "setup";
+  if (!device.defect.empty()) return level_failed(device.id, device.defect);
+  with_facts({&device}, [this, &device] {
+    use(device, [this, &device](bool ok, const std::string& why) {
+      if (!ok) return level_failed(device.id, why);
+      ++device_;
+      next_device();
+    });
   });
 }
 
 // With several feeds the node has lost power only if all were off at one time: another member, which has been
 // cut off since, may have given back the first while the last was switched off.
 void Shot::look_again(std::size_t index) {
-  const auto& devices = levels_[level_];
+  const auto& devices = levels_[level_].devices;
   if (!cuts_power() || devices.size() == 1 || index == devices.size()) return succeed();
   const Device& device = registry_.devices.at(devices[index]);
-  if (!tells_state(device)) return look_again(index + 1);
+  const Step step = step_of(device);
+  if (!step.reads_back) return look_again(index + 1);
+  begin_step("status", step.status_timeout);
   read_back(device, kReadBacks, [this, index, id = device.id](bool ok, const std::string& why) {
     if (!ok) return level_failed(id, why);
     look_again(index + 1);
@@ -211,13 +162,14 @@ void Shot::look_again(std::size_t index) {
 void Shot::level_failed(const std::string& device, const std::string& why) {
   failures_.push_back(fmt::format("{} on {} {}", device, world_.self, why));
   world_.log.warning("fencing {} ({}): device {} {}", request_.target, request_.action, device, why);
-  ++level_;
+  attempts_.push_back({levels_[level_].index, device, world_.self, step_, why});
+  level_ = objected_ ? levels_.size() : level_ + 1;
   try_level();
 }
 
 void Shot::succeed() {
   const auto keep = shared_from_this();
-  finish({true, fmt::format("{}", fmt::join(levels_[level_], ",")), ""});
+  finish({true, fmt::format("{}", fmt::join(levels_[level_].devices, ",")), "", attempts_});
   give_back();
 }
 
@@ -235,7 +187,7 @@ void Shot::give_back(const std::string& id, unsigned tries_left, const std::func
   const Device& device = registry_.devices.at(id);
   const auto limit = device.timeouts.find("on");
   world_.runner->run(device, "on", request_.target,
-                     limit == device.timeouts.end() ? kGiveBackLimit : limit->second,
+                     limit == device.timeouts.end() ? request_.timeout : limit->second,
                      [self = shared_from_this(), id, tries_left, done](const DeviceRunner::Answer& answer) {
                        if (answer.succeeded()) return done();
                        if (tries_left > 0) return self->give_back(id, tries_left - 1, done);
@@ -245,43 +197,58 @@ void Shot::give_back(const std::string& id, unsigned tries_left, const std::func
                      });
 }
 
-// One device's whole part: facts, reach, delay, action, reading back.
-void Shot::use(const Device& device, Next next) {
+// Calls `then` on a later turn, once the agents' metadata is read or has taken too long.
+void Shot::with_facts(const std::vector<const Device*>& devices, std::function<void()> then) {
+  const auto left = std::make_shared<std::size_t>(devices.size());
   const auto waiting = std::make_shared<bool>(true);
-  const auto go = [this, &device, next = std::move(next), waiting] {
+  const auto go = [this, waiting, then = std::move(then)] {
     if (!std::exchange(*waiting, false) || !done_) return;
     world_.ports.timers->cancel(timer_);
-    use_informed(device, next);
+    then();
   };
-  after(kFactsLimit, go);
-  world_.runner->facts(device, [self = shared_from_this(), go](const AgentFacts&) { go(); });
+  after(devices.empty() ? Seconds(0) : kMetadataWait, go);
+  for (const Device* device : devices) {
+    world_.runner->facts(*device, [self = shared_from_this(), left, go](const AgentFacts&) {
+      if (--*left == 0) go();
+    });
+  }
 }
 
-void Shot::use_informed(const Device& device, Next next) {
+Step Shot::step_of(const Device& device) const {
+  return plan_step(device, world_.runner->known_facts(device),
+                   {request_.target, request_.action, world_.self, request_.timeout},
+                   levels_[level_].devices.size() > 1);
+}
+
+// One device's whole part: reach, delay, action, reading back.
+void Shot::use(const Device& device, Next next) {
   // The levels may have been planned before the agent's metadata was known.
-  const std::string unfit =
-      why_out_of_reach(registry_, {}, device, world_.runner->known_facts(device), request_.target);
-  if (!unfit.empty()) return next(false, unfit);
+  const AgentFacts& facts = world_.runner->known_facts(device);
+  const std::string unfit = why_out_of_reach(registry_, {}, device, facts, request_.target);
+  if (!unfit.empty() && !mutation("level-reach-ignored")) return next(false, unfit);
+  const Step step = step_of(device);
+  if (!facts.offers(step.action) && device.action_names.count(step.action) == 0)
+    return next(false, fmt::format("has no action {}", step.action));
+  if (step.on_target && world_.self != request_.target) {
+    return next(false, fmt::format("must run {} on {} itself: start the cluster there", step.action,
+                                   request_.target));
+  }
   check_host(device, [this, &device, next](bool reaches, const std::string& why) {
     if (!reaches) return next(false, why);
     wait_delay(device, [this, &device, next](bool, const std::string&) {
-      const std::string action = action_for(device);
-      if (!world_.runner->known_facts(device).offers(action) && device.action_names.count(action) == 0) {
-        return next(false, fmt::format("has no action {}", action));
-      }
-      // A time that somebody configured goes before our sharing it out.
-      const auto own = configured_time(device, request_.action, action).value_or(Milliseconds::zero());
-      end_ += own;
-      level_end_ += own;
+      const Step due = step_of(device);
       const auto retries = device.retries.find(request_.action);
-      act(device, action, retries == device.retries.end() ? kRetries : retries->second, next);
+      begin_step(due.action, due.timeout);
+      act(device, retries == device.retries.end() ? kRetries : retries->second, next);
     });
   });
 }
 
 void Shot::check_host(const Device& device, Next next) {
-  if (device.host_check != HostCheck::kStatus) return next(true, "");
-  run(device, "status", [next = std::move(next)](const DeviceRunner::Answer& answer) {
+  const Step step = step_of(device);
+  if (!step.checks_host) return next(true, "");
+  begin_step("status", step.status_timeout);
+  run(device, [next = std::move(next)](const DeviceRunner::Answer& answer) {
     const bool knows = answer.kind == DeviceRunner::Answer::Kind::kExited &&
                        (answer.code == kStatusOn || answer.code == kStatusOff);
     next(knows, knows ? "" : "does not know the node: status " + answer.words);
@@ -289,80 +256,65 @@ void Shot::check_host(const Device& device, Next next) {
 }
 
 void Shot::wait_delay(const Device& device, Next next) {
-  if (!cuts_power() || level_ > 0 || request_.delay < Milliseconds::zero()) return next(true, "");
-  Milliseconds delay = device.delay_for(request_.target);
-  if (device.delay_max > delay) {
-    const auto span = static_cast<std::uint64_t>((device.delay_max - delay).count());
+  if (!cuts_power() || !delays_ || request_.delay < Milliseconds::zero()) return next(true, "");
+  const Step step = step_of(device);
+  Milliseconds delay = step.delay;
+  if (step.delay_max > delay) {
+    const auto span = static_cast<std::uint64_t>((step.delay_max - delay).count());
     delay += Milliseconds(world_.ports.random->below(span + 1));
   }
   if (device_ == 0) delay += request_.delay;
   if (delay <= Milliseconds::zero()) return next(true, "");
   world_.log.notice("fencing {} by {}: waiting {} ms as configured", request_.target, device.id,
                     delay.count());
-  // Waiting is not the device's time.
-  end_ += delay;
-  level_end_ += delay;
   after(delay, [next = std::move(next)] { next(true, ""); });
 }
 
-std::string Shot::action_for(const Device& device) const {
-  if (request_.action != "reboot") return request_.action;
-  const AgentFacts& facts = world_.runner->known_facts(device);
-  if (levels_[level_].size() > 1 || (facts.known && !reboots(device))) return "off";
-  const bool by_parts =
-      facts.known && !facts.cycles && facts.offers("off") && facts.offers("on") && facts.offers("status");
-  return by_parts && device.action_names.count("reboot") == 0 ? "off" : "reboot";
+void Shot::begin_step(const std::string& action, Milliseconds timeout) {
+  step_ = action;
+  step_end_ = world_.ports.clock->now() + timeout;
 }
 
-// A switch port or a SAN has "on" and no reboot: the node still runs, and would write again. It is let in
-// when it asks for that in its next life. What is not known of an agent does not speak for "on" either.
-bool Shot::reboots(const Device& device) const {
-  const auto name = device.action_names.find("reboot");
-  if (name != device.action_names.end() && !name->second.empty()) return name->second != "off";
-  const AgentFacts& facts = world_.runner->known_facts(device);
-  return facts.known && facts.offers("reboot");
-}
-
-Milliseconds Shot::limit_for(const Device& device, const std::string& action) const {
-  Duration limit = level_end_ - world_.ports.clock->now();
-  const std::string& asked = action == "status" ? action : request_.action;
-  if (const auto own = configured_time(device, asked, action)) limit = std::min<Duration>(*own, limit);
-  return std::max(std::chrono::duration_cast<Milliseconds>(limit), Milliseconds(1));
-}
-
-void Shot::run(const Device& device, const std::string& action, DeviceRunner::Done done) {
+void Shot::run(const Device& device, DeviceRunner::Done done) {
+  const auto left = std::chrono::ceil<Milliseconds>(step_end_ - world_.ports.clock->now());
   running_ = world_.runner->run(
-      device, action, request_.target, limit_for(device, action),
+      device, step_, request_.target, std::max(left, Milliseconds(1)),
       [self = shared_from_this(), done = std::move(done)](const DeviceRunner::Answer& answer) {
         self->running_ = 0;
         if (self->done_) done(answer);
       });
 }
 
-void Shot::act(const Device& device, const std::string& action, unsigned tries_left, Next next) {
+void Shot::act(const Device& device, unsigned tries_left, Next next) {
   if (const std::string objected = objection(); !objected.empty()) {
-    level_ = levels_.size();  // No other device is tried either.
+    objected_ = true;
     called_off_ = !stood_still_;
     return next(false, objected);
   }
-  world_.log.notice("fencing {}: {} by device {}", request_.target, action, device.id);
+  world_.log.notice("fencing {}: {} by device {}", request_.target, step_, device.id);
   // From now on it may be off, whatever becomes of the agent.
-  if (action == "off" && request_.action == "reboot" && reboots(device)) to_give_back_.insert(device.id);
-  run(device, action, [this, &device, action, tries_left, next](const DeviceRunner::Answer& answer) {
+  if (step_ == "off" && step_of(device).powers_on) to_give_back_.insert(device.id);
+  run(device, [this, &device, tries_left, next](const DeviceRunner::Answer& answer) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     unclear_.erase(device.id);
     if (!exited) unclear_.insert(device.id);
     if (!answer.succeeded()) {
       if (exited) to_give_back_.erase(device.id);
-      const bool again = tries_left > 0 && exited && world_.ports.clock->now() + kRetryPause < level_end_;
-      if (!again) return next(false, fmt::format("{} {}", action, answer.words));
-      return after(kRetryPause,
-                   [this, &device, action, tries_left, next] { act(device, action, tries_left - 1, next); });
+      const bool again = tries_left > 0 && exited && world_.ports.clock->now() + kRetryPause < step_end_;
+      if (!again) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(answer)));
+      return after(kRetryPause, [this, &device, tries_left, next] { act(device, tries_left - 1, next); });
     }
-    if (action != "off") return next(true, "");
-    if (!tells_state(device)) return next(true, "");
+    const Step step = step_of(device);
+    if (step_ != "off" || !step.reads_back) return next(true, "");
+    begin_step("status", step.status_timeout);
     read_back(device, kReadBacks, next);
   });
+}
+
+std::string Shot::advice(const DeviceRunner::Answer& answer) const {
+  if (answer.kind != DeviceRunner::Answer::Kind::kTimedOut) return " (check the device's parameters)";
+  return fmt::format(" (check the network path to the device, or raise pcmk_{}_timeout)",
+                     step_ == "status" ? step_ : request_.action);
 }
 
 bool Shot::tells_state(const Device& device) const {
@@ -370,20 +322,20 @@ bool Shot::tells_state(const Device& device) const {
 }
 
 void Shot::read_back(const Device& device, int checks_left, Next next) {
-  run(device, "status", [this, &device, checks_left, next](const DeviceRunner::Answer& answer) {
+  run(device, [this, &device, checks_left, next](const DeviceRunner::Answer& answer) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     if (exited && answer.code == kStatusOff) return next(true, "");
-    const bool again = checks_left > 1 && exited && world_.ports.clock->now() + kReadBackPause < level_end_;
+    const bool again = checks_left > 1 && exited && world_.ports.clock->now() + kReadBackPause < step_end_;
     if (again) {
       return after(kReadBackPause,
                    [this, &device, checks_left, next] { read_back(device, checks_left - 1, next); });
     }
     if (exited && answer.code == kStatusOn) {
       to_give_back_.erase(device.id);
-      return next(false, "claims success, but the node still has power");
+      return next(false, "claims success, but the node still has power (check the outlet and pcmk_host_map)");
     }
     next(mutation("unreadable-is-off"),
-         "claims success, but the state cannot be read back: status " + answer.words);
+         "claims success, but the state cannot be read back: status " + answer.words + advice(answer));
   });
 }
 

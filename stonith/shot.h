@@ -1,7 +1,7 @@
 // Shot: one member's attempt to carry out a fencing request, through the levels of topology and the devices
-// of each, within a budget of time. A device's word is not enough where its agent has the action status:
-// after "off" the state is read back, and only "off" counts; of several devices once more when the last is
-// off.
+// of each (requests/plan.h). Each device has its whole timeout. A device's word is not enough where its agent
+// has the action status: after "off" the state is read back, and only "off" counts; of several devices once
+// more when the last is off.
 //
 // reboot is done as off, read back, on, where the agent has all three and nothing else is configured, and
 // always where several devices feed a node: the node is safe, and the result given, before "on" begins. A
@@ -18,19 +18,12 @@
 
 namespace systole::stonith {
 
-// Devices of each level to try, in order. `lists` are the names that devices themselves gave (host check
-// dynamic-list), by device. A level with a device that cannot fence `target` is left out. Pure.
-std::vector<std::vector<std::string>> plan_levels(const Registry& registry, const Lists& lists,
-                                                  const std::string& target, const std::string& action);
-// What an attempt may need beyond the time that is shared out: delays of the request and its devices, and
-// times that somebody configured for the action.
-Milliseconds time_on_top(const Registry& registry, const Lists& lists, const Request& request);
-
 class Shot : public std::enable_shared_from_this<Shot> {
  public:
   struct Result {
     bool succeeded = false;
     std::string device, reason;
+    std::vector<Attempt> attempts;
   };
   struct World {
     Ports ports;
@@ -42,8 +35,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
     // Whether others decide by now, who may be cutting this power themselves.
     std::function<bool()> outvoted;
   };
-  Shot(World world, Registry registry, Lists lists, Request request, Milliseconds budget,
-       std::function<void(Result)> done);
+  Shot(World world, Registry registry, Lists lists, Request request, std::function<void(Result)> done);
 
   void begin();
   // Nothing is reported any more; what runs is killed, except that power is given back.
@@ -51,9 +43,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
   // The same, and what it has switched off for a reboot gets power again, unless others decide.
   void stop();
 
-  static constexpr Milliseconds kReadBackPause{500}, kRetryPause{200}, kGiveBackLimit{20000};
+  static constexpr Milliseconds kReadBackPause{500}, kRetryPause{200};
   static constexpr Seconds kGiveBackFirst{10};  // So long the news of a failure waits for it.
-  static constexpr Seconds kFactsLimit{5};      // For an agent that hangs when asked for its metadata.
   // Without a sign of life for so long, this host stood still: what it knows of the others may be old, and
   // power is not cut by that.
   static constexpr Milliseconds kTick{500}, kStandstill{1500};
@@ -63,6 +54,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
  private:
   using Next = std::function<void(bool ok, const std::string& why)>;
 
+  void plan();
   void try_level();
   void next_device();
   void look_again(std::size_t index);
@@ -75,35 +67,39 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void give_back(const std::function<void()>& done = {});
   void give_back(const std::string& device, unsigned tries_left, const std::function<void()>& done);
 
+  void with_facts(const std::vector<const Device*>& devices, std::function<void()> then);
   void use(const Device& device, Next next);
-  void use_informed(const Device& device, Next next);
   void check_host(const Device& device, Next next);
   void wait_delay(const Device& device, Next next);
-  void act(const Device& device, const std::string& action, unsigned tries_left, Next next);
+  void act(const Device& device, unsigned tries_left, Next next);
   void read_back(const Device& device, int checks_left, Next next);
-  void run(const Device& device, const std::string& action, DeviceRunner::Done done);
+  void begin_step(const std::string& action, Milliseconds timeout);
+  void run(const Device& device, DeviceRunner::Done done);
   void after(Duration delay, std::function<void()> then);
   void tick();
   void note_standstill();
   std::string objection();
+  std::string advice(const DeviceRunner::Answer& answer) const;
   bool tells_state(const Device& device) const;
   bool cuts_power() const { return request_.action != "on"; }
-  // What is asked of this device: "off" in place of "reboot" where that is safer.
-  std::string action_for(const Device& device) const;
-  bool reboots(const Device& device) const;  // Else it is left off.
-  Milliseconds limit_for(const Device& device, const std::string& action) const;
+  Step step_of(const Device& device) const;  // In the current level.
 
   World world_;
   Registry registry_;
+  Lists lists_;
   Request request_;
   std::function<void(Result)> done_;
-  std::vector<std::vector<std::string>> levels_;
+  std::vector<Level> levels_;
   std::size_t level_ = 0, device_ = 0;
-  Time end_, level_end_;
-  Milliseconds budget_;
+  std::string step_;      // What the current device is asked for; Attempt::step.
+  Time step_end_;         // Retries share the step's timeout.
+  bool delayed_ = false;  // A level has been begun, and had its delays.
+  bool delays_ = false;   // The current level is that one.
+  std::vector<Attempt> attempts_;
   std::vector<std::string> failures_;
   std::set<std::string> to_give_back_;  // Cut for a reboot, or about to be.
   std::set<std::string> unclear_;       // Of these, those whose "off" has not ended by itself.
+  bool objected_ = false;               // No further level is tried.
   bool called_off_ = false;
   DeviceRunner::Id running_ = 0;
   Timers::Id timer_ = 0, tick_ = 0;

@@ -225,7 +225,9 @@ class TestCluster {
   TestCluster(unsigned count, const std::string& resources, const std::string& topology = "",
               const std::string& constraints = "", Plant with = {})
       : plant(std::move(with)) {
-    std::string xml = "<cib><configuration><nodes>";
+    std::string xml = R"(<cib><configuration><crm_config><cluster_property_set id="p">)"
+                      R"(<nvpair id="p-t" name="stonith-timeout" value="20s"/>)"
+                      "</cluster_property_set></crm_config><nodes>";
     for (unsigned i = 1; i <= count; ++i) xml += fmt::format(R"(<node id="{0}" uname="n{0}"/>)", i);
     xml += "</nodes><resources>" + resources + "</resources><constraints>" + constraints +
            "</constraints><fencing-topology>" + topology +
