@@ -1,0 +1,29 @@
+// keepalived.conf as a tree of statements, with includes, variables, conditions, ~SEQ and ~LST resolved. It
+// knows no other keywords. Source: keepalived.conf(5).
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "balancer/config/system.h"
+
+namespace systole::balancer {
+
+struct Statement {
+  std::vector<std::string> words;  // At least one, without quotes; the root has none.
+  std::vector<Statement> block;
+  std::string place;  // "FILE:LINE"
+};
+
+struct StatementTree {
+  Statement root;
+  std::vector<std::string> warnings;
+  std::vector<std::string> files;
+};
+
+// `text` is the content of `path`. Fails with kInvalidConfig.
+Result<StatementTree> parse_keepalived_tree(const std::string& path, std::string_view text,
+                                            const System& system);
+
+}  // namespace systole::balancer

@@ -1,0 +1,107 @@
+#include "balancer/config/ldirectord_sections.h"
+
+#include <algorithm>
+
+#include "balancer/config/values.h"
+
+namespace systole::balancer {
+namespace {
+
+constexpr auto kGlobalOnly =
+    std::to_array<std::string_view>({"autoreload", "callback", "execute", "fork", "logfile", "maintenancedir",
+                                     "supervised", "virtual", "virtual6"});
+constexpr auto kAnywhere = std::to_array<std::string_view>(
+    {"checkcount", "checkinterval", "checktimeout", "cleanstop", "connecttimeout", "emailalert",
+     "emailalertfreq", "emailalertfrom", "emailalertstatus", "failurecount", "fallback", "fallback6",
+     "fallbackcommand", "negotiatetimeout", "panicthreshold", "quiescent", "readdquiescent", "smtp"});
+constexpr auto kSectionOnly = std::to_array<std::string_view>(
+    {"checkcommand", "checkport",   "checktype",   "comment",    "database", "httpmethod",
+     "login",        "monitorfile", "netmask",     "ops",        "passwd",   "persistent",
+     "protocol",     "real",        "real6",       "receive",    "request",  "scheduler",
+     "secret",       "service",     "servicename", "virtualhost"});
+
+bool is_listed(std::span<const std::string_view> names, std::string_view name) {
+  return std::find(names.begin(), names.end(), name) != names.end();
+}
+
+bool is_indented(std::string_view line) {
+  const std::string_view indent = line.substr(0, line.find_first_not_of(" \t"));
+  return indent.size() >= 4 || indent.find('\t') != std::string_view::npos;
+}
+
+std::string_view before_comment(std::string_view value) {
+  bool in_quotes = false;
+  for (std::size_t i = 0; i < value.size(); ++i) {
+    if (value[i] == '"') in_quotes = !in_quotes;
+    if (value[i] == '#' && !in_quotes) return trimmed(value.substr(0, i));
+  }
+  return value;
+}
+
+// Quotes cannot be escaped: the closing one is the first that only a comment follows.
+std::string_view inside_quotes(std::string_view value) {
+  for (std::size_t end = value.find('"', 1); end != std::string_view::npos; end = value.find('"', end + 1)) {
+    const std::size_t next = value.find_first_not_of(" \t", end + 1);
+    if (next == std::string_view::npos || value[next] == '#') return value.substr(1, end - 1);
+  }
+  refuse("the value does not end with a quote; add one, or remove what follows it");
+}
+
+Directive read_directive(std::string_view statement, const std::string& place) {
+  const std::size_t equals = statement.find('=');
+  if (equals == std::string_view::npos) refuse("{} is not a directive; write NAME=VALUE", shown(statement));
+  Directive directive{std::string(trimmed(statement.substr(0, equals))), "", place};
+  const std::string_view value = trimmed(statement.substr(equals + 1));
+  const bool is_quoted =
+      value.starts_with('"') && directive.name != "emailalertfrom" && directive.name != "comment";
+  directive.value = is_quoted ? inside_quotes(value) : before_comment(value);
+  if (directive.value.find('\0') != std::string::npos) refuse("the value has a NUL byte; remove it");
+  if (directive.name == "connecttimeout") directive.name = "checktimeout";
+  return directive;
+}
+
+void require_scope(const std::string& name, bool in_section) {
+  if (is_listed(kAnywhere, name)) return;
+  if (is_listed(kGlobalOnly, name)) {
+    if (in_section) refuse("{} is not valid in a virtual section; remove the indentation", name);
+  } else if (is_listed(kSectionOnly, name)) {
+    if (!in_section)
+      refuse("{} belongs to a virtual section; indent it by a tab or four spaces below virtual=", name);
+  } else {
+    std::vector<std::string_view> all(kSectionOnly.begin(), kSectionOnly.end());
+    all.insert(all.end(), kAnywhere.begin(), kAnywhere.end());
+    all.insert(all.end(), kGlobalOnly.begin(), kGlobalOnly.end());
+    const std::string advice = suggestion(name, all);
+    refuse("unknown directive {}{}", shown(name), advice.empty() ? "; remove it" : advice);
+  }
+}
+
+}  // namespace
+
+Sections split_sections(const std::string& path, std::string_view text) {
+  Sections sections;
+  bool in_section = false;
+  int number = 0;
+  for (const std::string& line : lines_of(text)) {
+    ++number;
+    const std::string_view statement = trimmed(line);
+    if (statement.empty() || statement.starts_with('#')) continue;
+    const std::string place = fmt::format("{}:{}", path, number);
+    const Directive directive = at(place, [&] { return read_directive(statement, place); });
+    const bool opens = directive.name == "virtual" || directive.name == "virtual6";
+    in_section = in_section && !opens && is_indented(line);
+    at(place, [&] { require_scope(directive.name, in_section); });
+    Section& section = in_section ? sections.virtuals.back() : sections.global;
+    if (opens) {
+      sections.virtuals.push_back({.head = directive});
+      in_section = true;
+    } else if (directive.name == "real" || directive.name == "real6" || directive.name == "execute") {
+      section.repeated.push_back(directive);
+    } else {
+      section.settings[directive.name] = directive;
+    }
+  }
+  return sections;
+}
+
+}  // namespace systole::balancer

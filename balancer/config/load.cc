@@ -1,0 +1,76 @@
+#include "balancer/config/load.h"
+
+#include "balancer/config/front_ends.h"
+#include "balancer/config/values.h"
+
+namespace systole::balancer {
+namespace {
+
+void require_server_limit(std::size_t servers) {
+  if (servers > kMostServers) refuse("more than {} real servers; split the configuration", kMostServers);
+}
+
+}  // namespace
+
+void add_server(VirtualService& service, RealServer server) {
+  require_server_limit(service.servers.size() + 1);
+  service.servers.push_back(std::move(server));
+}
+
+void ServiceList::add(VirtualService service) {
+  if (!ids_.insert(service.id).second) refuse("{} is defined twice; merge the two", to_string(service.id));
+  std::set<Endpoint> seen;
+  std::vector<RealServer> unique;
+  for (RealServer& server : service.servers) {
+    if (seen.insert(server.destination.endpoint).second) {
+      unique.push_back(std::move(server));
+    } else {
+      loaded_.warnings.push_back(fmt::format("{}: {} is already a real server of {}; this entry is ignored",
+                                             server.origin, to_string(server.destination.endpoint),
+                                             to_string(service.id)));
+    }
+  }
+  service.servers = std::move(unique);
+  require_server_limit(servers_ += std::max<std::size_t>(service.servers.size(), 1));
+  loaded_.config.services.push_back(std::move(service));
+}
+
+// Every statement of ldirectord.cf is NAME=VALUE, and none of keepalived.conf is, so the first one decides.
+Format detect_format(std::string_view text) {
+  for (const std::string& line : lines_of(text)) {
+    const std::string_view statement = trimmed(line);
+    if (statement.empty() || statement.starts_with('#')) continue;
+    if (std::string_view("!$@~").find(statement[0]) != std::string_view::npos) return Format::kKeepalived;
+    const std::size_t name_end = std::min(statement.find_first_of(" \t="), statement.size());
+    if (trimmed(statement.substr(name_end)).starts_with('=')) return Format::kLdirectord;
+    const bool has_blocks = statement.starts_with("include") || text.find('{') != std::string_view::npos;
+    return has_blocks ? Format::kKeepalived : Format::kLdirectord;
+  }
+  return Format::kLdirectord;
+}
+
+Result<Loaded> load_file(const std::string& path, const System& system) {
+  const auto text = system.read_file(path);
+  if (!text) return fail(text.error());
+  try {
+    return detect_format(*text) == Format::kKeepalived ? read_keepalived(path, *text, system)
+                                                       : read_ldirectord(path, *text, system);
+  } catch (const Refusal& refusal) {
+    return fail(Errc::kInvalidConfig, "{}", refusal.message);
+  }
+}
+
+Result<Loaded> load_parameters(const Parameters& parameters, const System& system) {
+  const auto file = parameters.find("configfile");
+  Result<Loaded> loaded =
+      file == parameters.end() || file->second.empty() ? Loaded{} : load_file(file->second, system);
+  if (!loaded) return loaded;
+  try {
+    read_parameters(parameters, system, *loaded);
+  } catch (const Refusal& refusal) {
+    return fail(Errc::kInvalidArgument, "{}", refusal.message);
+  }
+  return loaded;
+}
+
+}  // namespace systole::balancer
