@@ -89,6 +89,7 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
       return on_idle_reply(message.idle_reply());
     case wire::Message::kRecheck:
       return engine.recheck("somebody asked for it");
+    case wire::Message::kWatchdog:
     case wire::Message::BODY_NOT_SET:
       return;
   }
