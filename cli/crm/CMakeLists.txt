@@ -19,5 +19,5 @@ component(crm_shell
           level_root.cc main.cc move.cc properties.cc running.cc select.cc shell.cc simulate.cc terminal.cc whatif.cc
   TESTS configure_files_test.cc merge_property_test.cc shell_test.cc terminal_test.cc
   DIRECTORIES bootstrap commands fencing lvs
-  USES crm_language cli pengine cib membership base
+  USES crm_language cli balancer_config pengine cib membership base
   LINKS PkgConfig::LIBEDIT)
