@@ -1,0 +1,182 @@
+// An HTTP check: its URLs one after another, their redirects, and what each response must be.
+#include <curl/curl.h>
+#include <strings.h>
+
+#include <algorithm>
+#include <array>
+
+#include "balancer/checks/http.h"
+#include "balancer/checks/socket.h"
+
+namespace systole::balancer::checks {
+namespace {
+
+bool is_absolute_url(const std::string& text) {
+  return ::strncasecmp(text.c_str(), "http://", 7) == 0 || ::strncasecmp(text.c_str(), "https://", 8) == 0;
+}
+
+std::string request_target(const std::string& path) {
+  std::string target = path.starts_with('/') ? "" : "/";
+  for (const char c : path) {
+    if (c > ' ' && c <= '~')
+      target += c;
+    else
+      target += fmt::format("%{:02X}", static_cast<unsigned char>(c));
+  }
+  return target;
+}
+
+// `reference` may be relative to `base`.
+std::optional<HttpRequest> parse_url(const std::string& base, const std::string& reference = {}) {
+  const std::unique_ptr<CURLU, void (*)(CURLU*)> url(curl_url(), curl_url_cleanup);
+  for (const std::string* text : {&base, &reference})
+    if (!text->empty() &&
+        curl_url_set(url.get(), CURLUPART_URL, text->c_str(), CURLU_ALLOW_SPACE) != CURLUE_OK)
+      return std::nullopt;
+  const auto part = [&url](CURLUPart which, unsigned flags = 0) {
+    char* text = nullptr;
+    std::string value = curl_url_get(url.get(), which, &text, flags) == CURLUE_OK ? text : "";
+    curl_free(text);
+    return value;
+  };
+  const std::string scheme = part(CURLUPART_SCHEME), host = part(CURLUPART_HOST), port = part(CURLUPART_PORT),
+                    query = part(CURLUPART_QUERY);
+  if (scheme != "http" && scheme != "https") return std::nullopt;
+  return HttpRequest{.tls = scheme == "https",
+                     .host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
+                     .port = static_cast<std::uint16_t>(std::stoi(part(CURLUPART_PORT, CURLU_DEFAULT_PORT))),
+                     .target = request_target(part(CURLUPART_PATH) + (query.empty() ? "" : "?" + query)),
+                     .host_header = port.empty() ? host : host + ":" + port};
+}
+
+std::optional<HttpRequest> first_request(const Check& check, const CheckUrl& url) {
+  std::optional<HttpRequest> request;
+  if (is_absolute_url(url.path)) {
+    request = parse_url(url.path);
+  } else {
+    request = {check.tls, check.address, check.port, request_target(url.path), bracketed(check.address)};
+    if (check.port != (check.tls ? 443 : 80)) request->host_header += ":" + std::to_string(check.port);
+  }
+  if (request && !url.virtualhost.empty()) request->host_header = url.virtualhost;
+  return request;
+}
+
+// Nothing if `location` leads to another host.
+std::optional<HttpRequest> redirected(const HttpRequest& from, const std::string& location) {
+  const std::string base = (from.tls ? "https://" : "http://") + from.host_header + from.target;
+  const auto named = parse_url(base);
+  auto to = parse_url(base, location);
+  if (!named || !to || (::strcasecmp(to->host.c_str(), named->host.c_str()) != 0 && to->host != from.host))
+    return std::nullopt;
+  to->host = from.host;
+  if (to->tls == from.tls && to->port == named->port) to->port = from.port;
+  return to;
+}
+
+class HttpProbe final : public Probe {
+ public:
+  using Probe::Probe;
+
+ private:
+  static constexpr int kMaxRedirects = 7;
+
+  const CheckUrl& url() const {
+    static const CheckUrl root;
+    return check_.http.urls.empty() ? root : check_.http.urls[index_];
+  }
+
+  void start() override {
+    redirects_ = 0;
+    request_ = first_request(check_, url()).value_or(HttpRequest{});
+    fetch();
+  }
+
+  void fetch(bool lenient = false) {
+    response_.emplace(context_, url());
+    const bool plain = !lenient && !request_.tls && check_.kind == CheckKind::kHttp &&
+                       SocketAddress::parse(request_.host, 0);
+    fetch_ = (plain ? plain_fetch : curl_fetch)(context_, check_, request_, *response_);
+    fetch_->run(fetched_);
+  }
+
+  void on_fetched() {
+    Outcome result = *fetch_->outcome();
+    fetch_.reset();
+    if (response_->malformed) return fetch(true);
+    if (!result.result.healthy) return finish(result);
+    if (check_.http.follow_redirects && response_->status / 100 == 3 && !response_->location.empty()) {
+      if (auto next = redirected(request_, response_->location)) {
+        if (++redirects_ > kMaxRedirects) return finish(failed("Too many redirects"));
+        request_ = *next;
+        return fetch();
+      }
+    }
+    result = response_->judge();
+    if (!result.result.healthy && check_.http.urls.size() > 1)
+      result = failed(url().path + ": " + result.result.reason);
+    if (!result.result.healthy || ++index_ >= check_.http.urls.size()) return finish(std::move(result));
+    start();
+  }
+
+  std::size_t index_ = 0;
+  int redirects_ = 0;
+  HttpRequest request_;
+  std::optional<HttpResponse> response_;
+  Timer fetched_{context_.poller, [this] { on_fetched(); }};
+  ProbePtr fetch_;
+};
+
+}  // namespace
+
+HttpResponse::HttpResponse(Context& context, const CheckUrl& url) : url_(url) {
+  if (!url.regex.empty())
+    search_.emplace(context.pattern(url.regex, url.regex_options), url.regex_min_offset,
+                    url.regex_max_offset);
+  if (url.digest.empty()) return;
+  digest_.reset(EVP_MD_CTX_new());
+  if (digest_ && EVP_DigestInit_ex(digest_.get(), EVP_md5(), nullptr) != 1) digest_.reset();
+}
+
+void HttpResponse::add_body(std::string_view bytes) {
+  if (search_) search_->feed(bytes);
+  if (digest_) EVP_DigestUpdate(digest_.get(), bytes.data(), bytes.size());
+}
+
+Outcome HttpResponse::judge() {
+  const std::string reason = fmt::format("HTTP status {}", status);
+  const auto has_status = [this](const auto& range) {
+    return status >= range.first && status <= range.second;
+  };
+  if (url_.status_codes.empty() ? status / 100 != 2 : std::ranges::none_of(url_.status_codes, has_status))
+    return failed(reason);
+  if (!url_.digest.empty()) {
+    std::array<unsigned char, 16> bytes{};
+    if (!digest_ || EVP_DigestFinal_ex(digest_.get(), bytes.data(), nullptr) != 1)
+      return failed("MD5 is not available on this host");
+    const std::string digest = fmt::format("{:02x}", fmt::join(bytes, ""));
+    if (::strcasecmp(digest.c_str(), url_.digest.c_str()) != 0)
+      return failed(fmt::format("The body's digest is {}, not {}", digest, url_.digest));
+  }
+  return search_ ? judge_search(*search_, url_.regex, reason, !url_.regex_no_match) : passed(reason);
+}
+
+ProbePtr http_probe(Context& context, const Check& check) {
+  return std::make_unique<HttpProbe>(context, check);
+}
+
+Result<void> validate_http(const Check& check) {
+  for (const CheckUrl& url : check.http.urls) {
+    if (!first_request(check, url))
+      return fail(Errc::kInvalidConfig, "The request \"{}\" is not a valid URL", url.path);
+    if (check.kind == CheckKind::kHttpProxy && !is_absolute_url(url.path))
+      return fail(Errc::kInvalidConfig,
+                  "An http_proxy check needs an absolute URL as its request, not \"{}\"", url.path);
+    if (url.virtualhost.find_first_of("\r\n") != std::string::npos)
+      return fail(Errc::kInvalidConfig, "The virtual host contains a line break");
+    if (url.regex.empty()) continue;
+    if (auto pattern = compile_pattern(url.regex, url.regex_options); !pattern) return fail(pattern.error());
+  }
+  return {};
+}
+
+}  // namespace systole::balancer::checks

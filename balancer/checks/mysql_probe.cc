@@ -1,0 +1,102 @@
+// MySQL and MariaDB, through the MariaDB client's non-blocking calls: the query must return a row.
+#include <mysql.h>
+#include <sys/epoll.h>
+
+#include "balancer/checks/socket.h"
+
+namespace systole::balancer::checks {
+namespace {
+
+class MysqlProbe final : public Probe {
+ public:
+  using Probe::Probe;
+  ~MysqlProbe() override {
+    watch_.cancel();
+    if (connection_ == nullptr) return;
+    // A call in progress must run to its end, and unread rows would be waited for. A closed socket ends both.
+    if (waiting_ != 0 || !all_read_) ::shutdown(mysql_get_socket(connection_), SHUT_RDWR);
+    for (int round = 0; waiting_ != 0 && round < 100; ++round)
+      waiting_ = resume(waiting_ | MYSQL_WAIT_TIMEOUT);
+    if (rows_ != nullptr) mysql_free_result(rows_);
+    mysql_close(connection_);
+  }
+
+ private:
+  enum class Step { kLogin, kQuery, kRow };
+
+  void start() override {
+    connection_ = mysql_init(nullptr);
+    if (connection_ == nullptr || mysql_options(connection_, MYSQL_OPT_NONBLOCK, nullptr) != 0)
+      return finish(system_failure(ENOMEM));
+    const unsigned no = 0;
+    const std::size_t max_packet = kMaxReplyBytes;
+    mysql_options(connection_, MYSQL_OPT_LOCAL_INFILE,
+                  &no);  // Or the server could ask for the director's files.
+    mysql_options(connection_, MYSQL_OPT_MAX_ALLOWED_PACKET, &max_packet);
+    // Other plugins may prompt on the terminal or block.
+    mysql_options(connection_, MARIADB_OPT_RESTRICTED_AUTH,
+                  "mysql_native_password,caching_sha2_password,sha256_password,client_ed25519");
+    waiting_ = mysql_real_connect_start(
+        &connected_, connection_, check_.address.c_str(), check_.login.c_str(), check_.password.c_str(),
+        check_.database.empty() ? nullptr : check_.database.c_str(), check_.port, nullptr, 0);
+    proceed();
+  }
+
+  int resume(int ready) {
+    if (step_ == Step::kLogin) return mysql_real_connect_cont(&connected_, connection_, ready);
+    if (step_ == Step::kQuery) return mysql_real_query_cont(&query_error_, connection_, ready);
+    return mysql_fetch_row_cont(&row_, rows_, ready);
+  }
+
+  void on_ready(std::uint32_t events) {
+    watch_.cancel();
+    if (received_too_much(mysql_get_socket(connection_))) return finish(reply_too_long());
+    waiting_ = resume(((events & ~EPOLLOUT) != 0 ? MYSQL_WAIT_READ : 0) |
+                      ((events & EPOLLOUT) != 0 ? MYSQL_WAIT_WRITE : 0));
+    proceed();
+  }
+
+  void proceed() {
+    while (waiting_ == 0 && !finished()) next_step();
+    if (finished()) return;
+    watch_or_finish(watch_, mysql_get_socket(connection_),
+                    (waiting_ & MYSQL_WAIT_WRITE) != 0 ? EPOLLOUT : EPOLLIN);
+  }
+
+  void next_step() {
+    if (mysql_errno(connection_) != 0) return finish(library_failure(mysql_error(connection_)));
+    if (step_ == Step::kLogin) {
+      step_ = Step::kQuery;
+      waiting_ =
+          mysql_real_query_start(&query_error_, connection_, check_.request.c_str(), check_.request.size());
+      return;
+    }
+    if (step_ == Step::kQuery) rows_ = mysql_use_result(connection_);
+    all_read_ = step_ == Step::kQuery ? rows_ == nullptr : row_ == nullptr;
+    if (all_read_)
+      return finish(row_count_ > 0 ? passed("The query returned rows")
+                                   : failed("The query returned no rows"));
+    if (step_ == Step::kRow && ++row_count_ % 64 == 0 && received_too_much(mysql_get_socket(connection_)))
+      return finish(reply_too_long());
+    step_ = Step::kRow;
+    waiting_ = mysql_fetch_row_start(&row_, rows_);
+  }
+
+  MYSQL* connection_ = nullptr;
+  MYSQL* connected_ = nullptr;
+  MYSQL_RES* rows_ = nullptr;
+  MYSQL_ROW row_ = nullptr;
+  Step step_ = Step::kLogin;
+  int waiting_ = 0, query_error_ = 0;
+  std::size_t row_count_ = 0;
+  bool all_read_ = false;
+  Watch watch_{context_.poller, [this](std::uint32_t events) { on_ready(events); }};
+};
+
+}  // namespace
+
+ProbePtr mysql_probe(Context& context, const Check& check) {
+  return std::make_unique<MysqlProbe>(context, check);
+}
+
+}  // namespace systole::balancer::checks

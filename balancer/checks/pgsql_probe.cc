@@ -1,0 +1,92 @@
+// PostgreSQL, through libpq's non-blocking calls: the query must return a row.
+#include <libpq-fe.h>
+#include <sys/epoll.h>
+
+#include <array>
+
+#include "balancer/checks/socket.h"
+
+namespace systole::balancer::checks {
+namespace {
+
+class PgsqlProbe final : public Probe {
+ public:
+  using Probe::Probe;
+  ~PgsqlProbe() override {
+    watch_.cancel();
+    PQfinish(connection_);
+  }
+
+ private:
+  void start() override {
+    const std::string port = std::to_string(check_.port);
+    // Kerberos would block, and the director's own password file is not the check's.
+    const std::array<const char*, 9> keys = {"hostaddr", "port",       "user",     "password",
+                                             "dbname",   "gssencmode", "passfile", "application_name",
+                                             nullptr};
+    const std::array<const char*, 9> values = {check_.address.c_str(),
+                                               port.c_str(),
+                                               check_.login.c_str(),
+                                               check_.password.c_str(),
+                                               check_.database.c_str(),
+                                               "disable",
+                                               "/dev/null/none",
+                                               "ldirectord",
+                                               nullptr};
+    connection_ = PQconnectStartParams(keys.data(), values.data(), 0);
+    if (connection_ == nullptr) return finish(system_failure(ENOMEM));
+    if (PQstatus(connection_) == CONNECTION_BAD) return report_error();
+    PQsetNoticeProcessor(
+        connection_, [](void*, const char*) {}, nullptr);
+    wait(EPOLLOUT);
+  }
+
+  void wait(std::uint32_t events) { watch_or_finish(watch_, PQsocket(connection_), events); }
+  void report_error() { finish(library_failure(PQerrorMessage(connection_))); }
+
+  void on_ready() {
+    watch_.cancel();  // libpq may close or replace its socket.
+    if (received_too_much(PQsocket(connection_))) return finish(reply_too_long());
+    querying_ ? read_rows() : log_in();
+  }
+
+  void log_in() {
+    const PostgresPollingStatusType status = PQconnectPoll(connection_);
+    if (status == PGRES_POLLING_READING) return wait(EPOLLIN);
+    if (status == PGRES_POLLING_WRITING) return wait(EPOLLOUT);
+    if (status != PGRES_POLLING_OK || PQsetnonblocking(connection_, 1) != 0 ||
+        PQsendQuery(connection_, check_.request.c_str()) == 0)
+      return report_error();
+    PQsetSingleRowMode(connection_);
+    querying_ = true;
+    read_rows();
+  }
+
+  void read_rows() {
+    const int unsent = PQflush(connection_);
+    if (unsent < 0 || PQconsumeInput(connection_) == 0) return report_error();
+    while (PQisBusy(connection_) == 0) {
+      const std::unique_ptr<PGresult, void (*)(PGresult*)> result(PQgetResult(connection_), PQclear);
+      if (!result)
+        return finish(has_rows_ ? passed("The query returned rows") : failed("The query returned no rows"));
+      if (PQresultStatus(result.get()) == PGRES_FATAL_ERROR) return report_error();
+      if (PQresultStatus(result.get()) == PGRES_COPY_IN || PQresultStatus(result.get()) == PGRES_COPY_OUT ||
+          PQresultStatus(result.get()) == PGRES_COPY_BOTH)
+        return finish(failed("The request is not a SELECT query"));
+      has_rows_ |= PQntuples(result.get()) > 0;
+    }
+    wait(unsent > 0 ? EPOLLIN | EPOLLOUT : std::uint32_t{EPOLLIN});
+  }
+
+  PGconn* connection_ = nullptr;
+  Watch watch_{context_.poller, [this](std::uint32_t) { on_ready(); }};
+  bool querying_ = false, has_rows_ = false;
+};
+
+}  // namespace
+
+ProbePtr pgsql_probe(Context& context, const Check& check) {
+  return std::make_unique<PgsqlProbe>(context, check);
+}
+
+}  // namespace systole::balancer::checks

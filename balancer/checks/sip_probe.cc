@@ -1,0 +1,58 @@
+// SIP (RFC 3261): OPTIONS must be answered with 200.
+#include "balancer/checks/socket.h"
+
+namespace systole::balancer::checks {
+namespace {
+
+std::string sip_options(const Check& check, int fd) {
+  std::string token;
+  for (const char byte : random_bytes(12)) token += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  return fmt::format(
+      "OPTIONS sip:{0} SIP/2.0\r\nVia: SIP/2.0/{1} {2};branch=z9hG4bK{3};rport\r\nMax-Forwards: 70\r\n"
+      "From: <sip:{0}>;tag={3}\r\nTo: <sip:{0}>\r\nCall-ID: {3}\r\nCSeq: 1 OPTIONS\r\nContact: <sip:{2}>\r\n"
+      "Content-Length: 0\r\n\r\n",
+      check.login.empty() ? default_identity() : check.login, check.udp ? "UDP" : "TCP", local_endpoint(fd),
+      token);
+}
+
+// Nothing for a provisional response.
+std::optional<Outcome> judge_sip(std::string_view response) {
+  if (response.starts_with("SIP/2.0 1")) return std::nullopt;
+  if (response.starts_with("SIP/2.0 200")) return passed("SIP status 200");
+  return failed(fmt::format("OPTIONS failed: {}", response));
+}
+
+class SipUdpProbe final : public DatagramProbe {
+ public:
+  SipUdpProbe(Context& context, const Check& check) : DatagramProbe(context, check, true) {}
+
+ private:
+  std::string request() override { return sip_options(check_, socket()); }
+  void on_reply(std::string_view bytes) override {
+    if (auto judged = judge_sip(bytes)) finish(*judged);
+  }
+};
+
+class SipTcpProbe final : public StreamProbe {
+ public:
+  SipTcpProbe(Context& context, const Check& check) : StreamProbe(context, check, false) {}
+
+ private:
+  void on_connected() override { send(sip_options(check_, socket())); }
+  void on_data(std::string_view bytes) override {
+    input_ += bytes;
+    for (std::size_t end = 0; (end = input_.find("\r\n\r\n")) != std::string::npos; input_.erase(0, end + 4))
+      if (auto judged = judge_sip(input_)) return finish(*judged);
+    if (input_.size() > 64 << 10) finish(failed("The response's header is longer than 64 KiB"));
+  }
+  std::string input_;
+};
+
+}  // namespace
+
+ProbePtr sip_probe(Context& context, const Check& check) {
+  if (check.udp) return std::make_unique<SipUdpProbe>(context, check);
+  return std::make_unique<SipTcpProbe>(context, check);
+}
+
+}  // namespace systole::balancer::checks

@@ -1,0 +1,146 @@
+// Checks over one TCP connection: connect, simpletcp, and the greeting and login of IMAP, NNTP, POP and SMTP.
+// libcurl has three of these, but it waits for the reply to QUIT without returning to the event loop.
+#include "balancer/checks/socket.h"
+
+namespace systole::balancer::checks {
+namespace {
+
+class ConnectProbe final : public StreamProbe {
+ public:
+  ConnectProbe(Context& context, const Check& check) : StreamProbe(context, check, false) {}
+
+ private:
+  void on_connected() override { finish(passed("Connected")); }
+  void on_data(std::string_view /*bytes*/) override {}
+};
+
+std::string with_newlines(std::string text) {
+  for (std::size_t at = 0; (at = text.find("\\n", at)) != std::string::npos;) text.replace(at, 2, "\n");
+  return text;
+}
+
+class SimpleTcpProbe final : public StreamProbe {
+ public:
+  SimpleTcpProbe(Context& context, const Check& check)
+      : StreamProbe(context, check, false), search_(context.pattern(check.receive, {"multiline"})) {
+    send(with_newlines(check.request));
+    if (!check.request.empty()) end_output();
+  }
+
+ private:
+  void on_connected() override { on_sent(); }
+  void on_sent() override {
+    if (check_.receive.empty()) finish(passed("Connected"));
+  }
+  void on_data(std::string_view bytes) override {
+    search_.feed(bytes);
+    if (search_.found() != false) on_end();
+  }
+  void on_end() override { finish(judge_search(search_, check_.receive, "The reply matches")); }
+
+  Search search_;
+};
+
+class SimpleUdpProbe final : public DatagramProbe {
+ public:
+  SimpleUdpProbe(Context& context, const Check& check) : DatagramProbe(context, check, true) {}
+
+ private:
+  std::string request() override { return with_newlines(check_.request); }
+  void on_sent() override {
+    // Nothing is expected, but a closed port has time to say so.
+    if (check_.receive.empty()) grace_.after(Milliseconds(500));
+  }
+  void on_reply(std::string_view bytes) override { finish(judge_receive(bytes, "The reply matches")); }
+
+  Timer grace_{context_.poller, [this] { finish(passed("Sent without an error")); }};
+};
+
+struct DialogueStep {
+  std::string command;  // Empty for the greeting.
+  std::string_view good_reply;
+  std::string_view name;
+};
+
+std::string imap_string(const std::string& text) {
+  std::string quoted = "\"";
+  for (const char c : text) {
+    if (c == '"' || c == '\\') quoted += '\\';
+    quoted += c;
+  }
+  return quoted + '"';
+}
+
+std::vector<DialogueStep> dialogue_of(const Check& check) {
+  const bool login = !check.login.empty();
+  switch (check.kind) {
+    case CheckKind::kImap:
+      if (!login) return {{"", "* OK", "Greeting"}};
+      return {{"", "* OK", "Greeting"},
+              {"a LOGIN " + imap_string(check.login) + " " + imap_string(check.password), "a OK", "Login"}};
+    case CheckKind::kPop:
+      if (!login) return {{"", "+OK", "Greeting"}};
+      return {{"", "+OK", "Greeting"},
+              {"USER " + check.login, "+OK", "Login"},
+              {"PASS " + check.password, "+OK", "Login"}};
+    case CheckKind::kSmtp:
+      return {{"", "220", "Greeting"},
+              {"HELO " + (check.request.empty() ? local_host_name() : check.request), "250", "HELO"}};
+    default:
+      return {{"", "20", "Greeting"}};
+  }
+}
+
+class DialogueProbe final : public StreamProbe {
+ public:
+  DialogueProbe(Context& context, const Check& check)
+      : StreamProbe(context, check, check.tls), steps_(dialogue_of(check)) {}
+
+ private:
+  void on_data(std::string_view bytes) override {
+    constexpr std::size_t kMaxLine = 16 << 10;
+    input_ += bytes;
+    std::size_t begin = 0;
+    for (std::size_t end = 0; !finished() && (end = input_.find('\n', begin)) != std::string::npos;
+         begin = end + 1)
+      on_line(std::string_view(input_).substr(begin, end - begin));
+    input_.erase(0, begin);
+    if (input_.size() > kMaxLine) finish(failed("A line of the reply is longer than 16 KiB"));
+  }
+
+  bool continues(std::string_view line) const {
+    if (check_.kind == CheckKind::kSmtp) return line.size() > 3 && line[3] == '-';
+    return check_.kind == CheckKind::kImap && step_ > 0 && line.starts_with("* ");
+  }
+
+  void on_line(std::string_view line) {
+    if (continues(line)) return;
+    const DialogueStep& step = steps_[step_];
+    if (!line.starts_with(step.good_reply))
+      return finish(failed(fmt::format("{} failed: {}", step.name, line)));
+    if (++step_ < steps_.size()) return send(steps_[step_].command + "\r\n");
+    send(check_.kind == CheckKind::kImap ? "b LOGOUT\r\n" : "QUIT\r\n");
+    finish(passed(fmt::format("{} succeeded", step.name)));
+  }
+
+  std::vector<DialogueStep> steps_;
+  std::size_t step_ = 0;
+  std::string input_;
+};
+
+}  // namespace
+
+ProbePtr connect_probe(Context& context, const Check& check) {
+  return std::make_unique<ConnectProbe>(context, check);
+}
+ProbePtr dialogue_probe(Context& context, const Check& check) {
+  return std::make_unique<DialogueProbe>(context, check);
+}
+ProbePtr simple_tcp_probe(Context& context, const Check& check) {
+  return std::make_unique<SimpleTcpProbe>(context, check);
+}
+ProbePtr simple_udp_probe(Context& context, const Check& check) {
+  return std::make_unique<SimpleUdpProbe>(context, check);
+}
+
+}  // namespace systole::balancer::checks
