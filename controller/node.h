@@ -113,6 +113,12 @@ class Node {
   void on_change(std::function<void(const cib::Change&)> observer);
   void on_view(std::function<void(const membership::View&)> observer);
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);
+  // For the local API: a message to the receiver of every member, in total order. Old daemons ignore it.
+  Result<void> share(const std::string& message);
+  void on_shared(std::function<void(NodeId sender, ByteView message)> receiver);
+  NodeLife self() const;
+  const Paths& paths() const;
+  const stonith::Fallback* fallback() const;  // Watchdog fencing; may be null.
 
   struct State;
 

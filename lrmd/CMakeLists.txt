@@ -10,6 +10,7 @@ component(lrmd
           systemd/unit_watch.cc
   TESTS agent_log_test.cc agents_test.cc environment_test.cc executor_test.cc helper_codec_test.cc invocation_test.cc
         process_helper_test.cc systemd/unit_resources_test.cc test_world.cc
+  DIRECTORIES secrets
   USES lrmd_agents base
   LINKS PkgConfig::PUGIXML)
 
