@@ -32,6 +32,7 @@ class Trace {
  public:
   Result<void> open(const Options& options);
   void note(std::string_view text);
+  bool verbose() const { return verbose_; }
 
  private:
   bool verbose_ = false;

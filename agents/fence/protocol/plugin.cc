@@ -110,7 +110,7 @@ class Call {
     const std::string text = fmt::format("{}{} on {}: {}", event, node.empty() ? "" : " for node " + node,
                                          device_name_, error.message);
     trace_.note(text);
-    if (!options_.flag("quiet")) fmt::print(stderr, "{}\n", text);
+    if (!options_.flag("quiet") && !trace_.verbose()) fmt::print(stderr, "{}\n", text);
   }
 
   const Options& options_;

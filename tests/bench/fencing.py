@@ -1,0 +1,85 @@
+#!/usr/bin/env python3
+"""./dev bench fencing: a verified "off", and "status", by our plugins and by Debian's agents on the same simulated devices.
+
+A relay before the device measures the time from each request to its answer. That is the device's time; the rest,
+from the start of the program to its exit, is the agent's own. All figures are medians of this run.
+"""
+import argparse
+import json
+import os
+import statistics
+import subprocess
+import sys
+import time
+
+TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path[:0] = [f"{TESTS}/fencing", TESTS]
+
+from devices import LOOPBACK, Device, Relay  # noqa: E402
+from lab.client import binaries, end_orderly  # noqa: E402
+from power_lab import TESTBEDS  # noqa: E402
+
+IPMI = "lanplus=1 cipher=3 username=admin password=secret"
+V3 = "snmp_version=3 username=admin password=authsecret snmp_sec_level=authPriv snmp_auth_prot=SHA snmp_priv_prot=AES"
+# Title, device, plugin, Debian's agent, options of both, action, and the factor to reach.
+CASES = [
+    ("ipmi off", "bmc", "ipmi", "fence_ipmilan", IPMI, "off", 10),
+    ("ipmi off, power_wait=0", "bmc", "ipmi", "fence_ipmilan", f"{IPMI} power_wait=0", "off", None),
+    ("ipmi status", "bmc", "ipmi", "fence_ipmilan", IPMI, "status", None),
+    ("pdu off", "pdu", "pdu", "fence_apc_snmp", "plug=1", "off", 5),
+    ("pdu off, SNMPv3", "pdu", "pdu", "fence_apc_snmp", f"plug=1 {V3} snmp_priv_passwd=privsecret", "off", None),
+    ("pdu status", "pdu", "pdu", "fence_apc_snmp", "plug=1", "status", None),
+]
+
+
+def once(program, device, options, action):
+    """(the agent's own milliseconds, the device's)"""
+    device.reset()
+    with Relay(device.port) as relay:
+        lines = f"action={action} ip={LOOPBACK} ipport={relay.port} {options}".split()
+        began = time.perf_counter()
+        result = subprocess.run([program], input="\n".join(lines) + "\n", text=True, capture_output=True, check=False)
+        total, waited = time.perf_counter() - began, relay.device_seconds
+    if result.returncode != 0 or device.state("n1") != ("off" if action == "off" else "on"):
+        sys.exit(f"{program} {action} exited with {result.returncode}, and n1 is {device.state('n1')}:\n{result.stderr}")
+    return (total - waited) * 1000, waited * 1000
+
+
+def measure(case, runs):
+    title, kind, plugin, peer, options, action, goal = case
+    programs = {"systole": f"{binaries()}/systole-fence-{plugin}", "peer": f"/usr/sbin/{peer}"}
+    samples = {side: [] for side in programs}
+    with Device(kind, "n1") as device:
+        for _ in range(runs):
+            for side, program in programs.items():
+                samples[side].append(once(program, device, options, action))
+    row = {"case": title, "peer": peer, "runs": runs, "goal": goal}
+    for side, pairs in samples.items():
+        row[f"{side}_ms"], row[f"{side}_device_ms"] = (round(statistics.median(column), 2) for column in zip(*pairs))
+    return row | {"factor": round(row["peer_ms"] / row["systole_ms"], 1)}
+
+
+def main():
+    arguments = argparse.ArgumentParser(prog="./dev bench fencing", description=__doc__)
+    arguments.add_argument("--runs", type=int, default=9, metavar="N", help="runs of each agent in each case (default: 9)")
+    arguments.add_argument("--json", metavar="FILE", help="also write the figures to FILE")
+    options = arguments.parse_args()
+    if options.runs < 1:
+        arguments.error("--runs must be 1 or more")
+    end_orderly()
+    subprocess.run([f"{TESTBEDS}/install-packages", "fence-agents", "ipmitool", "snmp"], check=True)
+    print(f"{'milliseconds':24}{'Systole':>9}{'+ device':>10}{'Debian':>10}{'+ device':>10}{'factor':>8}  Debian's agent")
+    rows = []
+    for case in CASES:
+        rows.append(row := measure(case, options.runs))
+        verdict = f", goal {row['goal']}: {'met' if row['factor'] >= row['goal'] else 'MISSED'}" if row["goal"] else ""
+        print(f"{row['case']:24}{row['systole_ms']:9.1f}{row['systole_device_ms']:10.1f}{row['peer_ms']:10.1f}"
+              f"{row['peer_device_ms']:10.1f}{row['factor']:8.1f}  {row['peer']}{verdict}", flush=True)
+    print("By default fence_ipmilan waits 2 s after the command (power_wait); the second row leaves that out.")
+    if options.json:
+        with open(options.json, "w", encoding="utf-8") as file:
+            json.dump({"processors": os.cpu_count(), "results": rows}, file, indent=1)
+
+
+if __name__ == "__main__":
+    main()

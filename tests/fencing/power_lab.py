@@ -1,0 +1,90 @@
+"""Power devices for a lab of ./dev cluster: a BMC for each node, and two PDUs whose outlet i feeds node i.
+
+    with Lab.up(3, name="mine") as lab:
+        power = PowerLab(lab)               # The devices end with the lab.
+        Cluster(lab).load("n1", *power.configuration())
+        power.stop_bmc("n2")
+"""
+import os
+import shutil
+import subprocess
+
+HERE = os.path.dirname(os.path.abspath(__file__))
+TESTBEDS = os.path.join(os.path.dirname(HERE), "testbeds")
+PDUS = {"a": "10.77.0.250", "b": "10.77.0.251"}
+SHARED = "/run/lab"
+
+
+def install_devices():
+    """Before any namespace is entered: there is no network in one."""
+    if not (shutil.which("ipmi_sim") and shutil.which("ipmitool") and os.path.exists("/usr/sbin/snmpd")):
+        subprocess.run([f"{TESTBEDS}/install-packages", "openipmi", "ipmitool", "snmpd", "snmp"], check=True)
+
+
+def bmc_address(node):
+    return f"10.77.0.{200 + int(node[1:])}"
+
+
+class PowerLab:
+    def __init__(self, lab):
+        self.lab = lab
+        install_devices()
+        for program in (f"{TESTBEDS}/ipmi-bmc", f"{TESTBEDS}/snmp-pdu", f"{HERE}/wiring.sh"):
+            shutil.copy(program, lab.shared(""))
+        addresses = [bmc_address(node) for node in lab.names] + list(PDUS.values())
+        lab.exec("host", "ip", "-batch", "-", input="".join(f"addr add {a}/24 dev eth0\n" for a in addresses), check=True)
+        self.start_bmc(*lab.names)
+        for feed in PDUS:
+            self.start_pdu(feed)
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        pass
+
+    def _run(self, program, command, device, *words):
+        self.lab.exec("host", f"{SHARED}/{program}", command, "--dir", f"{SHARED}/device-{device}", *words, check=True)
+
+    def start_bmc(self, *nodes):
+        self._run("ipmi-bmc", "start", "bmc", "--command", f"{SHARED}/wiring.sh {SHARED} bmc",
+                  *(f"{node}={bmc_address(node)}" for node in nodes))
+
+    def stop_bmc(self, node):
+        self._run("ipmi-bmc", "stop", "bmc", node)
+
+    def start_pdu(self, feed):
+        self._run("snmp-pdu", "start", feed, "--addr", PDUS[feed], "--command", f"{SHARED}/wiring.sh {SHARED} {feed}",
+                  *self.lab.names)
+
+    def stop_pdu(self, feed):
+        self._run("snmp-pdu", "stop", feed)
+
+    def lie(self, device, node, lying=True):
+        """The device ("bmc", "a" or "b") accepts commands for the node, and does nothing."""
+        path = self.lab.shared(f"lie.{device}.{node}")
+        if lying:
+            open(path, "w", encoding="utf-8").close()
+        else:
+            os.remove(path)
+
+    def commands(self, since=0.0):
+        """(device, node, "on" or "off") of every command since that wall-clock second, in order."""
+        found = []
+        for device in ("bmc", *PDUS):
+            path = self.lab.shared(f"device-{device}/log")
+            if os.path.exists(path):
+                with open(path, encoding="utf-8") as log:
+                    found += [(float(w[0]), device, w[-3].strip("()"), w[-2]) for w in map(str.split, log)]
+        return [entry[1:] for entry in sorted(found) if entry[0] >= since]
+
+    def configuration(self, parameters=""):
+        """Lines for the crm shell: each node's BMC first, and both PDUs if that fails. `parameters` go to all devices."""
+        names = self.lab.names
+        outlets = ";".join(f"{node}:{number}" for number, node in enumerate(names, 1))
+        return [
+            *(f"primitive bmc-{node} stonith:ipmi params ip={bmc_address(node)} username=admin password=secret "
+              f"pcmk_host_list={node} {parameters} op monitor interval=60s" for node in names),
+            *(f'primitive pdu-{feed} stonith:pdu params ip={address} community=private pcmk_host_map="{outlets}" '
+              f"{parameters} op monitor interval=60s" for feed, address in PDUS.items()),
+            "fencing_topology " + " ".join(f"{node}: bmc-{node} pdu-a,pdu-b" for node in names)]

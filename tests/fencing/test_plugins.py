@@ -1,0 +1,196 @@
+#!/usr/bin/env python3
+"""systole-fence-ipmi and systole-fence-pdu by themselves, against simulated devices on loopback."""
+import os
+import subprocess
+import sys
+import xml.etree.ElementTree as ET
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
+
+from harness import binaries, expect, main, wait_for  # noqa: E402
+from devices import LOOPBACK, Device, Relay, udp_socket  # noqa: E402
+from power_lab import install_devices  # noqa: E402
+from scripted_bmc import ScriptedBmc, frame  # noqa: E402
+
+ON, FAILED, OFF = 0, 1, 2
+SECRETS = ("secret", "hunter2", "private")
+LOGIN = {"ipmi": "username=admin password=secret", "pdu": ""}
+V3 = "snmp_version=3 username=admin password=authsecret snmp_auth_prot=SHA snmp_priv_prot=AES snmp_priv_passwd=privsecret"
+IMPATIENT = "login_timeout=1 shell_timeout=1 power_timeout=0.5"
+
+
+def call(kind, port, options, code, *texts):
+    """Runs a plugin as the fencer does, and checks its exit code and that it prints `texts` and no secret."""
+    lines = f"ip={LOOPBACK} ipport={port} nodename=n1 off_time=0 shell_timeout=20 login_timeout=20 {LOGIN[kind]} {options}"
+    result = subprocess.run([f"{binaries()}/systole-fence-{kind}"], input="\n".join(lines.split()), text=True, timeout=120,
+                            stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False)
+    expect(result.returncode == code and all(text in result.stdout for text in texts) and "Sanitizer" not in result.stdout,
+           f"{options}: exit {result.returncode}, expected {code} and {texts}: {result.stdout}")
+    expect(not any(secret in result.stdout for secret in SECRETS), f"{options}: a secret was printed: {result.stdout}")
+    return result.stdout
+
+
+def switches(kind, device, options):
+    device.reset()
+    for action, code, state in (("monitor", 0, "on"), ("status", ON, "on"), ("off", 0, "off"), ("status", OFF, "off"),
+                                ("on", 0, "on"), ("reboot", 0, "on")):
+        call(kind, device.port, f"action={action} verbose=1 {options}", code)
+        expect(device.state("n1") == state, f"n1 is {device.state('n1')} after {action}")
+    expect(device.history() == ["off n1", "on n1"] * 2, f"{device.history()}")
+
+
+def flipped(datagram, index):
+    changed = bytearray(datagram)
+    changed[index] ^= 1
+    return bytes(changed)
+
+
+def after(count, change):
+    """For Relay: the first `count` answers pass."""
+    return lambda answers: answers[-1:] if len(answers) <= count else change(answers)
+
+
+def protocol(suite):
+    with suite.step("the metadata has old and new names, and validate-all accepts both"):
+        for kind in LOGIN:
+            root = ET.fromstring(subprocess.check_output([f"{binaries()}/systole-fence-{kind}", "-o", "metadata"]))
+            replaced = {p.get("name"): p.get("obsoletes") for p in root.iter("parameter")}
+            expect([replaced[n] for n in ("ip", "username", "password", "plug")] == ["ipaddr", "login", "passwd", "port"], replaced)
+        call("ipmi", 1, f"action=validate-all ip= ipaddr={LOOPBACK} login=a passwd=hunter2 lanplus=true pcmk_host_list=n1", 0)
+    with suite.step("a parameter that cannot be honoured is refused by name"):
+        for kind, options, name in (
+                ("ipmi", "target=0x82", "target"), ("ipmi", "use_sudo=1", "use_sudo"), ("ipmi", "cipher=0", "cipher"),
+                ("ipmi", "pasword=hunter2", "pasword"), ("ipmi", "lanplus=maybe", "lanplus"), ("ipmi", "ip=", "ip"),
+                ("ipmi", "lanplus=1 auth=md5", "auth"), ("ipmi", "hexadecimal_kg=hunter2", "hexadecimal_kg"),
+                ("ipmi", "plug=127.0.0.2", "port_as_ip"), ("ipmi", "password_script=/bin/true", "password_script"),
+                ("ipmi", "ipport=70000", "ipport"), ("ipmi", "delay=-1", "delay"), ("ipmi", "action=diag", "diag"),
+                ("ipmi", "hunter2", "NAME=VALUE"), ("pdu", "snmpget_path=/x", "snmpget_path"), ("pdu", "action=off", "plug"),
+                ("pdu", "password=hunter2", "snmp_version"), ("pdu", "state_oid=.1.3", "state_on"),
+                ("pdu", f"{V3} snmp_sec_level=authNoPriv", "snmp_sec_level")):
+            call(kind, 1, f"action=validate-all {options}", FAILED, name)
+    with suite.step("a password given as a flag is overwritten in the process list"), udp_socket() as silent:
+        silent.settimeout(60)
+        command = [f"{binaries()}/systole-fence-ipmi", "-a", LOOPBACK, f"-u{silent.getsockname()[1]}", "-Pp", "hunter2",
+                   "--action=status", "--login-timeout", "60"]
+        with subprocess.Popen(command) as child:
+            silent.recv(1024)
+            with open(f"/proc/{child.pid}/cmdline", encoding="utf-8") as file:
+                shown = file.read()
+            child.kill()
+        expect("status" in shown and "hunter2" not in shown, shown)
+    with suite.step("a silent device is unknown, never off"), udp_socket() as silent:
+        for kind, device in (("ipmi", "BMC"), ("pdu", "PDU")):
+            for action in ("status", "off"):
+                call(kind, silent.getsockname()[1], f"action={action} plug=1 {IMPATIENT}", FAILED,
+                     f"Action {action} failed for node n1 on {device} {LOOPBACK}: connecting", "within 1 s", "Check ip")
+
+
+def ipmi(suite):
+    with Device("bmc", "n1") as bmc:
+        for options in ("", "lanplus=1 cipher=3", "lanplus=0", "auth=password", "auth=none"):
+            with suite.step(f"ipmi switches and reads back with {options or 'its defaults'}"):
+                switches("ipmi", bmc, options)
+        with suite.step("password_script, port_as_ip and method=cycle"):
+            call("ipmi", bmc.port, "action=status password= password_script=/bin/false", FAILED, "password_script")
+            script = f"{bmc.directory}/password"
+            with open(script, "w", encoding="utf-8") as file:
+                file.write("#!/bin/sh\necho secret\n")
+            os.chmod(script, 0o700)
+            call("ipmi", bmc.port, f"action=status password= passwd_script={script}", ON)
+            call("ipmi", bmc.port, f"action=status ip= port_as_ip=1 port={LOOPBACK}", ON)
+            bmc.reset()
+            call("ipmi", bmc.port, "action=reboot method=cycle", 0)
+            wait_for(lambda: bmc.history() == ["off n1", "on n1"], 30, "off and on")
+        with suite.step("wrong credentials switch nothing"):
+            bmc.reset()
+            for options, remedy in (("password=hunter2", "password"), ("username=nobody", "unknown user"), ("cipher=17", "cipher"),
+                                    (f"lanplus=0 password=hunter2 {IMPATIENT}", "password"),
+                                    ("hexadecimal_kg=0x01", "hexadecimal_kg"), ("privlvl=user", "privlvl")):
+                call("ipmi", bmc.port, f"action=off {options}", FAILED, "node n1", remedy)
+            expect(not bmc.history(), f"{bmc.history()}")
+        with suite.step('"ok" from a BMC that leaves the power on is a failure'), bmc.stuck():
+            for action in ("off", "reboot", "reboot method=cycle"):
+                call("ipmi", bmc.port, f"action={action} power_timeout=0.3", FAILED, "the chassis is still on")
+        for version, login_answers in (("lanplus=0", 4), ("cipher=3", 5)):
+            with suite.step(f"{version}: altered, truncated and replayed answers are dropped"):
+                for change, reason in ((lambda a: [flipped(a[-1], -5)], "integrity"), (lambda a: [a[-1][:20]], "malformed"),
+                                       (lambda a: [a[login_answers - 1]], "sequence number")):
+                    with Relay(bmc.port, after(login_answers, change)) as relay:
+                        call("ipmi", relay.port, f"action=status {version} shell_timeout=2", FAILED, "reading the power", reason)
+            with suite.step(f"{version}: late duplicates and noise before each answer do no harm"):
+                bmc.reset()
+                with Relay(bmc.port, lambda a: [b"", b"\x06\0\xff\x07\x06", *a[-3:]]) as relay:
+                    call("ipmi", relay.port, f"action=off {version}", 0)
+                expect(bmc.state("n1") == "off", "n1 is on")
+        with suite.step("a lost answer is asked for again"), Relay(bmc.port, lambda a: [] if len(a) in (1, 7) else a[-1:]) as relay:
+            call("ipmi", relay.port, "action=status cipher=3", OFF)
+
+
+def suite_17(suite):
+    install_devices()
+    for kg in (None, b"\x01\x02\xab"):
+        with suite.step(f"cipher suite 17 {'with' if kg else 'without'} a BMC key, as ipmitool speaks it"), ScriptedBmc(kg) as bmc:
+            command = ["ipmitool", "-I", "lanplus", "-C", "17", "-H", LOOPBACK, "-p", str(bmc.port), "-U", "admin", "-P", "secret",
+                       *(["-y", kg.hex()] if kg else []), "chassis", "power", "status"]
+            expect("is on" in subprocess.run(command, capture_output=True, text=True, check=False).stdout, "ipmitool fails")
+            call("ipmi", bmc.port, f"action=off verbose=1 hexadecimal_kg={kg.hex() if kg else ''}", 0, "cipher suite 17")
+            expect(not bmc.on, "the BMC is on")
+            wait_for(lambda: bmc.open_sessions == 0, 20, "the session closed")
+    off = bytes(4)
+    for what, forge, reason in (
+            ("without a signature", lambda b, m: frame(0, b.respond(m, off) + bytes(16), b.console, 9), "integrity"),
+            ("for another session", lambda b, m: b.wrap(b.respond(m, off), session=b"else"), "another session"),
+            ("with a used sequence number", lambda b, m: b.wrap(b.respond(m, off), sequence=1), "sequence number"),
+            ("far ahead in sequence", lambda b, m: b.wrap(b.respond(m, off), sequence=5000), "sequence number"),
+            ("to an earlier request", lambda b, m: b.wrap(b.respond(m[:4] + b"\4" + m[5:], off)), "another request"),
+            ("with a wrong checksum", lambda b, m: b.wrap(flipped(b.respond(m), 7)), "checksum"),
+            ("that is too short", lambda b, m: b.wrap(b.respond(m, bytes(2))), "too short"),
+            ("with an error code", lambda b, m: b.wrap(b.respond(m, b"\xc0" + bytes(3))), "busy")):
+        with suite.step(f'an "off" {what} is not believed'), ScriptedBmc(forge=forge) as bmc:
+            call("ipmi", bmc.port, "action=status shell_timeout=1", FAILED, reason)
+
+
+def pdu(suite):
+    table = ".1.3.6.1.4.1.318.1.1.4.4.2.1"
+    custom = f"state_oid={table}.3 state_on=1 state_off=2 control_oid={table}.3 control_on=1 control_off=2 name_oid={table}.4"
+    with Device("pdu", "n1", "n2", "N2", "spare") as device:
+        for what, options in (("version 1", "plug=1"), ("version 2c, by name", "snmp_version=2c port=n1"),
+                              ("version 3", f"{V3} plug=1"), ("a named model", "model=apc-masterswitch plug=n1"),
+                              ("the user's OIDs", f"{custom} plug=n1")):
+            with suite.step(f"pdu switches and reads back with {what}"):
+                switches("pdu", device, options)
+        with suite.step("several feeds are all off before any comes on, and one feed is enough to be on"):
+            for plug in ("2,3", "n2"):
+                device.reset()
+                call("pdu", device.port, f"action=reboot plug={plug}", 0)
+                expect([line.split()[0] for line in device.history()] == ["off", "off", "on", "on"], f"{device.history()}")
+            call("pdu", device.port, "action=off plug=2", 0)
+            call("pdu", device.port, "action=status plug=2,3", ON)
+            call("pdu", device.port, "action=list", 0, "1,n1\n2,n2\n3,N2\n4,spare\n")
+            call("pdu", device.port, "action=list-status separator=;", 0, "1;n1;ON\n2;n2;OFF\n")
+        with suite.step("wrong credentials, outlets and tables switch nothing"):
+            device.reset()
+            for options, remedy in (
+                    (f"community=hunter2 {IMPATIENT}", "community"), ("community=public", "may write"),
+                    ("plug=1,9", "outlet 1 and 9"),
+                    ("plug=9 snmp_version=2c", "pcmk_host_map"), ("plug=n1,n9", '"n9"'), ("model=apc-rpdu2", "model"),
+                    (f"{V3} password=hunter2hunter2", "passwords"), (f"{V3} username=nobody", "username"),
+                    (f"{V3} snmp_priv_passwd=hunter2hunter2 {IMPATIENT}", "passwords"), (f"{V3} password=hunter2", "8 characters"),
+                    (f"{custom} state_on=7", "neither on (7) nor off (2)"), (f"{custom} state_oid={table}.4", "not an integer")):
+                call("pdu", device.port, f"action=off plug=1 {options}", FAILED, "node n1", remedy)
+            expect(not device.history(), f"{device.history()}")
+        with suite.step('"ok" from a PDU that leaves the outlet on is a failure'), device.stuck():
+            call("pdu", device.port, "action=reboot plug=1 power_timeout=0.3", FAILED, "outlet 1 is still on")
+        with suite.step("truncated, late and altered answers are not believed"):
+            for options, passed, change in (
+                    ("", 1, lambda a: [a[-1][:-3]]), ("", 1, lambda a: a[:1]),
+                    ("", 1, lambda a: [a[-1][:-4] + b"\2\2\1\2"]),  # Another outlet, which is off.
+                    (f"{V3} snmp_priv_prot= snmp_priv_passwd=", 2, lambda a: [a[-1][:-1] + b"\2"])):  # Off, with the old signature.
+                with Relay(device.port, after(passed, change)) as relay:
+                    call("pdu", relay.port, f"action=status plug=1 shell_timeout=1 {options}", FAILED, "reading outlet 1")
+        with suite.step("a lost answer is asked for again"), Relay(device.port, lambda a: [] if len(a) == 2 else a[-1:]) as relay:
+            call("pdu", relay.port, "action=status plug=1", ON)
+
+
+if __name__ == "__main__":
+    main("plugins", protocol, ipmi, suite_17, pdu)

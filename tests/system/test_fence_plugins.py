@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""stonith:ipmi and stonith:pdu in a cluster, against simulated devices. tests/fencing has the longer cases."""
+import os
+import sys
+
+from harness import Cluster, expect, main, wait_for
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "fencing"))
+
+from power_lab import PowerLab  # noqa: E402
+
+
+def plugins(suite):
+    with suite.laboratory(3) as lab:
+        if lab.loopback:
+            suite.skip("fence plugins", "the simulated devices need network namespaces")
+            return
+        cluster, power = Cluster(lab), PowerLab(lab)
+        with suite.step("the tools list and describe the plugins, and refuse a wrong parameter"):
+            cluster.wait_online(*lab.names)
+            for command in (["crm", "ra", "list", "stonith"], ["stonith_admin", "-I"]):
+                types = lab.exec("n1", *command, check=True).stdout.split()
+                expect("ipmi" in types and "pdu" in types and "glue" not in types, f"{command}: {types}")
+            expect("lanplus" in cluster.crm("n1", "ra", "info", "stonith:ipmi").stdout, "crm ra info lacks lanplus")
+            expect("community" in lab.exec("n1", "stonith_admin", "-M", "-a", "pdu").stdout, "-M lacks community")
+            for parameters, culprit in (("ip=10.77.0.250 comunity=x", "comunity"), ("community=x", "ip")):
+                refused = cluster.crm("n1", "configure", "primitive", "bad", "stonith:pdu", "params", *parameters.split(),
+                                      check=False)
+                expect(refused.returncode != 0 and culprit in refused.stderr, f"{parameters}: {refused.stderr}")
+            cluster.crm("n1", "configure", "primitive", "old", "stonith:pdu", "params", "ipaddr=10.77.0.250", "meta",
+                        "target-role=Stopped")
+            cluster.load("n1", *power.configuration("off_time=0"))
+            cluster.idle("n1")
+        with suite.step("a BMC reboots its node"):
+            lab.exec("n1", "stonith_admin", "--reboot", "n3", check=True)
+            wait_for(lambda: power.commands() == [("bmc", "n3", "off"), ("bmc", "n3", "on")], 30, "off and on by the BMC",
+                     last=lambda: str(power.commands()))
+            cluster.wait_online(*lab.names, seconds=60)
+        with suite.step("without its BMC the node is switched off by both PDUs"):
+            power.stop_bmc("n3")
+            lab.exec("n1", "stonith_admin", "--fence", "n3", check=True, timeout=120)
+            expect(lab.power("status", "n3")[1] == "off", f"n3 is on after {power.commands()}")
+            expect(not any("secret" in lab.log(node) for node in lab.names), "a log shows the password")
+
+
+if __name__ == "__main__":
+    main("fence-plugins", plugins)
