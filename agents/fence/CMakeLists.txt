@@ -7,6 +7,7 @@ configure_file(protocol/version.h.in protocol/version.h)
 component(fence_ipmi DIRECTORIES ipmi USES fence_plugins LINKS OpenSSL::Crypto)
 optimise_less(fence_ipmi)
 program(systole-fence-ipmi SOURCES ipmi/ipmi_main.cc USES fence_ipmi)
+set(mutations_ipmi_fuzz 3000 1500)
 fuzzer(ipmi_fuzz SOURCES ipmi/packet_fuzz.cc USES fence_ipmi)
 
 component(fence_pdu DIRECTORIES pdu USES fence_plugins LINKS PkgConfig::NETSNMP)

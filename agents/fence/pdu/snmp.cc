@@ -156,8 +156,12 @@ Result<std::vector<Variable>> Snmp::request(int command, const std::vector<Oid>&
                           value, value != nullptr ? sizeof *value : 0);
   }
   netsnmp_pdu* received = nullptr;
+  const u_int wrong_digests = snmp_get_statistic(STAT_USMSTATSWRONGDIGESTS);
   const int status = snmp_sess_synch_response(session_, question, &received);
   const Pdu answer(received, snmp_free_pdu);
+  // Net-SNMP 5.9 returns an answer whose digest is wrong as a success. Only its counter tells.
+  if (snmp_get_statistic(STAT_USMSTATSWRONGDIGESTS) != wrong_digests)
+    return fail(Errc::kDenied, "the answer failed its integrity check");
   if (status != STAT_SUCCESS || !answer) return fail(library_error(status, settings->s_snmp_errno, limit_));
   limit_ = later_limit_;
   auto variables = variables_of(*answer);
