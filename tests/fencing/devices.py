@@ -1,5 +1,6 @@
 """Simulated power devices on loopback, for tests of the plugins alone and for the benchmark."""
 import contextlib
+import itertools
 import os
 import select
 import socket
@@ -66,7 +67,8 @@ class Device:
         return self._lines(name)[0]
 
     def history(self):
-        return self._lines("history")
+        """The commands so far. A retransmission counts once."""
+        return [line for line, _ in itertools.groupby(self._lines("history"))]
 
     @contextlib.contextmanager
     def stuck(self):

@@ -5,14 +5,15 @@
         Cluster(lab).load("n1", *power.configuration())
         power.stop_bmc("n2")
 """
+import itertools
 import os
+import shlex
 import shutil
 import subprocess
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TESTBEDS = os.path.join(os.path.dirname(HERE), "testbeds")
 PDUS = {"a": "10.77.0.250", "b": "10.77.0.251"}
-SHARED = "/run/lab"
 
 
 def install_devices():
@@ -29,8 +30,6 @@ class PowerLab:
     def __init__(self, lab):
         self.lab = lab
         install_devices()
-        for program in (f"{TESTBEDS}/ipmi-bmc", f"{TESTBEDS}/snmp-pdu", f"{HERE}/wiring.sh"):
-            shutil.copy(program, lab.shared(""))
         addresses = [bmc_address(node) for node in lab.names] + list(PDUS.values())
         lab.exec("host", "ip", "-batch", "-", input="".join(f"addr add {a}/24 dev eth0\n" for a in addresses), check=True)
         self.start_bmc(*lab.names)
@@ -44,18 +43,19 @@ class PowerLab:
         pass
 
     def _run(self, program, command, device, *words):
-        self.lab.exec("host", f"{SHARED}/{program}", command, "--dir", f"{SHARED}/device-{device}", *words, check=True)
+        self.lab.exec("host", f"{TESTBEDS}/{program}", command, "--dir", self.lab.shared(f"device-{device}"), *words, check=True)
+
+    def _wiring(self, device):
+        return shlex.join([f"{HERE}/wiring.sh", self.lab.shared(""), device])
 
     def start_bmc(self, *nodes):
-        self._run("ipmi-bmc", "start", "bmc", "--command", f"{SHARED}/wiring.sh {SHARED} bmc",
-                  *(f"{node}={bmc_address(node)}" for node in nodes))
+        self._run("ipmi-bmc", "start", "bmc", "--command", self._wiring("bmc"), *(f"{node}={bmc_address(node)}" for node in nodes))
 
     def stop_bmc(self, node):
         self._run("ipmi-bmc", "stop", "bmc", node)
 
     def start_pdu(self, feed):
-        self._run("snmp-pdu", "start", feed, "--addr", PDUS[feed], "--command", f"{SHARED}/wiring.sh {SHARED} {feed}",
-                  *self.lab.names)
+        self._run("snmp-pdu", "start", feed, "--addr", PDUS[feed], "--command", self._wiring(feed), *self.lab.names)
 
     def stop_pdu(self, feed):
         self._run("snmp-pdu", "stop", feed)
@@ -69,14 +69,16 @@ class PowerLab:
             os.remove(path)
 
     def commands(self, since=0.0):
-        """(device, node, "on" or "off") of every command since that wall-clock second, in order."""
+        """(device, node, "on" or "off") of every command since that wall-clock second, in order.
+
+        A slow device gets a command again by retransmission; that counts once."""
         found = []
         for device in ("bmc", *PDUS):
             path = self.lab.shared(f"device-{device}/log")
             if os.path.exists(path):
                 with open(path, encoding="utf-8") as log:
                     found += [(float(w[0]), device, w[-3].strip("()"), w[-2]) for w in map(str.split, log)]
-        return [entry[1:] for entry in sorted(found) if entry[0] >= since]
+        return [command for command, _ in itertools.groupby(entry[1:] for entry in sorted(found) if entry[0] >= since)]
 
     def configuration(self, parameters=""):
         """Lines for the crm shell: each node's BMC first, and both PDUs if that fails. `parameters` go to all devices."""

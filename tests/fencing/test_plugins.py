@@ -16,6 +16,7 @@ ON, FAILED, OFF = 0, 1, 2
 SECRETS = ("secret", "hunter2", "private")
 LOGIN = {"ipmi": "username=admin password=secret", "pdu": ""}
 V3 = "snmp_version=3 username=admin password=authsecret snmp_auth_prot=SHA snmp_priv_prot=AES snmp_priv_passwd=privsecret"
+SIGNED = f"{V3} snmp_priv_prot= snmp_priv_passwd="
 IMPATIENT = "login_timeout=1 shell_timeout=1 power_timeout=0.5"
 
 
@@ -185,7 +186,11 @@ def pdu(suite):
             for options, passed, change in (
                     ("", 1, lambda a: [a[-1][:-3]]), ("", 1, lambda a: a[:1]),
                     ("", 1, lambda a: [a[-1][:-4] + b"\2\2\1\2"]),  # Another outlet, which is off.
-                    (f"{V3} snmp_priv_prot= snmp_priv_passwd=", 2, lambda a: [a[-1][:-1] + b"\2"])):  # Off, with the old signature.
+                    # Changed to off: under the old signature, as another user, and marked as unsigned.
+                    (SIGNED, 2, lambda a: [a[-1][:-1] + b"\2"]),
+                    (SIGNED, 2, lambda a: [a[-1][:-1].replace(b"admin", b"other") + b"\2"]),
+                    (SIGNED, 2, lambda a: [a[-1][:-1].replace(b"\4\1\1\2\1\3", b"\4\1\0\2\1\3") + b"\2"]),
+                    (V3, 2, lambda a: [flipped(a[-1], -1)])):
                 with Relay(device.port, after(passed, change)) as relay:
                     call("pdu", relay.port, f"action=status plug=1 shell_timeout=1 {options}", FAILED, "reading outlet 1")
         with suite.step("a lost answer is asked for again"), Relay(device.port, lambda a: [] if len(a) == 2 else a[-1:]) as relay:

@@ -62,7 +62,8 @@ def failures(suite):
             site.recover()
             wait_for(lambda: site.switched("on") == {"a", "b"}, 60, "both outlets on again")
             order = [action for _, _, action in site.power.commands(site.began)]
-            expect(site.switched("off") == {"a", "b"} and order[:2] == ["off", "off"], f"{site.power.commands(site.began)}")
+            expect(site.switched("off") == {"a", "b"} and "off" not in order[order.index("on"):],
+                   f"{site.power.commands(site.began)}")
             site.power.start_bmc(site.holder)
             site.settle()
             expect(not site.observer.overlaps(), f"two copies were active: {site.observer.overlaps()}")

@@ -11,7 +11,7 @@ from power_lab import PowerLab  # noqa: E402
 
 
 def plugins(suite):
-    with suite.laboratory(3) as lab:
+    with suite.laboratory(3, token=1000) as lab:
         if lab.loopback:
             suite.skip("fence plugins", "the simulated devices need network namespaces")
             return
