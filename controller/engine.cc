@@ -104,6 +104,10 @@ void Engine::on_synced(const membership::View& view, const std::vector<NodeId>& 
   joined_ = joined;
   for (const auto& [name, life] : fenced_)
     if (std::ranges::find(view_.members, life) != view_.members.end()) must_be_unfenced(name);
+  std::erase_if(fence_failures_, [&](const auto& entry) {
+    const auto id = member(entry.first);
+    return id && std::ranges::find(joined, *id) != joined.end();
+  });
   // A node that is back is no longer down, whatever was once confirmed.
   std::erase_if(fenced_, [this](const auto& entry) { return member(entry.first).has_value(); });
   if (speaks_for_who_stayed(joined))
@@ -357,8 +361,17 @@ void Engine::schedule() {
     if (*alive) replan(generation);
   };
   const WallTime now = ports_.clock->wall();
-  if (!patches_ || !scheduler_.schedule_after(*patches_, now, done, refused))
-    scheduler_.schedule(replica_.document().clone(), now, done);
+  // no-quorum-policy=suicide applies only to a node that has had quorum, and not to one that is starting.
+  const auto policy = property(replica_.document(), "no-quorum-policy", effects_.local_now());
+  const bool lost_quorum =
+      seen_.quorate_since && !quorum_.quorate && (policy == "suicide" || policy == "fence");
+  if (std::exchange(planned_after_quorum_loss_, lost_quorum) || lost_quorum) patches_.reset();
+  if (!patches_ || !scheduler_.schedule_after(*patches_, now, done, refused)) {
+    cib::Document snapshot = replica_.document().clone();
+    snapshot.root().remove_attribute("no-quorum-panic");
+    if (lost_quorum) snapshot.root().append_attribute("no-quorum-panic") = "1";
+    scheduler_.schedule(std::move(snapshot), now, done);
+  }
   patches_.emplace();
 }
 

@@ -151,6 +151,7 @@ class Engine {
   std::optional<Transition> transition_;
   Pending patience_;
   bool fence_retry_ = false;
+  bool planned_after_quorum_loss_ = false;  // As the scheduler's copy of the document says.
   std::map<std::string, unsigned> fence_failures_;
   std::uint64_t activations_ = 0;
   std::uint64_t quorate_sequence_ = 0;  // Of the last view with quorum and one document in this life.

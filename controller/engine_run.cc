@@ -176,6 +176,16 @@ void Engine::fenced(int transition, int index, const stonith::Outcome& outcome) 
   }
   const std::string& target = outcome.request.target;
   const unsigned failures = ++fence_failures_[target];
+  const auto most =
+      parse_number(property(replica_.document(), "stonith-max-attempts", effects_.local_now()).value_or(""));
+  if (most && *most > 0 && failures >= *most) {
+    log_.error(
+        "{} could not be fenced ({} times now): {}; stonith-max-attempts is reached, so the next attempt "
+        "follows "
+        "a change in the cluster or cluster-recheck-interval",
+        target, failures, outcome.reason);
+    return confirm(index, false);
+  }
   const Duration wait = std::min<Duration>(kFenceRetryMost, Seconds(1) * (1U << std::min(failures - 1, 10U)));
   log_.error("{} could not be fenced ({} times now): {}; the next attempt is in {} s", target, failures,
              outcome.reason, std::chrono::duration_cast<Seconds>(wait).count());

@@ -213,8 +213,8 @@ TEST(Devices, StartMonitorAndStopAreAnsweredAsAnAgentWould) {
   EXPECT_EQ(perform("t", "start"), ocf::kOk);
   EXPECT_EQ(perform("u", "start"), ocf::kNotConfigured);
   EXPECT_EQ(c.nodes[1]->fencer->types(),
-            (std::vector<std::string>{"fence_board", "fence_dump", "fence_fabric", "fence_fake", "fence_pill",
-                                      "fence_plain", "fence_test"}));
+            (std::vector<std::string>{"fence_board", "fence_dump", "fence_fabric", "fence_fake", "fence_keys",
+                                      "fence_pill", "fence_plain", "fence_test"}));
 }
 
 TEST(Devices, MetadataIsTheAgentsOwn) {

@@ -59,6 +59,8 @@ inline const std::map<std::string, std::string>& special_agents() {
        R"(<parameters><parameter name="ip"/><parameter name="plug"/><parameter name="port"/>)"
        R"(<parameter name="port_as_ip"/></parameters><actions><action name="on"/><action name="off"/>)"
        R"(<action name="reboot"/><action name="status"/><action name="monitor"/></actions>)"},
+      {"fence_keys", R"(<parameters><parameter name="port"/></parameters><actions><action name="off"/>)"
+                     R"(<action name="on" on_target="1" automatic="1"/><action name="status"/></actions>)"},
       {"fence_dump",
        R"(<parameters><parameter name="port"/></parameters><actions><action name="off"/></actions>)"},
   };

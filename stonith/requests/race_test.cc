@@ -1,0 +1,123 @@
+// Two nodes that have lost each other.
+#include <random>
+
+#include "stonith/test_cluster.h"
+
+namespace systole::stonith {
+namespace {
+
+// When the device got orders from `node`, counted from its first request. It asks again after each failure.
+std::vector<Duration> order_times(TestCluster& c, unsigned node, Milliseconds delay, Duration span) {
+  Request request = c.request(fmt::format("n{}", 3 - node));
+  request.delay = delay;
+  const Time began = c.time.now();
+  c.fence(node, request);
+  std::vector<Duration> times;
+  while (c.time.now() - began < span) {
+    c.time.run(Milliseconds(250));
+    times.resize(c.plant.calls.size(), c.time.now() - began);
+    if (c.answers.empty()) continue;
+    if (c.answers.back().succeeded) break;
+    c.answers.clear();
+    c.fence(node, request);
+  }
+  return times;
+}
+
+Duration first_order(TestCluster& c, unsigned node, Milliseconds delay = {}) {
+  c.view({node});
+  return std::chrono::floor<Seconds>(order_times(c, node, delay, Seconds(200)).at(0));
+}
+
+TEST(TwoNodes, NoOrderIsGivenWhileOneOfTheOtherNodeMayStillTakeEffect) {
+  std::mt19937 random(7);
+  const auto pick = [&](unsigned most) { return static_cast<int>(random() % (most + 1)); };
+  for (int round = 0; round < 30; ++round) {
+    const int timeout = 1 + pick(25);
+    std::string devices;
+    for (const std::string node : {"n1", "n2"}) {
+      devices += device("bmc-" + node, {{"pcmk_host_list", node},
+                                        {"pcmk_off_timeout", std::to_string(timeout)},
+                                        {"pcmk_off_retries", "0"},
+                                        {"pcmk_delay_base", std::to_string(pick(1) * pick(20))},
+                                        {"pcmk_delay_max", std::to_string(pick(1) * pick(20))},
+                                        {"delay", std::to_string(pick(1))}});
+    }
+    if (pick(1) == 0)
+      devices += device("pdu", {{"pcmk_off_timeout", std::to_string(timeout)}, {"pcmk_off_retries", "0"}});
+    SCOPED_TRACE(devices);
+    std::map<unsigned, std::vector<Duration>> times;
+    for (const unsigned node : {1U, 2U}) {
+      TestCluster c(2, devices);
+      for (const char* id : {"bmc-n1", "bmc-n2", "pdu"}) {
+        c.plant.devices[id].hangs = pick(1) == 0;
+        c.plant.devices[id].fails = 1000;
+      }
+      c.view({node});
+      times[node] = order_times(c, node, Seconds(pick(1) * pick(30)), Seconds(500));
+      ASSERT_FALSE(times[node].empty());
+    }
+    for (const Duration one : times[1])
+      for (const Duration two : times[2])
+        ASSERT_GT(to_ms(std::chrono::abs(one - two)), timeout * 1000 + 1000);
+  }
+}
+
+TEST(TwoNodes, DelaysDecideWhoGoesFirstAndTheOtherWaitsForTheTimeoutToo) {
+  const std::string by_base = device("pdu", {{"pcmk_delay_base", "n2:3s"}});
+  const std::string by_agent =
+      device("a", {{"pcmk_host_list", "n1"}}) + device("b", {{"pcmk_host_list", "n2"}, {"delay", "3"}});
+  const struct {
+    std::string devices;
+    Seconds priority_delay, n1, n2;
+  } cases[] = {{by_base, Seconds(0), Seconds(25), Seconds(0)},
+               {by_agent, Seconds(0), Seconds(22), Seconds(0)},
+               {device("pdu", {}), Seconds(3), Seconds(44), Seconds(22)},
+               {device("pdu", {{"pcmk_off_timeout", "3s"}}), Seconds(0), Seconds(0), Seconds(5)}};
+  for (const auto& [devices, priority_delay, n1, n2] : cases) {
+    SCOPED_TRACE(devices);
+    TestCluster one(2, devices), two(2, devices);
+    EXPECT_EQ(first_order(one, 1, priority_delay), n1);
+    EXPECT_EQ(first_order(two, 2), n2);
+  }
+}
+
+TEST(TwoNodes, TheWaitEndsWhenEveryFeedOfTheTargetReadsAsOff) {
+  TestCluster c(2, device("a", {}) + device("b", {}),
+                R"(<fencing-level id="l" target-pattern="n.*" index="1" devices="a,b"/>)");
+  c.plant.off.insert("a n1");
+  c.time.after(Seconds(10), [&] { c.plant.off.insert("b n1"); });
+  const Duration at = first_order(c, 2);
+  EXPECT_GE(at, Seconds(10));
+  EXPECT_LE(at, Seconds(13));
+}
+
+TEST(TwoNodes, ATargetThatIsOnlyCutOffFromStorageIsWaitedFor) {
+  TestCluster c(2, device("pdu", {}) + device("san", {}, "fence_fabric"));
+  c.plant.off.insert("san n1");
+  EXPECT_EQ(first_order(c, 2), Seconds(62));
+}
+
+TEST(TwoNodes, TheLowerNodeYieldsToAnOlderVersion) {
+  TestCluster c(2, device("pdu", {}));
+  // The other has restarted, and does not announce that it takes turns.
+  const NodeLife restarted{NodeId{2}, Incarnation{2}};
+  membership::View view;
+  view.members = {c.nodes[1]->life, restarted};
+  c.nodes[1]->fencer->on_view(view, {"n1", "n2"});
+  EXPECT_EQ(first_order(c, 1), Seconds(44));
+}
+
+TEST(TwoNodes, NobodyWaitsForTheTimeoutWhereOnlyOneSideHasQuorum) {
+  TestCluster c(2, device("pdu", {}));
+  c.nodes[2]->fencer->on_quorum(true, true);
+  EXPECT_EQ(first_order(c, 2), Seconds(1));
+}
+
+TEST(TwoNodes, ANodeThatTheOtherCannotFenceDoesNotWait) {
+  TestCluster c(2, device("pdu", {{"pcmk_host_list", "n1"}}));
+  EXPECT_EQ(first_order(c, 2), Seconds(0));
+}
+
+}  // namespace
+}  // namespace systole::stonith
