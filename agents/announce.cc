@@ -20,6 +20,11 @@ bool still_here(Netlink& netlink, const Address& address, const Link& link) {
          });
 }
 
+std::vector<Bytes> frames_for(const Address& address, const Link& link, const AnnounceOptions& options) {
+  return options.shared ? shared_announcements(address, *options.shared, link.mac)
+                        : announcements(address, link.mac);
+}
+
 void rest_of_train(PacketSocket& socket, const Address& address, const Link& link,
                    const AnnounceOptions& options) {
   auto netlink = Netlink::open();
@@ -27,7 +32,7 @@ void rest_of_train(PacketSocket& socket, const Address& address, const Link& lin
   for (unsigned i = 1; i < options.count; ++i) {
     std::this_thread::sleep_for(std::chrono::milliseconds(options.interval_ms));
     if (!still_here(*netlink, address, link)) return;
-    for (const Bytes& frame : announcements(address, link.mac)) (void)socket.send(frame);
+    for (const Bytes& frame : frames_for(address, link, options)) (void)socket.send(frame);
   }
 }
 
@@ -45,7 +50,7 @@ Result<void> announce(const Address& address, const Link& link, const AnnounceOp
   if (!link.ethernet || options.count == 0) return {};
   auto socket = PacketSocket::open(link, address.v6);
   if (!socket) return fail(socket.error());
-  for (const Bytes& frame : announcements(address, link.mac))
+  for (const Bytes& frame : frames_for(address, link, options))
     if (auto sent = socket->send(frame); !sent) return sent;
   if (options.count == 1) return {};
   if (!options.background) {

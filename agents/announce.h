@@ -8,7 +8,8 @@ namespace systole::agents {
 struct AnnounceOptions {
   unsigned count = 5;
   unsigned interval_ms = 200;
-  bool background = true;  // Return after the first; the rest comes from a detached child.
+  bool background = true;     // Return after the first; the rest comes from a detached child.
+  std::optional<Mac> shared;  // Announced in place of the link's own hardware address.
 };
 
 // The child stops as soon as the address is no longer on the link, so that a quick stop is not followed by

@@ -109,6 +109,12 @@ std::vector<Bytes> announcements(const Address& address, const Mac& mac) {
   return {arp(kArpRequest, mac, address, Mac{}, address), arp(kArpReply, mac, address, kBroadcast, address)};
 }
 
+std::vector<Bytes> shared_announcements(const Address& address, const Mac& shared, const Mac& own) {
+  std::vector<Bytes> frames = announcements(address, shared);
+  for (Bytes& frame : frames) std::copy(own.begin(), own.end(), frame.begin() + sizeof(Mac));
+  return frames;
+}
+
 Bytes probe(const Address& address, const Mac& mac) {
   if (address.v6) return solicitation_probe(address, mac);
   return arp(kArpRequest, mac, Address{}, Mac{}, address);

@@ -13,6 +13,8 @@ namespace systole::agents {
 // "This address is here, at this hardware address": everybody's caches are to be corrected. For IPv4 both a
 // request and a reply, as some stacks heed only one of them; for IPv6 one unsolicited advertisement.
 std::vector<Bytes> announcements(const Address& address, const Mac& mac);
+// The same for an IPv4 address that is at `shared`, a multicast address, which may not be a frame's source.
+std::vector<Bytes> shared_announcements(const Address& address, const Mac& shared, const Mac& own);
 
 // "Does anybody have this address?", asked without claiming it.
 Bytes probe(const Address& address, const Mac& mac);

@@ -14,6 +14,7 @@
 #include "agents/announce.h"
 #include "agents/netlink.h"
 #include "agents/packet.h"
+#include "agents/shared_address/share_filter.h"
 
 namespace systole::agents {
 namespace {
@@ -93,16 +94,29 @@ Result<Settings> settings() {
   return s;
 }
 
-Result<void> check_clone() {
-  if (number_parameter("CRM_meta_clone_max", 1, UINT_MAX) <= 1) return {};
+unsigned clone_max() { return number_parameter("CRM_meta_clone_max", 1, UINT_MAX); }
+
+Result<SharedAddress> shared_address(const Address& address) {
+  const auto hash = parse_share_hash(parameter("clusterip_hash"));
+  if (!hash) return fail(hash.error());
+  const auto mac = shared_mac(parameter("mac"), address);
+  if (!mac) return fail(mac.error());
+  return SharedAddress{address, *mac, *hash};
+}
+
+Result<void> check_clone(const Address& address) {
+  if (clone_max() <= 1) return {};
   const bool unique = boolean_parameter("CRM_meta_globally_unique", false);
   if (unique == boolean_parameter("unique_clone_address", false)) return {};
   if (!unique)
     return fail(Errc::kInvalidArgument,
                 "the parameter unique_clone_address needs a clone with globally-unique=true");
-  return fail(Errc::kInvalidArgument,
-              "instances of a globally unique clone cannot share one address, because Linux no longer has "
-              "CLUSTERIP: set unique_clone_address=true, or use a load balancer");
+  if (address.v6)
+    return fail(
+        Errc::kInvalidArgument,
+        "clone instances can share only an IPv4 address: set unique_clone_address=true, or use a load "
+        "balancer");
+  return shared_address(address).map([](const SharedAddress&) {});
 }
 
 // For start and validate-all.
@@ -124,7 +138,7 @@ Result<void> check_parameters(const Settings& s) {
                            "noprefixroute", "unique_clone_address"}) {
     if (auto valid = check_boolean_parameter(name); !valid) return valid;
   }
-  return check_clone();
+  return check_clone(s.wish.ip);
 }
 
 // The whole agent may act in a named network namespace (ip-netns(8)).
@@ -293,6 +307,57 @@ Ocf validate(Netlink& netlink, const Settings& s) {
 
 Ocf done(const Result<void>& result) { return result ? Ocf::kSuccess : report(result.error()); }
 
+// The filter comes first: without it this node would claim the address, and all its traffic, for itself.
+Result<void> start_share(Netlink& netlink, Settings& s, ShareFilter& filter, unsigned instance) {
+  Shares shares = filter.shares();
+  if (!shares.here.empty() && shares.total != clone_max())
+    return fail(Errc::kConflict, "clone-max has changed from {} to {} while {} is served: restart the clone",
+                shares.total, clone_max(), to_string(s.wish.ip));
+  shares.here.insert(instance);
+  shares.total = clone_max();
+  const auto shared = shared_address(s.wish.ip);
+  if (!shared) return fail(shared.error());
+  const auto placement = place_here(netlink, s);
+  if (!placement) return fail(placement.error());
+  if (auto changed = filter.change(*shared, placement->link, shares); !changed) return changed;
+  s.conflict_check_ms = 0;
+  s.announce.shared = shared->mac;
+  return {};
+}
+
+// The address stays as long as another instance runs here.
+Result<void> stop_share(Netlink& netlink, const Settings& s, ShareFilter& filter, unsigned instance) {
+  Shares shares = filter.shares();
+  const bool ran = shares.here.erase(instance) > 0;
+  const auto held = look(netlink, s);
+  if (!held) return fail(held.error());
+  if (shares.here.empty()) {
+    if (auto stopped = stop(netlink, s); !stopped) return stopped;
+  }
+  if (!ran) return {};
+  const auto placement = place_here(netlink, s);
+  const Link link = held->link.value_or(placement ? placement->link : Link{});
+  return filter.change(shared_address(s.wish.ip).value_or(SharedAddress{s.wish.ip}), link, shares);
+}
+
+// Nothing: the resource is no instance of a shared address. A deleted clone's instances have no clone-max any
+// more, so the filter is asked too.
+std::optional<Ocf> share_action(std::string_view action, Netlink& netlink, Settings s) {
+  const std::optional<unsigned> instance = unique_instance();
+  if (!instance || s.wish.ip.v6 || boolean_parameter("unique_clone_address", false)) return std::nullopt;
+  {
+    auto filter = ShareFilter::open(s.wish.ip);
+    if (!filter) return report(filter.error());
+    if (clone_max() <= 1 && filter->shares().here.empty()) return std::nullopt;
+    if (action == "stop") return done(stop_share(netlink, s, *filter, *instance));
+    if (action != "start")
+      return filter->shares().here.contains(*instance) ? monitor(netlink, s) : Ocf::kNotRunning;
+    if (const auto begun = start_share(netlink, s, *filter, *instance); !begun) return report(begun.error());
+  }
+  // Without the lock, which the child that announces in the background would inherit.
+  return done(start(netlink, s));
+}
+
 // The parameters describe an address that cannot exist on this host. So it does not run, and stop has nothing
 // to do: a failed stop would get the node fenced.
 Ocf cannot_exist(std::string_view action, const Error& why) {
@@ -316,6 +381,9 @@ Ocf ip_action(std::string_view action) {
                                                  : cannot_exist(action, entered.error());
   auto netlink = Netlink::open();
   if (!netlink) return report(netlink.error());
+  if (action != "validate-all") {
+    if (const auto code = share_action(action, *netlink, *s)) return *code;
+  }
   if (action == "start") return done(start(*netlink, *s));
   if (action == "stop") return done(stop(*netlink, *s));
   return action == "validate-all" ? validate(*netlink, *s) : monitor(*netlink, *s);

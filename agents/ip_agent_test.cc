@@ -247,8 +247,12 @@ TEST_F(IpAgent, NamesWhatIsWrongWithItsParameters) {
   refused({{"ip", kAddress}, {"network_namespace", "a/b"}}, 6, "network namespace");
   refused({{"ip", kAddress}, {"network_namespace", "nosuch"}}, 5, "network_namespace");
   refused({{"ip", kAddress}, {"network_namespace", ".."}}, 5, "network_namespace");
-  refused({{"ip", kAddress}, {"CRM_meta_globally_unique", "true"}, {"CRM_meta_clone_max", "3"}}, 6,
+  refused({{"ip", "fd77::100"}, {"CRM_meta_globally_unique", "true"}, {"CRM_meta_clone_max", "3"}}, 6,
           "unique_clone_address=true");
+  for (const char* name : {"clusterip_hash", "mac"})
+    refused(
+        {{"ip", kAddress}, {"CRM_meta_globally_unique", "true"}, {"CRM_meta_clone_max", "3"}, {name, "abc"}},
+        6, name);
   refused({{"ip", kAddress}, {"unique_clone_address", "true"}, {"CRM_meta_clone_max", "3"}}, 6,
           "globally-unique=true");
   instance_ = "ip:2";

@@ -53,12 +53,15 @@ constexpr Parameter kParameters[] = {
     {"lvs_ipv6_addrlabel_value", "integer", "99", "Accepted for compatibility", "Has no effect."},
     {"flush_routes", "boolean", "false", "Accepted for compatibility",
      "Has no effect: the kernel forgets routes with an address that is removed."},
-    {"mac", "string", "", "Accepted for compatibility", "Has no effect."},
-    {"clusterip_hash", "string", "sourceip-sourceport", "Accepted for compatibility",
-     "Has no effect: Linux no longer has CLUSTERIP."},
+    {"mac", "string", "", "Multicast MAC address of a shared address",
+     "The hardware address under which the instances of a globally unique clone receive packets. Left out, "
+     "it "
+     "is derived from ip."},
+    {"clusterip_hash", "string", "sourceip-sourceport", "How clone instances divide traffic",
+     "The instances of a globally unique clone share one IPv4 address, by nftables. sourceip, "
+     "sourceip-sourceport or sourceip-sourceport-destport decides which instance takes a packet."},
     {"unique_clone_address", "boolean", "false", "One address for each clone instance",
-     "In a globally unique clone, instance N gets the address ip + N. Required for such a clone with more "
-     "than one instance."},
+     "In a globally unique clone, instance N gets the address ip + N. Otherwise the instances share ip."},
     {"network_namespace", "string", "", "Network namespace",
      "Name of the network namespace (ip-netns) to act in."},
     {"ARP_INTERVAL_MS", "integer", "200", "IPaddr's name of arp_interval", "See arp_interval."},
