@@ -11,6 +11,7 @@ namespace {
 
 constexpr std::string_view kPending = "-1";  // op-status
 constexpr const char* kLock = "shutdown-lock";
+constexpr const char* kRestartDigest = "op-restart-digest";
 
 pugi::xml_node child_with_id(pugi::xml_node parent, const char* name, const std::string& id) {
   if (pugi::xml_node found = parent.find_child_by_attribute(name, "id", id.c_str())) return found;
@@ -48,6 +49,10 @@ Entry entry(const Recorded& op, std::string id) {
           {"exec-time", std::to_string(op.exec_ms)},
           {"queue-time", std::to_string(op.queue_ms)},
           {"op-digest", op.digest}};
+  if (op.restart) {
+    e.emplace_back("op-force-restart", op.restart->parameters);
+    e.emplace_back(kRestartDigest, op.restart->digest);
+  }
   // By these the scheduler knows of migrations that were not finished.
   if (!op.migrate_source.empty()) e.emplace_back("migrate_source", op.migrate_source);
   if (!op.migrate_target.empty()) e.emplace_back("migrate_target", op.migrate_target);
@@ -220,6 +225,14 @@ std::string LocalHistory::to_lrm(const std::string& node_id, pugi::xml_node know
     set_lock(append_history(document, node_id, held.attribute("id").value(), kind, {}), lock_of(held));
   }
   return cib::to_xml(lrm);
+}
+
+void blank_stale_restart_digests(pugi::xml_node update, pugi::xml_node present) {
+  for (pugi::xml_node op : update.children("lrm_rsc_op")) {
+    const pugi::xml_node old =
+        present.find_child_by_attribute("lrm_rsc_op", "id", op.attribute("id").value());
+    if (!op.attribute(kRestartDigest) && old.attribute(kRestartDigest)) op.append_attribute(kRestartDigest);
+  }
 }
 
 std::int64_t lock_of(pugi::xml_node lrm_resource) { return lrm_resource.attribute(kLock).as_llong(); }

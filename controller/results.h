@@ -35,6 +35,12 @@ struct ResourceKind {
   std::string agent_class, provider, type;
 };
 
+// op-force-restart and op-restart-digest: the parameters whose change needs a restart, not a reload.
+struct RestartRecord {
+  std::string parameters;  // " name name "
+  std::string digest;
+};
+
 // One operation, as history keeps it.
 struct Recorded {
   std::string resource;
@@ -44,6 +50,7 @@ struct Recorded {
   std::string node;  // Name
   std::string transition_key;
   std::string digest;
+  std::optional<RestartRecord> restart;
   std::string migrate_source, migrate_target;  // Nodes, of migrate_to and migrate_from.
   int call_id = -1;
   int rc = kRcPending;
@@ -115,6 +122,9 @@ class LocalHistory {
 pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node_id,
                               const std::string& resource, const ResourceKind& kind,
                               const std::vector<Entry>& entries);
+// Updates are merged into the CIB, so an entry of `update` without a restart digest must blank the one that
+// `present`, the same <lrm_resource> in the CIB, has.
+void blank_stale_restart_digests(pugi::xml_node update, pugi::xml_node present);
 void set_lock(pugi::xml_node lrm_resource, std::int64_t since);
 std::int64_t lock_of(pugi::xml_node lrm_resource);
 // Likewise <transient_attributes id><instance_attributes id="status-ID"><nvpair …>, or cib::kPrivateSet.

@@ -40,6 +40,7 @@ Runner::Runner(Ports ports, Logger log, const std::string& started, NodeLife sel
       fencer_(fencer),
       effects_(std::move(effects)),
       started_(*ports.files, started, log_),
+      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }),
       alive_(std::make_shared<bool>(true)) {}
 
 Runner::~Runner() {
@@ -115,6 +116,7 @@ void Runner::run(const wire::Action& action, const std::string& key) {
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
   job->call_id = executor_.execute(to_operation(started_.fitted(action), key),
                                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
+  if (ReloadRules::concerns(action)) reload_rules_.learn(action);
 }
 
 void Runner::run_device(const InFlightPtr& job) {
@@ -327,6 +329,12 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   const bool bad = has_failed(op);
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   if (executed) note_activity(action, op);
+  const bool active = op.rc == lrmd::ocf::kOk || op.rc == lrmd::ocf::kRunningPromoted;
+  std::optional<wire::Action> needs_rules;
+  if (active && ReloadRules::concerns(action)) {
+    op.restart = reload_rules_.record_for(action);
+    if (reload_rules_.pending(action)) needs_rules = action;
+  }
   history_.record(op);
   if (bad) {
     log_.warning("{} of {} on {} failed: rc {} {}{}", op.task, op.resource, name_, op.rc,
@@ -336,7 +344,17 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
     log_.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
   }
   auto failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
-  waiting_.push_back({std::move(op), std::move(failure)});
+  waiting_.push_back({std::move(op), std::move(failure), std::move(needs_rules)});
+  post_flush();
+}
+
+void Runner::add_restart_records() {
+  for (Finished& f : waiting_) {
+    if (!f.needs_rules || reload_rules_.pending(*f.needs_rules)) continue;
+    f.op.restart = reload_rules_.record_for(*f.needs_rules);
+    f.needs_rules.reset();
+    if (f.op.restart && history_.knows(f.op.resource)) history_.record(f.op);
+  }
   post_flush();
 }
 
@@ -454,7 +472,7 @@ void Runner::post_flush() {
 
 void Runner::flush() {
   if (!sent_.empty()) return;
-  while (!waiting_.empty() && sent_.size() < together_) {
+  while (!waiting_.empty() && !waiting_.front().needs_rules && sent_.size() < together_) {
     sent_.push_back(std::move(waiting_.front()));
     waiting_.pop_front();
   }
@@ -498,9 +516,10 @@ cib::Op Runner::to_change(const std::deque<Finished>& results) const {
   for (const Finished& f : results) {
     const std::vector<Entry> entries = history_.entries(f.op);
     const pugi::xml_node resource = append_history(state, id_, f.op.resource, f.op.kind, entries);
-    const std::int64_t lock =
-        std::max(lock_of(resource),
-                 lock_of(histories.find_child_by_attribute("lrm_resource", "id", f.op.resource.c_str())));
+    const pugi::xml_node present =
+        histories.find_child_by_attribute("lrm_resource", "id", f.op.resource.c_str());
+    blank_stale_restart_digests(resource, present);
+    const std::int64_t lock = std::max(lock_of(resource), lock_of(present));
     // One without entries is out of date.
     const std::int64_t after = entries.empty() ? lock : lock_after(f.op, lock);
     if (after != lock) set_lock(resource, after);

@@ -17,6 +17,7 @@
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/replica.h"
+#include "controller/local/reload_rules.h"
 #include "controller/messages.pb.h"
 #include "controller/results.h"
 #include "controller/started.h"
@@ -94,6 +95,7 @@ class Runner {
   struct Finished {
     Recorded op;
     std::optional<Failure> failure;
+    std::optional<wire::Action> needs_rules;  // Not sent until the agent's metadata is known.
   };
   using OpId = std::tuple<std::string, std::string, std::uint32_t>;  // Resource, task, interval.
 
@@ -117,6 +119,7 @@ class Runner {
   std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
   void note_activity(const wire::Action& action, const Recorded& op);
   void stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done);
+  void add_restart_records();
   void post_flush();
   void flush();
   void flushed(const Result<cib::Applied>& applied);
@@ -137,6 +140,7 @@ class Runner {
   std::map<std::string, std::set<OpId>> recurring_;  // Of the executor, by resource.
   std::map<OpId, Watched> watched_;
   Started started_;
+  ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;

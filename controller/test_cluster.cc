@@ -462,6 +462,10 @@ class TestCluster::Agents : public Processes {
       });
       return id;
     }
+    if (spec.argv.back() == "meta-data") {
+      host_.timers->after(Milliseconds(1), [this, id] { end(id, lrmd::ocf::kUnimplemented); });
+      return id;
+    }
     std::string resource;
     for (const auto& [name, value] : spec.environment) {
       if (name == "OCF_RESOURCE_INSTANCE") resource = value;
