@@ -26,7 +26,8 @@ Manual updater_manual() {
              {"pattern", 'P', T::kValue, "REGEX", "All attributes whose names match"},
              {"node", 'N', T::kValue, "NODE", "The node (default: this one)"},
              {"all", 'A', T::kNothing, "", "With --query: of all nodes"},
-             {"delay", 'd', T::kValue, "TIME", "Wait this long for more changes before telling the cluster"},
+             {"delay", 'd', T::kValue, "TIME",
+              "Write changes to the CIB once no node has changed it for this long"},
              {"private", 'p', T::kNothing, "", "A new one is for agents alone: no rule sees it"},
              {"set", 's', T::kValue, "SET", nullptr},
              {"section", 'S', T::kValue, "SECTION", nullptr},
@@ -67,7 +68,7 @@ int run_attrd_updater(Context& context) {
   const std::string name = parsed.value("name"), pattern = parsed.value("pattern");
   const std::string verb =
       parsed.last_of({"update", "update-old", "update-both", "update-delay", "query", "delete", "refresh"});
-  if (verb == "refresh" || verb == "update-delay") return 0;
+  if (verb == "refresh") return 0;
   if (verb.empty() || (name.empty() && pattern.empty())) {
     context.console->err("attrd_updater: needs --name and one of --update, --query and --delete\n");
     return 64;
@@ -75,6 +76,22 @@ int run_attrd_updater(Context& context) {
   auto session = context.session();
   if (!session) return report(context, session.error());
   if (verb == "query") return query_lines(context, **session, parsed);
+  const auto dampen = parse_interval(parsed.value("delay", "0"));
+  if (!dampen) {
+    context.console->err(fmt::format("attrd_updater: \"{}\" is not a time: use for example 5s\n",
+                                     printable(parsed.value("delay"))));
+    return 64;
+  }
+  if (verb == "update-delay" || (verb == "update-both" && parsed.has("delay") && pattern.empty())) {
+    if (name.empty() || !parsed.has("delay")) {
+      context.console->err("attrd_updater: --update-delay needs --name and --delay\n");
+      return 64;
+    }
+    const auto set = (*session)->set_dampening(name, *dampen);
+    // An older daemon takes the delay only with a value.
+    const bool with_value = verb == "update-both" && (set || set.error().code == Errc::kUnsupported);
+    if (!with_value) return set ? 0 : report(context, set.error());
+  }
   if (verb == "delete" || !pattern.empty()) {
     AttributeCommand command;
     command.verb = verb == "delete" ? AttributeCommand::Verb::kDelete : AttributeCommand::Verb::kSet;
@@ -83,17 +100,12 @@ int run_attrd_updater(Context& context) {
     command.pattern = pattern;
     command.value = parsed.value(verb);
     command.node = parsed.value("node");
+    command.delay = *dampen;
     return run_attribute(context, command);
   }
   const auto node =
       parsed.has("node") ? Result<std::string>(parsed.value("node")) : default_node(context, **session);
   if (!node) return report(context, node.error());
-  const auto dampen = parse_interval(parsed.value("delay", "0"));
-  if (!dampen) {
-    context.console->err(fmt::format("attrd_updater: \"{}\" is not a time: use for example 5s\n",
-                                     printable(parsed.value("delay"))));
-    return 64;
-  }
   const auto done =
       (*session)->set_attribute(*node, name, parsed.value(verb), *dampen, parsed.has("private"));
   return done ? 0 : report(context, done.error());

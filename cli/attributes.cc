@@ -75,8 +75,9 @@ class Run {
     if (!found) return report(context_, found.error(), command_.xml);
     if (command_.verb == Verb::kGet) return found->empty() ? missing() : shown(found->front().value);
     for (const AttributeValue& a : *found) {
-      const auto done = command_.verb == Verb::kSet ? session_.set_attribute(*node, a.name, command_.value)
-                                                    : session_.delete_attribute(*node, a.name);
+      const auto done = command_.verb == Verb::kSet
+                            ? session_.set_attribute(*node, a.name, command_.value, command_.delay)
+                            : session_.delete_attribute_later(*node, a.name, command_.delay);
       if (!done) return report(context_, done.error(), command_.xml);
     }
     return 0;

@@ -16,6 +16,7 @@ struct AttributeCommand {
   std::string name, value, node, set, id;
   std::optional<std::string> otherwise;  // The value when there is none.
   std::string pattern;                   // status only: a POSIX regular expression of names.
+  Milliseconds delay{0};                 // status only: dampening.
   bool utilization = false, quiet = false, xml = false;
 };
 int run_attribute(Context& context, const AttributeCommand& command);

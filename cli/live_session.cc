@@ -295,13 +295,37 @@ class LiveSession : public Session {
       if (!local) return fail(local.error());
       node = std::move(*local);
     }
+    // First, so that a value that is written meanwhile is not missed. Older daemons refuse the request.
+    Request request;
+    request.mutable_attribute()->set_kind(ipc::AttributeRequest::WAITING);
+    const ipc::Response waiting = call(std::move(request)).value_or(ipc::Response());
     cib::Op op;
     op.section = "status";
     const auto xml = cib(std::move(op), false);
     if (!xml) return fail(xml.error());
     const auto status = cib::Document::parse("<cib>" + *xml + "</cib>");
     if (!status) return fail(status.error());
-    return transient_attributes(*status, name, node);
+    std::vector<AttributeValue> values = transient_attributes(*status, name, node);
+    for (const ipc::AttributeRequest& change : waiting.waiting()) {
+      const bool wanted = (name.empty() || change.name() == name) && (node == "*" || change.node() == node);
+      if (!wanted || change.permanent()) continue;
+      const auto old = std::ranges::find_if(values, [&](const AttributeValue& a) {
+        return a.node == change.node() && a.name == change.name();
+      });
+      const auto place = old == values.end() ? old : values.erase(old);
+      if (change.kind() == ipc::AttributeRequest::SET)
+        values.insert(place, {change.node(), change.name(), change.value(), change.is_private()});
+    }
+    return values;
+  }
+
+  Result<void> set_dampening(const std::string& name, Milliseconds delay) override {
+    Request request;
+    ipc::AttributeRequest& body = *request.mutable_attribute();
+    body.set_kind(ipc::AttributeRequest::SET_DAMPENING);
+    body.set_name(name);
+    body.set_dampen_ms(static_cast<std::uint32_t>(delay.count()));
+    return done(call(std::move(request)));
   }
 
   Result<void> set_attribute(const std::string& node, const std::string& name, const std::string& value,
@@ -318,9 +342,15 @@ class LiveSession : public Session {
   }
 
   Result<void> delete_attribute(const std::string& node, const std::string& name) override {
+    return delete_attribute_later(node, name, Milliseconds(0));
+  }
+
+  Result<void> delete_attribute_later(const std::string& node, const std::string& name,
+                                      Milliseconds delay) override {
     Request request;
     ipc::AttributeRequest& body = *request.mutable_attribute();
     body.set_kind(ipc::AttributeRequest::DELETE);
+    body.set_dampen_ms(static_cast<std::uint32_t>(delay.count()));
     body.set_node(node);
     body.set_name(name);
     return done(call(std::move(request)));

@@ -188,6 +188,12 @@ class Session {
                                      const std::string& value, Milliseconds dampen = Milliseconds(0),
                                      bool is_private = false) = 0;
   virtual Result<void> delete_attribute(const std::string& node, const std::string& name) = 0;
+  // Dampening. Only a live cluster has any: elsewhere changes take effect at once.
+  virtual Result<void> set_dampening(const std::string& /*name*/, Milliseconds /*delay*/) { return {}; }
+  virtual Result<void> delete_attribute_later(const std::string& node, const std::string& name,
+                                              Milliseconds /*delay*/) {
+    return delete_attribute(node, name);
+  }
   virtual Result<void> cleanup(const Cleanup& what) = 0;
 
   // -- Fencing.

@@ -87,6 +87,8 @@ Node::State::State(Parts p)
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),
       clocks(log),
+      dampener(parts.ports, log, parts.self.node, parts.config, replica,
+               [this](const wire::Message& m) { return send(m); }),
       engine(parts.ports, log, parts.self, parts.config, parts.cores, replica, *parts.scheduler,
              {[this](cib::Op op, cib::Replica::Done done) { replica.submit(std::move(op), std::move(done)); },
               [this](const wire::Message& m, membership::Delivery d) { return send(m, d); },
@@ -145,6 +147,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   const std::uint64_t late = parts.membership->status().delays;
   fencer.on_view(view, names, std::exchange(delays, late) != late);
   replica.on_view(view, has_majority());
+  dampener.on_view(view);
   for (const auto& observer : view_observers) observer(view);
 }
 
@@ -186,6 +189,7 @@ void Node::State::on_change(const cib::Change& change) {
     clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
   if (change.configuration) fencer.configure(replica.document());
   if (change.configuration && replica.synced()) runner.look_for_leftovers();
+  dampener.on_cib_change();
   engine.on_change(change);
   if (change.status) {
     check_join();
@@ -480,6 +484,7 @@ cib::Replica& Node::cib() { return state_->replica; }
 LocalTime Node::local_now() const { return state_->parts.local_now(); }
 lrmd::Executor& Node::executor() { return state_->executor; }
 stonith::Fencer& Node::fencer() { return state_->fencer; }
+Dampener& Node::dampener() { return state_->dampener; }
 membership::Membership& Node::membership() { return *state_->parts.membership; }
 cib::Journal& Node::journal() { return *state_->parts.journal; }
 const membership::ClusterConfig& Node::config() const { return state_->parts.config; }

@@ -25,6 +25,8 @@
 
 namespace systole::controller {
 
+class Dampener;
+
 // Runs schedule() somewhere: on a worker thread in production, after a drawn delay in sim. `done` comes on
 // the main loop. Only the newest request matters: an older one may be answered or dropped.
 class SchedulerPort {
@@ -76,6 +78,7 @@ class Node {
   LocalTime local_now() const;  // The time at which rules are evaluated.
   lrmd::Executor& executor();
   stonith::Fencer& fencer();
+  Dampener& dampener();
   membership::Membership& membership();
   cib::Journal& journal();
   const membership::ClusterConfig& config() const;

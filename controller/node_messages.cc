@@ -74,6 +74,7 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
     return;
   }
   if (!message.history().empty()) return replica.on_shared(sender, as_bytes(message.history()));
+  if (message.has_attributes()) return dampener.on_message(sender, message.attributes());
   switch (message.body_case()) {
     case wire::Message::kActions:
       return on_actions(sender, message.actions());

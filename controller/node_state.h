@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "controller/attributes/dampener.h"
 #include "controller/bus.h"
 #include "controller/clocks.h"
 #include "controller/dc.h"
@@ -78,6 +79,7 @@ struct Node::State {
   Runner runner;
   RingChanges ring_changes;
   Clocks clocks;
+  Dampener dampener;
   Engine engine;
 
   membership::View view;

@@ -1,5 +1,6 @@
 // The local API's requests about node attributes, which may be written a while later.
 #include "controller/attributes.h"
+#include "controller/attributes/dampener.h"
 #include "controller/service_state.h"
 
 namespace systole::controller {
@@ -7,6 +8,8 @@ namespace systole::controller {
 void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& reply) {
   const std::string on = body.node().empty() ? node.name() : body.node();
   if (body.kind() == ipc::AttributeRequest::QUERY) return query_attribute(body, on, reply);
+  if (body.kind() == ipc::AttributeRequest::WAITING) return waiting_attributes(reply);
+  if (body.kind() == ipc::AttributeRequest::SET_DAMPENING) return dampen(body, on, reply);
   const bool sets = body.kind() == ipc::AttributeRequest::SET;
   if (!sets && body.kind() != ipc::AttributeRequest::DELETE)
     return reply(fail(Errc::kUnsupported, "this daemon does not know this request about attributes"));
@@ -14,15 +17,9 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
     return reply(
         fail(Errc::kInvalidArgument, "no value given for the attribute {}: delete it instead", body.name()));
   }
-  const AttributeKey key{on, body.name(), body.permanent()};
+  if (body.dampen_ms() > 0 || node.dampener().handles(body.name(), body.permanent()))
+    return dampen(body, on, reply);
   const std::string value = sets ? body.value() : std::string();
-  const bool later = sets && body.dampen_ms() > 0;
-  if (const auto waits = dampened.find(key); waits != dampened.end()) {
-    if (later && waits->second.value == value) return reply(Result<void>());
-    ports.timers->cancel(waits->second.timer);  // It is out of date now.
-    dampened.erase(waits);
-  }
-  if (later) return dampen(key, value, body.is_private(), Milliseconds(body.dampen_ms()), reply);
   reply.arm();
   const auto set = [self = shared_from_this(), on, body, value, reply] {
     const auto done = [self, reply, permanent = body.permanent()](const Result<void>& result) {
@@ -35,33 +32,47 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
   set();
 }
 
-// The caller need not wait; the value counts if it is still the same after that time.
-void Service::State::dampen(const AttributeKey& key, const std::string& value, bool is_private,
-                            Milliseconds time, const Reply& reply) {
-  const auto& [on, name, permanent] = key;
-  if (auto op = attribute_op(node.cib().document(), node.config(), on, name, value, permanent); !op)
-    return reply(fail(std::move(op.error())));
-  dampened[key].value = value;
-  dampened[key].timer = ports.timers->after(
-      std::min(time, Milliseconds(kTimeoutMostMs)),
-      [this, self = shared_from_this(), key, value, is_private] {
-        dampened.erase(key);
-        if (over) return;
-        const auto& [where, what, stays] = key;
-        const auto done = [self, where = where, what = what](const Result<void>& r) {
-          if (!r)
-            self->log.warning("the attribute {} of {} could not be set: {}", what, where, r.error().message);
-        };
-        node.set_attribute(where, what, value, stays, done, is_private);
-      });
-  reply(Result<void>());
+// A deletion waits only if its own request has a delay.
+void Service::State::dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply) {
+  wire::AttributeChange change;
+  if (body.kind() == ipc::AttributeRequest::SET_DAMPENING) change.set_kind(wire::AttributeChange::DELAY);
+  if (body.kind() == ipc::AttributeRequest::DELETE && body.dampen_ms() == 0)
+    change.set_kind(wire::AttributeChange::IMMEDIATE);
+  if (body.kind() == ipc::AttributeRequest::SET) change.set_value(body.value());
+  change.set_name(body.name());
+  change.set_permanent(body.permanent());
+  change.set_node(on);
+  change.set_is_private(body.is_private());
+  change.set_delay_ms(std::min(body.dampen_ms(), kTimeoutMostMs));
+  reply.arm();
+  node.dampener().request(std::move(change), reply);
+}
+
+void Service::State::waiting_attributes(const Reply& reply) {
+  Response response;
+  for (const wire::AttributeChange& change : node.dampener().waiting()) {
+    ipc::AttributeRequest& item = *response.add_waiting();
+    item.set_kind(change.value().empty() ? ipc::AttributeRequest::DELETE : ipc::AttributeRequest::SET);
+    item.set_name(change.name());
+    item.set_value(change.value());
+    item.set_node(change.node());
+    item.set_permanent(change.permanent());
+    item.set_is_private(change.is_private());
+  }
+  reply(std::move(response));
 }
 
 // Items are "NODE=VALUE".
 void Service::State::query_attribute(const ipc::AttributeRequest& body, const std::string& on,
                                      const Reply& reply) {
   Response response;
-  for (const auto& [name, value] : attribute_values(node.cib().document(), body.name(), body.permanent())) {
+  auto values = attribute_values(node.cib().document(), body.name(), body.permanent());
+  for (const wire::AttributeChange& change : node.dampener().waiting()) {
+    if (change.name() != body.name() || change.permanent() != body.permanent()) continue;
+    values[change.node()] = change.value();
+    if (change.value().empty()) values.erase(change.node());
+  }
+  for (const auto& [name, value] : values) {
     if (on == "*" || on == name) response.add_items(fmt::format("{}={}", name, value));
   }
   if (response.items_size() == 0) {

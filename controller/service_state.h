@@ -89,9 +89,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   Response accepted(bool configuration, const std::string& author) const;
   void status(const ipc::StatusRequest& body, const Reply& reply);
   void attribute(const ipc::AttributeRequest& body, const Reply& reply);
-  using AttributeKey = std::tuple<std::string, std::string, bool>;  // Node, name, permanent.
-  void dampen(const AttributeKey& key, const std::string& value, bool is_private, Milliseconds time,
-              const Reply& reply);
+  void dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
+  void waiting_attributes(const Reply& reply);
   void query_attribute(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
   void agent(const ipc::AgentRequest& body, const Reply& reply);
   bool is_member(const std::string& name) const;
@@ -115,12 +114,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   StartupGate gate;
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::vector<Reply> stopping;
-  struct Dampened {
-    std::string value;
-    Timers::Id timer = 0;
-  };
-  std::map<AttributeKey, Dampened> dampened;  // To be written later.
-  std::map<NodeId, unsigned> joins;           // Into the view, since this node's start.
+  std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.
   membership::View last_view;
   bool over = false;
 };

@@ -1,6 +1,7 @@
 // Every request of the local API, asked of a running cluster.
 #include "controller/service.h"
 
+#include "controller/attributes.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"
 
@@ -176,11 +177,10 @@ TEST_F(ServiceTest, ADampenedAttributeIsWrittenOnceItRests) {
   Request r;
   ipc::AttributeRequest& a = *r.mutable_attribute();
   const auto now = [&] {
-    Request query;
-    query.mutable_attribute()->set_name("pingd");
-    query.mutable_attribute()->set_kind(ipc::AttributeRequest::QUERY);
-    return ask(query).text();
+    return attribute_value(cluster.node("n1").cib().document(), "n2", "pingd", false).value_or("");
   };
+  Request query;
+  query.mutable_attribute()->set_name("pingd");
   a.set_name("pingd");
   a.set_kind(ipc::AttributeRequest::SET);
   a.set_value("1000");
@@ -191,6 +191,7 @@ TEST_F(ServiceTest, ADampenedAttributeIsWrittenOnceItRests) {
     EXPECT_EQ(ask(r).error(), 0);
     cluster.run_for(Seconds(4));
     EXPECT_EQ(now(), "1000");
+    EXPECT_EQ(ask(query).text(), value);
   }
   EXPECT_EQ(ask(r).error(), 0);  // The next monitor says the same.
   cluster.run_for(Seconds(2));
