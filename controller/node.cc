@@ -8,6 +8,8 @@
 #include "controller/attributes.h"
 #include "controller/cleanup.h"
 #include "controller/cluster_properties.h"
+#include "controller/fencing/device_rules.h"
+#include "controller/fencing/fence_reaction.h"
 #include "controller/node_state.h"
 #include "controller/node_states.h"
 #include "controller/properties.h"
@@ -68,7 +70,11 @@ Node::State::State(Parts p)
       executor(parts.ports, parts.log.named("lrmd"), parts.paths, name),
       fencer(parts.ports, parts.log.named("stonith"), parts.paths, parts.self, name,
              {[this](Bytes m) { return bus.multicast(Channel::kFencer, std::move(m)); },
-              [this](const stonith::Outcome& o) { on_outcome(o); }}),
+              [this](const stonith::Outcome& o) { on_outcome(o); },
+              [this]() -> const cib::Document& { return replica.document(); },
+              [this](pugi::xml_node rule, const std::string& node, pugi::xml_node agent) {
+                return device_rule_holds(replica.document(), parts.local_now(), rule, node, agent);
+              }}),
       runner(parts.ports, log, parts.paths.started(), parts.self, name, replica, executor, fencer,
              {[this](cib::Op op, cib::Replica::Done done) { replica.submit(std::move(op), std::move(done)); },
               [this](const wire::ActionResult& result) {
@@ -143,7 +149,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   log.notice("view {}.{}: {} ({} quorum)", view.id.sequence, raw(view.id.representative),
              fmt::join(names, " "), quorum.quorate ? "with" : "without");
   engine.on_view(view, quorum);
-  fencer.on_quorum(quorum.quorate);
+  fencer.on_quorum(quorum.quorate, excludes_others(quorum));
   const std::uint64_t late = parts.membership->status().delays;
   fencer.on_view(view, names, std::exchange(delays, late) != late);
   replica.on_view(view, has_majority());
@@ -151,11 +157,20 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   for (const auto& observer : view_observers) observer(view);
 }
 
+// A pause of minutes ago has nothing to do with the next view, and must not cost one of two nodes its turn.
+void Node::State::forget_old_delays(std::uint64_t count) {
+  parts.ports.timers->after(Seconds(60), [this, watch = alive, count] {
+    if (!*watch || left) return;
+    delays = std::max(delays, count);
+    forget_old_delays(parts.membership->status().delays);
+  });
+}
+
 void Node::State::on_quorum(const membership::Quorum& judged) {
   if (std::exchange(quorum, judged).quorate != judged.quorate)
     log.notice("this partition {} quorum", quorum.quorate ? "has" : "has no");
   had_quorum |= quorum.quorate;
-  fencer.on_quorum(quorum.quorate);
+  fencer.on_quorum(quorum.quorate, excludes_others(quorum));
   engine.on_quorum(quorum);
   replica.on_quorum(has_majority());
 }
@@ -215,6 +230,7 @@ void Node::State::on_outcome(const stonith::Outcome& outcome) {
       "this node was fenced by {} with {} and is still alive: it stops everything and leaves; check the "
       "device",
       outcome.request.origin, outcome.device);
+  panic_if_configured(replica.document(), parts.local_now(), *parts.ports.processes, log);
   // Its services start elsewhere in a moment: they have no order here any more.
   stop_here("this node counts as down", kStopFenced, true);
 }
@@ -453,6 +469,7 @@ Result<void> Node::start() {
   if (auto started = s.replica.start(); !started) return started;
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
   s.tell_nodelist();
+  s.forget_old_delays(0);
   s.fencer.configure(s.replica.document());
   membership::Membership::Handler handler;
   handler.view = [&s](const membership::View& v, const membership::Quorum& q) { s.on_view(v, q); };

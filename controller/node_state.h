@@ -25,6 +25,7 @@ struct Node::State {
 
   // From the membership.
   void on_view(const membership::View& installed, const membership::Quorum& judged);
+  void forget_old_delays(std::uint64_t count);
   void on_quorum(const membership::Quorum& judged);
   // Also the half of two nodes that has fenced the other: that one cannot go on by itself, as it waits for
   // all, and must not undo what was configured meanwhile when it is back.

@@ -44,8 +44,6 @@ std::optional<ConfigProblem> check_known(OptionScope scope, const Option& option
   }
   std::string_view instead;
   if (option.ignores(value)) instead = option.description;
-  if (option.name == "no-quorum-policy" && (value == "suicide" || value == "fence"))
-    instead = "a partition without quorum stops its resources and does not fence its own nodes";
   if (instead.empty()) return std::nullopt;
   return ConfigProblem{ProblemKind::kNotImplemented,
                        fmt::format("{} {}={} is not implemented: {}", noun, name, excerpt(value), instead)};

@@ -55,7 +55,6 @@ TEST_F(ConfigCheck, EachKindOfOptionIsJudged) {
       {kCluster, "maintenance-mod", "true", Kind::kMistyped, "did you mean maintenance-mode?"},
       {kCluster, "transition-idle-timeout", "1", Kind::kMistyped, "did you mean cluster-delay?"},
       {kCluster, "resource-stickiness", "1", Kind::kMistyped, "rsc_defaults"},
-      {kCluster, "no-quorum-policy", "suicide", Kind::kNotImplemented, "does not fence"},
       {kCluster, "stonith-watchdog-timeout", "10s", Kind::kNotImplemented, "watchdog"},
       {kCluster, "stonith-watchdog-timeout", "0s", std::nullopt, ""},
       {kCluster, "have-watchdog", "false", std::nullopt, ""},
