@@ -1,0 +1,142 @@
+#include "balancer/director/background.h"
+
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+
+#include <condition_variable>
+#include <csignal>
+#include <cstring>
+#include <deque>
+#include <mutex>
+#include <thread>
+
+#include "base/fd.h"
+
+namespace systole::balancer {
+namespace {
+
+struct Identity {
+  uid_t user;
+  gid_t group;
+};
+
+Result<std::optional<Identity>> identity_for(const Command& command) {
+  if (command.user.empty()) return std::nullopt;
+  std::vector<char> buffer(64 << 10);
+  passwd user{};
+  passwd* found_user = nullptr;
+  getpwnam_r(command.user.c_str(), &user, buffer.data(), buffer.size(), &found_user);
+  if (found_user == nullptr) return fail(Errc::kNotFound, "there is no user {}", command.user);
+  Identity identity{user.pw_uid, user.pw_gid};
+  if (command.group.empty()) return identity;
+  group entry{};
+  group* found_group = nullptr;
+  getgrnam_r(command.group.c_str(), &entry, buffer.data(), buffer.size(), &found_group);
+  if (found_group == nullptr) return fail(Errc::kNotFound, "there is no group {}", command.group);
+  identity.group = entry.gr_gid;
+  return identity;
+}
+
+// In the child of a process with threads: nothing here may allocate.
+[[noreturn]] void become_command(char* const* arguments, const std::optional<Identity>& identity, int input) {
+  setsid();
+  signal(SIGPIPE, SIG_DFL);
+  dup2(input, STDIN_FILENO);
+  close_range(STDERR_FILENO + 1, ~0U, 0);
+  if (identity &&
+      (setgroups(1, &identity->group) != 0 || setgid(identity->group) != 0 || setuid(identity->user) != 0)) {
+    _exit(126);
+  }
+  execvp(arguments[0], arguments);
+  _exit(127);
+}
+
+Result<void> await_command(pid_t child, Seconds timeout) {
+  const Time deadline = std::chrono::steady_clock::now() + timeout;
+  int status = 0;
+  while (waitpid(child, &status, WNOHANG) == 0) {
+    if (std::chrono::steady_clock::now() > deadline) {
+      kill(-child, SIGKILL);
+      waitpid(child, &status, 0);
+      return fail(Errc::kTimeout, "it was killed after {} s", timeout.count());
+    }
+    std::this_thread::sleep_for(Milliseconds(10));
+  }
+  if (WIFSIGNALED(status)) return fail(Errc::kIo, "it was ended by signal {}", WTERMSIG(status));
+  if (WEXITSTATUS(status) == 127) return fail(Errc::kNotFound, "it is missing or not executable");
+  if (WEXITSTATUS(status) != 0) return fail(Errc::kIo, "it exited with status {}", WEXITSTATUS(status));
+  return {};
+}
+
+}  // namespace
+
+struct Worker::Queue {
+  std::mutex mutex;
+  std::condition_variable changed;
+  std::deque<std::function<void()>> jobs;
+  std::size_t most_waiting = 0;
+  bool started = false;
+  bool busy = false;
+  bool closed = false;
+
+  void work() {
+    std::unique_lock lock(mutex);
+    while (true) {
+      changed.wait(lock, [&] { return closed || !jobs.empty(); });
+      if (closed) return;
+      std::function<void()> job = std::move(jobs.front());
+      jobs.pop_front();
+      busy = true;
+      lock.unlock();
+      std::exchange(job, nullptr)();
+      lock.lock();
+      busy = false;
+      changed.notify_all();
+    }
+  }
+};
+
+Worker::Worker(std::size_t most_waiting) : queue_(std::make_shared<Queue>()) {
+  queue_->most_waiting = most_waiting;
+}
+
+Worker::~Worker() {
+  const std::lock_guard lock(queue_->mutex);
+  queue_->closed = true;
+  queue_->changed.notify_all();
+}
+
+bool Worker::post(std::function<void()> job) {
+  const std::lock_guard lock(queue_->mutex);
+  if (queue_->jobs.size() >= queue_->most_waiting) return false;
+  queue_->jobs.push_back(std::move(job));
+  if (!std::exchange(queue_->started, true)) std::thread([queue = queue_] { queue->work(); }).detach();
+  queue_->changed.notify_all();
+  return true;
+}
+
+bool Worker::wait_until_idle(Time deadline) {
+  std::unique_lock lock(queue_->mutex);
+  return queue_->changed.wait_until(lock, deadline, [&] { return queue_->jobs.empty() && !queue_->busy; });
+}
+
+Result<void> run_command(const Command& command, const std::string& input, Seconds timeout) {
+  const auto identity = identity_for(command);
+  if (!identity) return fail(identity.error());
+  const Fd file(memfd_create("input", MFD_CLOEXEC));
+  if (!file.open() || pwrite(file.get(), input.data(), input.size(), 0) < 0) {
+    return fail(Errc::kIo, "cannot prepare its input: {}", std::strerror(errno));
+  }
+  std::vector<std::string> words = command.words;
+  std::vector<char*> arguments(words.size() + 1);
+  for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
+  const pid_t child = fork();
+  if (child < 0) return fail(Errc::kIo, "cannot start it: {}", std::strerror(errno));
+  if (child == 0) become_command(arguments.data(), *identity, file.get());
+  return await_command(child, timeout);
+}
+
+}  // namespace systole::balancer

@@ -1,0 +1,205 @@
+#include "balancer/director/commands.h"
+
+#include <fcntl.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+#include <thread>
+
+#include "balancer/config/values.h"
+#include "balancer/director/daemon.h"
+
+namespace systole::balancer {
+namespace {
+
+constexpr Seconds kPingTimeout{15};
+constexpr Seconds kReloadTimeout{60};
+constexpr Seconds kStopTimeout{10};
+constexpr int kNotRunning = 7;
+
+// OCF's exit codes for a resource. Otherwise LSB's, but that every fault of the configuration is 2.
+int report_error(const Instance& instance, const Error& error) {
+  fmt::print(stderr, "{}{}\n", instance.is_resource ? "" : "ldirectord: ", error.message);
+  switch (error.code) {
+    case Errc::kInvalidConfig:
+      return 2;
+    case Errc::kDenied:
+      return 4;
+    case Errc::kUnsupported:
+      return 5;
+    case Errc::kNotFound:
+      return instance.is_resource ? 5 : 2;
+    case Errc::kInvalidArgument:
+      return instance.is_resource ? 6 : 2;
+    default:
+      return 1;
+  }
+}
+
+void print_warnings(const std::vector<std::string>& warnings) {
+  for (const std::string& warning : warnings) fmt::print(stderr, "warning: {}\n", warning);
+}
+
+int report_outcome(const Instance& instance, const Result<std::string>& outcome) {
+  if (!outcome) return report_error(instance, outcome.error());
+  print_warnings(split(*outcome, "\n"));
+  return 0;
+}
+
+Result<std::string> ask_director(const Instance& instance, std::string_view request, Seconds timeout) {
+  const auto connection = connect_to(instance.control_socket(), timeout);
+  if (!connection) return fail(connection.error());
+  send_all(connection->get(), request);
+  return decode_outcome(receive_all(connection->get()));
+}
+
+int reload_director(const Instance& instance) {
+  if (!instance.running_pid()) {
+    fmt::print(stderr, "{} is stopped; start it instead\n", instance.name);
+    return kNotRunning;
+  }
+  std::string request(kReloadRequest);
+  for (const auto& [name, value] : instance.parameters)
+    request += fmt::format("{0}{1}{0}{2}", '\0', name, value);
+  return report_outcome(instance, ask_director(instance, request, kReloadTimeout));
+}
+
+// Whoever started the director waits for all its descriptors to close, and must not kill it with its own
+// group.
+void detach_from_caller(int kept) {
+  setsid();
+  std::ignore = chdir("/");
+  const int null = open("/dev/null", O_RDWR);
+  for (const int standard : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(null, standard);
+  if (kept > STDERR_FILENO + 1) close_range(STDERR_FILENO + 1, static_cast<unsigned>(kept - 1), 0);
+  close_range(static_cast<unsigned>(kept + 1), ~0U, 0);
+}
+
+int start_in_background(const Instance& instance, Loaded loaded) {
+  std::array<int, 2> ends{};
+  const pid_t child = socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) == 0 ? fork() : -1;
+  if (child < 0)
+    return report_error(instance,
+                        {Errc::kIo, fmt::format("cannot start the director: {}", std::strerror(errno))});
+  if (child > 0) {
+    close(ends[1]);
+    return report_outcome(instance, decode_outcome(receive_all(ends[0])));
+  }
+  detach_from_caller(ends[1]);
+  Fd caller(ends[1]);
+  const auto outcome = run_director(instance, std::move(loaded), [&] {
+    send_all(caller.get(), encode_outcome(std::string()));
+    caller.reset();
+  });
+  if (!outcome && caller.open()) send_all(caller.get(), encode_outcome(fail(outcome.error())));
+  std::_Exit(outcome ? 0 : 1);
+}
+
+int start_director(const Instance& instance) {
+  if (const auto pid = instance.running_pid(); pid && !instance.debug) {
+    if (instance.is_resource) return reload_director(instance);
+    fmt::print("ldirectord for {} is already running with pid: {}\n", instance.configuration, *pid);
+    return 0;
+  }
+  auto loaded = instance.load();
+  if (!loaded) return report_error(instance, loaded.error());
+  if (instance.debug || (loaded->config.supervised && !instance.is_resource)) {
+    const auto outcome = run_director(instance, std::move(*loaded), [] {});
+    return outcome ? 0 : report_error(instance, outcome.error());
+  }
+  print_warnings(loaded->warnings);
+  loaded->config.supervised = false;
+  return start_in_background(instance, std::move(*loaded));
+}
+
+// False if it still runs.
+bool end_director(const Instance& instance, int signal_number) {
+  const auto pid = instance.running_pid();
+  if (pid && *pid > 0) kill(*pid, signal_number);  // 0: it is in another PID namespace.
+  const Time deadline = std::chrono::steady_clock::now() + kStopTimeout;
+  while (instance.running_pid()) {
+    if (std::chrono::steady_clock::now() > deadline) return false;
+    std::this_thread::sleep_for(Milliseconds(20));
+  }
+  return true;
+}
+
+int stop_director(const Instance& instance) {
+  if (!end_director(instance, SIGTERM) && !end_director(instance, SIGKILL)) {
+    return report_error(
+        instance,
+        {Errc::kTimeout, fmt::format("cannot end the process of {}; run this as root", instance.name)});
+  }
+  const auto cleaned = clean_up_after(instance);
+  return cleaned ? 0 : report_error(instance, {Errc::kIo, cleaned.error().message});
+}
+
+int report_status(const Instance& instance) {
+  if (const auto pid = instance.running_pid()) {
+    const auto answer = ask_director(instance, kPingRequest, kPingTimeout);
+    if (!answer && answer.error().code != Errc::kDenied) return report_error(instance, answer.error());
+    if (!instance.is_resource)
+      fmt::print("ldirectord for {} is running with pid: {}\n", instance.configuration, *pid);
+    return 0;
+  }
+  const bool died = std::filesystem::exists(instance.pid_file());
+  if (instance.is_resource) {
+    return died ? report_error(instance,
+                               {Errc::kIo, fmt::format("the director of {} has died", instance.name)})
+                : kNotRunning;
+  }
+  // Debian's OCF agent looks for the words "ldirectord stale pid file".
+  if (died) fmt::print("ldirectord stale pid file {} for {}\n", instance.pid_file(), instance.configuration);
+  fmt::print("ldirectord is stopped for {}\n", instance.configuration);
+  return died ? 1 : 3;
+}
+
+int validate_configuration(const Instance& instance) {
+  return report_outcome(instance, instance.load().map([](const Loaded& loaded) {
+    return fmt::format("{}", fmt::join(loaded.warnings, "\n"));
+  }));
+}
+
+// A director is not stopped for a configuration that cannot start.
+int restart_director(const Instance& instance) {
+  if (const auto loaded = instance.load(); !loaded) return report_error(instance, loaded.error());
+  const int stopped = stop_director(instance);
+  return stopped != 0 ? stopped : start_director(instance);
+}
+
+int restart_if_running(const Instance& instance) {
+  return instance.running_pid() ? restart_director(instance) : 0;
+}
+
+const std::map<std::string_view, int (*)(const Instance&)>& ldirectord_commands() {
+  static const std::map<std::string_view, int (*)(const Instance&)> kCommands{
+      {"start", start_director},     {"stop", stop_director},
+      {"restart", restart_director}, {"try-restart", restart_if_running},
+      {"reload", reload_director},   {"force-reload", reload_director},
+      {"status", report_status},     {"validate", validate_configuration}};
+  return kCommands;
+}
+
+}  // namespace
+
+bool is_command(std::string_view word) { return ldirectord_commands().contains(word); }
+
+int run_ldirectord_command(const Instance& instance, std::string_view command) {
+  return ldirectord_commands().at(command)(instance);
+}
+
+int print_table(const Instance& instance) {
+  const auto loaded = instance.is_resource ? load_parameters(instance.parameters, real_system())
+                                           : load_file(instance.file, real_system());
+  if (!loaded) return report_error(instance, loaded.error());
+  print_warnings(loaded->warnings);
+  print_warnings(impossible_checks(loaded->config));
+  std::fputs(to_ipvsadm_rules(healthy_table(loaded->config)).c_str(), stdout);
+  if (std::fflush(stdout) == 0 && std::ferror(stdout) == 0) return 0;
+  return report_error(instance, {Errc::kIo, fmt::format("cannot write the table: {}", std::strerror(errno))});
+}
+
+}  // namespace systole::balancer

@@ -1,0 +1,329 @@
+#include "balancer/director/daemon.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstring>
+#include <filesystem>
+
+#include "balancer/config/values.h"
+#include "balancer/director/host_effects.h"
+#include "balancer/ipvs/fake_table.h"
+#include "balancer/ipvs/host.h"
+
+namespace systole::balancer {
+namespace {
+
+constexpr Milliseconds kFlushSpacing{50};  // Many results in a short time cost one update of the table.
+constexpr Seconds kWatchInterval{1};
+constexpr Seconds kInspectInterval{3};
+
+int signal_pipe = -1;
+
+void forward_signal(int number) {
+  const int saved = errno;
+  const char byte = static_cast<char>(number);
+  std::ignore = write(signal_pipe, &byte, 1);
+  errno = saved;
+}
+
+// Handlers and not a signal mask, which children would inherit.
+Result<Fd> catch_signals() {
+  std::array<int, 2> ends{};
+  if (pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK) != 0)
+    return fail(Errc::kIo, "cannot create a pipe: {}", std::strerror(errno));
+  signal_pipe = ends[1];
+  for (const int number : {SIGHUP, SIGTERM, SIGINT, SIGQUIT}) std::signal(number, forward_signal);
+  return Fd(ends[0]);
+}
+
+// Undoes everything but the services with cleanstop=no.
+Result<void> release_host(Host& host, Config config) {
+  std::erase_if(config.services, [](const VirtualService& service) { return service.clean_stop; });
+  return config.services.empty() ? host.undo() : host.apply(config);
+}
+
+Parameters parameters_in(std::string_view request) {
+  const std::vector<std::string> words = split(request, std::string_view("\0", 1));
+  Parameters parameters;
+  for (std::size_t i = 1; i + 1 < words.size(); i += 2) parameters[words[i]] = words[i + 1];
+  return parameters;
+}
+
+class Daemon {
+ public:
+  explicit Daemon(Instance instance)
+      : instance_(std::move(instance)),
+        log_([output = output_](Level level, std::string_view,
+                                std::string_view message) { output->write(level, message); },
+             "ldirectord", instance_.debug ? Level::kDebug : Level::kInfo),
+        effects_(log_) {}
+
+  Result<void> start(Loaded loaded) {
+    to_standard_output_ = instance_.debug || loaded.config.supervised;
+    auto started = open_table()
+                       .and_then([&] { return output_->direct_to(log_target(loaded.config)); })
+                       .and_then([&] { return open_descriptors(); })
+                       .and_then([&] { return create_director(); });
+    for (const InitialFile& file : loaded.config.initial_files) {
+      if (started) started = write_initial_file(file);
+    }
+    if (!started) return started;
+    log_.notice("Starting {} with {} virtual services{}", instance_.name, loaded.config.services.size(),
+                instance_.dry_run ? " (dry run: the kernel's table is not touched)" : "");
+    if (started = apply(loaded.config); !started) {
+      log_.error("Could not start {}: {}", instance_.name, started.error().message);
+      if (host_ && started.error().code != Errc::kConflict) std::ignore = release_host(*host_, loaded.config);
+      return started;
+    }
+    adopt(std::move(loaded));
+    return {};
+  }
+
+  void run() {
+    Time next_watch, next_inspection = effects_.now() + kInspectInterval, next_flush;
+    while (!stopping_) {
+      const Time wake = director_->needs_flush() ? std::min(next_watch, next_flush) : next_watch;
+      wait_and_dispatch(std::chrono::ceil<Milliseconds>(wake - effects_.now()));
+      const Time now = effects_.now();
+      if (now >= next_watch) {
+        watch_host(loaded_.config);
+        watch_files();
+        next_watch = now + kWatchInterval;
+      }
+      if (director_->needs_flush() && now >= next_flush) {
+        director_->flush();
+        next_flush = effects_.now() + kFlushSpacing;
+      }
+      if (now >= next_inspection) {
+        inspect();
+        next_inspection = effects_.now() + kInspectInterval;
+      }
+    }
+  }
+
+  Result<void> stop() {
+    checker_->set({});
+    director_->announce_stop();
+    for (const std::string& other : loaded_.config.execute) command_other(other, "stop");
+    auto released = host_ ? release_host(*host_, loaded_.config) : Result<void>();
+    effects_.finish();
+    if (released) {
+      log_.notice("Stopped {}", instance_.name);
+    } else {
+      log_.error("Could not clean up after {}: {}", instance_.name, released.error().message);
+    }
+    return released;
+  }
+
+ private:
+  std::string log_target(const Config& config) const {
+    if (to_standard_output_) return "";
+    if (!config.log.empty()) return config.log;
+    return instance_.is_resource ? "daemon" : "/var/log/ldirectord.log";
+  }
+
+  Result<void> open_table() {
+    if (instance_.dry_run) {
+      table_ = std::make_unique<FakeTable>();
+      return {};
+    }
+    return open_kernel_table().map([&](std::unique_ptr<Table> table) {
+      table_ = std::move(table);
+      host_.emplace(instance_.name, *table_, log_);
+    });
+  }
+
+  Result<void> open_descriptors() {
+    return catch_signals()
+        .map([&](Fd fd) { signals_ = std::move(fd); })
+        .and_then([&] { return listen_at(instance_.status_socket()); })
+        .map([&](Fd fd) { status_ = std::move(fd); })
+        .and_then([&] { return listen_at(instance_.control_socket()); })
+        .map([&](Fd fd) { control_ = std::move(fd); });
+  }
+
+  Result<void> create_director() {
+    auto checker = Checker::create(
+        log_, [this](CheckId id, const CheckResult& result) { director_->on_result(id, result); });
+    if (!checker) return fail(checker.error());
+    checker_ = std::move(*checker);
+    director_.emplace(*table_, *checker_, effects_, log_);
+    return {};
+  }
+
+  Result<void> apply(const Config& config) {
+    if (auto applied = host_ ? host_->apply(config) : Result<void>(); !applied) return applied;
+    watch_host(config);
+    return director_->configure(config);
+  }
+
+  void adopt(Loaded loaded) {
+    for (const std::string& warning : loaded.warnings) log_.warning("{}", warning);
+    const std::vector<std::string>& before = loaded_.config.execute;
+    const std::vector<std::string>& after = loaded.config.execute;
+    for (const std::string& other : before) {
+      if (std::count(after.begin(), after.end(), other) == 0) command_other(other, "stop");
+    }
+    for (const std::string& other : after) {
+      if (std::count(before.begin(), before.end(), other) == 0) command_other(other, "start");
+    }
+    loaded_ = std::move(loaded);
+    handled_files_ = seen_files_ = fingerprint(loaded_.files);
+  }
+
+  void command_other(const std::string& configuration, const char* action) {
+    Command command{{program_, configuration, action}};
+    if (instance_.dry_run) command.words.emplace_back("--dry-run");
+    effects_.run(command);
+  }
+
+  // Returns the warnings.
+  Result<std::string> reload(Parameters parameters) {
+    Instance changed = instance_;
+    changed.parameters = std::move(parameters);
+    auto loaded = changed.load();
+    auto applied = loaded.and_then([&](const Loaded& next) { return switch_to(next.config); });
+    if (!applied) {
+      log_.error("Could not reload, keeping the running configuration: {}", applied.error().message);
+      return fail(applied.error());
+    }
+    instance_ = std::move(changed);
+    adopt(std::move(*loaded));
+    log_.notice("Reloaded {} with {} virtual services", instance_.name, loaded_.config.services.size());
+    return fmt::format("{}", fmt::join(loaded_.warnings, "\n"));
+  }
+
+  Result<void> switch_to(const Config& config) {
+    if (auto directed = output_->direct_to(log_target(config)); !directed) return directed;
+    auto applied = apply(config);
+    if (applied) return {};
+    std::ignore = output_->direct_to(log_target(loaded_.config));
+    if (const auto restored = apply(loaded_.config); !restored) {
+      log_.error("Could not restore the previous configuration: {}", restored.error().message);
+    }
+    return applied;
+  }
+
+  void wait_and_dispatch(Milliseconds most) {
+    std::array<pollfd, 4> waited{{{checker_->descriptor(), POLLIN, 0},
+                                  {signals_.get(), POLLIN, 0},
+                                  {status_.get(), POLLIN, 0},
+                                  {control_.get(), POLLIN, 0}}};
+    if (poll(waited.data(), waited.size(), static_cast<int>(std::max<std::int64_t>(most.count(), 0))) <= 0)
+      return;
+    if (waited[0].revents != 0) checker_->process();
+    if (waited[1].revents != 0) handle_signal();
+    if (waited[2].revents != 0) answer_status();
+    if (waited[3].revents != 0) answer_request();
+  }
+
+  void handle_signal() {
+    char number = 0;
+    if (read(signals_.get(), &number, 1) != 1) return;
+    if (number == SIGHUP) {
+      std::ignore = reload(instance_.parameters);
+    } else {
+      stopping_ = true;
+    }
+  }
+
+  void answer_status() {
+    const auto client = std::make_shared<Fd>(accept4(status_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    if (!client->open()) return;
+    set_socket_timeout(client->get(), Seconds(2));
+    replies_.post(
+        [client, text = director_->status(instance_.name, getpid())] { send_all(client->get(), text); });
+  }
+
+  void answer_request() {
+    const Fd client(accept4(control_.get(), nullptr, nullptr, SOCK_CLOEXEC));
+    if (!client.open()) return;
+    set_socket_timeout(client.get(), Seconds(2));
+    const std::optional<std::string> request = receive_all(client.get());
+    if (!request) return;
+    send_all(client.get(),
+             encode_outcome(request->starts_with(kReloadRequest) ? reload(parameters_in(*request))
+                                                                 : std::string()));
+  }
+
+  void watch_host(const Config& config) {
+    director_->set_maintenance(maintenance_.read(config.maintenance_directory));
+    const auto needs_address = [](const VirtualService& service) { return service.needs_address; };
+    if (std::any_of(config.services.begin(), config.services.end(), needs_address)) {
+      director_->set_local_addresses(local_addresses());
+    }
+  }
+
+  // A change counts once the files have been the same for two looks, so that a half-written one is not read.
+  void watch_files() {
+    if (!loaded_.config.auto_reload && loaded_.config.callback.words.empty()) return;
+    const std::string current = fingerprint(loaded_.files);
+    if (std::exchange(seen_files_, current) != current || std::exchange(handled_files_, current) == current)
+      return;
+    if (Command callback = loaded_.config.callback; !callback.words.empty()) {
+      callback.words.push_back(loaded_.files[0]);
+      effects_.run(callback);
+    }
+    if (loaded_.config.auto_reload) std::ignore = reload(instance_.parameters);
+  }
+
+  void inspect() {
+    director_->inspect();
+    const auto repaired = host_ ? host_->repair() : Result<void>();
+    const std::string error = repaired ? "" : repaired.error().message;
+    if (std::exchange(host_error_, error) != error && !repaired)
+      log_.error("Could not restore the host's settings: {}", error);
+  }
+
+  Instance instance_;
+  std::string program_ = std::filesystem::read_symlink("/proc/self/exe");
+  std::shared_ptr<DirectorLog> output_ = std::make_shared<DirectorLog>();
+  Logger log_;
+  HostEffects effects_;
+  Worker replies_{8};
+  MaintenanceDirectory maintenance_;
+  std::unique_ptr<Table> table_;
+  std::optional<Host> host_;  // Not in a dry run.
+  std::unique_ptr<Checker> checker_;
+  std::optional<Director> director_;
+  Fd signals_, status_, control_;
+  Loaded loaded_;
+  std::string seen_files_, handled_files_, host_error_;
+  bool to_standard_output_ = false;
+  bool stopping_ = false;
+};
+
+}  // namespace
+
+Result<void> run_director(Instance instance, Loaded loaded, const std::function<void()>& on_ready) {
+  const auto lock = instance.lock_pid_file();
+  if (!lock) return fail(lock.error());
+  Daemon daemon(instance);
+  if (auto started = daemon.start(std::move(loaded)); !started) {
+    instance.remove_files();
+    return started;
+  }
+  on_ready();
+  daemon.run();
+  // If cleaning up fails, the pid file stays, and the stop command tries again.
+  return daemon.stop().map([&] { instance.remove_files(); });
+}
+
+Result<void> clean_up_after(const Instance& instance) {
+  const bool died = std::filesystem::exists(instance.pid_file());
+  if ((died || instance.is_resource) && has_host_settings(instance.name)) {
+    const auto table = open_kernel_table();
+    if (!table) return fail(table.error());
+    Host host(instance.name, **table, Logger());
+    if (auto released = release_host(host, instance.load().value_or(Loaded()).config); !released)
+      return released;
+  }
+  instance.remove_files();
+  return {};
+}
+
+}  // namespace systole::balancer

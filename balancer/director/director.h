@@ -1,0 +1,83 @@
+// Director: keeps the table in step with the configuration and the checks' results. It reaches the outside
+// only through the interfaces that it is given.
+#pragma once
+
+#include <map>
+#include <set>
+#include <unordered_map>
+
+#include "balancer/director/pool.h"
+#include "balancer/ipvs/table.h"
+#include "base/log.h"
+
+namespace systole::balancer {
+
+// None of these waits for its work to finish.
+class Effects {
+ public:
+  virtual ~Effects() = default;
+  virtual Time now() = 0;
+  virtual WallTime wall_time() = 0;
+  virtual void run(const Command& command) = 0;
+  virtual void mail(const Alerts& alerts, const std::string& subject, const std::string& body) = 0;
+  virtual void record(const std::string& monitor_file, const std::string& line) = 0;
+};
+
+class Director {
+ public:
+  Director(Table& table, Checker& checker, Effects& effects, Logger log)
+      : table_(table), checker_(checker), effects_(effects), log_(std::move(log)) {}
+
+  // Writes the services to the table. Services that it no longer lists are for the caller to remove.
+  Result<void> configure(const Config& config);
+  // Only takes note. flush() acts on it.
+  void on_result(CheckId id, const CheckResult& result);
+  void set_maintenance(std::vector<Endpoint> servers);
+  void set_local_addresses(std::set<Address> addresses);
+  bool needs_flush() const { return !dirty_.empty(); }
+  void flush();
+  // Undoes what others did to its services, and repeats alerts that are due.
+  void inspect();
+  // Sends the notifications of a shutdown.
+  void announce_stop();
+  // JSON, described in docs/reference/ldirectord.md.
+  std::string status(const std::string& name, int pid);
+
+ private:
+  struct Managed {
+    Pool pool;
+    std::optional<TableService> written;  // What the table holds, as far as is known.
+    std::optional<bool> announced_quorum;
+  };
+  struct Watched {
+    CheckHistory history;
+    std::vector<std::pair<Managed*, std::size_t>> servers;
+  };
+
+  void assign_checks();
+  void decide(Managed& managed, unsigned phase);
+  Result<void> write(Managed& managed, bool repairing);
+  void repair();
+  void announce_server(Pool& pool, const Pool::Change& change, unsigned phase);
+  void announce_quorum(Managed& managed, unsigned phase);
+  void alert_server(Pool& pool, std::size_t index, const char* event, unsigned phase);
+  void alert(const VirtualService& service, const std::string& subject, const std::string& detail,
+             unsigned phase);
+  void run(Command command, const std::vector<std::string>& arguments = {});
+
+  Table& table_;
+  Checker& checker_;
+  Effects& effects_;
+  Logger log_;
+  std::map<ServiceId, Managed> services_;
+  std::unordered_map<CheckId, Watched> checks_;
+  std::set<ServiceId> dirty_;
+  std::vector<Endpoint> drained_;
+  std::vector<Endpoint> maintenance_;
+  std::set<Address> local_addresses_;
+  bool configured_ = false;
+  bool notify_at_start_ = false;
+  std::string last_error_;
+};
+
+}  // namespace systole::balancer
