@@ -1,0 +1,140 @@
+#include "balancer/config/load.h"
+
+#include <gmock/gmock.h>
+
+#include "balancer/config/memory_system.h"
+
+namespace systole::balancer {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+class Load : public testing::Test {
+ protected:
+  Result<Loaded> file(const std::string& text) {
+    system.files["/etc/lb"] = text;
+    return load_file("/etc/lb", system);
+  }
+  static std::string outcome(const Result<Loaded>& loaded) {
+    return loaded ? to_ipvsadm_rules(healthy_table(loaded->config)) : loaded.error().message;
+  }
+  std::string table(const std::string& text) { return outcome(file(text)); }
+  std::string resource(const Parameters& parameters) { return outcome(load_parameters(parameters, system)); }
+  RealServer first_server(const std::string& text) {
+    return file(text).value().config.services.at(0).servers.at(0);
+  }
+
+  MemorySystem system;
+};
+
+TEST_F(Load, LdirectordDefaultsRangesAndPorts) {
+  EXPECT_EQ(table("virtual = 10.0.0.1:www\n# note\n\treal=10.0.0.255->10.0.1.0:81 masq 3 # two\n"
+                  "    real=web1.example.org:81 gate -w 6\nquiescent=no\nvirtual=10.0.0.1:53\n"
+                  "virtual6=7\n\treal6=[2001:DB8::0:1] ipip\n\tpersistent=9\n\tnetmask=64"),
+            "-A -t 10.0.0.1:80 -s wrr\n"
+            "-a -t 10.0.0.1:80 -r 10.0.0.255:81 -m -w 3\n"
+            "-a -t 10.0.0.1:80 -r 10.0.1.0:81 -m -w 3\n"
+            "-a -t 10.0.0.1:80 -r 192.0.2.101:80 -g -w 6\n"
+            "-A -u 10.0.0.1:53 -s wrr\n"
+            "-A -f 7 -6 -s wrr -p 9 -M 64\n"
+            "-a -f 7 -6 -r [2001:db8::1]:0 -i -w 1\n");
+}
+
+TEST_F(Load, LineEndsAndEncodingChangeNothing) {
+  EXPECT_EQ(table("\xef\xbb\xbf# \xff\xfe\r\nvirtual=10.0.0.1:80\r\n\treal=10.0.0.2 gate\r\n"),
+            "-A -t 10.0.0.1:80 -s wrr\n-a -t 10.0.0.1:80 -r 10.0.0.2:80 -g -w 1\n");
+  EXPECT_EQ(
+      table("\xef\xbb\xbf! \"\xff\r\nvirtual_server 10.0.0.1 80{\r\nreal_server 10.0.0.2 81\r\n{\r\n}\r\n}"),
+      "-A -t 10.0.0.1:80 -s wlc\n-a -t 10.0.0.1:80 -r 10.0.0.2:81 -m -w 1\n");
+}
+
+TEST_F(Load, LdirectordCheckSettings) {
+  const RealServer server = first_server(
+      "checktimeout=7\nvirtual=10.0.0.1:443\n\treal=10.0.0.2 gate 2 \"/a#b\", \"x, y\" \"l:1\" u:9\n"
+      "\trequest=\"/other\"\n\tcheckport=90\n\tchecktype=4\nfailurecount=3\n");
+  const Check& check = server.checks.at(0);
+  EXPECT_TRUE(check.kind == CheckKind::kHttp && check.tls);
+  EXPECT_EQ(check.http.urls.at(0).path, "/a#b");
+  EXPECT_EQ(check.http.urls.at(0).regex, "x, y");
+  EXPECT_EQ(check.port, 90);
+  EXPECT_EQ(check.timeout, Seconds(7));
+  EXPECT_EQ(check.connects_between, 4U);
+  EXPECT_EQ(server.failure_count, 3);
+  EXPECT_EQ(server.destination.upper_threshold, 9U);
+  EXPECT_THAT(first_server(
+                  "virtual=5\n\treal=10.0.0.2:8 gate\n\tchecktype=external\n\tcheckcommand=\"/c $(x) 'a b'\"")
+                  .checks.at(0)
+                  .external.arguments,
+              ElementsAre("/c", "$(x)", "a b", "5", "0", "10.0.0.2", "8"));
+}
+
+TEST_F(Load, ErrorsNameFileLineAndRemedy) {
+  EXPECT_EQ(table("virtual=10.0.0.1:80\n\tschedular=rr"),
+            "/etc/lb:2: unknown directive \"schedular\"; did you mean scheduler?");
+  EXPECT_THAT(table("virtual=10.0.0.1:80\n  real=10.0.0.2 gate"),
+              HasSubstr(":2: real belongs to a virtual section; indent"));
+  EXPECT_THAT(table("virtual=10.0.0.1:80\n\treal=10.0.0.2->10.9.0.0 gate"), HasSubstr(":2: the range"));
+  EXPECT_THAT(table("virtual=1\nvirtual=1"), HasSubstr(":2: fwm 1 is defined twice"));
+  EXPECT_THAT(table("\nvirtual_server 10.0.0.1 80 {\n"),
+              HasSubstr(":2: the block of \"virtual_server\" is not closed"));
+  EXPECT_THAT(table("virtual_server 10.0.0.1 80 {\nreal_server 10.0.0.2 {\nweight x\n}\n}"),
+              HasSubstr(":3: weight: invalid number"));
+  EXPECT_THAT(table("include lb"), HasSubstr(":1: /etc/lb includes itself"));
+  EXPECT_THAT(table("$A=x ${A}\n$A"), HasSubstr(":2: variables and loops nest"));
+  EXPECT_THAT(table("~SEQ(A, 2000000000) x"), HasSubstr(":1: ~SEQ has more"));
+  EXPECT_THAT(file("virtaul_server 10.0.0.1 80 {\n}").value().warnings,
+              ElementsAre(HasSubstr("did you mean virtual_server?")));
+}
+
+TEST_F(Load, KeepalivedTemplatesGroupsAndIncludes) {
+  system.files["/etc/parts/a.conf"] = "@lb1 lvs_sched sh\n@^lb1 lvs_sched rr\nsh-port\n";
+  EXPECT_EQ(table("$RS= \\\nreal_server 10.0.1.${N} { \\\nweight $N \\\n}\n"
+                  "virtual_server_group G {\n10.0.0.1-2 80\n}\n"
+                  "virtual_server group G {\ninclude parts/*.conf\nlb_kind DR\n~SEQ(N, 2, 3) $RS\n}\n"),
+            "-A -t 10.0.0.1:80 -s sh -b sh-port\n"
+            "-a -t 10.0.0.1:80 -r 10.0.1.2:80 -g -w 2\n-a -t 10.0.0.1:80 -r 10.0.1.3:80 -g -w 3\n"
+            "-A -t 10.0.0.2:80 -s sh -b sh-port\n"
+            "-a -t 10.0.0.2:80 -r 10.0.1.2:80 -g -w 2\n-a -t 10.0.0.2:80 -r 10.0.1.3:80 -g -w 3\n");
+}
+
+TEST_F(Load, KeepalivedChecksInheritFromTheirServers) {
+  const RealServer server = first_server(
+      "virtual_server 10.0.0.1 80 {\ndelay_loop 2.5\nalpha\nvirtualhost v\nreal_server 10.0.0.2 81 {\nretry "
+      "4\n"
+      "HTTP_GET {\nurl {\npath /x\nregex a{2}\nstatus_code 200-204 301\n}\n}\n"
+      "MISC_CHECK {\nmisc_path \"/m 'a b' #1\"\nmisc_dynamic\n}\nUDP_CHECK {\nrequire_reply Ab1 xF\n}\n}\n}");
+  const Check& http = server.checks.at(0);
+  EXPECT_TRUE(server.starts_down);
+  EXPECT_EQ(http.interval, Milliseconds(2500));
+  EXPECT_EQ(http.retries, 4U);
+  EXPECT_EQ(http.port, 81);
+  EXPECT_EQ(http.http.urls.at(0), (CheckUrl{"/x", "v", {{200, 204}, {301, 301}}, "", "a{2}"}));
+  EXPECT_THAT(server.checks.at(1).external.arguments, ElementsAre("/m", "a b", "#1"));
+  EXPECT_EQ(server.checks.at(2).datagram.reply, "\xab\x01\x0f");
+  EXPECT_EQ(server.checks.at(2).datagram.reply_mask, "\xff\xff\x0f");
+}
+
+TEST_F(Load, ResourceParameters) {
+  EXPECT_EQ(resource({{"ip", "10.0.0.1"},
+                      {"port", "www"},
+                      {"persistence", "5min"},
+                      {"netmask", "24"},
+                      {"real_servers", "10.0.0.2,weight=3 10.0.0.5-10.0.0.6:8080,method=nat"}}),
+            "-A -t 10.0.0.1:80 -s wlc -p 300 -M 255.255.255.0\n-a -t 10.0.0.1:80 -r 10.0.0.2:80 -g -w 3\n"
+            "-a -t 10.0.0.1:80 -r 10.0.0.5:8080 -m -w 1\n-a -t 10.0.0.1:80 -r 10.0.0.6:8080 -m -w 1\n");
+  const auto marked = load_parameters(
+      {{"fwmark", "8"}, {"ip", "10.0.0.1"}, {"port", "80 90-99"}, {"real_servers", "10.0.0.2"}}, system);
+  EXPECT_EQ(marked.value().config.services.at(0).mark_rules.at(1),
+            (MarkRule{*parse_network("10.0.0.1"), Protocol::kTcp, 90, 99}));
+  EXPECT_THAT(resource({{"ip", "10.0.0.1"}, {"port", "80"}, {"real_servers", "10.0.0.2:81"}}),
+              HasSubstr("cannot map port"));
+  EXPECT_THAT(
+      resource({{"ip", "10.0.0.1"}, {"port", "80"}, {"real_servers", "10.0.0.2"}, {"check_request", "/"}}),
+      HasSubstr("check_request has no effect"));
+  system.files["/etc/lb"] = "";
+  EXPECT_THAT(resource({{"configfile", "/etc/lb"}, {"port", "80"}}), HasSubstr("cannot be combined"));
+}
+
+}  // namespace
+}  // namespace systole::balancer

@@ -1,0 +1,176 @@
+#include "balancer/director/director.h"
+
+#include <gmock/gmock.h>
+
+#include "balancer/config/load.h"
+#include "balancer/config/memory_system.h"
+#include "balancer/director/background.h"
+#include "balancer/ipvs/fake_table.h"
+
+namespace systole::balancer {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::Not;
+
+constexpr const char* kWeb = "virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 2\n\treal=10.0.0.2 gate 5\n";
+
+class DirectorTest : public testing::Test, public Checker, public Effects {
+ protected:
+  std::vector<CheckId> set(const std::vector<const Check*>& checks) override {
+    std::vector<CheckId> result;
+    result.reserve(checks.size());
+    for (const Check* check : checks) result.push_back(ids.try_emplace(*check, ids.size()).first->second);
+    return result;
+  }
+  int descriptor() const override { return -1; }
+  void process() override {}
+  Time now() override { return clock; }
+  WallTime wall_time() override { return {}; }
+  void run(const Command& command) override {
+    commands.push_back(fmt::format("{}", fmt::join(command.words, " ")));
+  }
+  void mail(const Alerts&, const std::string& subject, const std::string&) override {
+    subjects.push_back(subject);
+  }
+  void record(const std::string&, const std::string&) override {}
+
+  void configure(const std::string& text, const std::string& drain = "") {
+    MemorySystem system;
+    system.files["/lb"] = text;
+    ASSERT_TRUE(director->configure(
+        load_parameters({{"configfile", "/lb"}, {"drain", drain}}, system).value().config));
+  }
+  void report(int host, bool healthy, std::optional<int> weight = {}) {
+    for (const auto& [check, id] : ids) {
+      if (check.address == fmt::format("10.0.0.{}", host)) director->on_result(id, {healthy, "why", weight});
+    }
+    director->flush();
+  }
+  // "HOST=WEIGHT ..." of the first service.
+  std::string weights() const {
+    std::vector<std::string> entries;
+    for (const auto& [endpoint, destination] : table.contents.begin()->second.destinations) {
+      entries.push_back(fmt::format("{}={}", endpoint.address.bytes[3], destination.weight));
+    }
+    return fmt::format("{}", fmt::join(entries, " "));
+  }
+  void start_healthy(const std::string& text) {
+    configure(text);
+    report(1, true);
+    report(2, true);
+  }
+
+  std::map<Check, CheckId> ids;
+  Time clock;
+  std::vector<std::string> commands, subjects;
+  std::string log;
+  Logger logger{[this](Level, std::string_view, std::string_view line) { log.append(line) += '\n'; }, ""};
+  FakeTable table;
+  std::optional<Director> director{std::in_place, table, *this, *this, logger};
+};
+
+TEST_F(DirectorTest, FailedServersAreQuiescedAndTheFallbackServes) {
+  start_healthy(std::string(kWeb) + "\tfallback=127.0.0.9\n\tfallbackcommand=\"/f\"\n\tfailurecount=2\n");
+  EXPECT_EQ(weights(), "1=2 2=5 9=0");
+  report(1, false);
+  report(1, true);
+  report(1, false);
+  EXPECT_EQ(weights(), "1=2 2=5 9=0");
+  for (const int host : {1, 2, 2}) report(host, false);
+  EXPECT_EQ(weights(), "1=0 2=0 9=1");
+  report(2, true);
+  EXPECT_EQ(weights(), "1=0 2=5 9=0");
+  EXPECT_THAT(commands, ElementsAre("/f start 10.0.0.100:80 tcp", "/f stop 10.0.0.100:80 tcp"));
+}
+
+TEST_F(DirectorTest, HealthSurvivesAReloadAndARestart) {
+  start_healthy(std::string("quiescent=no\n") + kWeb);
+  report(1, false);
+  const int changes = table.changes;
+  const std::string changed = std::string("quiescent=no\ncheckinterval=3\n") + kWeb;
+  configure(changed);
+  director.emplace(table, *this, *this, logger);
+  configure(changed);
+  EXPECT_EQ(weights(), "2=5");
+  EXPECT_EQ(table.changes, changes);
+}
+
+TEST_F(DirectorTest, RepairsOnlyItsOwnServices) {
+  const ServiceId foreign{Protocol::kMark, {}, 9};
+  table.contents[foreign] = {};
+  start_healthy(kWeb);
+  director->inspect();
+  EXPECT_THAT(log, Not(HasSubstr("Repaired")));
+  const TableContents good = table.contents;
+  auto& destinations = table.contents.begin()->second.destinations;
+  destinations.begin()->second.weight = 77;
+  destinations[*parse_endpoint("10.0.0.7:80")] = {};
+  director->inspect();
+  EXPECT_EQ(table.contents, good);
+  EXPECT_THAT(
+      log,
+      HasSubstr("Repaired tcp 10.0.0.100:80 in the IPVS table: real server 10.0.0.1:80 had been changed"));
+  table.contents.erase(table.contents.begin());
+  report(2, false);
+  EXPECT_EQ(weights(), "1=2 2=0");
+  EXPECT_TRUE(table.contents.contains(foreign));
+}
+
+TEST_F(DirectorTest, DrainAndMaintenance) {
+  const std::string text = std::string("quiescent=no\n") + kWeb;
+  start_healthy(text);
+  configure(text, "10.0.0.2");
+  EXPECT_EQ(weights(), "1=2 2=0");
+  EXPECT_THAT(director->status("web", 1), HasSubstr(R"("state":"drained")"));
+  configure(text);
+  director->set_maintenance({*parse_endpoint("10.0.0.1:80")});
+  report(1, true);
+  EXPECT_EQ(weights(), "2=5");
+  director->set_maintenance({});
+  director->flush();
+  EXPECT_EQ(weights(), "1=2 2=5");
+}
+
+TEST_F(DirectorTest, PanicKeepsTheTable) {
+  start_healthy(std::string(kWeb) + "\tpanicthreshold=50\n");
+  report(1, false);
+  EXPECT_EQ(weights(), "1=0 2=5");
+  report(2, false);
+  EXPECT_EQ(weights(), "1=2 2=5");
+  report(1, true);
+  EXPECT_EQ(weights(), "1=2 2=0");
+}
+
+TEST_F(DirectorTest, QuorumFollowsDynamicWeightsWithHysteresis) {
+  configure(
+      "virtual_server 10.0.0.100 80 {\nquorum 5\nhysteresis 1\nquorum_down /down\nquorum_up /up\n"
+      "sorry_server 10.0.0.9\nreal_server 10.0.0.1 {\nweight 6\nTCP_CHECK\n}\n}");
+  for (const auto& [weight, expected] : {std::pair(4, "1=4"), {3, "9=1"}, {5, "9=1"}, {6, "1=6"}}) {
+    report(1, true, weight);
+    EXPECT_EQ(weights(), expected);
+  }
+  EXPECT_THAT(commands, ElementsAre("/up", "/down", "/up"));
+}
+
+TEST_F(DirectorTest, AlertsFollowThePhaseAndRepeat) {
+  start_healthy(std::string("emailalert=a@example.org\nemailalertstatus=running\nemailalertfreq=60\n") +
+                kWeb);
+  report(1, false);
+  report(1, false);
+  director->inspect();
+  clock += Seconds(60);
+  director->inspect();
+  EXPECT_THAT(subjects,
+              ElementsAre("Real server 10.0.0.1:80 of tcp 10.0.0.100:80 is down", HasSubstr("still down")));
+}
+
+TEST(DirectorMail, TextCannotAddAHeader) {
+  const std::string message = compose_mail({{"a@example.org\nBcc: x"}, "me\r\nBcc: y"}, "s\nBcc: z", "body");
+  EXPECT_THAT(message, Not(HasSubstr("\nBcc")));
+  EXPECT_THAT(message, HasSubstr("\n\nbody\n"));
+}
+
+}  // namespace
+}  // namespace systole::balancer
