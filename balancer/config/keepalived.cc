@@ -255,13 +255,18 @@ class KeepalivedReader {
     return server;
   }
 
-  static ServiceOptions read_options(Block& block) {
+  ServiceOptions read_options(Block& block) {
     ServiceOptions options;
     options.scheduler =
         read_statement(block.last("lvs_sched lb_algo"), options.scheduler,
                        [](const Statement& found) { return read_scheduler(argument(found)); });
     for (const Statement* flag : block.all("flag-1 flag-2 flag-3 sh-port sh-fallback mh-port mh-fallback")) {
-      options.scheduler_flags |= scheduler_flag(flag->words[0]);
+      const std::string& name = flag->words[0];
+      if (name.starts_with("flag-") || name.starts_with(options.scheduler + "-")) {
+        options.scheduler_flags |= scheduler_flag(name);
+      } else {
+        warn(*flag, fmt::format("{} has no effect on the scheduler {}", name, options.scheduler));
+      }
     }
     if (block.last("persistence_granularity") != nullptr) options.persistence = kDefaultPersistence;
     if (const Statement* timeout = block.last("persistence_timeout")) {
@@ -342,16 +347,23 @@ class KeepalivedReader {
     }
   }
 
+  static void bind_destination(Destination& destination, const ServiceId& id) {
+    const Method method = destination.forwarding.method;
+    if (method == Method::kDirect || method == Method::kTunnel)
+      destination.endpoint.port = 0;  // For marks too.
+    fit_to_service(destination, id);
+  }
+
   static void bind_servers(VirtualService& service) {
     for (RealServer& server : service.servers) {
       const std::uint16_t written = server.destination.endpoint.port;
-      at(server.origin, [&] { fit_to_service(server.destination, service.id); });
+      at(server.origin, [&] { bind_destination(server.destination, service.id); });
       for (Check& check : server.checks) {
         if (check.port != 0 || check.address.empty() || check.kind == CheckKind::kPing) continue;
         check.port = written != 0 ? written : server.destination.endpoint.port;
       }
     }
-    if (service.fallback) fit_to_service(service.fallback->destination, service.id);
+    if (service.fallback) bind_destination(service.fallback->destination, service.id);
   }
 
   void read_virtual_server(const Statement& statement) {
@@ -368,9 +380,12 @@ class KeepalivedReader {
     if (common.servers.empty())
       return warn(statement, "the virtual server has no real_server and is ignored");
     const Protocol protocol =
-        read_statement(block.last("protocol"), Protocol::kTcp, [](const Statement& found) {
+        read_statement(block.last("protocol"), Protocol::kUdp, [](const Statement& found) {
           return static_cast<Protocol>(read_choice(argument(found), "tcp udp sctp"));
         });
+    if (block.last("protocol") == nullptr && statement.words[1] != "fwmark") {
+      warn(statement, "no protocol is set, so it is UDP, as in keepalived; add protocol TCP or protocol UDP");
+    }
     for (const VirtualTarget& target : targets) {
       VirtualService service = common;
       service.id = {target.mark != 0 ? Protocol::kMark : protocol, target.endpoint, target.mark};

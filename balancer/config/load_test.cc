@@ -46,7 +46,7 @@ TEST_F(Load, LineEndsAndEncodingChangeNothing) {
             "-A -t 10.0.0.1:80 -s wrr\n-a -t 10.0.0.1:80 -r 10.0.0.2:80 -g -w 1\n");
   EXPECT_EQ(
       table("\xef\xbb\xbf! \"\xff\r\nvirtual_server 10.0.0.1 80{\r\nreal_server 10.0.0.2 81\r\n{\r\n}\r\n}"),
-      "-A -t 10.0.0.1:80 -s wlc\n-a -t 10.0.0.1:80 -r 10.0.0.2:81 -m -w 1\n");
+      "-A -u 10.0.0.1:80 -s wlc\n-a -u 10.0.0.1:80 -r 10.0.0.2:81 -m -w 1\n");
 }
 
 TEST_F(Load, LdirectordCheckSettings) {
@@ -89,13 +89,15 @@ TEST_F(Load, ErrorsNameFileLineAndRemedy) {
 
 TEST_F(Load, KeepalivedTemplatesGroupsAndIncludes) {
   system.files["/etc/parts/a.conf"] = "@lb1 lvs_sched sh\n@^lb1 lvs_sched rr\nsh-port\n";
-  EXPECT_EQ(table("$RS= \\\nreal_server 10.0.1.${N} { \\\nweight $N \\\n}\n"
-                  "virtual_server_group G {\n10.0.0.1-2 80\n}\n"
-                  "virtual_server group G {\ninclude parts/*.conf\nlb_kind DR\n~SEQ(N, 2, 3) $RS\n}\n"),
-            "-A -t 10.0.0.1:80 -s sh -b sh-port\n"
-            "-a -t 10.0.0.1:80 -r 10.0.1.2:80 -g -w 2\n-a -t 10.0.0.1:80 -r 10.0.1.3:80 -g -w 3\n"
-            "-A -t 10.0.0.2:80 -s sh -b sh-port\n"
-            "-a -t 10.0.0.2:80 -r 10.0.1.2:80 -g -w 2\n-a -t 10.0.0.2:80 -r 10.0.1.3:80 -g -w 3\n");
+  EXPECT_EQ(
+      table(
+          "$RS= \\\nreal_server 10.0.1.${N} { \\\nweight $N \\\n}\n"
+          "virtual_server_group G {\n10.0.0.1-2 80\n}\n"
+          "virtual_server group G {\ninclude parts/*.conf\nlb_kind DR\nprotocol TCP\n~SEQ(N, 2, 3) $RS\n}\n"),
+      "-A -t 10.0.0.1:80 -s sh -b sh-port\n"
+      "-a -t 10.0.0.1:80 -r 10.0.1.2:80 -g -w 2\n-a -t 10.0.0.1:80 -r 10.0.1.3:80 -g -w 3\n"
+      "-A -t 10.0.0.2:80 -s sh -b sh-port\n"
+      "-a -t 10.0.0.2:80 -r 10.0.1.2:80 -g -w 2\n-a -t 10.0.0.2:80 -r 10.0.1.3:80 -g -w 3\n");
 }
 
 TEST_F(Load, KeepalivedChecksInheritFromTheirServers) {
@@ -113,6 +115,17 @@ TEST_F(Load, KeepalivedChecksInheritFromTheirServers) {
   EXPECT_THAT(server.checks.at(1).external.arguments, ElementsAre("/m", "a b", "#1"));
   EXPECT_EQ(server.checks.at(2).datagram.reply, "\xab\x01\x0f");
   EXPECT_EQ(server.checks.at(2).datagram.reply_mask, "\xff\xff\x0f");
+}
+
+// As keepalived 2.2.7 and ipvsadm 1.31 do.
+TEST_F(Load, KeepalivedMarksKeepPortsOnlyForNat) {
+  EXPECT_EQ(
+      table(
+          "virtual_server fwmark 5 {\nops\nlb_algo mh\nmh-port\nsh-fallback\npersistence_granularity "
+          "255.255.0.0\n"
+          "real_server 10.0.0.2 82\nreal_server 10.0.0.3 83 {\nlvs_method TUN type gue port 6080 csum\n}\n}"),
+      "-A -f 5 -s mh -p 360 -M 255.255.0.0 -o -b mh-port\n-a -f 5 -r 10.0.0.2:82 -m -w 1\n"
+      "-a -f 5 -r 10.0.0.3:0 -i -w 1 --tun-type gue --tun-port 6080 --tun-csum\n");
 }
 
 TEST_F(Load, ResourceParameters) {

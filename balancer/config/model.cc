@@ -26,7 +26,7 @@ std::string scheduler_flags_rule(const ServiceOptions& options) {
 }
 
 std::string options_rule(const ServiceOptions& options) {
-  std::string rule = "-s " + options.scheduler + scheduler_flags_rule(options);
+  std::string rule = "-s " + options.scheduler;
   if (options.persistence > 0) {
     rule += fmt::format(" -p {}", options.persistence);
     if (const auto& mask = options.netmask) {
@@ -36,7 +36,7 @@ std::string options_rule(const ServiceOptions& options) {
   }
   if (!options.persistence_engine.empty()) rule += " --pe " + options.persistence_engine;
   if (options.one_packet) rule += " -o";
-  return rule;
+  return rule + scheduler_flags_rule(options);
 }
 
 std::string tunnel_rule(const Forwarding& forwarding) {

@@ -59,7 +59,7 @@ Result<std::string> ask_director(const Instance& instance, std::string_view requ
 int reload_director(const Instance& instance) {
   if (!instance.running_pid()) {
     fmt::print(stderr, "{} is stopped; start it instead\n", instance.name);
-    return kNotRunning;
+    return instance.is_resource ? kNotRunning : 1;
   }
   std::string request(kReloadRequest);
   for (const auto& [name, value] : instance.parameters)

@@ -1,0 +1,137 @@
+#!/usr/bin/env python3
+"""The program ldirectord on a kernel with IPVS: commands, reload, repair, scripts, mail, and Debian's OCF agent.
+
+The real servers are addresses on the guest's loopback interface. Each is healthy while /run/up/ADDRESS exists.
+"""
+import sys
+
+from balancer_lab import BUILD, ROOT, TESTBEDS, balancer_lab, equal, eventually, run, scenarios_in
+
+sys.path.insert(0, str(ROOT / "tests" / "system"))
+
+from harness import expect, main  # noqa: E402
+
+ONE, TWO, SORRY = "127.0.0.21", "127.0.0.22", "127.0.0.29"
+FILE = "/etc/ha.d/web.cf"
+PID = "$(cat /var/run/ldirectord.web.cf.pid)"
+WEB = f"""logfile="/run/lvs.log"
+checkinterval=1
+checktimeout=30
+maintenancedir=/run/maintenance
+virtual=10.77.0.100:80
+\treal={ONE} gate 2
+\treal={TWO} gate 5
+\tchecktype=external
+\tcheckcommand="/run/check"
+"""
+PREPARE = f"""mkdir -p /etc/ha.d /run/up /run/maintenance; touch /run/up/{ONE} /run/up/{TWO}; : >/run/lvs.log; : >/run/notes
+printf '#!/bin/sh\\ntest -e /run/up/$3\\n' >/run/check
+printf '#!/bin/sh\\necho "$*" >>/run/notes\\n' >/run/note
+chmod +x /run/check /run/note
+"""
+MAIL_SERVER = """import socket
+server = socket.create_server(("127.0.0.1", 2525))
+with open("/run/mail", "wb", 0) as mail:
+    while True:
+        client = server.accept()[0]
+        client.sendall(b"220 x\\r\\n")
+        lines = client.makefile("rb")
+        for line in lines:
+            if line == b"DATA\\r\\n":
+                client.sendall(b"354 x\\r\\n")
+                mail.write(b"".join(iter(lines.readline, b".\\r\\n")))
+            client.sendall(b"250 x\\r\\n")
+"""
+
+
+def prepared(lab, text):
+    node = lab.guests["dir1"]
+    node.shell(f"ldirectord web.cf stop; ipvsadm -C\n{PREPARE}")
+    node.write(FILE, text)
+    return node
+
+
+def exit_code(node, command):
+    return node.shell(command, check=False).returncode
+
+
+def commands(suite, lab):
+    node = prepared(lab, WEB)
+    foreign = "-A -t 10.77.0.200:80 -s rr"
+    with suite.step("start writes the table that --print-table prints, beside a foreign service"):
+        node.shell(f"ipvsadm {foreign}; ldirectord web.cf start; ldirectord web.cf status | grep -q \"running with pid: {PID}\"")
+        eventually(node.table, sorted([foreign, *node.output("ldirectord --print-table web.cf").splitlines()]))
+    with suite.step("a failed server stays out over a reload by SIGHUP, and a wrong file changes nothing"):
+        node.shell(f"rm /run/up/{ONE}")
+        eventually(node.weights, {ONE: 0, TWO: 5})
+        node.write(FILE, WEB + "\tscheduler=best\n")
+        equal((exit_code(node, "ldirectord web.cf reload"), exit_code(node, "ldirectord web.cf restart")), (2, 2))
+        node.write(FILE, WEB.replace("gate 5", "gate 7"))
+        node.shell(f"kill -HUP {PID}")
+        eventually(node.weights, {ONE: 0, TWO: 7})
+        equal(node.output(f"grep -c '{ONE}.* is down' /run/lvs.log"), "1")
+    with suite.step("a changed table is repaired, and the log says so"):
+        table = node.table()
+        for damage in (f"-e -t 10.77.0.100:80 -r {TWO} -w 1", "-D -t 10.77.0.100:80"):
+            node.shell(f"ipvsadm {damage}")
+            eventually(node.table, table)
+        equal(node.output("grep -c Repaired /run/lvs.log"), "2")
+    with suite.step("a file in the maintenance directory takes a server out"):
+        node.shell(f"touch /run/up/{ONE} /run/maintenance/{TWO}:80")
+        eventually(node.weights, {ONE: 2, TWO: 0})
+        node.shell(f"rm /run/maintenance/{TWO}:80")
+    with suite.step("after kill -9 the status is 1, and stop removes only its own service"):
+        node.shell(f"kill -9 {PID}")
+        eventually(lambda: exit_code(node, "ldirectord web.cf status"), 1)
+        node.shell("ldirectord web.cf stop; ldirectord web.cf try-restart")
+        equal((node.table(), exit_code(node, "ldirectord web.cf status")), ([foreign], 3))
+
+
+def automatic_reload(suite, lab):
+    text = 'autoreload=yes\ncallback="/run/note"\ncleanstop=no\nquiescent=no\n' + WEB
+    node = prepared(lab, text)
+    with suite.step("an edit reloads by itself and runs the callback"):
+        node.shell(f"rm /run/up/{ONE}; ldirectord web.cf start")
+        node.write(FILE, text.replace("gate 5", "gate 9"))
+        eventually(lambda: (node.weights(), node.output("cat /run/notes")), ({TWO: 9}, FILE))
+    with suite.step("with cleanstop=no the table outlives the director, and the next one starts from it"):
+        equal(node.output("ldirectord web.cf stop; ipvsadm -Sn | wc -l; ldirectord web.cf start; ipvsadm -Sn | wc -l"), "2\n2")
+        equal(node.weights(), {TWO: 9})
+        node.write(FILE, WEB)
+        node.shell("ldirectord web.cf reload; ldirectord web.cf stop")
+        equal(node.table(), [])
+
+
+def fallback_and_mail(suite, lab):
+    node = prepared(lab, WEB + f'\tfallback={SORRY}\n\tfallbackcommand="/run/note"\n\tquiescent=no\n'
+                    '\temailalert="ops@example.org"\n\temailalertstatus=running\n\tsmtp=127.0.0.1:2525\n')
+    with suite.step("with all servers down the fallback serves, the command runs, and mail is sent"):
+        node.write("/run/smtp.py", MAIL_SERVER)
+        node.shell("setsid python3 /run/smtp.py >/dev/null 2>&1 & ldirectord web.cf start")
+        eventually(lambda: (node.weights(), exit_code(node, "test -e /run/mail")), ({ONE: 2, TWO: 5}, 0))
+        node.shell("rm /run/up/*")
+        eventually(lambda: (node.weights(), node.output("cat /run/notes")), ({SORRY: 1}, "start 10.77.0.100:80 tcp"))
+        eventually(lambda: node.output("grep -c '^Subject: Real server .* is down' /run/mail || true"), "2")
+
+
+def debian_agent(suite, lab):
+    node = prepared(lab, WEB)
+    agent = (f"OCF_ROOT=/usr/lib/ocf OCF_RESOURCE_INSTANCE=web OCF_RESKEY_configfile={FILE} "
+             f"OCF_RESKEY_ldirectord={BUILD}/bin/ldirectord /usr/lib/ocf/resource.d/heartbeat/ldirectord")
+    with suite.step("Debian's ocf:heartbeat:ldirectord starts, monitors and stops it, also after a crash"):
+        equal([exit_code(node, f"{agent} {action}") for action in ("monitor", "start", "monitor")], [7, 0, 0])
+        expect(node.table(), "the table is empty")
+        node.shell(f"kill -9 {PID}")
+        eventually(lambda: exit_code(node, f"{agent} monitor"), 7)
+        equal([exit_code(node, f"{agent} {action}") for action in ("start", "stop", "monitor")], [0, 0, 7])
+        equal(node.table(), [])
+
+
+def program(suite):
+    run(TESTBEDS / "install-packages", "ipvsadm", "resource-agents")
+    with balancer_lab("dir1") as lab:
+        scenarios_in(suite, lab, commands, automatic_reload, fallback_and_mail, debian_agent)
+
+
+if __name__ == "__main__":
+    main("ldirectord", program)
