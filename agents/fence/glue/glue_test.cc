@@ -1,0 +1,59 @@
+#include <gmock/gmock.h>
+
+#include "agents/fence/glue/child.h"
+#include "agents/fence/glue/metadata.h"
+
+namespace systole::fence::glue {
+namespace {
+
+using testing::Contains, testing::ElementsAre, testing::HasSubstr, testing::Not;
+
+Result<Command> command(std::string_view input) {
+  return parse_call(input).and_then([](const Call& call) { return command_for(call, "/tools"); });
+}
+
+TEST(Glue, AnExternalPluginGetsItsParametersInTheEnvironment) {
+  const auto made = command("plugin=external/nut\naction=reboot\npassword=a b=c\nnodename=n2\n");
+  ASSERT_TRUE(made);
+  EXPECT_THAT(made->argv, ElementsAre("/usr/lib/stonith/plugins/external/nut", "reset", "n2"));
+  EXPECT_THAT(made->environment, Contains("password=a b=c"));
+}
+
+TEST(Glue, PortBelongsToThePluginAndPlugNamesTheNode) {
+  const auto made = command("plugin=apcmastersnmp\naction=off\nport=161\nnodename=n2\nplug=web2\n");
+  ASSERT_TRUE(made);
+  EXPECT_THAT(made->argv, ElementsAre("/usr/sbin/stonith", "-t", "apcmastersnmp", "-E", "-T", "off", "web2"));
+  EXPECT_THAT(made->environment, Contains("port=161"));
+}
+
+TEST(Glue, BadInputIsRefusedWithoutRepeatingIt) {
+  for (const char* input : {"action=list", "plugin=external/../../x\naction=list", "plugin=-h\naction=list",
+                            "plugin=ssh\naction=off", "plugin=ssh\naction=off\nplug=-S",
+                            "plugin=ssh\naction=status\nplug=n1", "plugin=ssh\nsecret"}) {
+    const auto made = command(input);
+    ASSERT_FALSE(made) << input;
+    EXPECT_THAT(made.error().message, Not(HasSubstr("secret")));
+  }
+}
+
+TEST(Glue, MetadataOffersNoPowerStatus) {
+  const auto xml =
+      agent_metadata(R"(<resource-agent name="x"><parameters><parameter name="hostlist"/></parameters>
+                                     <actions><action name="status"/></actions></resource-agent>)");
+  ASSERT_TRUE(xml);
+  for (const char* name : {"\"hostlist\"", "\"plug\"", "\"reboot\"", "\"list\""})
+    EXPECT_THAT(*xml, HasSubstr(name));
+  EXPECT_THAT(*xml, Not(HasSubstr("\"status\"")));
+  EXPECT_FALSE(agent_metadata("<resource-agent><parameters>"));
+}
+
+TEST(Glue, APluginThatIsKilledHasFailed) {
+  const auto ended = run_child({{"/bin/sh", "-c", "echo $hosts; kill -KILL $$"}, {"hosts=n1 n2"}});
+  ASSERT_TRUE(ended);
+  EXPECT_EQ(ended->code, 137);
+  EXPECT_EQ(host_lines(ended->output), "n1,\nn2,\n");
+  EXPECT_FALSE(run_child({{"/no/such/plugin"}, {}}));
+}
+
+}  // namespace
+}  // namespace systole::fence::glue
