@@ -1,5 +1,6 @@
 #include "controller/cluster_properties.h"
 
+#include "controller/fencing/watchdog_policy.h"
 #include "controller/node_states.h"
 #include "controller/properties.h"
 
@@ -19,7 +20,26 @@ cib::Op configuration_op(const pugi::xml_document& change) {
   return op;
 }
 
+pugi::xml_node have_watchdog_pair(const cib::Document& document) {
+  return document.section("crm_config")
+      .find_child_by_attribute("cluster_property_set", "id", "cib-bootstrap-options")
+      .find_child_by_attribute("nvpair", "name", "have-watchdog");
+}
+
 }  // namespace
+
+std::optional<cib::Op> have_watchdog_update(const cib::Document& document, bool have_watchdog) {
+  const pugi::xml_node known = have_watchdog_pair(document);
+  if (!known || known.attribute("value").as_bool() == have_watchdog) return {};
+  pugi::xml_document change;
+  pugi::xml_node set = change.append_child("cib")
+                           .append_child("configuration")
+                           .append_child("crm_config")
+                           .append_child("cluster_property_set");
+  set.append_attribute("id") = "cib-bootstrap-options";
+  set.append_copy(known).attribute("value") = have_watchdog;
+  return configuration_op(change);
+}
 
 std::optional<cib::Op> property_update(const cib::Document& document, const membership::ClusterConfig& config,
                                        unsigned level, bool have_watchdog) {
@@ -33,6 +53,7 @@ std::optional<cib::Op> property_update(const cib::Document& document, const memb
   const pugi::xml_node existing =
       document.section("crm_config")
           .find_child_by_attribute("cluster_property_set", "id", "cib-bootstrap-options");
+  have_watchdog |= have_watchdog_pair(document).attribute("value").as_bool() && asks_for_watchdog(document);
   std::vector<std::pair<const char*, std::string>> wanted{{"have-watchdog", have_watchdog ? "true" : "false"},
                                                           {"dc-version", kDcVersion},
                                                           {"cluster-infrastructure", "corosync"}};

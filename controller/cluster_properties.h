@@ -16,9 +16,11 @@ extern const char* const kDcVersion;  // What dc-version says
 constexpr const char* feature_set(unsigned level) { return level >= 2 ? "3.16.2" : "3.16.1"; }
 
 // Adds what is missing or different of crm_feature_set, dc-version, cluster-infrastructure, cluster-name,
-// have-watchdog. Nothing when all is there.
+// have-watchdog. Nothing when all is there. have-watchdog=true is kept while stonith-watchdog-timeout is set.
 std::optional<cib::Op> property_update(const cib::Document& document, const membership::ClusterConfig& config,
                                        unsigned level, bool have_watchdog);
+// Sets have-watchdog. Nothing when it has that value, or property_update() has not added it yet.
+std::optional<cib::Op> have_watchdog_update(const cib::Document& document, bool have_watchdog);
 // Adds configured nodes that are not in the nodes section, and renames those that have another name there.
 std::optional<cib::Op> node_entries(const cib::Document& document, const membership::ClusterConfig& config);
 // kInvalidConfig where corosync.conf has no name for a node that the document calls otherwise than by its

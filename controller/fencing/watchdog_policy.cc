@@ -1,0 +1,86 @@
+#include "controller/fencing/watchdog_policy.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "cib/document/values.h"
+#include "controller/properties.h"
+#include "stonith/watchdog/fallback.h"
+
+namespace systole::controller {
+namespace {
+
+Milliseconds signed_watchdog_timeout(const pengine::ClusterProperties& properties) {
+  return cib::parse_stored_duration(properties.text("stonith-watchdog-timeout"))
+      .value_or(Milliseconds::zero());
+}
+
+// Null if at most one partition can have quorum.
+const char* why_quorum_is_ambiguous(const membership::ClusterConfig& config) {
+  const membership::QuorumOptions& quorum = config.quorum;
+  if (!quorum.enabled) return "corosync.conf has no quorum provider, so every partition has quorum";
+  if (quorum.two_node && config.nodes.size() == 2 && !quorum.device_votes)
+    return "with two_node both nodes keep quorum in a split; add a quorum device, or use a fencing device";
+  if (quorum.device_votes && quorum.device.master_wins)
+    return "with master_wins two partitions can have quorum";
+  if (config.provider == membership::Provider::kCorosync &&
+      (quorum.last_man_standing || quorum.allow_downscale))
+    return "with last_man_standing or allow_downscale, Corosync can give quorum to two partitions";
+  return nullptr;
+}
+
+const char* why_properties_rule_out_watchdog(const pengine::ClusterProperties& properties) {
+  if (!properties.flag("stonith-enabled")) return "fencing is disabled (stonith-enabled=false)";
+  if (properties.flag("maintenance-mode")) return "the cluster is in maintenance mode";
+  if (properties.text("no-quorum-policy") == "ignore")
+    return "with no-quorum-policy=ignore a node without quorum has to keep running";
+  return nullptr;
+}
+
+std::string first_value(pugi::xml_node primitive, const char* sets, const char* name) {
+  for (const pugi::xml_node set : primitive.children(sets)) {
+    if (const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name))
+      return pair.attribute("value").value();
+  }
+  return {};
+}
+
+}  // namespace
+
+bool asks_for_watchdog(const cib::Document& document, LocalTime now) {
+  return signed_watchdog_timeout(pengine::ClusterProperties(document.root(), now)) != Milliseconds::zero();
+}
+
+Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime now,
+                                      const membership::ClusterConfig& config,
+                                      std::optional<Seconds> local_timeout) {
+  const pengine::ClusterProperties properties(document.root(), now);
+  const Milliseconds timeout = signed_watchdog_timeout(properties);
+  if (timeout == Milliseconds::zero()) return fail(Errc::kUnsupported, "stonith-watchdog-timeout is not set");
+  for (const char* why : {why_properties_rule_out_watchdog(properties), why_quorum_is_ambiguous(config)}) {
+    if (why != nullptr) return fail(Errc::kInvalidConfig, "{}", why);
+  }
+  if (timeout > Milliseconds::zero()) return std::min<Milliseconds>(timeout, std::chrono::hours(24));
+  if (local_timeout) return 2 * *local_timeout;
+  return fail(Errc::kInvalidConfig,
+              "stonith-watchdog-timeout is negative and SBD_WATCHDOG_TIMEOUT is not set");
+}
+
+std::optional<std::set<std::string>> watchdog_nodes(const cib::Document& document) {
+  std::optional<std::set<std::string>> nodes;
+  const std::string query = fmt::format(".//primitive[@type='{}']", stonith::kWatchdogAgent);
+  for (const pugi::xpath_node& found : document.section("resources").select_nodes(query.c_str())) {
+    if (!nodes) nodes.emplace();
+    if (cib::equal_ignoring_case(first_value(found.node(), "meta_attributes", "target-role"), "Stopped"))
+      continue;
+    std::string list = first_value(found.node(), "instance_attributes", "pcmk_host_list");
+    if (list.empty()) return std::nullopt;
+    std::ranges::replace_if(
+        list, [](char c) { return c == ',' || c == ';'; }, ' ');
+    std::istringstream words(list);
+    for (std::string name; words >> name;) nodes->insert(name);
+  }
+  return nodes;
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,28 @@
+// Whether, and on which nodes, the configuration asks for watchdog fencing. Pure.
+// Source: "Pacemaker Explained", cluster options stonith-watchdog-timeout and have-watchdog.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+
+#include "base/local_time.h"
+#include "base/result.h"
+#include "cib/document.h"
+#include "membership/config.h"
+
+namespace systole::controller {
+
+// Whether stonith-watchdog-timeout is set, and not to zero.
+bool asks_for_watchdog(const cib::Document& document, LocalTime now = {});
+
+// stonith-watchdog-timeout; for a negative value, twice `local_timeout` (SBD_WATCHDOG_TIMEOUT).
+// Errors: kUnsupported if it is zero; kInvalidConfig, with the reason, if other settings rule watchdogs out.
+Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime now,
+                                      const membership::ClusterConfig& config,
+                                      std::optional<Seconds> local_timeout);
+
+// The nodes to which fence_watchdog resources limit it. Nothing: there is no limit.
+std::optional<std::set<std::string>> watchdog_nodes(const cib::Document& document);
+
+}  // namespace systole::controller

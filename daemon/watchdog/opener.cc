@@ -1,0 +1,107 @@
+#include "daemon/watchdog/opener.h"
+
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+namespace systole::daemon {
+namespace {
+
+constexpr int kOpenerSocket = 3;
+constexpr int kOpenerPatienceMs = 1000;
+
+// An errno, and with 0 a file descriptor.
+struct OpenerReply {
+  OpenerReply() {
+    message.msg_iov = &part;
+    message.msg_iovlen = 1;
+    message.msg_control = control;
+    message.msg_controllen = sizeof control;
+  }
+  OpenerReply(const OpenerReply&) = delete;
+  OpenerReply& operator=(const OpenerReply&) = delete;
+
+  int error = 0;
+  iovec part{&error, sizeof error};
+  alignas(cmsghdr) char control[CMSG_SPACE(sizeof(int))]{};
+  msghdr message{};
+};
+
+int open_character_device(const char* path) {
+  struct stat status {};
+  if (::stat(path, &status) != 0) return -1;
+  if (S_ISCHR(status.st_mode)) return ::open(path, O_WRONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+  errno = ENOTTY;
+  return -1;
+}
+
+void reply_with_device(const char* path) {
+  const Fd device(open_character_device(path));
+  OpenerReply reply;
+  if (device.open()) {
+    const int fd = device.get();
+    cmsghdr* header = CMSG_FIRSTHDR(&reply.message);
+    header->cmsg_level = SOL_SOCKET;
+    header->cmsg_type = SCM_RIGHTS;
+    header->cmsg_len = CMSG_LEN(sizeof fd);
+    std::memcpy(CMSG_DATA(header), &fd, sizeof fd);
+  } else {
+    reply.error = errno;
+    reply.message.msg_controllen = 0;
+  }
+  ::sendmsg(kOpenerSocket, &reply.message, MSG_NOSIGNAL);
+}
+
+[[noreturn]] void serve_open_requests(int socket, const char* path) {
+  ::dup2(socket, kOpenerSocket);
+  ::close_range(0, kOpenerSocket - 1, 0);
+  ::close_range(kOpenerSocket + 1, ~0U, 0);
+  ::prctl(PR_SET_NAME, "watchdog-opener");
+  for (const int signal : {SIGHUP, SIGINT, SIGTERM}) std::signal(signal, SIG_IGN);
+  for (char request = 0; ::recv(kOpenerSocket, &request, 1, 0) == 1;) reply_with_device(path);
+  ::_exit(0);
+}
+
+const char* open_remedy(int error) {
+  if (error == EBUSY) return "; another program has it (sbd, watchdog, or systemd's RuntimeWatchdogSec)";
+  if (error == ENOENT) return "; load the watchdog's driver";
+  return error == ENOTTY ? "; it is not a watchdog" : "";
+}
+
+}  // namespace
+
+DeviceOpener::DeviceOpener(std::string path) : path_(std::move(path)) {
+  int ends[2];
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) return;
+  socket_.reset(ends[0]);
+  const Fd theirs(ends[1]);
+  if (::fork() == 0) serve_open_requests(theirs.get(), path_.c_str());
+}
+
+Result<Fd> DeviceOpener::open() {
+  const auto gone = [this] {
+    return fail(Errc::kIo, "the process that opens {} is not running; restart the daemon", path_);
+  };
+  if (!asked_ && ::send(socket_.get(), "o", 1, MSG_NOSIGNAL | MSG_DONTWAIT) != 1) return gone();
+  pollfd answer{socket_.get(), POLLIN, 0};
+  asked_ = ::poll(&answer, 1, kOpenerPatienceMs) <= 0;
+  if (asked_) return fail(Errc::kTimeout, "{} did not open within {} ms", path_, kOpenerPatienceMs);
+  OpenerReply reply;
+  if (::recvmsg(socket_.get(), &reply.message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC) <= 0) return gone();
+  const cmsghdr* header = CMSG_FIRSTHDR(&reply.message);
+  if (header == nullptr) {
+    const int error = reply.error != 0 ? reply.error : EMFILE;
+    return fail(Errc::kIo, "cannot open {}: {}{}", path_, std::strerror(error), open_remedy(error));
+  }
+  int fd = -1;
+  std::memcpy(&fd, CMSG_DATA(header), sizeof fd);
+  return Fd(fd);
+}
+
+}  // namespace systole::daemon

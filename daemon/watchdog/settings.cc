@@ -1,0 +1,39 @@
+#include "daemon/watchdog/settings.h"
+
+#include "controller/properties.h"
+
+namespace systole::daemon {
+namespace {
+
+// The daemon feeds twice a second, so a timeout of 1 s would leave it no time.
+constexpr std::int64_t kShortestWatchdogTimeout = 2, kLongestWatchdogTimeout = 3600;
+
+}  // namespace
+
+WatchdogSettings watchdog_settings(const lrmd::Environment& environment) {
+  const auto value = [&](const char* name) {
+    const auto found = environment.find(name);
+    return found == environment.end() ? std::string() : found->second;
+  };
+  const std::string device = value("SBD_WATCHDOG_DEV"), timeout = value("SBD_WATCHDOG_TIMEOUT");
+  WatchdogSettings settings;
+  const std::int64_t seconds = controller::parse_number(timeout).value_or(0);
+  if (seconds >= kShortestWatchdogTimeout && seconds <= kLongestWatchdogTimeout)
+    settings.timeout = Seconds(seconds);
+  if (!value("SBD_DEVICE").empty()) {
+    settings.missing = "SBD_DEVICE is set, so the watchdog belongs to sbd";
+  } else if (device.empty() || device == "/dev/null") {
+    settings.missing =
+        "SBD_WATCHDOG_DEV names no device; set it in /etc/default/systole and restart the daemon";
+  } else if (!device.starts_with('/')) {
+    settings.missing = fmt::format("SBD_WATCHDOG_DEV={} is not an absolute path", device);
+  } else if (!timeout.empty() && !settings.timeout) {
+    settings.missing = fmt::format("SBD_WATCHDOG_TIMEOUT={} is not a number of seconds from {} to {}",
+                                   timeout, kShortestWatchdogTimeout, kLongestWatchdogTimeout);
+  } else {
+    settings.device = device;
+  }
+  return settings;
+}
+
+}  // namespace systole::daemon

@@ -1,0 +1,30 @@
+// WatchdogDevice: the port to a timer that resets this machine unless it is fed.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "base/time.h"
+
+namespace systole::stonith {
+
+class WatchdogDevice {
+ public:
+  virtual ~WatchdogDevice() = default;
+  // Starts the timer and returns the timeout that the driver really uses. From then on the machine is reset
+  // also when this process ends.
+  virtual Result<Milliseconds> arm() = 0;
+  virtual void feed() = 0;
+  // Error: the driver cannot be stopped (nowayout), and the timer still has to be fed.
+  virtual Result<void> disarm() = 0;
+};
+
+// This node's watchdog, as its administrator has set it up.
+struct LocalWatchdog {
+  WatchdogDevice* device = nullptr;
+  std::string missing = "SBD_WATCHDOG_DEV is not set";  // Why `device` is null.
+  std::optional<Seconds> timeout;                       // SBD_WATCHDOG_TIMEOUT
+};
+
+}  // namespace systole::stonith

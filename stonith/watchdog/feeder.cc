@@ -1,0 +1,107 @@
+#include "stonith/watchdog/feeder.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace systole::stonith {
+namespace {
+
+constexpr Seconds kArmAgainAfter{5};
+
+double in_seconds(Milliseconds time) { return std::chrono::duration<double>(time).count(); }
+
+}  // namespace
+
+void Feeder::on_contact(Time sent) {
+  contact_ = std::max(sent, contact_.value_or(sent));
+  if (!published_since_ || sent <= *published_since_) return;
+  binding_ = promise_ ? std::optional(promise_->notice) : std::nullopt;
+}
+
+void Feeder::set_published(bool published) {
+  if (!published) published_since_.reset();
+  if (published && !published_since_) published_since_ = clock_.now();
+}
+
+void Feeder::step() {
+  if (doomed_) return;
+  if (!terms_) problem_.clear();
+  if (!terms_ || refused_limit_ != terms_->limit) refused_limit_.reset();
+  if (terms_ && !armed()) arm();
+  make_promise();
+  if (armed() && !binding_ && !unstoppable_) disarm();
+  if (armed()) feed();
+}
+
+// Opening the device feeds it, so it takes fresh contact like any other feeding.
+void Feeder::arm() {
+  const Time now = clock_.now();
+  if (!contact_ || now - *contact_ > 2 * kProbeInterval || now < next_attempt_ || refused_limit_) return;
+  const auto hardware = device_->arm();
+  if (hardware) {
+    hardware_ = *hardware;
+  } else {
+    next_attempt_ = now + kArmAgainAfter;
+    complain(hardware.error().message);
+  }
+}
+
+void Feeder::make_promise() {
+  std::optional<Promise> promise;
+  if (terms_ && armed() && *hardware_ >= terms_->limit) {
+    refused_limit_ = terms_->limit;
+    complain(fmt::format(
+        "its hardware timeout of {} s is not shorter than stonith-watchdog-timeout ({} s); raise that "
+        "property or lower SBD_WATCHDOG_TIMEOUT",
+        in_seconds(*hardware_), in_seconds(terms_->limit)));
+  } else if (terms_ && armed()) {
+    promise = Promise{incarnation_, notice_time(terms_->pause, *hardware_), *hardware_};
+    binding_ = std::min(promise->notice, binding_.value_or(promise->notice));
+    problem_.clear();
+  }
+  if (std::exchange(promise_, promise) == promise) return;
+  published_since_.reset();
+  if (!promise) return;
+  log_.notice(
+      "Watchdog armed with a timeout of {} s; if this node is lost, the others wait {} s for its reset",
+      in_seconds(promise->hardware), in_seconds(std::max(promise->reset_within(), terms_->limit)));
+}
+
+void Feeder::feed() {
+  const bool allowed = !binding_ || (contact_ && clock_.now() - *contact_ <= *binding_);
+  if (allowed) device_->feed();
+  if (std::exchange(starving_, !allowed) == !allowed) return;
+  if (allowed) return log_.notice("Contact with a quorate partition is back; feeding the watchdog again");
+  log_.critical("No contact with a quorate partition: the watchdog resets this node within {} s",
+                in_seconds(*hardware_));
+}
+
+void Feeder::disarm() {
+  if (const auto stopped = device_->disarm(); !stopped) {
+    unstoppable_ = true;
+    return log_.error("Could not disarm the watchdog: {}. This node is reset when the daemon ends",
+                      stopped.error().message);
+  }
+  hardware_.reset();
+  starving_ = false;
+  log_.notice("Watchdog disarmed");
+}
+
+bool Feeder::reset_node() {
+  doomed_ = armed();
+  return doomed_;
+}
+
+void Feeder::leave(bool harmless) {
+  if (!armed() || std::exchange(doomed_, true)) return;
+  if (harmless) return disarm();
+  log_.critical("Resources may still be active here: the watchdog stays armed and resets this node");
+}
+
+void Feeder::complain(std::string problem) {
+  if (problem == problem_) return;
+  problem_ = std::move(problem);
+  log_.error("This node cannot be fenced by its watchdog: {}", problem_);
+}
+
+}  // namespace systole::stonith
