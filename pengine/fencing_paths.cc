@@ -5,6 +5,8 @@
 
 #include "cib/document/values.h"
 
+#include "pengine/analysis/watchdogs.h"
+
 namespace systole::pengine {
 namespace {
 
@@ -71,6 +73,8 @@ FencingPaths::FencingPaths(const cib::Document& document) {
     devices_.push_back(std::move(d));
     return false;
   });
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    if (has_armed_watchdog(state)) watchdogs_.insert(state.attribute("uname").value());
   for (const pugi::xml_node level : document.section("fencing-topology").children("fencing-level")) {
     for (const pugi::xml_node node : document.section("nodes").children("node")) {
       if (!targets(level, node)) continue;
@@ -115,6 +119,7 @@ bool FencingPaths::usable(const std::string& id, const std::set<std::string>& fa
 }
 
 bool FencingPaths::possible(const std::string& node, const std::set<std::string>& failed) const {
+  if (watchdogs_.contains(node)) return true;
   const auto all = paths(node);
   return std::any_of(all.begin(), all.end(), [&](const FencingPath& path) {
     return !path.devices.empty() && std::all_of(path.devices.begin(), path.devices.end(),

@@ -22,7 +22,7 @@ class FencingPaths {
   const std::vector<std::string>& devices() const { return names_; }  // That are not disabled.
   bool is_device(const std::string& id) const;
   std::vector<FencingPath> paths(const std::string& node) const;
-  // Whether the node can still be fenced while these devices do not work.
+  // Whether the node can still be fenced while these devices do not work. An armed watchdog counts.
   bool possible(const std::string& node, const std::set<std::string>& failed) const;
 
  private:
@@ -36,6 +36,7 @@ class FencingPaths {
 
   std::vector<Device> devices_;
   std::vector<std::string> names_;
+  std::set<std::string> watchdogs_;                          // Nodes that have armed one.
   std::vector<std::pair<std::string, FencingPath>> levels_;  // Node and level, in order of level.
 };
 

@@ -1,0 +1,270 @@
+#include "controller/fencing/watchdog_fencing.h"
+
+#include <algorithm>
+
+#include "controller/attributes.h"
+#include "controller/bus.h"
+#include "controller/cluster_properties.h"
+#include "controller/dc.h"
+#include "controller/fencing/watchdog_policy.h"
+#include "controller/node_states.h"
+#include "controller/properties.h"
+#include "pengine/analysis/watchdogs.h"
+#include "stonith/fencer.h"
+
+namespace systole::controller {
+namespace {
+
+// Members of a new view get this long to arm their watchdogs before have-watchdog is cleared.
+constexpr Seconds kTimeToArm{10};
+
+}  // namespace
+
+WatchdogFencing::WatchdogFencing(Parts parts)
+    : parts_(std::move(parts)),
+      feeder_(*parts_.ports.clock, parts_.log, parts_.local.device, parts_.self.incarnation),
+      waiter_(*parts_.ports.clock, [this](const NodeLife& target) { send(wire::Watchdog::RESET, target); }) {
+  parts_.bus->receive_told(Channel::kController, [this](NodeId sender, ByteView bytes) {
+    wire::Message message;
+    if (message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) &&
+        message.watchdog().kind() == wire::Watchdog::FAREWELL)
+      contact_.on_farewell({sender, Incarnation{message.watchdog().incarnation()}});
+  });
+}
+
+WatchdogFencing::~WatchdogFencing() {
+  *alive_ = false;
+  parts_.ports.timers->cancel(timer_);
+}
+
+void WatchdogFencing::configure() {
+  const cib::Document& document = parts_.replica->document();
+  asked_ = asks_for_watchdog(document, parts_.local_now());
+  if (!asked_) return;
+  const auto nodes = watchdog_nodes(document);
+  listed_ = !nodes || nodes->contains(parts_.name);
+  tick_later();
+}
+
+// --- The ring ---------------------------------------------------------------------------------------------
+
+void WatchdogFencing::on_transitional(const membership::View& surviving) {
+  contact_.on_transitional(surviving.members);
+}
+
+void WatchdogFencing::on_view(const membership::View& view, const membership::Quorum& quorum) {
+  view_ = view;
+  view_since_ = parts_.ports.clock->now();
+  for (const NodeLife& member : view.members) seen_[member.node] = {member.incarnation, view.id.sequence};
+  std::set<NodeId> configured;
+  for (const auto& node : parts_.config->nodes) configured.insert(node.id);
+  contact_.set_configured(std::move(configured));
+  contact_.on_view(view.members);
+  waiter_.on_view(view.members);
+  on_quorum(quorum);
+}
+
+void WatchdogFencing::on_quorum(const membership::Quorum& quorum) {
+  quorum_ = quorum;
+  contact_.on_quorum(excludes_others(quorum));
+  waiter_.on_quorum(excludes_others(quorum));
+  if (!contact_.sound()) feeder_.lose_contact();
+}
+
+void WatchdogFencing::on_message(NodeId sender, const wire::Watchdog& message) {
+  if (NodeLife{NodeId{message.node()}, Incarnation{message.incarnation()}} != parts_.self) return;
+  if (message.kind() == wire::Watchdog::PROBE && sender == parts_.self.node)
+    on_probe(Time(Milliseconds(message.sent_ms())));
+  if (message.kind() == wire::Watchdog::RESET && feeder_.reset_node())
+    parts_.log.critical("Node {} is fencing this node: the watchdog is no longer fed", raw(sender));
+}
+
+void WatchdogFencing::on_probe(Time sent) {
+  if (!contact_.proves()) return;
+  feeder_.on_contact(sent);
+  feeder_.step();
+  waiter_.on_contact(sent);
+  waiter_.step();
+}
+
+Bytes WatchdogFencing::encoded(wire::Watchdog::Kind kind, const NodeLife& life) const {
+  wire::Message message;
+  wire::Watchdog& body = *message.mutable_watchdog();
+  body.set_kind(kind);
+  body.set_node(raw(life.node));
+  body.set_incarnation(raw(life.incarnation));
+  body.set_sent_ms(to_ms(parts_.ports.clock->now() - Time{}));
+  const std::string bytes = message.SerializeAsString();
+  return {bytes.begin(), bytes.end()};
+}
+
+// A probe that cannot be sent is one that does not return; an order that is lost ends in a timeout.
+void WatchdogFencing::send(wire::Watchdog::Kind kind, const NodeLife& life) {
+  (void)parts_.bus->multicast(Channel::kController, encoded(kind, life), membership::Delivery::kSafe);
+}
+
+void WatchdogFencing::leave(bool active) {
+  left_ = true;
+  parts_.ports.timers->cancel(timer_);
+  if (!asked_ && !feeder_.armed()) return;
+  const pugi::xml_node own = node_state(parts_.replica->document(), parts_.self.node);
+  const bool released =
+      contact_.reaches_all() && std::string_view(own.attribute("expected").value()) == "down";
+  feeder_.leave(!active || released);
+  for (const NodeLife& member : view_.members) {
+    if (member != parts_.self)
+      parts_.bus->tell(Channel::kController, member.node, encoded(wire::Watchdog::FAREWELL, parts_.self));
+  }
+}
+
+// --- This node's watchdog ---------------------------------------------------------------------------------
+
+void WatchdogFencing::tick_later() {
+  if (timer_ != 0 || left_) return;
+  timer_ = parts_.ports.timers->after(stonith::kProbeInterval, [this] {
+    timer_ = 0;
+    tick();
+  });
+}
+
+void WatchdogFencing::tick() {
+  if (joined()) read_terms();
+  feeder_.step();
+  waiter_.step();
+  publish_report();
+  publish_have_watchdog();
+  const bool busy = feeder_.armed() || !waiter_.idle();
+  if (busy || (asked_ && unwanted_.empty())) send(wire::Watchdog::PROBE, parts_.self);
+  if (busy || asked_ || writing_ || !joined()) tick_later();
+}
+
+// From then on every member's CIB knows this incarnation, and none counts on the promise of an earlier one.
+bool WatchdogFencing::joined() const {
+  const cib::Document& document = parts_.replica->document();
+  return parts_.replica->synced() && known_life(document, parts_.name) == parts_.self &&
+         std::string_view(node_state(document, parts_.self.node).attribute("join").value()) == "member";
+}
+
+Milliseconds WatchdogFencing::pause() const {
+  return stonith::ring_pause(*parts_.config, parts_.membership->status().patience);
+}
+
+Result<Milliseconds> WatchdogFencing::timeout() const {
+  return watchdog_timeout(parts_.replica->document(), parts_.local_now(), *parts_.config,
+                          parts_.local.timeout);
+}
+
+void WatchdogFencing::read_terms() {
+  const auto limit = timeout();
+  std::string why;
+  if (!limit) {
+    why = limit.error().message;
+  } else if (!listed_) {
+    why = "it is not in the pcmk_host_list of a fence_watchdog resource that is enabled";
+  } else if (parts_.local.device == nullptr) {
+    why = parts_.local.missing;
+  }
+  feeder_.set_terms(why.empty() ? std::optional(stonith::Feeder::Terms{*limit, pause()}) : std::nullopt);
+  if (std::exchange(unwanted_, why) != why && asked_ && !why.empty())
+    parts_.log.warning("This node cannot be fenced by its watchdog: {}", why);
+}
+
+std::string WatchdogFencing::report() const {
+  if (feeder_.promise()) return stonith::promise_text(*feeder_.promise());
+  const std::string& why = unwanted_.empty() ? feeder_.problem() : unwanted_;
+  return asked_ && !why.empty() ? std::string(pengine::kUnarmed) + why : std::string();
+}
+
+void WatchdogFencing::publish_report() {
+  if (!joined() || writing_) return feeder_.set_published(false);
+  const cib::Document& document = parts_.replica->document();
+  const std::string wanted = report();
+  const bool same =
+      attribute_value(document, parts_.name, pengine::kWatchdogAttribute, false).value_or("") == wanted;
+  feeder_.set_published(same);
+  if (same) return;
+  auto op =
+      attribute_op(document, *parts_.config, parts_.name, pengine::kWatchdogAttribute, wanted, false, true);
+  if (op) submit(std::move(*op));
+}
+
+void WatchdogFencing::publish_have_watchdog() {
+  if (!asked_ || writing_ || !joined() || !quorum_.quorate || dc_of(view_) != parts_.self.node) return;
+  const cib::Document& document = parts_.replica->document();
+  const auto states = document.section("status").children("node_state");
+  const bool any = std::any_of(states.begin(), states.end(), pengine::has_armed_watchdog);
+  if (!any && parts_.ports.clock->now() - view_since_ < kTimeToArm) return;
+  if (auto op = have_watchdog_update(document, any)) submit(std::move(*op));
+}
+
+// What fails is found missing at the next tick.
+void WatchdogFencing::submit(cib::Op op) {
+  writing_ = true;
+  op.when = parts_.ports.clock->wall();
+  op.origin = parts_.name;
+  parts_.replica->submit(std::move(op), [this, alive = alive_](const Result<cib::Applied>&) {
+    if (*alive) writing_ = false;
+  });
+}
+
+// --- The watchdogs of others ------------------------------------------------------------------------------
+
+Result<stonith::Promise> WatchdogFencing::promise_of(const stonith::Request& request) const {
+  const cib::Document& document = parts_.replica->document();
+  const std::string_view said = pengine::watchdog_report(node_state(document, request.target));
+  if (said.starts_with(pengine::kUnarmed))
+    return fail(Errc::kUnavailable, "{}", said.substr(pengine::kUnarmed.size()));
+  const auto promise = stonith::parse_promise(said);
+  if (!promise) return fail(Errc::kUnavailable, "it is not known to have armed one");
+  const NodeLife life = known_life(document, request.target);
+  const auto found = seen_.find(life.node);
+  const Seen seen = found != seen_.end() ? found->second : Seen{life.incarnation, 0};
+  if (promise->incarnation != life.incarnation || seen.incarnation > life.incarnation ||
+      (raw(request.life.incarnation) != 0 && request.life.incarnation != life.incarnation))
+    return fail(Errc::kUnavailable, "its daemon has restarted since it armed one");
+  if (seen.view < quorum_.overtaken)
+    return fail(Errc::kUnavailable, "it may have disarmed it while another partition had quorum");
+  return *promise;
+}
+
+Result<stonith::ResetWaiter::Target> WatchdogFencing::target_of(const stonith::Request& request) const {
+  const auto unreliable = [&](std::string_view why) {
+    return fail(Errc::kUnavailable, "the watchdog of {} cannot be relied on: {}", request.target, why);
+  };
+  const auto configured = timeout();
+  if (!configured && configured.error().code == Errc::kUnsupported) return fail(configured.error());
+  if (!configured) return unreliable(configured.error().message);
+  if (!excludes_others(quorum_)) return unreliable("this partition has no quorum");
+  if (!parts_.replica->synced()) return unreliable("the CIB is being synchronized");
+  const auto promise = promise_of(request);
+  if (!promise) return unreliable(promise.error().message);
+  return stonith::ResetWaiter::Target{request.target, known_life(parts_.replica->document(), request.target),
+                                      std::max(*configured, promise->reset_within())};
+}
+
+Result<Milliseconds> WatchdogFencing::time_needed(const stonith::Request& request) const {
+  return target_of(request).map([this](const auto& target) { return waiter_.time_needed(target, pause()); });
+}
+
+void WatchdogFencing::fence(const stonith::Request& request, std::function<void(Result<void>)> done) {
+  auto target = target_of(request);
+  if (!target) {
+    return parts_.ports.timers->post([alive = alive_, done = std::move(done), error = target.error()] {
+      if (*alive) done(fail(error));
+    });
+  }
+  parts_.log.notice("Waiting for the watchdog to reset {}: {} ms from its loss", request.target,
+                    target->wait.count());
+  // The target may have withdrawn its promise before it was lost, or made one with a longer time.
+  waiter_.await(
+      *target, pause(), [this, request, awaited = *target, done = std::move(done)](Result<void> waited) {
+        if (!waited) return done(std::move(waited));
+        const auto now = target_of(request);
+        if (!now) return done(fail(now.error()));
+        if (now->life == awaited.life && now->wait <= awaited.wait) return done({});
+        done(fail(Errc::kUnavailable, "the watchdog of {} was set up anew during the wait", request.target));
+      });
+  tick_later();
+}
+
+}  // namespace systole::controller
