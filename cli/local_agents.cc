@@ -5,6 +5,7 @@
 #include "base/asio_runtime.h"
 #include "cli/host.h"
 #include "lrmd/agents.h"
+#include "lrmd/glue_plugins.h"
 #include "lrmd/systemd/unit_files.h"
 
 namespace systole::cli {
@@ -35,8 +36,11 @@ std::vector<std::string> units(const Paths& paths) {
 // Our fence plugins are the programs systole-fence-TYPE. The adapter for cluster-glue is not a type itself.
 constexpr std::string_view kFencePluginPrefix = "systole-fence-", kGlueAdapter = "systole-fence-glue";
 
+std::string glue_adapter(const Paths& paths) { return fmt::format("{}/{}", paths.tools, kGlueAdapter); }
+
 std::vector<std::string> fence_agents(const Paths& paths) {
   std::vector<std::string> names{"fence_test"};
+  if (is_executable(glue_adapter(paths))) merge(names, lrmd::glue_plugins(*posix_files()));
   for (const std::string& file : agents_in(paths.fence_agents)) {
     if (file.starts_with("fence_")) names.push_back(file);
   }
@@ -130,7 +134,15 @@ Result<std::string> local_agent_program(const Paths& paths, const std::string& a
   } else if (agent_class == "stonith") {
     const std::string plugin = fmt::format("{}{}", kFencePluginPrefix, type);
     if (!type.starts_with("fence_") && plugin != kGlueAdapter) places.push_back(paths.tools + "/" + plugin);
-    places.push_back(paths.fence_agents + "/" + type);
+    if (lrmd::is_glue_plugin(type, *posix_files()))
+      places.push_back(glue_adapter(paths));
+    else if (!type.starts_with(lrmd::kGlueExternal))
+      places.push_back(paths.fence_agents + "/" + type);
+    else
+      return fail(
+          Errc::kNotFound,
+          "agent stonith:{} is not installed (looked for an executable {}{} that only its owner may write)",
+          type, lrmd::kGluePlugins, type);
   } else if (agent_class == "lsb" || agent_class == "service") {
     places.push_back(paths.lsb + "/" + type);
   }
@@ -189,7 +201,8 @@ std::vector<std::string> local_types(const Paths& paths, const std::string& agen
 
 Result<std::string> local_metadata(const Paths& paths, const std::string& agent_class,
                                    const std::string& provider, const std::string& type) {
-  if (!plain(type) || (agent_class == "ocf" && !plain(provider))) {
+  const bool fence = agent_class == "stonith";
+  if (!(plain(type) || (fence && lrmd::is_glue_name(type))) || (agent_class == "ocf" && !plain(provider))) {
     return fail(Errc::kInvalidArgument,
                 "\"{}:{}:{}\" is not an agent's name: use class:provider:type or class:type", agent_class,
                 provider, type);
@@ -210,10 +223,10 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
                                              "OCF_RA_VERSION_MINOR=1",
                                              "LC_ALL=C",
                                              "PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
-  const bool fence = agent_class == "stonith";
+  const std::string plugin = *program == glue_adapter(paths) ? "plugin=" + type + "\n" : "";
   const auto ran = run_program(
       fence ? std::vector<std::string>{*program} : std::vector<std::string>{*program, "meta-data"},
-      environment, fence ? "action=metadata\n" : "", Seconds(20));
+      environment, fence ? plugin + "action=metadata\n" : "", Seconds(20));
   if (!ran) return fail(ran.error());
   if (ran->output.find("<resource-agent") == std::string::npos) {
     return fail(Errc::kParse, "agent {} gave no metadata (exit status {}): {}", *program, ran->code,
