@@ -129,8 +129,9 @@ TEST(WatchdogPromise, IsReadAsWritten) {
   const Promise promise{Incarnation{7}, Milliseconds(4030), Seconds(5)};
   EXPECT_EQ(parse_promise(promise_text(promise)), promise);
   EXPECT_EQ(parse_promise(promise_text(promise) + " more=1"), promise);
-  for (const char* text : {"", "unarmed: x", "armed incarnation=7", "armed incarnation=7 notice_ms=-1 hardware_ms=5",
-                           "armed incarnation=7 notice_ms=1 hardware_ms=99999999999999"})
+  for (const char* text :
+       {"", "unarmed: x", "armed incarnation=7", "armed incarnation=7 notice_ms=-1 hardware_ms=5",
+        "armed incarnation=7 notice_ms=1 hardware_ms=99999999999999"})
     EXPECT_FALSE(parse_promise(text)) << text;
 }
 
@@ -157,7 +158,8 @@ struct WatchdogWaiter : testing::Test {
     waiter.on_quorum(quorate);
   }
   void ask() {
-    waiter.await({"c", kDogC, Seconds(10)}, Seconds(8), [this](Result<void> got) { result = std::move(got); });
+    waiter.await({"c", kDogC, Seconds(10)}, Seconds(8),
+                 [this](Result<void> got) { result = std::move(got); });
   }
   void run(Seconds span, bool contact = true) {
     for (; span > Seconds(0); --span) {
