@@ -450,11 +450,7 @@ TEST_F(Health, FencingIsConfigured) {
   resources("",
             "<nvpair id='s' name='stonith-watchdog-timeout' value='10s'/>"
             "<nvpair id='w' name='have-watchdog' value='true'/>");
-  const auto watchdog = found();
-  ASSERT_EQ(watchdog.size(), 2U);
-  EXPECT_TRUE(
-      has(watchdog[0], "note config cluster property stonith-watchdog-timeout=10s is not implemented"));
-  EXPECT_TRUE(has(watchdog[1], "note config cluster property have-watchdog=true is not implemented"));
+  EXPECT_TRUE(found().empty());
   // As the scheduler reads it: any spelling, either name, and devices by their template.
   for (const char* off : {"name='stonith-enabled' value='False'", "name='fencing-enabled' value='false'"}) {
     resources(kDevice, fmt::format("<nvpair id='s' {}/>", off));

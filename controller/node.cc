@@ -101,7 +101,10 @@ Node::State::State(Parts p)
               [this](stonith::Request r, std::function<void(const stonith::Outcome&)> done) {
                 fencer.fence(std::move(r), std::move(done));
               },
-              [this] { answer_idle(); }, [this] { return parts.local_now(); }}) {
+              [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
+      watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
+                parts.membership, &bus, &replica, [this] { return parts.local_now(); }}) {
+  fencer.set_fallback(&watchdog);
   bus.receive(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_message(s, m); });
   bus.receive_told(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_told(s, m); });
   bus.receive(Channel::kFencer, [this](NodeId s, ByteView m) { fencer.on_message(s, m); });
@@ -148,6 +151,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   }
   log.notice("view {}.{}: {} ({} quorum)", view.id.sequence, raw(view.id.representative),
              fmt::join(names, " "), quorum.quorate ? "with" : "without");
+  watchdog.on_view(view, quorum);
   engine.on_view(view, quorum);
   fencer.on_quorum(quorum.quorate, excludes_others(quorum));
   const std::uint64_t late = parts.membership->status().delays;
@@ -170,6 +174,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   if (std::exchange(quorum, judged).quorate != judged.quorate)
     log.notice("this partition {} quorum", quorum.quorate ? "has" : "has no");
   had_quorum |= quorum.quorate;
+  watchdog.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, excludes_others(quorum));
   engine.on_quorum(quorum);
   replica.on_quorum(has_majority());
@@ -183,6 +188,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
   parts.ports.timers->post([this, watch = alive, at, joined] {
     if (!*watch || left || at != view || !replica.synced()) return;
     fencer.configure(replica.document());
+    watchdog.configure();
     runner.look_for_leftovers();
     engine.on_synced(view, joined);
     check_join();
@@ -203,6 +209,7 @@ void Node::State::on_change(const cib::Change& change) {
       parts.config.find(change.op->origin) != nullptr)
     clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
   if (change.configuration) fencer.configure(replica.document());
+  if (change.configuration) watchdog.configure();
   if (change.configuration && replica.synced()) runner.look_for_leftovers();
   dampener.on_cib_change();
   engine.on_change(change);
@@ -445,6 +452,7 @@ void Node::State::leave() {
   if (std::exchange(left, true)) return;
   log.notice("this node leaves the cluster");
   fencer.on_quorum(false);  // It has no say any more: others take over what it is at.
+  watchdog.leave(runner.anything_active());
   parts.membership->leave();
   end(parts.ports.clock->now() + kGivePower);
 }
@@ -481,7 +489,10 @@ Result<void> Node::start() {
     if (!s.left) s.bus.on_told(sender, m);
   };
   handler.space = [&s] { s.bus.on_space(); };
-  handler.transitional = [&s](const membership::View& surviving) { s.replica.on_transitional(surviving); };
+  handler.transitional = [&s](const membership::View& surviving) {
+    s.watchdog.on_transitional(surviving);
+    s.replica.on_transitional(surviving);
+  };
   if (s.ring_changes.possible())
     handler.prepare = [&s](const membership::RingChange& change) { s.ring_changes.prepare(change); };
   handler.changed = [&s](const membership::RingChange& change, const Result<void>& outcome) {

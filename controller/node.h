@@ -22,6 +22,7 @@
 #include "membership/membership.h"
 #include "pengine/scheduler.h"
 #include "stonith/fencer.h"
+#include "stonith/watchdog/device.h"
 
 namespace systole::controller {
 
@@ -66,6 +67,7 @@ class Node {
     LocalTime (*zone)(WallTime) = nullptr;  // Whose time rules speak of; none: UTC.
     LocalTime local_now() const { return zone != nullptr ? zone(ports.clock->wall()) : ports.clock->wall(); }
     std::function<void()> stopped;  // The orderly shutdown is complete: the program may exit.
+    stonith::LocalWatchdog watchdog;
   };
   explicit Node(Parts parts);
   ~Node();

@@ -91,6 +91,7 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
     case wire::Message::kRecheck:
       return engine.recheck("somebody asked for it");
     case wire::Message::kWatchdog:
+      return watchdog.on_message(sender, message.watchdog());
     case wire::Message::BODY_NOT_SET:
       return;
   }

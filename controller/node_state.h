@@ -13,6 +13,7 @@
 #include "controller/clocks.h"
 #include "controller/dc.h"
 #include "controller/engine.h"
+#include "controller/fencing/watchdog_fencing.h"
 #include "controller/node.h"
 #include "controller/ring_changes.h"
 #include "controller/runner.h"
@@ -82,6 +83,7 @@ struct Node::State {
   Clocks clocks;
   Dampener dampener;
   Engine engine;
+  WatchdogFencing watchdog;
 
   membership::View view;
   membership::Quorum quorum;

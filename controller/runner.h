@@ -64,6 +64,7 @@ class Runner {
 
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && started_.empty(); }
+  bool anything_active() const { return !started_.empty() || !doubtful_.empty(); }  // Or possibly active.
   // No operation is under way and no result waits.
   bool quiet() const;
   // Whether a stop is under way, and within its timeout.

@@ -28,6 +28,8 @@
 #include "daemon/privileges.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
+#include "daemon/watchdog/linux_watchdog.h"
+#include "daemon/watchdog/settings.h"
 #include "daemon/worker_scheduler.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
@@ -63,13 +65,14 @@ Level level_of(const membership::ClusterConfig& config) {
 class Daemon {
  public:
   Daemon(Paths paths, Setup setup, Logger log, lrmd::HelperHandle helper, std::unique_ptr<Files> files,
-         ServiceNotifier notifier)
+         ServiceNotifier notifier, stonith::LocalWatchdog watchdog)
       : paths_(std::move(paths)),
         setup_(std::move(setup)),
         files_(std::move(files)),
         random_(system_random()),
         log_(std::move(log)),
         notifier_(std::move(notifier)),
+        watchdog_(std::move(watchdog)),
         agent_environment_(paths_, process_environment(), log_.named("lrmd")) {
     processes_ = std::make_unique<lrmd::RemoteProcesses>(runtime_, helper, [this] {
       log_.critical(
@@ -99,6 +102,7 @@ class Daemon {
   std::unique_ptr<Random> random_;
   Logger log_;
   ServiceNotifier notifier_;
+  stonith::LocalWatchdog watchdog_;
   AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
   std::unique_ptr<lrmd::RemoteProcesses> processes_;
@@ -221,6 +225,7 @@ void Daemon::start_node() {
   parts.scheduler = scheduler_.get();
   parts.cores = processors();
   parts.zone = local_time;
+  parts.watchdog = watchdog_;
   parts.ring_host.load = [this](ConfigReader::Done done) { config_reader_->read(std::move(done)); };
   parts.ring_host.digest = setup_.digest;
   parts.ring_host.configured = [this](const membership::ClusterConfig& config) {
@@ -378,6 +383,12 @@ int start(const std::string& helper_program, const std::string& user) {
   // Before any thread, and before rights are dropped: the helper is a fork of this process, and keeps them.
   const auto helper = lrmd::start_process_helper(helper_program);
   if (!helper) return complain(helper.error());
+  const WatchdogSettings settings = watchdog_settings(process_environment());
+  std::unique_ptr<LinuxWatchdog> watchdog;  // Its opener is a fork too.
+  if (!settings.device.empty()) {
+    watchdog = std::make_unique<LinuxWatchdog>(settings.device,
+                                               settings.timeout.value_or(WatchdogSettings::kDefaultTimeout));
+  }
   const auto writer = open_log(paths, *setup, *identity);
   if (!writer) return complain(writer.error());
   Logger log((*writer)->sink(), "systoled", level_of(setup->config));
@@ -386,7 +397,8 @@ int start(const std::string& helper_program, const std::string& user) {
   (*writer)->start();
   ::umask(0027);
   std::signal(SIGPIPE, SIG_IGN);
-  Daemon daemon(paths, std::move(*setup), std::move(log), *helper, std::move(files), std::move(notifier));
+  Daemon daemon(paths, std::move(*setup), std::move(log), *helper, std::move(files), std::move(notifier),
+                {watchdog.get(), settings.missing, settings.timeout});
   if (const auto started = daemon.start(); !started) return complain(started.error());
   return daemon.run();
 }

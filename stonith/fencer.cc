@@ -1,4 +1,5 @@
 // The fencer as its users see it: configuration, views, questions.
+#include "lrmd/glue_plugins.h"
 #include "stonith/fencer_state.h"
 
 namespace systole::stonith {
@@ -221,6 +222,9 @@ std::vector<std::string> Fencer::types() const {
     const std::string type = program.substr(kPluginPrefix.size());
     if (type != kGlueAdapter) found.push_back(type);
   }
+  if (std::ranges::count(tools.value_or(std::vector<std::string>{}),
+                         fmt::format("{}{}", kPluginPrefix, kGlueAdapter)) != 0)
+    std::ranges::copy(lrmd::glue_plugins(*state_->ports.files), std::back_inserter(found));
   found.emplace_back(kTestAgent);
   std::sort(found.begin(), found.end());
   found.erase(std::unique(found.begin(), found.end()), found.end());

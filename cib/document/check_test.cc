@@ -55,7 +55,7 @@ TEST_F(ConfigCheck, EachKindOfOptionIsJudged) {
       {kCluster, "maintenance-mod", "true", Kind::kMistyped, "did you mean maintenance-mode?"},
       {kCluster, "transition-idle-timeout", "1", Kind::kMistyped, "did you mean cluster-delay?"},
       {kCluster, "resource-stickiness", "1", Kind::kMistyped, "rsc_defaults"},
-      {kCluster, "stonith-watchdog-timeout", "10s", Kind::kNotImplemented, "watchdog"},
+      {kCluster, "stonith-watchdog-timeout", "10s", std::nullopt, ""},
       {kCluster, "stonith-watchdog-timeout", "0s", std::nullopt, ""},
       {kCluster, "have-watchdog", "false", std::nullopt, ""},
       {kCluster, "redis_REPL_INFO", "n1", std::nullopt, ""},

@@ -26,7 +26,6 @@ constexpr Option missing(Option option, std::string_view harmless = {}) {
 }
 
 constexpr std::string_view kNoInputFiles = "scheduler inputs are not saved";
-constexpr std::string_view kNoWatchdog = "no node fences itself by watchdog; configure a fencing device";
 constexpr std::string_view kNoRemotes = "remote and guest nodes never come online";
 constexpr std::string_view kFixedJoin = "a joining node has 20 s to report its resources";
 constexpr std::string_view kOneAttempt = "the action is tried once";
@@ -77,6 +76,10 @@ constexpr Option kClusterOptions[] = {
             "fencing-max-attempts", ""),
     aliased({"stonith-timeout", kDuration, "60s", "How long each fencing device may take"}, "fencing-timeout",
             ""),
+    aliased({"stonith-watchdog-timeout", kDuration, "0",
+             "Least wait for a lost node's watchdog; 0: no watchdog fencing; -1: twice SBD_WATCHDOG_TIMEOUT",
+             "-1"},
+            "fencing-watchdog-timeout", ""),
     {"stop-all-resources", kBoolean, "false", "Whether all resources are stopped"},
     aliased({"stop-orphan-actions", kBoolean, "true", "Whether deleted recurring operations are cancelled"},
             "cancel-removed-actions", "stop_orphan_actions"),
@@ -87,6 +90,11 @@ constexpr Option kClusterOptions[] = {
 
     recorded("cluster-infrastructure", "The membership layer"),
     recorded("dc-version", "Version of the DC"),
+    {.name = "have-watchdog",
+     .type = kBoolean,
+     .default_value = "false",
+     .description = "Whether a node has armed its watchdog for fencing",
+     .support = OptionSupport::kSetByCluster},
     recorded("last-lrm-refresh", "Time of the last cleanup, written by some tools"),
 
     missing({"cluster-ipc-limit", kCount, "500", "the limit for slow clients is fixed"}),
@@ -100,7 +108,6 @@ constexpr Option kClusterOptions[] = {
             "false"),
     missing({"expected-quorum-votes", kCount, "", "votes are configured in corosync.conf"}),
     missing({"fence-remote-without-quorum", kBoolean, "false", kNoRemotes}, "false"),
-    missing({"have-watchdog", kBoolean, "false", kNoWatchdog}, "false"),
     missing({"is-managed-default", kBoolean, "", "set is-managed in rsc_defaults"}, "true"),
     missing(
         formerly("crmd-finalization-timeout", {"join-finalization-timeout", kDuration, "30min", kFixedJoin})),
@@ -111,9 +118,6 @@ constexpr Option kClusterOptions[] = {
     missing({"pe-error-series-max", kInteger, "-1", kNoInputFiles}, "0"),
     missing({"pe-input-series-max", kInteger, "4000", kNoInputFiles}, "0"),
     missing({"pe-warn-series-max", kInteger, "5000", kNoInputFiles}, "0"),
-    missing(aliased({"stonith-watchdog-timeout", kDuration, "0", kNoWatchdog, "-1"},
-                    "fencing-watchdog-timeout", ""),
-            "0"),
     missing(formerly("crmd-transition-delay",
                      {"transition-delay", kDuration, "0s", "the cluster reacts to each change at once"}),
             "0"),

@@ -35,11 +35,11 @@ def options(suite):
                 expect(code != 0 and reason in said, f"exit code {code}: {said[:500]}")
                 expect(run("cibadmin -Q -o configuration") == before, "the configuration changed")
         with suite.step("the commit, crm_verify and crm cluster health name what has no effect"):
-            for command in ("crm configure property maintenance=true stonith-watchdog-timeout=10s", "crm_verify -L",
+            for command in ("crm configure property maintenance=true election-timeout=10s", "crm_verify -L",
                             "crm cluster health"):
                 code, said = run(command)
                 expect("did you mean maintenance-mode?" in said, f"{command}: {said}")
-                expect("stonith-watchdog-timeout=10s is not implemented" in said, f"{command}: {said}")
+                expect("election-timeout=10s is not implemented" in said, f"{command}: {said}")
                 expect(code == 0 or "health" in command, f"{command}: exit code {code}")
 
 

@@ -12,9 +12,7 @@ namespace {
 constexpr auto kFlag = cli::Option::Takes::kNothing, kValued = cli::Option::Takes::kValue;
 
 constexpr const char* kInsteadOfSbd =
-    "Systole has no SBD or watchdog fencing. Configure a fence agent after init: crm configure primitive "
-    "NAME "
-    "stonith:AGENT ...";
+    "Set up SBD or the watchdog after init: see the guide \"Watchdog and shared-disk fencing\"";
 constexpr const char* kInsteadOfQdevice =
     "Set up systole-qnetd, write a quorum.device section in corosync.conf on all nodes, then run: crm "
     "cluster "

@@ -75,13 +75,13 @@ TEST_F(CheckedOptions, UsersKeepTheirOwnAttributes) {
 }
 
 TEST_F(CheckedOptions, WhatIsNotImplementedIsNamedByAll) {
-  const auto named = has("stonith-watchdog-timeout=10s is not implemented");
-  EXPECT_THAT(run_ok("configure property stonith-watchdog-timeout=10s"), named);
+  const auto named = has("election-timeout=10s is not implemented");
+  EXPECT_THAT(run_ok("configure property election-timeout=10s"), named);
   EXPECT_THAT(run_ok("configure verify"), named);
   EXPECT_EQ(tool("crm_verify -L"), 0);
   EXPECT_THAT(console_.all, named);
   EXPECT_THAT(cli::health_text(cli::option_findings(*document_)), named);
-  EXPECT_THAT(run_ok("help stonith-watchdog-timeout"), has("Not implemented"));
+  EXPECT_THAT(run_ok("help election-timeout"), has("Not implemented"));
   EXPECT_THAT(run_fails("configure primitive u upstart:job"),
               has("u: resource class upstart is not implemented"));
   EXPECT_THAT(run_fails("configure primitive n nagios:check_tcp"), has("class nagios"));
