@@ -89,6 +89,12 @@ struct RingChange {
   Bytes payload;
 };
 
+// The members of the view that have missed several heartbeats. They stay members until the token is lost.
+struct Silence {
+  std::uint64_t number = 0;       // Grows whenever `members` changes.
+  std::vector<NodeLife> members;  // Ascending.
+};
+
 enum class Delivery {
   kAgreed,  // As soon as the order is known.
   kSafe,    // Not before every member of the view has received it.
@@ -199,6 +205,9 @@ class Membership {
     std::function<void(const RingChange& change, const Result<void>& outcome)> changed;
     // The send queue has room again, after multicast() said kUnavailable.
     std::function<void()> space;
+    // Called at the start, and when a member falls silent or is heard again. A ring that cannot tell
+    // (Corosync's) never calls it.
+    std::function<void(const Silence& silence)> silent;
   };
 
   static constexpr std::size_t kMaxMessage = 1 << 20;  // Bytes.
@@ -216,6 +225,9 @@ class Membership {
   // sent. May be called on any thread.
   static constexpr std::size_t kMaxTold = 1024;
   virtual void tell(NodeId /*member*/, Bytes /*message*/) {}
+  // There is evidence that the members of that Silence are down. Each is probed, and leaves the view at once
+  // unless it answers. Nothing happens if a member has fallen silent or was heard since that report.
+  virtual void drop_silent(std::uint64_t /*number*/) {}
   // Says goodbye: peers form their view without waiting for the token's loss. No callback afterwards.
   virtual void leave() = 0;
   virtual RingStatus status() const = 0;

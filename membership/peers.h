@@ -40,10 +40,11 @@ struct Peer {
   std::optional<Time> apart_since;
   bool apart_told = false;
 
-  // A running check after its port was refused.
+  // A running check after its port was refused, or it was reported to be down.
   struct Check {
     Time started, next;
     unsigned probes = 0, refusals = 0;
+    bool reported_down = false;
   };
   std::optional<Check> check;
 };

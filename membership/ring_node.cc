@@ -119,6 +119,24 @@ void RingNode::tell(NodeId member, Bytes message) {
   send(member, frame);
 }
 
+void RingNode::drop_silent(std::uint64_t number) {
+  parts_.ports.timers->post([this, alive = alive_, number] {
+    if (!*alive || !running_) return;
+    watch_silence();
+    if (silence_.silence().number != number) return;
+    for (const NodeLife& member : silence_.silence().members)
+      ring_.reported_down(parts_.ports.clock->now(), member);
+    after_step();
+  });
+}
+
+void RingNode::watch_silence() {
+  if (!handler_.silent) return;
+  const Duration limit = SilenceWatch::limit_for(ring_.heartbeat());
+  if (silence_.update(ring_.peers(), ring_.view(), limit, parts_.ports.clock->now()))
+    handler_.silent(silence_.silence());
+}
+
 bool RingNode::has_room(std::size_t size) {
   if (ring_.has_room(size)) return true;
   space_wanted_ = true;
@@ -227,6 +245,7 @@ void RingNode::after_step() {
   if (std::exchange(line_view_, ring_.counters().views) != ring_.counters().views)
     line_->follow(ring_.next());
   if (!next_key_.empty() && links_->heard_other_key() && !mutation("new-key-unheard")) adopt_key();
+  watch_silence();
   arm();
 }
 
@@ -332,7 +351,8 @@ void RingNode::arm() {
   const Time now = parts_.ports.clock->now();
   links_->beat_early(now);
   // What is overdue is due now: the loop is not late for it.
-  const Time at = std::max(now, std::min({ring_.deadline(), links_->deadline(), line_->deadline()}));
+  const Time at =
+      std::max(now, std::min({ring_.deadline(), links_->deadline(), line_->deadline(), silence_.deadline()}));
   // Nor is one set anew that is due already: on a loop that has no rest it would never ring.
   const bool serves = timer_at_ <= now || at - timer_at_ < kTimerSlack || now - timer_set_at_ < kTimerSlack;
   if (timer_ != 0 && timer_at_ <= at && serves) return;

@@ -14,6 +14,7 @@
 #include "membership/membership.h"
 #include "membership/next_line.h"
 #include "membership/quorum.h"
+#include "membership/silence_watch.h"
 #include "membership/totem_ring.h"
 
 namespace systole::membership {
@@ -41,6 +42,7 @@ class RingNode : public Membership, private RingOutput {
   void start(Handler handler) override;
   Result<void> multicast(Bytes message, Delivery delivery) override;
   void tell(NodeId member, Bytes message) override;
+  void drop_silent(std::uint64_t number) override;
   void leave() override;
   RingStatus status() const override;
   Result<void> set_expected_votes(unsigned votes) override;
@@ -63,6 +65,7 @@ class RingNode : public Membership, private RingOutput {
   void settled();
   void told(NodeLife from, ByteView message);
   void adapt_packing();
+  void watch_silence();
 
   // ring_changes.cc
   void on_proposal(NodeId sender, RingChange change);
@@ -135,6 +138,7 @@ class RingNode : public Membership, private RingOutput {
   QuorumJudge judge_;
   Quorum quorum_;
   TotemRing ring_;
+  SilenceWatch silence_;
   std::unique_ptr<Links> links_;
   std::unique_ptr<NextLine> line_;
   std::uint64_t line_view_ = 0;  // Number of the view that it follows.

@@ -64,7 +64,8 @@ struct Event {
     kMessage,
     kTold,
     kPrepare,
-    kChanged
+    kChanged,
+    kSilent
   } kind = Kind::kMessage;
   NodeId sender{};
   Bytes message;
@@ -73,6 +74,7 @@ struct Event {
     Quorum quorum;
     RingChange ring;  // kPrepare, kChanged
     Result<void> outcome;
+    Silence silence{};  // kSilent
   };
   std::unique_ptr<Change> change;  // Seldom: messages are many, and should be small.
 };
@@ -298,6 +300,13 @@ void RingThread::State::run() {
   h.told = [this](NodeId sender, ByteView message) {
     to_main({Event::Kind::kTold, sender, Bytes(message.begin(), message.end()), nullptr});
   };
+  if (handler.silent) {
+    h.silent = [this](const Silence& silence) {
+      Event event = changed(Event::Kind::kSilent, View{}, {});
+      event.change->silence = silence;
+      to_main(std::move(event));
+    };
+  }
   h.space = [this] { send_waiting(); };
   if (parts.give_up) {
     watch = std::make_unique<LoopWatch>(runtime.timers(), *parts.main, parts.log, parts.give_up);
@@ -360,6 +369,9 @@ void RingThread::State::drain_inbox() {
         break;
       case Event::Kind::kChanged:
         if (handler.changed) handler.changed(event.change->ring, event.change->outcome);
+        break;
+      case Event::Kind::kSilent:
+        handler.silent(event.change->silence);
         break;
       case Event::Kind::kMessage:
         if (handler.message) handler.message(event.sender, event.message);
@@ -426,6 +438,11 @@ void RingThread::tell(NodeId member, Bytes message) {
   if (!state_->running) return;
   state_->runtime.timers().post(
       [s = state_.get(), member, message = std::move(message)] { s->node->tell(member, message); });
+}
+
+void RingThread::drop_silent(std::uint64_t number) {
+  if (!state_->running) return;
+  state_->runtime.timers().post([s = state_.get(), number] { s->node->drop_silent(number); });
 }
 
 void RingThread::State::take_outbox() {

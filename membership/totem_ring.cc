@@ -474,6 +474,14 @@ void TotemRing::refused(Time now, NodeId id, bool everywhere) {
   run_checks();
 }
 
+void TotemRing::reported_down(Time now, NodeLife life) {
+  now_ = now;
+  Peer* peer = peers_.find(life.node);
+  if (peer == nullptr || peer->life != life || state_ == State::kStopped) return;
+  peer->check = Peer::Check{now, now, 0, 0, true};
+  run_checks();
+}
+
 // Probes each peer whose port refused, over all links. Only its silence, and more refusals on every link that
 // works, are a verdict: a process that is stopped or slow is silent too, but its port is open.
 void TotemRing::run_checks() {
@@ -488,10 +496,10 @@ void TotemRing::run_checks() {
       output_.send(id, frame_);
       continue;
     }
-    const bool gone = running.refusals >= kRefusalsOfTheGone;
+    const bool down = running.reported_down, gone = down || running.refusals >= kRefusalsOfTheGone;
     peer.check.reset();
     if (gone) {
-      lost(peer.life, "its port is closed");
+      lost(peer.life, down ? "it is reported to be down" : "its port is closed");
       return;
     }
   }

@@ -110,6 +110,8 @@ class TotemRing {
   void receive(Time now, NodeLife from, ByteView frame);
   // The peer's port is closed, it seems, on one link. `everywhere`: so it was on each other link just now.
   void refused(Time now, NodeId peer, bool everywhere);
+  // The silent member `life` is reported to be down: it is lost unless it answers a probe.
+  void reported_down(Time now, NodeLife life);
   // Something whose time has come: call at deadline() or later.
   void advance(Time now);
   Time deadline() const;
@@ -141,6 +143,7 @@ class TotemRing {
   std::optional<NodeLife> next() const;
   const RingStatus::Counters& counters() const { return counters_; }
   Duration rotation() const { return rotation_; }
+  Duration heartbeat() const { return parameters_.heartbeat; }
   const Peers& peers() const { return peers_; }
   const Flaps& flaps() const { return flaps_; }
   Levels levels() const { return levels_; }  // In which this node can be in a ring.

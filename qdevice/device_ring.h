@@ -41,6 +41,7 @@ class DeviceRing : public membership::Membership {
     return ring_.multicast(std::move(message), delivery);
   }
   void tell(NodeId member, Bytes message) override { ring_.tell(member, std::move(message)); }
+  void drop_silent(std::uint64_t number) override { ring_.drop_silent(number); }
   void leave() override { ring_.leave(); }
   membership::RingStatus status() const override {
     membership::RingStatus status = ring_.status();

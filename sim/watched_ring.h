@@ -73,6 +73,9 @@ class WatchedRing : public membership::Membership {
         to_main([this, c, outcome] { handler_.changed(c, outcome); });
       };
     }
+    if (handler_.silent) {
+      watched.silent = [this](const membership::Silence& s) { to_main([this, s] { handler_.silent(s); }); };
+    }
     if (handler_.space) {
       watched.space = [this] { to_main([this] { handler_.space(); }); };
     }
@@ -91,6 +94,10 @@ class WatchedRing : public membership::Membership {
     world_.wake();
     ++sent_;
     ring_->tell(member, std::move(message));
+  }
+  void drop_silent(std::uint64_t number) override {
+    world_.wake();
+    ring_->drop_silent(number);
   }
   void leave() override {
     world_.wake();
