@@ -22,20 +22,26 @@ class Requests : public Checker {
     const auto* order = message ? std::get_if<stonith::Order>(&*message) : nullptr;
     if (order == nullptr) return;
     const stonith::Request& request = order->request;
-    // After one that failed, each device has the whole time.
-    const std::size_t times = vain_.contains(request.target) ? bench_.real().devices.size() : 1;
-    const Duration allowed = request.timeout * static_cast<int>(std::max<std::size_t>(times, 1)) +
-                             std::max(request.delay, Milliseconds::zero());
-    const bool fresh =
-        open_[m.id].try_emplace(request.target, bench_.world().now() + allowed + kMargin).second;
+    const Time now = bench_.world().now();
+    const Duration step = request.timeout + std::max(request.delay, Milliseconds::zero()) + kMargin;
+    // Each member tries each device, which has its timeout for the action and for two readings. One of two
+    // nodes may wait for four such turns first.
+    const unsigned turns = bench_.workload.nodes == 2 ? 6 : bench_.workload.nodes;
+    const auto [open, fresh] =
+        open_[m.id].try_emplace(request.target, Open{step, now, now + step * 3 * kMostDevices * turns});
+    open->second.due = std::max(open->second.due, now + step);
     if (fresh && request.action != "on") judge(m, request);
   }
   void on_fencing(Machine& m, const stonith::Outcome& outcome) override {
     open_[m.id].erase(outcome.request.target);
-    if (outcome.succeeded)
-      vain_.erase(outcome.request.target);
-    else
-      vain_.insert(outcome.request.target);
+  }
+  void happened(const ClusterWorld::Event& event) override {
+    if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
+    for (auto& [asker, requests] : open_) {
+      const auto open = requests.find(event.node);
+      if (open != requests.end())
+        open->second.due = std::max(open->second.due, bench_.world().now() + open->second.step);
+    }
   }
   void on_change(Machine& m, const cib::Change& change) override {
     if (!change.configuration) return;
@@ -64,10 +70,13 @@ class Requests : public Checker {
     const Time now = bench_.world().now();
     bench_.world().after(Seconds(5), [this] { look(); });
     for (const auto& m : bench_.cluster.machines()) {
-      for (auto& [target, due] : open_[m->id]) {
+      for (auto& [target, open] : open_[m->id]) {
         const bool cut_off = m->host->paused() || m->disk.faults.full || !bench_.world().whole();
-        if (!m->alive() || cut_off) due = std::max(due, now + kMargin);
-        if (now > due)
+        if (!m->alive() || cut_off) {
+          open.due = std::max(open.due, now + kMargin);
+          open.latest = std::max(open.latest, now + kMargin);
+        }
+        if (now > std::min(open.due, open.latest))
           bench_.violated("L4 fencing ends",
                           fmt::format("{} has not heard what became of the fencing of {}", m->name, target));
       }
@@ -75,10 +84,14 @@ class Requests : public Checker {
   }
 
   static constexpr Seconds kMargin{15};
-  std::map<NodeId, std::map<std::string, Time>>
-      open_;                           // By who asked: targets, and when that is over at last.
-  std::set<std::string> vain_;         // Targets of requests that have failed since the last that did not.
-  std::map<NodeId, Time> maintained_;  // Since when, as the node knows it.
+  static constexpr int kMostDevices = 2;  // Of one node.
+  struct Open {
+    Duration step;  // The longest between two signs of progress: an order, or an agent that is run.
+    Time due;       // Of the next one, or the outcome.
+    Time latest;    // Of the outcome.
+  };
+  std::map<NodeId, std::map<std::string, Open>> open_;  // By who asked, and target.
+  std::map<NodeId, Time> maintained_;                   // Since when, as the node knows it.
 };
 
 }  // namespace

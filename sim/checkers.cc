@@ -54,6 +54,8 @@ constexpr CheckerName kNames[] = {
     {"S17 secrets", "no parameter's secret and no key is in a log"},
     {"S18 maintenance",
      "in maintenance mode nothing is started, stopped, promoted or demoted, nobody fenced"},
+    {"S19 wrong node", "a fencing device cuts the power only of a node whose fencing was ordered"},
+    {"S20 one survivor", "two nodes never switch each other off with devices that act within their timeout"},
     {"N no-quorum-policy", "nothing starts without quorum, and what runs stops where the policy says so"},
     {"S15 fencing storm",
      "a minority shoots no more nodes in 10 s than it has members, a majority none of its members but where "
@@ -62,8 +64,8 @@ constexpr CheckerName kNames[] = {
     {"L2 one DC", "and one DC, which is idle"},
     {"L3 what runs", "and every service runs where the document says, and nothing remains to be done"},
     {"L4 fencing ends",
-     "whoever asks for a fencing hears how it ended, 15 s after its timeout at the latest; after a request "
-     "that failed, each device has that time"},
+     "whoever asks for a fencing hears how it ended, at most 15 s after the timeout of the last device that "
+     "was tried"},
     {"L5 one configuration", "and one document on all nodes"},
     {"L6 no ping-pong", "no service is started more than 30 times on the way"},
     {"L7 answers", "every administrator's question is answered"},
@@ -152,6 +154,7 @@ Checkers::Checkers(Cluster& cluster, const Workload& workload) : bench_{cluster,
   checkers_.push_back(check_elections(bench_));
   checkers_.push_back(check_documents(bench_));
   checkers_.push_back(check_failover(bench_));
+  checkers_.push_back(check_power_cuts(bench_));
   checkers_.push_back(check_fencing(bench_));
   checkers_.push_back(check_fencing_loops(bench_));
   checkers_.push_back(check_requests(bench_));

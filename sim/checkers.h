@@ -110,6 +110,7 @@ std::unique_ptr<Checker> check_documents(Bench&);
 std::unique_ptr<Checker> check_failover(Bench&);
 std::unique_ptr<Checker> check_fencing(Bench&);
 std::unique_ptr<Checker> check_fencing_loops(Bench&);  // checks/fencing_loops.cc: L13.
+std::unique_ptr<Checker> check_power_cuts(Bench&);     // checks/power_cuts.cc: S19, S20.
 std::unique_ptr<Checker> check_requests(Bench&);
 std::unique_ptr<Checker> check_orders(Bench&);
 std::unique_ptr<Checker> check_places(Bench&);

@@ -57,6 +57,10 @@ class SimScheduler : public controller::SchedulerPort {
 membership::ClusterConfig make_config(const ClusterShape& shape) {
   membership::ClusterConfig config;
   config.totem.cluster_name = "sim";
+  if (shape.default_token) {
+    config.totem.token = membership::TotemOptions::kDefaultToken;
+    config.totem.token_is_default = true;
+  }
   for (unsigned i = 1; i <= shape.nodes; ++i) {
     membership::ConfiguredNode node{NodeId{i}, fmt::format("n{}", i), {}, 1};
     for (unsigned link = 0; link < shape.links; ++link)
@@ -100,7 +104,8 @@ Cluster::Cluster(World& world, ClusterShape shape)
     for (const char* path :
          {"/usr/lib/ocf/resource.d/pacemaker/Dummy", "/usr/lib/ocf/resource.d/pacemaker/Stateful",
           "/usr/lib/ocf/resource.d/heartbeat/podman", "/usr/lib/ocf/resource.d/heartbeat/docker",
-          "/usr/lib/ocf/resource.d/heartbeat/IPaddr2", "/usr/sbin/fence_sim", "/usr/sbin/fence_sim2"}) {
+          "/usr/lib/ocf/resource.d/heartbeat/IPaddr2", "/usr/sbin/fence_sim", "/usr/sbin/fence_sim2",
+          "/usr/sbin/fence_sim_bmc"}) {
       (void)m->host->files().write_atomic(path, as_bytes(program), 0755);
     }
     m->ring_files = std::make_unique<RingFiles>(world_, *m->host, config_, key);

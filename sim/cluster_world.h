@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/fencing/wiring.h"
 #include "sim/world.h"
 
 namespace systole::sim {
@@ -30,8 +31,12 @@ struct FenceFaults {
   bool off_only = false;  // Its `on` fails.
   std::string spared;     // A node that it can do nothing to: its outlet is broken.
   Duration lingers{};     // From having read that a node is off until it says so: it logs out, slowly.
+  Duration acts_after{};  // At most, from an order until it cuts power; at least half of it. The agent waits.
+  double misreads = 0;    // Reads a host with power as off, unless it has another fault that this would hide.
   Duration least{Milliseconds(5)}, most{Milliseconds(300)};
-  bool works() const { return fails + hangs + lies + late + mute == 0 && !off_only && spared.empty(); }
+  bool works() const {
+    return fails + hangs + lies + late + mute == 0 && !off_only && spared.empty() && acts_after == Duration{};
+  }
 };
 
 // Probability for each run.
@@ -77,8 +82,9 @@ class ClusterWorld {
   // By resource: the exit code of every monitor of an agent whose start and stop always fail.
   std::map<std::string, int> broken_agents;
   std::map<std::string, int> exec_errors;      // By resource: errno with which its agent cannot be executed.
-  std::map<std::string, FenceFaults> devices;  // By program: fence_sim, fence_sim2.
-  bool two_feeds = false;                      // A host has power while one of two devices gives it.
+  std::map<std::string, FenceFaults> devices;  // By program: fence_sim, fence_sim2. BMCs count as the first.
+  Outlets outlets;
+  bool two_feeds = false;                              // A host has power while one of two devices gives it.
   std::map<std::string, HeuristicsFaults> heuristics;  // Of a quorum device, by node where they are not good.
   Duration heuristics_take = Milliseconds(20);         // At the longest, where they are.
 

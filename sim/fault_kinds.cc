@@ -55,6 +55,12 @@ constexpr FaultKind kKinds[] = {
     {"fencing-bad", 2, "fencing devices fail, hang, or answer 90 s late", &Injector::fencing_bad},
     {"fencing-lies", 2, "fencing devices claim a success that they did not bring about, or deny one",
      &Injector::fencing_lies},
+    {"power-off", 0, "somebody switches a host off for 2 to 40 s, and its devices read it as off",
+     &Injector::power_off},
+    {"fencing-slow", 0, "fencing devices cut power up to 58 s after the order, within their timeout",
+     &Injector::fencing_slow},
+    {"status-wrong", 0, "fencing devices read running hosts as off, always or at times",
+     &Injector::status_wrong},
     {"fencing-good", 4, "fencing devices work", &Injector::fencing_good},
     {"minority", 0,
      "two nodes are cut off from the others, who can fence only one of them: it comes back to the other, "
@@ -181,6 +187,16 @@ void draw_broken_resource(SeededRandom& random, Workload& w) {
   std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
+// Likewise.
+void draw_power_faults(SeededRandom& random, Workload& w) {
+  const std::pair<const char*, double> kinds[] = {
+      {"power-off", 0.3}, {"power-off", 0.3}, {"fencing-slow", 0.2}, {"status-wrong", 0.1}};
+  for (const auto& [kind, often] : kinds) {
+    if (random.chance(often)) w.faults.push_back({kind, random.between({}, w.faults_end), random.next()});
+  }
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
 Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   Workload w = draw_cluster(seed, 0, drop);
   // What happens to fewer nodes is what happened to all of them.
@@ -202,6 +218,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
     draw_newcomer(growth, w, nodes);
   SeededRandom broken(seed ^ 0x62726f6b656eULL);
   if (broken.chance(0.1)) draw_broken_resource(broken, w);
+  SeededRandom power(seed ^ 0x706f776572ULL);
+  draw_power_faults(power, w);
   SeededRandom versions(seed ^ 0x76657273696f6eULL);
   if (versions.chance(0.25)) w.older = versions.next();
   w.nodes = nodes;

@@ -83,6 +83,9 @@ class Injector : public Cluster::Observer {
   void service_dies(Cluster::Machine&, SeededRandom&);
   void fencing_bad(Cluster::Machine&, SeededRandom&);
   void fencing_lies(Cluster::Machine&, SeededRandom&);
+  void power_off(Cluster::Machine&, SeededRandom&);  // These three: fencing/power_faults.cc.
+  void fencing_slow(Cluster::Machine&, SeededRandom&);
+  void status_wrong(Cluster::Machine&, SeededRandom&);
   void fencing_good(Cluster::Machine&, SeededRandom&);
   void mended(Cluster::Machine&, SeededRandom&);
   void device_dies(Cluster::Machine&, SeededRandom&);

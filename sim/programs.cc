@@ -19,6 +19,13 @@ constexpr std::string_view kFenceMetadata = R"(<?xml version="1.0"?>
 <actions><action name="on" automatic="0"/><action name="off"/><action name="reboot"/><action name="status"/>
 <action name="monitor"/><action name="list"/><action name="metadata"/></actions></resource-agent>)";
 
+constexpr std::string_view kBmcMetadata = R"(<?xml version="1.0"?>
+<resource-agent name="fence_sim_bmc" shortdesc="simulated BMC"><parameters>
+<parameter name="action" required="1"><getopt mixed="-o"/><content type="string" default="reboot"/></parameter>
+<parameter name="ip" required="1"><getopt mixed="-a"/><content type="string"/></parameter></parameters>
+<actions><action name="on" automatic="0"/><action name="off"/><action name="reboot"/><action name="status"/>
+<action name="monitor"/><action name="metadata"/></actions></resource-agent>)";
+
 constexpr std::string_view kAgentMetadata = R"(<?xml version="1.0"?>
 <resource-agent name="Stateful" version="1.0"><version>1.1</version><shortdesc lang="en">simulated service</shortdesc>
 <parameters/><actions><action name="start" timeout="20s"/><action name="stop" timeout="20s"/>
@@ -125,7 +132,8 @@ class SimProcesses : public Processes {
   void run_agent(Id id, const ProcessSpec& spec);
   void effect(const std::string& resource, const std::string& address, const std::string& action);
   int judge(const std::string& resource, const std::string& address);
-  void run_fence(Id id, const std::string& device, std::map<std::string, std::string> options);
+  std::string node_on(const std::string& device, const std::string& outlet) const;
+  void run_fence(Id id, const std::string& program, std::map<std::string, std::string> options);
   void cut(Id id, const std::string& device, const std::string& action, const std::string& target);
 
   ClusterWorld& world_;
@@ -203,17 +211,32 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
   });
 }
 
-void SimProcesses::run_fence(Id id, const std::string& device, std::map<std::string, std::string> options) {
+// Empty: the switch has no such outlet.
+std::string SimProcesses::node_on(const std::string& device, const std::string& outlet) const {
+  const auto numbered = world_.outlets.find(device);
+  if (numbered == world_.outlets.end()) return outlet;
+  const auto found = numbered->second.find(outlet);
+  return found == numbered->second.end() ? std::string() : found->second;
+}
+
+void SimProcesses::run_fence(Id id, const std::string& program, std::map<std::string, std::string> options) {
   const std::string action = options.contains("action") ? options["action"] : "reboot";
-  const std::string target = options.contains("port") ? options["port"] : options["nodename"];
+  // A BMC acts on its own host, whichever node the fencer has in mind.
+  const bool bmc = program == "fence_sim_bmc";
+  const std::string device = bmc ? "fence_sim" : program;
+  const std::string target = bmc ? node_of_bmc(options["ip"])
+                                 : node_on(device, options[options.contains("port") ? "port" : "nodename"]);
   const FenceFaults& faults = world_.devices[device];
   const Duration time = between(faults.least, faults.most);
-  if (action == "metadata") return exit_after(id, time, kOk, std::string(kFenceMetadata));
+  if (action == "metadata")
+    return exit_after(id, time, kOk, std::string(bmc ? kBmcMetadata : kFenceMetadata));
   if (action == "monitor" || action == "list") return exit_after(id, time, kOk);
+  if (target.empty()) return exit_after(id, time, kFailed);
   began(id, {Kind::kFenceRuns, target, {}, action, node_});
   if (chance(faults.hangs)) return;
   if (action == "status") {
     if (chance(faults.fails)) return exit_after(id, time, kFailed);
+    if (faults.works() && chance(faults.misreads)) return exit_after(id, time, kOff);
     return world_.gives_power(target, device) ? exit_after(id, time, kOk)
                                               : exit_after(id, time + faults.lingers, kOff);
   }
@@ -231,7 +254,9 @@ void SimProcesses::cut(Id id, const std::string& device, const std::string& acti
   const FenceFaults& faults = world_.devices[device];
   const Duration time = between(faults.least, faults.most);
   if (chance(faults.lies)) return exit_after(id, time, kOk);  // "Yes, it is off."
-  const Duration late = chance(faults.late) ? Duration(Seconds(90)) : Duration::zero();
+  Duration late = chance(faults.late) ? Duration(Seconds(90)) : Duration::zero();
+  if (late == Duration::zero() && faults.acts_after > late)
+    late = between(faults.acts_after / 2, faults.acts_after);
   // The device does it, whatever becomes of this process; an outlet that reboots comes back a second later.
   ClusterWorld* world = &world_;
   world_.world().after(time / 2 + late,

@@ -79,6 +79,7 @@ class Run {
     auto cluster = std::make_unique<Cluster>(world_, std::move(shape));
     cluster->real().heuristics_take = workload_.heuristics_take;
     cluster->real().two_feeds = workload_.two_feeds;
+    cluster->real().outlets = workload_.outlets;
     return cluster;
   }
   void look_for_secrets(std::string_view line) {

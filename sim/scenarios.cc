@@ -45,6 +45,32 @@ constexpr Scenario kScenarios[] = {
          add(w, random, "heal", at + random.between(Milliseconds(500), Seconds(20)));
        }
      }},
+    {{"slow-switch",
+      "two nodes lose sight of each other, and their devices take up to the timeout to cut power: one "
+      "survives"},
+     2,
+     2,
+     [](SeededRandom& random, Workload& w) {
+       for (int i = 0; i < 3; ++i) {
+         const Duration at = kUp + Seconds(240 * i);
+         add(w, random, "fencing-slow", at);
+         add(w, random, "isolate", at + random.between({}, Seconds(1)));
+         add(w, random, "heal", at + random.between(Seconds(2), Seconds(random.chance(0.5) ? 10 : 200)));
+       }
+     }},
+    {{"power-loss",
+      "hosts are switched off or pause while their devices are asked early, and at times misread the power "
+      "state: nothing starts before a real fencing"},
+     2,
+     6,
+     [](SeededRandom& random, Workload& w) {
+       for (int i = 0; i < 4; ++i) {
+         const Duration at = kUp + Seconds(60 * i);
+         add(w, random, random.chance(0.3) ? "status-wrong" : "fencing-good", at);
+         for (int turn = 0; turn < 2; ++turn)
+           add(w, random, random.chance(0.5) ? "power-off" : "pause", at + random.between({}, Seconds(2)));
+       }
+     }},
     {{"network-freeze",
       "the whole network stands still for up to 90 s and thaws: no death-match (GitHub 2012)"},
      2,

@@ -17,7 +17,10 @@ Workload::Order in_order(const std::string& first, const std::string& then) { re
 class Draft {
  public:
   Draft(std::uint64_t seed, unsigned nodes)
-      : random_(seed ^ 0x776f726b6c6f6164ULL), shape_(seed ^ 0x7368617065ULL), rare_(seed ^ 0x72617265ULL) {
+      : random_(seed ^ 0x776f726b6c6f6164ULL),
+        shape_(seed ^ 0x7368617065ULL),
+        rare_(seed ^ 0x72617265ULL),
+        cables_(seed ^ 0x6361626c6573ULL) {
     draw_nodes();
     if (nodes > 0) w_.nodes = nodes;
     utilization_ = random_.chance(0.2);
@@ -50,8 +53,9 @@ class Draft {
   void note_owed(const Part& part);
 
   SeededRandom random_;
-  SeededRandom shape_;  // How the same things are written.
-  SeededRandom rare_;   // Constraints that few clusters have.
+  SeededRandom shape_;   // How the same things are written.
+  SeededRandom rare_;    // Constraints that few clusters have.
+  SeededRandom cables_;  // Of fencing devices.
   Workload w_;
   bool utilization_ = false;
   bool template_ = false;  // Some primitives are made from one.
@@ -340,22 +344,11 @@ std::string Draft::document(const std::string& resources, const std::string& con
                            nvpair(set, "no-quorum-policy", w_.no_quorum_policy) +
                            nvpair(set, "cluster-recheck-interval", "60s");
   if (utilization_) properties += nvpair(set, "placement-strategy", "balanced");
-  const std::string device = R"(<primitive id="{0}" class="stonith" type="{1}"><operations>)"
-                             R"(<op id="{0}-mon" name="monitor" interval="60s"/></operations></primitive>)";
-  std::string fencing = fmt::format(fmt::runtime(device), "fencing", "fence_sim"), topology;
-  if (random_.chance(0.4)) {
-    fencing += fmt::format(fmt::runtime(device), "fencing2", "fence_sim2");
-    w_.two_feeds = shape_.chance(0.4);
-    const std::vector<const char*> levels = w_.two_feeds ? std::vector<const char*>{"fencing,fencing2"}
-                                                         : std::vector<const char*>{"fencing", "fencing2"};
-    for (unsigned i = 1; i <= w_.nodes; ++i) {
-      for (std::size_t level = 0; level < levels.size(); ++level) {
-        topology += fmt::format(R"(<fencing-level id="fl{0}-{1}" target="n{0}" index="{1}" devices="{2}"/>)",
-                                i, level + 1, levels[level]);
-      }
-    }
-    topology = "<fencing-topology>" + topology + "</fencing-topology>";
-  }
+  Wiring switches;
+  switches.second_switch = random_.chance(0.4);
+  switches.two_feeds = w_.two_feeds = switches.second_switch && shape_.chance(0.4);
+  const FencingSetup fencing = set_up_fencing(draw_wiring(cables_, switches, w_.node_parts), w_.nodes);
+  w_.outlets = fencing.outlets;
   const std::string ticket =
       w_.ticket.empty()
           ? ""
@@ -366,8 +359,8 @@ std::string Draft::document(const std::string& resources, const std::string& con
   return R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>)" +
          fmt::format(R"(<cluster_property_set id="{}">{}</cluster_property_set></crm_config><nodes>)", set,
                      properties) +
-         nodes + "</nodes><resources>" + dummies + resources + fencing + "</resources><constraints>" +
-         constraints + "</constraints>" + tags_ + topology +
+         nodes + "</nodes><resources>" + dummies + resources + fencing.resources +
+         "</resources><constraints>" + constraints + "</constraints>" + tags_ + fencing.topology +
          R"(<rsc_defaults><meta_attributes id="rsc-options">)" +
          nvpair("rsc-options", "resource-stickiness", stickiness) +
          "</meta_attributes></rsc_defaults></configuration><status>" + ticket + "</status></cib>";

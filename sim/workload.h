@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "membership/config.h"
+#include "sim/fencing/wiring.h"
 #include "sim/world.h"
 
 namespace systole::sim {
@@ -48,7 +49,8 @@ struct Workload {
   bool elects() const { return quorum.last_man_standing || quorum.auto_tie_breaker; }
   bool newcomer = false;  // An administrator adds the last node while the others run.
   bool votes_vary() const { return elects() || newcomer; }
-  bool two_feeds = false;   // Each node has power by two devices, of one level.
+  bool two_feeds = false;  // Each node has power by two devices, of one level.
+  Outlets outlets;
   std::string cib;          // The initial document.
   unsigned node_parts = 0;  // As drawn, and so are these:
   std::size_t resource_parts = 0, constraint_parts = 0, fault_parts = 0;

@@ -1,0 +1,37 @@
+// How the fencing devices of a simulated cluster are cabled, and the configuration that describes it.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "sim/world.h"
+
+namespace systole::sim {
+
+// By switch (fence_sim, fence_sim2), the node on each outlet. A switch that is not listed takes node names.
+using Outlets = std::map<std::string, std::map<std::string, std::string>>;
+
+struct Wiring {
+  enum class First {
+    kSwitch,         // One switch for all nodes.
+    kBmcs,           // A BMC for each node, in that node's own level if there is a topology.
+    kBmcsByPattern,  // The same, but every BMC is a level of every node: only its host list tells them apart.
+  } first = First::kSwitch;
+  bool second_switch = false;  // The last level, or the second feed.
+  bool two_feeds = false;      // Both switches are in one level. Excludes BMCs.
+  unsigned outlet_shift = 0;   // Greater than zero: switches have numbered outlets, and a pcmk_host_map.
+};
+
+// Adds BMCs and outlet numbers to `wiring`, whose switches are chosen already.
+Wiring draw_wiring(SeededRandom& random, Wiring wiring, unsigned nodes);
+
+struct FencingSetup {
+  std::string resources, topology;  // XML.
+  Outlets outlets;
+};
+FencingSetup set_up_fencing(const Wiring& wiring, unsigned nodes);
+
+// The node whose BMC has this address; empty if none has.
+std::string node_of_bmc(const std::string& address);
+
+}  // namespace systole::sim
