@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """./dev bench: what the cluster takes, in time and memory, measured in the laboratory beside its targets.
 
-Medians of several runs with their spread. Targets are the project's; "peer" is Corosync 3.1.7 with Pacemaker 2.1.5
-measured in the same kind of namespaces on such a machine. Absolute times move with the machine's load.
+Medians of several runs with their spread. Targets are the project's; the peer's figures in this table are quoted, not
+measured in this run: Corosync 3.1.7 with Pacemaker 2.1.5, in the same kind of namespaces on such a machine. Absolute
+times move with the machine's load.
 """
 import argparse
 import json
@@ -21,14 +22,17 @@ import measures  # noqa: E402  pylint: disable=wrong-import-position
 import ring  # noqa: E402  pylint: disable=wrong-import-position
 from lab.client import LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
 
-# metric -> (what it is, unit, target, is less better, peer's figure)
+# metric -> (what it is, unit, target, is less better, peer's quoted figure)
 METRICS = {
     "start.online": ("three nodes from start to quorum, DC and all online", "s", 2.0, True, "22.9"),
     "start.quorate": ("… of it until quorum", "s", None, True, "2.5"),
     "failover.dc": ("power loss of the DC to the address answering", "s", 1.5, True, "4.9"),
     "failover.other": ("power loss of another node to the address answering", "s", 1.5, True, "3.8"),
-    "failover.dc.beyond": ("… of it beyond the token's loss, the DC", "s", 0.150, True, "1.3"),
-    "failover.other.beyond": ("… of it beyond the token's loss, another node", "s", 0.150, True, "0.15 to 0.22"),
+    "failover.dc.beyond": ("… of it after the membership change, the DC", "s", 0.150, True, "1.3"),
+    "failover.other.beyond": ("… of it after the membership change, another node", "s", 0.150, True, "0.15 to 0.22"),
+    "failover.default.dc": ("default timers, early power query: power loss of the DC", "s", 1.5, True, "–"),
+    "failover.default.other": ("… of another node", "s", 1.5, True, "–"),
+    "failover.default.token": ("… of another node, without the query", "s", None, True, "–"),
     "standby.answers": ("crm node standby to the address answering elsewhere", "s", 0.150, True, "0.57"),
     "standby.gap": ("… the address silent meanwhile", "s", None, True, "0.15"),
     "recovery.running": ("a failed Dummy, from detected to running again", "s", 0.050, True, "0.083"),
@@ -62,16 +66,18 @@ class Report:
                 median = statistics.median(values)
                 met = None if target is None else median <= target if less else median >= target
                 yield metric, {"what": text, "unit": unit, "median": median, "min": min(values), "max": max(values),
-                               "runs": values, "target": target, "less_is_better": less, "met": met, "peer": peer}
+                               "runs": values, "target": target, "less_is_better": less, "met": met, "peer": peer,
+                               "peer_is_quoted": True}
 
     def table(self):
-        head = ("", "median", "spread", "target", "peer")
+        head = ("", "median", "spread", "target", "peer (quoted)")
         lines = [(r["what"], f"{number(r['median'])} {r['unit']}", f"{number(r['min'])} – {number(r['max'])} ({len(r['runs'])})",
                   "" if r["target"] is None else f"{'<' if r['less_is_better'] else '>'} {number(r['target'])}"
                   + ("" if r["met"] else "  MISSED"), r["peer"]) for _, r in self.rows()]
         widths = [max(len(line[i]) for line in [head, *lines]) for i in range(5)]
         for line in [head, *lines]:
             print("  ".join(cell.ljust(width) for cell, width in zip(line, widths)).rstrip())
+        print("Quoted: earlier measurements of Corosync 3.1.7 with Pacemaker 2.1.5. The peer did not run now.")
 
     def document(self):
         with open("/proc/loadavg", encoding="ascii") as file:

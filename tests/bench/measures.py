@@ -57,25 +57,45 @@ def start(report, options):
 def failover(report, options):
     with _lab(options, "failover") as lab:
         cluster = _service(lab)
-        for _ in range(options.runs or 3):
-            dc = cluster.view("n1").dc
-            for label, victim in (("dc", dc), ("other", None)):
-                victim = victim or next(n for n in lab.names if n != cluster.view("n1").dc)
-                seconds = _power_loss(lab, cluster, victim)
-                report.add(f"failover.{label}", seconds)
-                report.add(f"failover.{label}.beyond", max(0.0, seconds - options.token / 1000))
+        cluster.load("n1", "property stonith-early-query=false")
+        for label, victim in _victims(cluster) * (options.runs or 3):
+            total, after_view = _power_loss(lab, cluster, victim)
+            report.add(f"failover.{label}", total)
+            report.add(f"failover.{label}.beyond", after_view)
+    with Lab.up(3, name=f"bench-default-{os.getpid()}") as lab:
+        cluster = _service(lab)
+        for label, victim in _victims(cluster) * (options.runs or 3):
+            _wait_for_early_query(lab, victim)
+            report.add(f"failover.default.{label}", _power_loss(lab, cluster, victim)[0])
+        cluster.load("n1", "property stonith-early-query=false")
+        report.add("failover.default.token", _power_loss(lab, cluster, lab.names[-1])[0])
+
+
+def _victims(cluster):
+    """The DC is the member with the lowest id, so a node that returns has the same role again."""
+    dc = cluster.view("n1").dc
+    return [("dc", dc), ("other", next(n for n in cluster.lab.names if n != dc))]
+
+
+def _wait_for_early_query(lab, victim):
+    """Until the victim's device has read it as on in the present view."""
+    asker = next(n for n in lab.names if n != victim)
+    wait_for(lambda: f"Early power query is ready for {victim}" in lab.log(asker).rpartition(" quorum)")[2], 45,
+             f"{asker} reading the power state of {victim}")
 
 
 def _power_loss(lab, cluster, victim):
-    """Seconds from the victim's power loss to the address answering from another node. The victim is back after."""
+    """Seconds until the address answers from another node: from the victim's power loss, and from the first view without
+    it. The victim is back after."""
     _settle(cluster, victim)
     with Watch(lab, VIP, "ping", interval_ms=2) as ping, probes.AddressEvents(lab, VIP) as events:
         wait_for(lambda: len(ping.answers) > 20, 10, "the address answering before the power loss")
         dead = lab.kill(victim)
         moved = wait_for(lambda: [e for e in events.since(dead) if e[1] != victim], 30, "the address on another node")
         answer = wait_for(lambda: ping.answered_since(moved[0][0] - 0.005), 10, "the address answering again")
+    changed = min(cluster.wait_without(victim, node, dead, 10) for node in lab.names if node != victim)
     cluster.wait_online(*lab.names, seconds=40)
-    return answer[0] - dead
+    return answer[0] - dead, answer[0] - changed
 
 
 def standby(report, options):
