@@ -12,6 +12,8 @@ using QueriedPower = EarlyQuery::Reading::Power;
 
 // A node that lost power during its check is reported as silent within this time.
 constexpr Seconds kSilenceShowsWithin{3};
+// Members are reported one after another, so a node that is cut off asks about this many before it can tell.
+constexpr std::size_t kMostSilentMembers = 4;
 
 std::string device_names(const std::vector<PowerSwitch>& switches) {
   std::string names;
@@ -160,8 +162,8 @@ void EarlyQuery::on_silence(const membership::Silence& silence) {
     silent.push_back(&member);
   }
   if (silent.empty()) return review_after(kSettle);
-  // If most members are silent, this node is probably the one that is cut off.
-  if (2 * silent.size() > members_.size() || !effects_.enabled()) return;
+  // If many members are silent, this node is probably the one that is cut off.
+  if (silent.size() > std::min(kMostSilentMembers, members_.size() / 2) || !effects_.enabled()) return;
   const auto usable = [this](const Member* member) {
     return member->seen_on && own_switches(*member) == member->checked;
   };
