@@ -156,6 +156,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   fencer.on_quorum(quorum.quorate, excludes_others(quorum));
   const std::uint64_t late = parts.membership->status().delays;
   fencer.on_view(view, names, std::exchange(delays, late) != late);
+  early_query.on_view(view, names);
   replica.on_view(view, has_majority());
   dampener.on_view(view);
   for (const auto& observer : view_observers) observer(view);
@@ -190,6 +191,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
     fencer.configure(replica.document());
     watchdog.configure();
     runner.look_for_leftovers();
+    early_query.on_change();
     engine.on_synced(view, joined);
     check_join();
     for (const auto& [id, unused] : waiting_idle) ask_idle(id);
@@ -212,6 +214,7 @@ void Node::State::on_change(const cib::Change& change) {
   if (change.configuration) watchdog.configure();
   if (change.configuration && replica.synced()) runner.look_for_leftovers();
   dampener.on_cib_change();
+  if (change.configuration) early_query.on_change();
   engine.on_change(change);
   if (change.status) {
     check_join();
@@ -488,6 +491,7 @@ Result<void> Node::start() {
   handler.told = [&s](NodeId sender, ByteView m) {
     if (!s.left) s.bus.on_told(sender, m);
   };
+  handler.silent = [&s](const membership::Silence& silence) { s.early_query.on_silence(silence); };
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {
     s.watchdog.on_transitional(surviving);

@@ -17,6 +17,7 @@
 #include "controller/node.h"
 #include "controller/ring_changes.h"
 #include "controller/runner.h"
+#include "stonith/power/early_query.h"
 
 namespace systole::controller {
 
@@ -49,6 +50,7 @@ struct Node::State {
                     membership::Delivery delivery = membership::Delivery::kAgreed);
   void configure(const membership::ClusterConfig& config);
   void tell_nodelist();
+  stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
   pugi::xml_node attributes() const;
   void save_attributes();
   void check_join();
@@ -84,6 +86,7 @@ struct Node::State {
   Dampener dampener;
   Engine engine;
   WatchdogFencing watchdog;
+  stonith::EarlyQuery early_query{parts.ports, parts.log.named("stonith"), name, early_query_effects()};
 
   membership::View view;
   membership::Quorum quorum;

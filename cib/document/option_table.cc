@@ -69,6 +69,8 @@ constexpr Option kClusterOptions[] = {
              {"startup-fencing", kBoolean, "true", "Whether nodes that are absent at startup are fenced"}),
     aliased({"stonith-action", kChoice, "reboot", "How a node is fenced", "reboot off poweroff"},
             "fencing-action", "stonith_action"),
+    {"stonith-early-query", kBoolean, "true",
+     "Whether a silent node's power devices are asked before the token timeout"},
     aliased({"stonith-enabled", kBoolean, "true", "Whether failed nodes are fenced"}, "fencing-enabled",
             "stonith_enabled"),
     aliased({"stonith-max-attempts", kScore, "INFINITY",
