@@ -10,6 +10,7 @@
 #include "lrmd/agents.h"
 #include "lrmd/invocation.h"
 #include "lrmd/metadata.h"
+#include "lrmd/secrets/secret_processes.h"
 #include "lrmd/systemd/unit_files.h"
 #include "lrmd/systemd/unit_watch.h"
 
@@ -63,7 +64,8 @@ struct Executor::State {
         paths(std::move(pa)),
         node(std::move(name)),
         metadata(p, paths, node),
-        units(p, log, unit_program(paths)) {}
+        units(p, log, unit_program(paths)),
+        agents(p, log, paths) {}
 
   void enqueue(const std::string& name, const JobPtr& job);
   void start_next(const std::string& name);
@@ -92,6 +94,7 @@ struct Executor::State {
   std::string node;
   MetadataCache metadata;
   UnitWatch units;
+  SecretProcesses agents;
   std::function<Environment()> inherited = [] { return Environment(); };
   std::map<std::string, Resource> resources;
   int last_call = 0;
@@ -109,7 +112,7 @@ Executor::~Executor() {
     for (auto& [key, job] : resource.recurring) state_->ports.timers->cancel(job->timer);
     for (auto& job : resource.delayed) state_->ports.timers->cancel(job->timer);
     for (auto& job : resource.queue) state_->ports.timers->cancel(job->timer);
-    if (resource.process != 0) state_->ports.processes->kill(resource.process, SIGKILL);
+    if (resource.process != 0) state_->agents.kill(resource.process, SIGKILL);
   }
 }
 
@@ -303,8 +306,8 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   // stop that hangs is told at once: its node is to be fenced.
   spec->until_gone = brings_up(job);
   if (!job->recurring) log.debug("executing {} of {} ({})", job->op.task, name, to_string(job->op.agent));
-  resource.process = ports.processes->start(
-      std::move(*spec), [this, guard = alive, name, job](const ProcessResult& process) {
+  resource.process = agents.start_operation(
+      name, job->op.task, std::move(*spec), [this, guard = alive, name, job](const ProcessResult& process) {
         if (!*guard || (mutation("timeout-without-kill") && resources[name].active != job)) return;
         ended(name, process);
       });
@@ -331,7 +334,7 @@ void Executor::State::limit(const std::string& name, Duration time, bool last) {
 
 void Executor::State::kill(const std::string& name) {
   Resource& resource = resources[name];
-  ports.processes->kill(resource.process, SIGKILL);
+  agents.kill(resource.process, SIGKILL);
   if (!brings_up(resource.active) || resource.stuck) return;
   ports.timers->cancel(resource.timeout);
   resource.timeout = ports.timers->after(kUnkillable, [this, name] { stuck(name); });

@@ -1,5 +1,6 @@
 #include "lrmd/invocation.h"
 
+#include "lrmd/secrets/secret.h"
 #include "lrmd/systemd/unit_files.h"
 
 namespace systole::lrmd {
@@ -129,6 +130,12 @@ Result<ProcessSpec> heartbeat_invocation(const Operation& op, const std::string&
     if (found == op.parameters.end()) break;
     if (found->second.find('\0') != std::string::npos) {
       return fail(Errc::kInvalidArgument, "parameter {} of {} holds a zero byte", i, op.resource);
+    }
+    if (found->second == kSecretReference) {
+      return fail(Errc::kInvalidArgument,
+                  "Parameter {} of {} cannot be a secret: a heartbeat script takes it as an argument, which "
+                  "every user can read",
+                  i, op.resource);
     }
     argv.push_back(found->second);
   }

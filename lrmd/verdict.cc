@@ -96,6 +96,11 @@ void judge_start_failure(const ProcessResult& process, OpResult& result) {
       result.rc = ocf::kInsufficientPrivileges;
       result.status = OpStatus::kNotInstalled;
       break;
+    case ENOKEY:  // From SecretProcesses. Another node may have the secret.
+      result.exit_reason = printable(process.errors, 1024);
+      result.rc = ocf::kNotInstalled;
+      result.status = OpStatus::kNotInstalled;
+      break;
     case E2BIG:
       result.rc = ocf::kNotConfigured;
       result.status = OpStatus::kInvalid;
