@@ -198,7 +198,13 @@ Result<void> Replica::start() {
   const auto history = state_->journal.history(Ancestry::kLength).value_or(std::vector<JournalEntry>{});
   state_->ancestry = Ancestry::from_journal(state_->document, history);
   state_->dropped.start(records, history);
+  state_->loaded_records = std::move(records);
   return {};
+}
+
+std::string Replica::loaded_record(const std::string& key) const {
+  const auto found = state_->loaded_records.find(key);
+  return found == state_->loaded_records.end() ? std::string() : found->second;
 }
 
 void Replica::on_view(const membership::View& view, bool majority) { state_->on_view(view, majority); }

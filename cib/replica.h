@@ -62,6 +62,8 @@ class Replica {
 
   // Reads the journal. Damage is logged and survived; only an unreadable disk is an error.
   Result<void> start();
+  // What start() found in the journal under this key (Journal::store()); empty if nothing.
+  std::string loaded_record(const std::string& key) const;
   // Of the nodelist, whether they run or not.
   void set_votes(std::map<NodeId, unsigned> votes);
   // `majority`: the members hold a real majority of the votes (not two_node's lone half).

@@ -156,6 +156,7 @@ struct Replica::State {
   Time report_latest{};
   Version reported;  // Up to here this node has said, in this view, that its disk has everything.
   std::map<Version, std::string> digests;  // Of the latest versions in this view.
+  Journal::Records loaded_records;
 };
 
 }  // namespace systole::cib

@@ -75,6 +75,8 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
   }
   if (!message.history().empty()) return replica.on_shared(sender, as_bytes(message.history()));
   if (message.has_attributes()) return dampener.on_message(sender, message.attributes());
+  if (!message.shared().empty() && shared_receiver)
+    return shared_receiver(sender, as_bytes(message.shared()));
   switch (message.body_case()) {
     case wire::Message::kActions:
       return on_actions(sender, message.actions());
@@ -150,6 +152,21 @@ void Node::State::on_cleanup(NodeId sender, const wire::Cleanup& what) {
   auto waiting = waiting_cleanup.extract(what.id());
   if (!waiting.empty()) waiting.mapped()(outcome);
 }
+
+// --- For the local API ------------------------------------------------------------------------------------
+
+Result<void> Node::share(const std::string& message) {
+  wire::Message outer;
+  outer.set_shared(message);
+  return state_->send(outer);
+}
+
+void Node::on_shared(std::function<void(NodeId, ByteView)> receiver) {
+  state_->shared_receiver = std::move(receiver);
+}
+NodeLife Node::self() const { return state_->parts.self; }
+const Paths& Node::paths() const { return state_->parts.paths; }
+const stonith::Fallback* Node::fallback() const { return &state_->watchdog; }
 
 // --- Waiting for a stable cluster --------------------------------------------------------------------------
 

@@ -28,18 +28,15 @@ Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection,
       log(std::move(l)),
       node(n),
       send(std::move(s)),
-      gate(*ports.clock, *ports.timers, startup_wait(node.config().totem), [&n] { return has_joined(n); }) {}
+      gate(*ports.clock, *ports.timers, startup_wait(node.config().totem), [&n] { return has_joined(n); }),
+      poll(ports, log, node,
+           [this](const Request& request, const MemberPoll::Respond& respond) {
+             do_members_part(request, respond);
+           }),
+      fence_history(log, node) {}
 
 void add_outcome(Response& response, const stonith::Outcome& outcome) {
-  ipc::FenceOutcome& f = *response.add_fencing();
-  f.set_target(outcome.request.target);
-  f.set_action(outcome.request.action);
-  f.set_succeeded(outcome.succeeded);
-  f.set_device(outcome.device);
-  f.set_executed_by(outcome.executed_by);
-  f.set_origin(outcome.request.origin);
-  f.set_reason(outcome.reason);
-  f.set_completed(epoch_seconds(outcome.completed));
+  *response.add_fencing() = to_event(outcome);
 }
 
 void set_error(Response& response, const Error& error) {
@@ -89,6 +86,8 @@ void Service::State::observe() {
     const auto self = weak.lock();
     if (!self) return;
     self->count_joins(view);
+    self->poll.on_view();
+    self->fence_history.on_view();
     self->tell(&Subscriber::view, [&view](Response& event) {
       event.add_items("view");
       for (const NodeLife& member : view.members) event.add_items(std::to_string(raw(member.node)));
@@ -97,7 +96,15 @@ void Service::State::observe() {
   node.on_fencing([weak](const stonith::Outcome& outcome) {
     const auto self = weak.lock();
     if (!self) return;
+    self->fence_history.on_outcome(outcome);
     self->tell(&Subscriber::fencing, [&outcome](Response& event) { add_outcome(event, outcome); });
+  });
+  node.on_shared([weak](NodeId sender, ByteView message) {
+    const auto self = weak.lock();
+    if (!self || self->over) return;
+    const auto kind = static_cast<Shared>(message[0]);
+    self->poll.on_message(sender, kind, message.subspan(1));
+    self->fence_history.on_message(sender, kind, message.subspan(1));
   });
 }
 
@@ -150,6 +157,7 @@ void Service::request(Connection from, const Caller& caller, Request request) {
     case Request::kDropped:
       return s.dropped(request.dropped(), reply);
     case Request::kSecret:
+      return s.secret(request.secret(), caller, reply);
     case Request::BODY_NOT_SET:
       break;
   }

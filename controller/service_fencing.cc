@@ -48,6 +48,18 @@ bool Service::State::is_member(const std::string& name) const {
          });
 }
 
+void Service::State::query_device(const ipc::FenceRequest& body, const Reply& reply) {
+  if (std::ranges::count(node.fencer().devices(), body.device()) == 0)
+    return reply(fail(Errc::kNotFound, "there is no fencing device {}", body.device()));
+  const Milliseconds timeout(body.timeout_ms() > 0 ? std::min(body.timeout_ms(), kTimeoutMostMs)
+                                                   : kDefaultTimeoutMs);
+  node.fencer().query(body.device(), "monitor", "", timeout,
+                      [reply, device = body.device()](const stonith::DeviceReply& said) {
+                        if (said.succeeded) return reply(Result<void>());
+                        reply(fail(Errc::kIo, "Query of device {} failed: {}", device, said.reason));
+                      });
+}
+
 void Service::State::fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply) {
   Response response;
   switch (body.kind()) {
@@ -61,7 +73,9 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       }
       request.life = known_life(node.cib().document(), request.target);
       if (const auto* configured = node.config().find(request.target)) request.life.node = configured->id;
-      if (body.timeout_ms() > 0) request.timeout = Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs));
+      request.timeout = body.timeout_ms() > 0 ? Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs))
+                                              : node.fencer().registry().timeout;
+      request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
       request.origin = "stonith_admin by " + user + " on " + node.name();
       reply.arm();
       return node.fencer().fence(std::move(request), [reply](const stonith::Outcome& outcome) {
@@ -88,8 +102,22 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       node.fencer().confirm(body.target(), user);
       break;
     case ipc::FenceRequest::HISTORY:
-      for (const stonith::Outcome& outcome : node.fencer().history()) add_outcome(response, outcome);
+      for (ipc::FenceOutcome& event : fence_history.events()) *response.add_fencing() = std::move(event);
       break;
+    case ipc::FenceRequest::CHECK:
+    case ipc::FenceRequest::CLEAN_HISTORY: {
+      // The history may name a node that has been removed.
+      const auto events =
+          body.kind() == ipc::FenceRequest::CHECK ? std::vector<ipc::FenceOutcome>() : fence_history.events();
+      if (!body.target().empty() && node.config().find(body.target()) == nullptr &&
+          std::ranges::count(events, body.target(), &ipc::FenceOutcome::target) == 0)
+        return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
+      Request request;
+      *request.mutable_fence() = body;
+      return ask_members(request, reply);
+    }
+    case ipc::FenceRequest::QUERY:
+      return query_device(body, reply);
     case ipc::FenceRequest::DEVICES:
       for (const std::string& device : node.fencer().devices(body.target())) response.add_items(device);
       break;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "controller/api/startup_gate.h"
+#include "controller/fencing/history_keeper.h"
 #include "controller/service.h"
 #include "ipc/systole.pb.h"
 
@@ -95,6 +96,10 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void agent(const ipc::AgentRequest& body, const Reply& reply);
   bool is_member(const std::string& name) const;
   void fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply);
+  void query_device(const ipc::FenceRequest& body, const Reply& reply);
+  void secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply);
+  void ask_members(const Request& request, const Reply& reply);
+  void do_members_part(const Request& request, const MemberPoll::Respond& respond);
   void control(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
   Result<void> set_expected_votes(unsigned votes);
   void shutdown(const std::string& target, const Reply& reply);
@@ -112,6 +117,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   Node& node;
   std::function<void(Connection, const Response&)> send;
   StartupGate gate;
+  MemberPoll poll;
+  HistoryKeeper fence_history;
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::vector<Reply> stopping;
   std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.

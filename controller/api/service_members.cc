@@ -1,0 +1,86 @@
+// The local API's requests that every member takes part in: secrets, fencing checks and history cleanups.
+#include "controller/fencing/fence_check.h"
+#include "controller/service_state.h"
+#include "lrmd/secrets/secret.h"
+
+namespace systole::controller {
+namespace {
+
+Response response_of(const Result<void>& result) {
+  Response response;
+  if (!result) set_error(response, result.error());
+  return response;
+}
+
+// Response.text is the digest of a checked secret.
+void handle_secret(Processes& processes, const Paths& paths, const ipc::SecretRequest& body,
+                   const MemberPoll::Respond& respond) {
+  const char* action = body.kind() == ipc::SecretRequest::SET      ? "write"
+                       : body.kind() == ipc::SecretRequest::DELETE ? "remove"
+                                                                   : "digest";
+  ProcessSpec spec = lrmd::secret_tool(paths, action, body.resource(), {body.parameter()});
+  spec.input = body.value();
+  processes.start(std::move(spec), [respond](const ProcessResult& result) {
+    Response response;
+    if (const std::string failure = lrmd::secret_tool_failure(result); !failure.empty())
+      set_error(response, {Errc::kIo, failure});
+    response.set_text(result.output);
+    respond(response);
+  });
+}
+
+// Digests do not leave the daemons: a password can be guessed from one.
+Response summarize_answers(const MemberPoll::Answers& answers, const std::string& local) {
+  const auto own =
+      std::ranges::find(answers, local, [](const auto& answer) { return answer.summary.node(); });
+  const std::string digest = own == answers.end() ? "" : own->response.text();
+  Response response;
+  for (const MemberPoll::Answer& answer : answers) {
+    ipc::NodeAnswer& summary = *response.add_answers() = answer.summary;
+    if (summary.state() != ipc::NodeAnswer::DONE || digest.empty() || answer.response.text() == digest)
+      continue;
+    summary.set_state(ipc::NodeAnswer::FAILED);
+    summary.set_message(fmt::format("its value differs from the one on {}", local));
+  }
+  return response;
+}
+
+}  // namespace
+
+void Service::State::do_members_part(const Request& request, const MemberPoll::Respond& respond) {
+  const ipc::FenceRequest& body = request.fence();
+  if (request.has_secret() && ipc::SecretRequest::Kind_IsValid(request.secret().kind()))
+    return handle_secret(*ports.processes, node.paths(), request.secret(), respond);
+  if (body.kind() == ipc::FenceRequest::CHECK) return read_devices(node, *ports.clock, body, respond);
+  if (body.kind() == ipc::FenceRequest::CLEAN_HISTORY)
+    return fence_history.clean(body.target(),
+                               [respond](const Result<void>& stored) { respond(response_of(stored)); });
+  respond(response_of(fail(Errc::kUnsupported, "its daemon does not know this request")));
+}
+
+void Service::State::ask_members(const Request& request, const Reply& reply) {
+  // The members' answers must be in before the caller gives up.
+  poll.ask(request, reply.timeout() * 9 / 10,
+           [this, request, reply](const Result<MemberPoll::Answers>& answers) {
+             if (!answers) return reply(fail(answers.error()));
+             if (request.fence().kind() != ipc::FenceRequest::CHECK)
+               return reply(summarize_answers(*answers, node.name()));
+             Response response;
+             *response.mutable_fence_check() = assemble_check(node, request.fence().target(), *answers);
+             reply(std::move(response));
+           });
+}
+
+void Service::State::secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply) {
+  if (!caller.unrestricted)
+    return reply(fail(Errc::kDenied, "User {} may not manage secrets: run this as root", caller.user));
+  if (!ipc::SecretRequest::Kind_IsValid(body.kind()))
+    return reply(fail(Errc::kUnsupported, "This daemon does not know this request about secrets"));
+  if (body.value().size() > lrmd::kLongestSecret)
+    return reply(fail(Errc::kInvalidArgument, "A secret has at most {} bytes", lrmd::kLongestSecret));
+  Request request;
+  *request.mutable_secret() = body;
+  ask_members(request, reply);
+}
+
+}  // namespace systole::controller

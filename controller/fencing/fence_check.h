@@ -1,0 +1,21 @@
+// The daemon's part of `crm fencing check`: each member asks the devices, and the one that was asked puts the
+// readings together with the configured levels and timeouts. Nothing is switched.
+#pragma once
+
+#include "controller/fencing/member_poll.h"
+
+namespace systole::controller {
+
+// Asks every device that this node may run for the status of each of its targets, one query per device at a
+// time. `request.timeout_ms` limits each query. The response has one level per target, with all its devices.
+void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& request,
+                  const MemberPoll::Respond& respond);
+
+// `only`: a node's name; empty: all.
+ipc::FenceCheck assemble_check(Node& node, const std::string& only, const MemberPoll::Answers& answers);
+
+// Each contradiction among the times that apply to one device, with its inequality.
+std::vector<std::string> timeout_conflicts(const stonith::Device& device, const stonith::Step& step,
+                                           const std::string& target, Milliseconds priority_delay);
+
+}  // namespace systole::controller

@@ -1,0 +1,136 @@
+#include "controller/fencing/fence_history.h"
+
+#include <pugixml.hpp>
+
+#include "base/stored_format.h"
+#include "cib/document.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr StoredFormat kFenceHistoryFormat{"fencing history", 1};
+constexpr std::size_t kEventsPerPage = 10;
+
+void write_event(pugi::xml_node node, const ipc::FenceOutcome& event) {
+  node.append_attribute("succeeded") = event.succeeded();
+  node.append_attribute("called-off") = event.called_off();
+  node.append_attribute("survived") = event.survived();
+  node.append_attribute("device") = event.device().c_str();
+  node.append_attribute("executed-by") = event.executed_by().c_str();
+  node.append_attribute("origin") = event.origin().c_str();
+  node.append_attribute("reason") = event.reason().c_str();
+  for (const std::string& attempt : event.failed_attempts())
+    node.append_child("failed").append_attribute("reason") = attempt.c_str();
+}
+
+ipc::FenceOutcome read_event(pugi::xml_node node) {
+  ipc::FenceOutcome event;
+  event.set_target(node.attribute("target").value());
+  event.set_action(node.attribute("action").value());
+  event.set_succeeded(node.attribute("succeeded").as_bool());
+  event.set_called_off(node.attribute("called-off").as_bool());
+  event.set_survived(node.attribute("survived").as_bool());
+  event.set_device(node.attribute("device").value());
+  event.set_executed_by(node.attribute("executed-by").value());
+  event.set_origin(node.attribute("origin").value());
+  event.set_reason(node.attribute("reason").value());
+  for (const auto failed : node.children("failed"))
+    event.add_failed_attempts(failed.attribute("reason").value());
+  return event;
+}
+
+// Copies of one event differ only in what an older daemon left out, or what became known later.
+bool complete_event(ipc::FenceOutcome& known, const ipc::FenceOutcome& other) {
+  const std::size_t before = known.ByteSizeLong();
+  if (other.survived()) known.set_survived(true);
+  if (other.called_off()) known.set_called_off(true);
+  if (known.failed_attempts().empty()) *known.mutable_failed_attempts() = other.failed_attempts();
+  return known.ByteSizeLong() != before;
+}
+
+}  // namespace
+
+bool FenceHistory::add(WallTime completed, const ipc::FenceOutcome& event) {
+  const Key key{completed.time_since_epoch().count(), event.target(), event.action()};
+  if (is_removed(key)) return false;
+  const auto [place, added] = events_.try_emplace(key, event);
+  if (!added) return complete_event(place->second, event);
+  place->second.set_completed(epoch_seconds(completed));
+  if (events_.size() > kMostEvents) remove(Key(events_.begin()->first));
+  return true;
+}
+
+bool FenceHistory::clean(const std::string& target) {
+  std::vector<Key> keys;
+  for (const auto& [key, event] : events_)
+    if (target.empty() || key.target == target) keys.push_back(key);
+  for (const Key& key : keys) remove(key);
+  return !keys.empty();
+}
+
+bool FenceHistory::is_removed(const Key& key) const {
+  return removed_.contains(key) || (removed_.size() >= kMostRemoved && key < *removed_.begin());
+}
+
+bool FenceHistory::remove(const Key& key) {
+  const bool erased = events_.erase(key) > 0;
+  if (is_removed(key)) return erased;
+  removed_.insert(key);
+  if (removed_.size() > kMostRemoved) removed_.erase(removed_.begin());
+  return true;
+}
+
+std::vector<ipc::FenceOutcome> FenceHistory::events() const {
+  std::vector<ipc::FenceOutcome> list;
+  list.reserve(events_.size());
+  for (auto it = events_.rbegin(); it != events_.rend(); ++it) list.push_back(it->second);
+  return list;
+}
+
+// The removed events are written with the first ones.
+std::string FenceHistory::write(std::size_t first, std::size_t count) const {
+  pugi::xml_document document;
+  pugi::xml_node root = document.append_child("fencing-history");
+  root.append_attribute("format") = kFenceHistoryFormat.newest;
+  const auto append = [&root](const char* name, const Key& key) {
+    pugi::xml_node node = root.append_child(name);
+    node.append_attribute("completed") = key.completed;
+    node.append_attribute("target") = key.target.c_str();
+    node.append_attribute("action") = key.action.c_str();
+    return node;
+  };
+  if (first == 0)
+    for (const Key& key : removed_) append("removed", key);
+  auto event = std::next(events_.begin(), static_cast<std::ptrdiff_t>(first));
+  for (; event != events_.end() && count > 0; ++event, --count)
+    write_event(append("event", event->first), event->second);
+  return cib::to_xml(root);
+}
+
+std::string FenceHistory::text() const { return write(0, events_.size()); }
+
+std::vector<std::string> FenceHistory::pages() const {
+  std::vector<std::string> list{write(0, kEventsPerPage)};
+  for (std::size_t first = kEventsPerPage; first < events_.size(); first += kEventsPerPage)
+    list.push_back(write(first, kEventsPerPage));
+  return list;
+}
+
+Result<bool> FenceHistory::merge(std::string_view text) {
+  pugi::xml_document document;
+  if (!document.load_buffer(text.data(), text.size()) || !document.child("fencing-history"))
+    return fail(Errc::kParse, "The fencing history is not well-formed");
+  const pugi::xml_node root = document.child("fencing-history");
+  if (const auto known = kFenceHistoryFormat.check("record", root.attribute("format").as_ullong()); !known)
+    return fail(known.error());
+  bool changed = false;
+  for (const auto node : root.children("removed")) {
+    changed |= remove({node.attribute("completed").as_llong(), node.attribute("target").value(),
+                       node.attribute("action").value()});
+  }
+  for (const auto node : root.children("event"))
+    changed |= add(WallTime(Duration(node.attribute("completed").as_llong())), read_event(node));
+  return changed;
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,45 @@
+// FenceHistory: the newest fencing events, and a list of those that were removed. Histories merge in any
+// order to the same result, and a removed event does not come back. Pure.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "base/result.h"
+#include "base/time.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::controller {
+
+class FenceHistory {
+ public:
+  static constexpr std::size_t kMostEvents = 500, kMostRemoved = 2000;
+
+  // Both return whether anything changed.
+  bool add(WallTime completed, const ipc::FenceOutcome& event);
+  bool clean(const std::string& target);          // Empty: all.
+  std::vector<ipc::FenceOutcome> events() const;  // Newest first.
+
+  // The stored format (docs/reference/stored-formats.md); the same in parts that each fit into a message.
+  std::string text() const;
+  std::vector<std::string> pages() const;
+  // Whether anything changed. Errors: kParse; kUnsupported for a newer format.
+  Result<bool> merge(std::string_view text);
+
+ private:
+  struct Key {
+    std::int64_t completed = 0;  // Nanoseconds.
+    std::string target, action;
+    auto operator<=>(const Key&) const = default;
+  };
+  bool remove(const Key& key);
+  bool is_removed(const Key& key) const;
+  std::string write(std::size_t first, std::size_t count) const;
+
+  std::map<Key, ipc::FenceOutcome> events_;
+  std::set<Key> removed_;  // When it is full, everything older counts as removed too.
+};
+
+}  // namespace systole::controller

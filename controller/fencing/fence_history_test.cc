@@ -1,0 +1,74 @@
+#include "controller/fencing/fence_history.h"
+
+#include <gtest/gtest.h>
+
+#include "controller/fencing/fence_check.h"
+
+namespace systole::controller {
+namespace {
+
+bool add_fencing_at(FenceHistory& history, std::size_t second, const std::string& target) {
+  ipc::FenceOutcome event;
+  event.set_target(target);
+  event.set_action("off");
+  event.add_failed_attempts("level 1 <\"bmc\">\nfailed");
+  return history.add(WallTime(Seconds(second)), event);
+}
+
+void merge_pages(FenceHistory& into, const FenceHistory& from) {
+  for (const std::string& page : from.pages()) ASSERT_TRUE(into.merge(page));
+}
+
+TEST(FenceHistoryTest, ACleanedEventStaysAwayButAnUnseenOneIsKept) {
+  FenceHistory here, away;
+  for (FenceHistory* history : {&here, &away}) {
+    add_fencing_at(*history, 10, "n1");
+    add_fencing_at(*history, 20, "n2");
+  }
+  add_fencing_at(away, 5, "n1");
+  EXPECT_TRUE(here.clean("n1"));
+  merge_pages(here, away);
+  merge_pages(away, here);
+  EXPECT_EQ(here.text(), away.text());
+  ASSERT_EQ(here.events().size(), 2U);
+  EXPECT_EQ(here.events()[0].target(), "n2");
+  EXPECT_EQ(here.events()[1].completed(), 5);
+}
+
+TEST(FenceHistoryTest, IsBoundedAndForgetsNoCleanup) {
+  FenceHistory here, away, restarted;
+  add_fencing_at(away, 1, "n1");
+  for (std::size_t i = 1; i <= 3000; ++i) add_fencing_at(here, i, "n1");
+  EXPECT_EQ(here.events().size(), FenceHistory::kMostEvents);
+  merge_pages(restarted, here);
+  EXPECT_EQ(restarted.text(), here.text());
+  restarted.clean("");
+  merge_pages(restarted, away);
+  EXPECT_TRUE(restarted.events().empty());
+  EXPECT_TRUE(add_fencing_at(restarted, 3001, "n1"));
+}
+
+TEST(FenceHistoryTest, RefusesNewerFormatsAndDamage) {
+  FenceHistory history;
+  EXPECT_EQ(history.merge("<fencing-history format='2'/>").error().code, Errc::kUnsupported);
+  EXPECT_EQ(history.merge("<fencing-history format='1'><eve").error().code, Errc::kParse);
+}
+
+TEST(FenceCheckTest, NamesEachContradictionWithItsInequality) {
+  stonith::Device device;
+  device.id = "pdu";
+  stonith::Step step;
+  step.timeout = Seconds(20);
+  EXPECT_TRUE(timeout_conflicts(device, step, "n1", Seconds(15)).empty());
+  device.parameters["power_timeout"] = "30";
+  device.delay_base = step.delay_max = Seconds(15);
+  device.delay_max = Seconds(5);
+  const auto found = timeout_conflicts(device, step, "n1", Seconds(15));
+  ASSERT_EQ(found.size(), 3U);
+  EXPECT_NE(found[0].find("power_timeout (30 s) > its timeout (20 s)"), std::string::npos);
+  EXPECT_NE(found[1].find("pcmk_delay_base (15 s) > pcmk_delay_max (5 s)"), std::string::npos);
+  EXPECT_NE(found[2].find(">= priority-fencing-delay (15 s)"), std::string::npos);
+}
+
+}  // namespace
+}  // namespace systole::controller

@@ -1,0 +1,134 @@
+#include "controller/fencing/member_poll.h"
+
+#include <algorithm>
+
+namespace systole::controller {
+
+Result<void> share(Node& node, Shared kind, std::string_view body) {
+  std::string message(1, static_cast<char>(kind));
+  message += body;
+  return node.share(message);
+}
+
+MemberPoll::MemberPoll(Ports ports, Logger log, Node& node, Handler handler)
+    : timers_(*ports.timers),
+      log_(std::move(log)),
+      node_(node),
+      handler_(std::move(handler)),
+      random_(*ports.random) {}
+
+MemberPoll::~MemberPoll() {
+  *alive_ = false;
+  for (const auto& [id, round] : rounds_) {
+    timers_.cancel(round.deadline);
+    timers_.cancel(round.receipts);
+  }
+}
+
+void MemberPoll::ask(const ipc::Request& request, Duration timeout,
+                     std::function<void(const Result<Answers>&)> done) {
+  constexpr std::size_t kMostRounds = 64;
+  const std::vector<NodeLife>& members = node_.view().members;
+  if (members.empty())
+    return done(fail(Errc::kUnavailable, "Node {} has not joined a ring yet", node_.name()));
+  if (rounds_.size() >= kMostRounds)
+    return done(fail(Errc::kUnavailable, "{} requests are already waiting for other nodes", rounds_.size()));
+  ipc::Request question = request;
+  const std::uint64_t id = random_.next();
+  question.set_id(id);
+  if (const auto sent = share(node_, Shared::kQuestion, question.SerializeAsString()); !sent)
+    return done(fail(sent.error()));
+  Round& round = rounds_[id];
+  round.done = std::move(done);
+  for (const auto& configured : node_.config().nodes) {
+    Asked& asked = round.nodes.emplace_back();
+    asked.answer.summary.set_node(configured.name);
+    const auto member = std::ranges::find(members, configured.id, &NodeLife::node);
+    if (member != members.end()) asked.life = *member;
+  }
+  round.deadline = timers_.after(timeout, [this, id, timeout] {
+    settle(
+        id, [](const Asked&) { return true; }, ipc::NodeAnswer::FAILED,
+        fmt::format("it did not answer within {} s", timeout / Seconds(1)));
+  });
+  settle(
+      id, [](const Asked& asked) { return raw(asked.life.node) == 0; }, ipc::NodeAnswer::ABSENT,
+      "it is not a member");
+}
+
+void MemberPoll::on_message(NodeId sender, Shared kind, ByteView body) {
+  const int size = static_cast<int>(body.size());
+  if (kind == Shared::kQuestion) {
+    if (ipc::Request request; request.ParseFromArray(body.data(), size)) on_question(sender, request);
+  } else if (kind == Shared::kReceipt || kind == Shared::kAnswer) {
+    if (ipc::Response response; response.ParseFromArray(body.data(), size)) on_reply(sender, kind, response);
+  }
+}
+
+void MemberPoll::on_question(NodeId, const ipc::Request& request) {
+  const auto reply = [this, alive = alive_, id = request.id()](Shared kind, ipc::Response response) {
+    if (!*alive) return;
+    response.set_id(id);
+    if (const auto sent = share(node_, kind, response.SerializeAsString()); !sent)
+      log_.warning("The answer to another node's request was not sent: {}", sent.error().message);
+  };
+  reply(Shared::kReceipt, {});
+  handler_(request, [reply](const ipc::Response& response) { reply(Shared::kAnswer, response); });
+}
+
+void MemberPoll::on_reply(NodeId sender, Shared kind, const ipc::Response& response) {
+  const std::uint64_t id = response.id();
+  const auto found = rounds_.find(id);
+  if (found == rounds_.end()) return;
+  Round& round = found->second;
+  // Counted from the first receipt, so that a ring that is re-forming does not make members look old.
+  if (round.receipts == 0) {
+    round.receipts = timers_.after(kReceiptWait, [this, id] {
+      settle(
+          id, [](const Asked& asked) { return !asked.received; }, ipc::NodeAnswer::OLD_DAEMON,
+          fmt::format("its daemon is too old for this request (no receipt within {} s)",
+                      kReceiptWait.count()));
+    });
+  }
+  const auto is_sender = [sender](const Asked& asked) { return asked.life.node == sender; };
+  const auto asked = std::ranges::find_if(round.nodes, is_sender);
+  if (asked == round.nodes.end() || asked->settled) return;
+  asked->received = true;
+  if (kind == Shared::kReceipt) return;
+  asked->answer.response = response;
+  settle(id, is_sender, response.error() == 0 ? ipc::NodeAnswer::DONE : ipc::NodeAnswer::FAILED,
+         response.message());
+}
+
+void MemberPoll::on_view() {
+  std::vector<std::uint64_t> ids;
+  ids.reserve(rounds_.size());
+  for (const auto& [id, round] : rounds_) ids.push_back(id);
+  const auto has_left = [this](const Asked& asked) {
+    return std::ranges::count(node_.view().members, asked.life) == 0;
+  };
+  for (const std::uint64_t id : ids)
+    settle(id, has_left, ipc::NodeAnswer::ABSENT, "it left before it answered");
+}
+
+void MemberPoll::settle(std::uint64_t id, const std::function<bool(const Asked&)>& which,
+                        ipc::NodeAnswer::State state, const std::string& message) {
+  const auto found = rounds_.find(id);
+  if (found == rounds_.end()) return;
+  for (Asked& asked : found->second.nodes) {
+    if (asked.settled || !which(asked)) continue;
+    asked.settled = true;
+    asked.answer.summary.set_state(state);
+    asked.answer.summary.set_message(message);
+  }
+  if (!std::ranges::all_of(found->second.nodes, &Asked::settled)) return;
+  Round round = std::move(found->second);
+  rounds_.erase(found);
+  timers_.cancel(round.deadline);
+  timers_.cancel(round.receipts);
+  Answers answers;
+  for (Asked& asked : round.nodes) answers.push_back(std::move(asked.answer));
+  round.done(answers);
+}
+
+}  // namespace systole::controller

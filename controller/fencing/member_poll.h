@@ -1,0 +1,63 @@
+// MemberPoll: puts a request of the local API to every member and collects the answers. A member first
+// acknowledges the request; an old daemon ignores these messages, and is recognised by that.
+#pragma once
+
+#include <map>
+#include <memory>
+
+#include "controller/node.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::controller {
+
+// The first byte of what Node::share() carries. Unknown kinds are ignored.
+enum class Shared : std::uint8_t { kQuestion = 1, kReceipt, kAnswer, kHistoryDigest, kHistoryPage };
+Result<void> share(Node& node, Shared kind, std::string_view body);
+
+class MemberPoll {
+ public:
+  struct Answer {
+    ipc::NodeAnswer summary;
+    ipc::Response response;
+  };
+  using Answers = std::vector<Answer>;  // One for each configured node.
+  using Respond = std::function<void(const ipc::Response&)>;
+  using Handler = std::function<void(const ipc::Request&, const Respond&)>;
+  static constexpr Seconds kReceiptWait{5};
+
+  // `handler` does this node's part of every request, its own included.
+  MemberPoll(Ports ports, Logger log, Node& node, Handler handler);
+  ~MemberPoll();
+
+  void ask(const ipc::Request& request, Duration timeout, std::function<void(const Result<Answers>&)> done);
+  void on_message(NodeId sender, Shared kind, ByteView body);
+  void on_view();
+
+ private:
+  struct Asked {
+    NodeLife life;
+    bool received = false, settled = false;
+    Answer answer;
+  };
+  struct Round {
+    std::vector<Asked> nodes;
+    std::function<void(const Result<Answers>&)> done;
+    Timers::Id deadline = 0, receipts = 0;
+  };
+
+  void on_question(NodeId sender, const ipc::Request& request);
+  void on_reply(NodeId sender, Shared kind, const ipc::Response& response);
+  // Settles the nodes that `which` selects with this state, and ends the round if none is left.
+  void settle(std::uint64_t id, const std::function<bool(const Asked&)>& which, ipc::NodeAnswer::State state,
+              const std::string& message);
+
+  Timers& timers_;
+  Logger log_;
+  Node& node_;
+  Handler handler_;
+  std::map<std::uint64_t, Round> rounds_;
+  Random& random_;  // Ids are random, so they differ between nodes and incarnations.
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace systole::controller
