@@ -222,6 +222,10 @@ MaybeParts format_tag(pugi::xml_node node, string_view keyword, const Ids&) {
 }
 
 std::string target_of(pugi::xml_node level) {
+  const auto implied = [](pugi::xml_node each) {
+    return attr(each, "target-pattern") == ".*" && attr(each, "id").starts_with("fencing-all-");
+  };
+  if (std::ranges::all_of(elements(level.parent()), implied)) return {};
   if (level.attribute("target-pattern")) return fmt::format("pattern:{}:", attr(level, "target-pattern"));
   if (level.attribute("target-attribute"))
     return fmt::format("attr:{}={}:", attr(level, "target-attribute"), attr(level, "target-value"));

@@ -177,6 +177,15 @@ INSTANTIATE_TEST_SUITE_P(
         "role watcher \\\n\tread xpath:/cib \\\n\tdeny ref:secret attr:value",
         "acl_target bob watcher operator"));
 
+TEST(Topology, TakesTheFormsOfCrmsh) {
+  EXPECT_NE(to_xml("fencing_topology a b").find(R"(target-pattern=".*" index="2" devices="b")"),
+            std::string::npos);
+  EXPECT_EQ(to_xml("fencing_topology pattern:n.* a attr:rack=1 b,c"),
+            to_xml("fencing_topology pattern:n.*: a attr:rack=1: b,c"));
+  for (const char* wrong : {"n1:", "n1: n2: a", "a n1: b", "n1: a, b", "attr:rack a", "pattern: a"})
+    EXPECT_TRUE(to_xml(std::string("fencing_topology ") + wrong).starts_with("ERROR")) << wrong;
+}
+
 TEST(Show, WhatTheLanguageCannotSayIsShownAsXmlThatIsReadBack) {
   for (
       const auto& [section, xml] : std::vector<std::pair<std::string, std::string>>{

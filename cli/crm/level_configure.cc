@@ -139,10 +139,11 @@ constexpr Command kCommands[] = {
      .args = {Arg::kNone, Arg::kAgent, Arg::kDefinition},
      .other_names = "template"},
     {.name = "fencing_topology",
-     .usage = "[<node>: | pattern:<regex>: | attr:<name>=<value>:] <device>[,<device>...] [<device>...] ...",
+     .usage = "[<node>: | pattern:<regex> | attr:<name>=<value>] <device>[,<device>...] [<device>...] ...",
      .brief = "which fencing device is tried when",
      .help = "  fencing_topology node1: ipmi1 pdu1,pdu2 node2: ipmi2\n\n"
-             "Levels are tried from left to right; devices joined by a comma must all succeed.",
+             "Levels are tried from left to right; devices joined by a comma must all succeed.\n"
+             "Without a target they are for all nodes.",
      .run = run_define,
      .args = {Arg::kNode, Arg::kPrimitive}},
     {.name = "role",

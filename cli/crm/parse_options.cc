@@ -17,10 +17,11 @@ std::string as_id(string_view text) {
 
 struct Target {
   std::string attribute, name, value;  // target, target-pattern, or target-attribute with its value.
+  bool implied = false;                // The text names none. The id records that, for format.cc.
 };
 
 Target parse_target(string_view word) {
-  word.remove_suffix(1);
+  if (word.ends_with(':')) word.remove_suffix(1);
   if (word.starts_with("pattern:")) return {"target-pattern", std::string(word.substr(8)), {}};
   if (word.starts_with("attr:")) {
     const auto pair = split_assignment(word.substr(5));
@@ -35,7 +36,8 @@ void add_level(Parsing& p, const Target& target, int index, string_view devices)
   if (target.attribute == "target-attribute") set_attr(level, "target-value", target.value);
   set_attr(level, "index", std::to_string(index));
   set_attr(level, "devices", devices);
-  const std::string of = target.name + (target.value.empty() ? "" : "-" + target.value);
+  const std::string of =
+      target.implied ? "all" : target.name + (target.value.empty() ? "" : "-" + target.value);
   set_attr(level, "id", unused_id(as_id(fmt::format("fencing-{}-{}", of, index)), p.used));
 }
 
@@ -111,17 +113,27 @@ Result<void> parse_tag(Parsing& p) {
 }
 
 Result<void> parse_topology(Parsing& p) {
-  Target target;
+  Target target{"target-pattern", ".*", {}, true};  // Without a target, the levels are for all nodes.
   int index = 0;
   if (p.c.done()) return p.c.error("fencing resources are missing: [NODE:] DEVICE[,DEVICE] [DEVICE]...");
   while (!p.c.done()) {
-    if (ends_in_colon(p.c.peek())) {
-      target = parse_target(p.c.next());
+    const std::string word(p.c.peek());
+    if (ends_in_colon(word) || word.starts_with("pattern:") || word.starts_with("attr:")) {
+      if (target.implied && index > 0)
+        return p.c.error("levels for all nodes cannot be mixed with targets; use pattern:.* for them");
+      if (!target.implied && index == 0) break;
+      target = parse_target(word);
+      if (target.name.empty() || (word.starts_with("attr:") && target.value.empty()))
+        return p.c.error("expected NODE:, pattern:REGEX or attr:NAME=VALUE");
+      p.c.next();
       index = 0;
-      continue;
+    } else if (word.starts_with(',') || word.ends_with(',') || word.find(",,") != std::string::npos) {
+      return p.c.error("the devices of a level are joined by commas, without blanks");
+    } else {
+      add_level(p, target, ++index, p.c.next());
     }
-    add_level(p, target, ++index, p.c.next());
   }
+  if (index == 0) return p.c.error(fmt::format("the target {} has no fencing devices", target.name));
   return {};
 }
 
