@@ -6,8 +6,10 @@
 #include <set>
 
 #include "cli/cluster_view.h"
+#include "cli/fencing/events.h"
 #include "cli/findings/blocked_resources.h"
 #include "cli/findings/dropped_changes.h"
+#include "cli/findings/failed_resources.h"
 #include "cli/findings/options.h"
 #include "cli/findings/unfenceable_nodes.h"
 #include "cli/output.h"
@@ -418,22 +420,13 @@ void Checks::check_fencing() {
           "configure one: crm ra list stonith; crm configure primitive ... stonith:...");
   else
     for (const Finding& node : unfenceable_node_findings(*in_.document)) wrong(node.text, node.remedy);
-  std::map<std::string, const FenceEvent*> last;
-  for (const FenceEvent& event : in_.fencing) {
-    const auto found = last.find(event.target);
-    if (event.completed != 0 && (found == last.end() || found->second->completed <= event.completed))
-      last[event.target] = &event;
-  }
-  for (const auto& [target, event] : last) {
-    if (!event->succeeded)
-      wrong(fmt::format("{} could not be fenced ({}): {}", printable(target), printable(event->action),
-                        printable(event->reason)),
-            "make its device work, or, if it is certainly off: stonith_admin --confirm " + printable(target));
-  }
+  for (const Finding& event : history_findings(in_.fencing, info_))
+    add(event.grade, event.text, event.remedy);
   for (const Finding& blocked : blocked_resource_findings(*in_.document, in_.now))
     wrong(blocked.text, blocked.remedy);
   good(devices.empty() ? "by watchdog"
                        : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));
+  for (Finding& each : failed_resource_findings(view, info_)) findings_.push_back(std::move(each));
 }
 
 }  // namespace

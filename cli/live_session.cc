@@ -45,8 +45,8 @@ ipc::CibRequest::Kind wire_kind(cib::Op::Kind kind) {
   return ipc::CibRequest::QUERY;
 }
 
-// For a request that leaves its time to the cluster: it may wait for several devices in turn.
-constexpr Seconds kFencingMost{600};
+// The fencer's own deadline depends on levels, members and delays, and it always answers.
+constexpr std::chrono::hours kFencingMost{24};
 
 ClusterInfo::Link::Traffic plain(const ipc::Status::Traffic& t) { return {t.packets(), t.bytes()}; }
 
@@ -150,8 +150,17 @@ ClusterInfo plain(const ipc::Status& s) {
 std::vector<FenceEvent> plain_events(const Response& response) {
   std::vector<FenceEvent> events;
   for (const auto& f : response.fencing()) {
-    events.push_back({f.target(), f.action(), f.device(), f.executed_by(), f.origin(), f.reason(),
-                      f.succeeded(), f.completed()});
+    events.push_back({f.target(),
+                      f.action(),
+                      f.device(),
+                      f.executed_by(),
+                      f.origin(),
+                      f.reason(),
+                      f.succeeded(),
+                      f.completed(),
+                      {f.failed_attempts().begin(), f.failed_attempts().end()},
+                      f.called_off(),
+                      f.survived()});
   }
   return events;
 }
@@ -375,10 +384,13 @@ class LiveSession : public Session {
     body.set_target(target);
     body.set_action(action);
     body.set_timeout_ms(static_cast<std::uint32_t>(timeout.count()));
-    const auto response =
-        call(std::move(request), timeout > Milliseconds(0) ? Duration(timeout) * 2 : Duration(kFencingMost));
+    const auto response = call(std::move(request), kFencingMost);
     if (!response) return fail(response.error());
     return plain_events(*response);
+  }
+
+  Result<Response> ask_daemon(const Request& request, Duration timeout) override {
+    return call(request, timeout);
   }
 
   Result<void> confirm_off(const std::string& target) override {

@@ -76,7 +76,7 @@ Result<std::string> input_document(Context& context, const Parsed& parsed);
 std::string version_text();
 constexpr const char* kPacemakerVersion = "2.1.5";
 constexpr const char* kBuild = "systole0.1.0";
-constexpr const char* kFeatures = "agent-manpages corosync-ge-2 monotonic ncurses systemd";
+constexpr const char* kFeatures = "agent-manpages cibsecrets corosync-ge-2 monotonic ncurses systemd";
 
 // "10", "10s", "10000ms", "2min", "1h", "PT10S", "P1DT2H": milliseconds; a plain number counts `unit`.
 std::optional<Milliseconds> parse_interval(std::string_view text, Milliseconds unit = Milliseconds(1000));

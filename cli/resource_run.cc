@@ -1,9 +1,11 @@
 // The agent run by hand, on this node, outside the cluster.
 #include "cli/crm_resource.h"
+#include "cli/fencing/secret_files.h"
 #include "cli/host.h"
 #include "cli/local_agents.h"
 #include "cli/output.h"
 #include "lrmd/invocation.h"
+#include "lrmd/secrets/secret.h"
 #include "lrmd/systemd/unit_files.h"
 
 namespace systole::cli {
@@ -62,6 +64,13 @@ int force(const ResourceCall& call, const std::string& command, const cib::Docum
   Agent agent{agent_part(document, primitive, "class"), agent_part(document, primitive, "provider"),
               agent_part(document, primitive, "type"), primitive.attribute("id").value(),
               effective_pairs(document, primitive, "instance_attributes")};
+  for (Found& parameter : agent.parameters) {
+    if (parameter.value != lrmd::kSecretReference) continue;
+    const auto value =
+        SecretFiles(lrmd::secrets_directory(call.context.paths)).read({agent.instance, parameter.name});
+    if (!value) return report(call.context, value.error(), call.xml);
+    parameter.value = *value;
+  }
   const std::string word = command.substr(std::string_view("force-").size());
   const auto ran = run(call, agent, word == "check" ? "monitor" : word);
   if (!ran) return report(call.context, ran.error(), call.xml);

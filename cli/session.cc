@@ -5,6 +5,7 @@
 #include "cli/document_session.h"
 #include "cli/host.h"
 #include "cli/live_session.h"
+#include "ipc/systole.pb.h"
 
 namespace systole::cli {
 namespace {
@@ -41,6 +42,10 @@ Result<std::string> Session::history_difference(std::int64_t) {
 
 Result<std::vector<DroppedChange>> Session::dropped_changes(const std::vector<std::string>&) {
   return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
+}
+
+Result<ipc::Response> Session::ask_daemon(const ipc::Request&, Duration) {
+  return fail(Errc::kUnavailable, "{} is only a configuration: this command needs a running cluster", name());
 }
 
 SessionChoice choice_from_environment() {

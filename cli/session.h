@@ -19,6 +19,11 @@
 #include "cib/document.h"
 #include "cib/ops.h"
 
+namespace systole::ipc {
+class Request;  // ipc/systole.pb.h
+class Response;
+}  // namespace systole::ipc
+
 namespace systole::cli {
 
 // What the daemon says of itself and its ring.
@@ -125,7 +130,10 @@ struct AttributeValue {
 struct FenceEvent {
   std::string target, action, device, executed_by, origin, reason;
   bool succeeded = false;
-  std::int64_t completed = 0;  // Unix seconds; 0: still under way.
+  std::int64_t completed = 0;                     // Unix seconds; 0: still under way.
+  std::vector<std::string> failed_attempts = {};  // Also those before a success.
+  bool called_off = false;                        // The target rejoined.
+  bool survived = false;                          // The target was still running after this success.
 };
 
 struct JournalVersion {
@@ -204,6 +212,9 @@ class Session {
   virtual Result<std::vector<FenceEvent>> fence_history() = 0;
   // Of the cluster, or only those that can fence `target`.
   virtual Result<std::vector<std::string>> fence_devices(const std::string& target) = 0;
+
+  // For cli/fencing/: a request that only a running cluster answers.
+  virtual Result<ipc::Response> ask_daemon(const ipc::Request& request, Duration timeout);
 
   // -- Installed agents: asked of the daemon, or else looked up on this host. Sorted.
   virtual Result<std::vector<std::string>> agent_classes() = 0;  // "ocf", "lsb", "stonith"…

@@ -1,5 +1,6 @@
 #include "cli/status.h"
 
+#include "cli/fencing/events.h"
 #include "cli/status_words.h"
 
 namespace systole::cli {
@@ -22,7 +23,7 @@ StatusData gather(const StatusInput& input, const StatusOptions& options) {
     if (data.view.dc_version.empty()) data.view.dc_version = input.info->dc_version;
   }
   for (const FenceEvent& event : input.fencing) {
-    const bool always = !event.succeeded;
+    const bool always = needs_attention(event);
     if (options.fence_history >= 2 || (options.fence_history == 1 && always)) data.fencing.push_back(event);
   }
   return data;

@@ -1,4 +1,5 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
+#include "cli/fencing/events.h"
 #include "cli/output.h"
 #include "cli/status_words.h"
 #include "pengine/analysis/stop_failures.h"
@@ -328,7 +329,7 @@ class Text {
       return fmt::format("{} of {} pending: origin={}", action, printable(e.target), printable(e.origin));
     std::string text =
         fmt::format("{} of {} {}", action, printable(e.target), e.succeeded ? "successful" : "failed");
-    if (!e.reason.empty()) text += " (" + printable(e.reason) + ")";
+    if (const std::string remark = event_remark(e); !remark.empty()) text += " (" + printable(remark) + ")";
     text += fmt::format(": delegate={}, device={}, origin={}, {}='{}'", printable(e.executed_by),
                         printable(e.device), printable(e.origin), e.succeeded ? "completed" : "last-failed",
                         ctime_text(e.completed));

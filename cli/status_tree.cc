@@ -1,5 +1,6 @@
 // Status as a tree: the two XML forms of Pacemaker 2.1, and JSON with the same names.
 #include "cli/document_session.h"
+#include "cli/fencing/events.h"
 #include "cli/options.h"
 #include "cli/output.h"
 #include "cli/resource_tree.h"
@@ -299,7 +300,7 @@ class Tree {
       set(n, "status", e.completed == 0 ? "pending" : e.succeeded ? "success" : "failed");
       if (!e.executed_by.empty()) set(n, "delegate", e.executed_by);
       if (e.completed != 0) set(n, "completed", iso_text(e.completed));
-      if (!e.reason.empty()) set(n, "exit-reason", e.reason);
+      if (const std::string remark = event_remark(e); !remark.empty()) set(n, "exit-reason", remark);
     }
   }
 

@@ -6,6 +6,7 @@ namespace {
 constexpr ToolEntry kTools[] = {
     {"attrd_updater", run_attrd_updater, "transient node attributes"},
     {"cibadmin", run_cibadmin, "query and change the CIB"},
+    {"cibsecret", run_cibsecret, "keep sensitive parameters out of the CIB"},
     {"corosync-cfgtool", run_cfgtool, "the ring's links"},
     {"corosync-cmapctl", run_cmapctl, "the ring's settings and counters"},
     {"corosync-quorumtool", run_quorumtool, "quorum and votes"},

@@ -9,6 +9,7 @@
 namespace systole::cli {
 
 int run_attrd_updater(Context& context);
+int run_cibsecret(Context& context);
 int run_cibadmin(Context& context);
 int run_cfgtool(Context& context);
 int run_cmapctl(Context& context);

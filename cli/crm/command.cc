@@ -125,7 +125,7 @@ std::span<const Command> common_commands() { return kCommon; }
 std::span<const Level* const> levels() {
   static const Level* const kLevels[] = {&configure_level(), &resource_level(), &node_level(),
                                          &ra_level(),        &cib_level(),      &cluster_level(),
-                                         &options_level(),   &history_level()};
+                                         &options_level(),   &history_level(),  &fencing_level()};
   return kLevels;
 }
 

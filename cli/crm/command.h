@@ -69,6 +69,7 @@ const Level& cib_level();
 const Level& cluster_level();
 const Level& options_level();
 const Level& history_level();
+const Level& fencing_level();
 std::span<const Level* const> levels();      // All below the top.
 std::span<const Command> common_commands();  // help, up, quit… known everywhere.
 

@@ -11,6 +11,7 @@
 #include "cli/crm/simulate.h"
 #include "cli/crm/xml.h"
 #include "cli/document_session.h"
+#include "cli/fencing/secrets.h"
 #include "cli/status.h"
 
 namespace systole::crm {
@@ -241,6 +242,20 @@ bool run_failcount(Shell& shell, const Invocation& call) {
   return done ? shell.settle() : shell.error(done.error());
 }
 
+bool run_secret(Shell& shell, const Invocation& call) {
+  const Words& a = call.args;
+  if (a.size() != 3 && (a.size() != 4 || a[1] != "set")) return shell.usage(call);
+  const auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  cli::Secrets secrets(shell.context().paths, **session,
+                       [&shell](const std::string& text) { shell.warn(text); });
+  const auto text = secrets.run(*shell.context().console, a[1], {a[0], a[2]},
+                                a.size() == 4 ? std::optional(a[3]) : std::nullopt);
+  if (!text) return shell.error(text.error());
+  shell.out(*text);
+  return a[1] == "show" || a[1] == "check" || shell.settle();
+}
+
 constexpr Command kCommands[] = {
     {.name = "status",
      .usage = "[<rsc>...]",
@@ -348,6 +363,16 @@ constexpr Command kCommands[] = {
      .help = "  param WebIP set ip 192.0.2.11\n  param WebIP show ip",
      .run = run_param,
      .args = {Arg::kResource, Arg::kAction, Arg::kParameter, Arg::kNone}},
+    {.name = "secret",
+     .usage = "<rsc> {set <name> [<value>] | {stash|unstash|delete|show|check} <name>}",
+     .brief = "parameters that stay out of the CIB",
+     .help = "The value is kept in a file on every member, and the CIB has lrm:// instead. Without a value, "
+             "set reads\n"
+             "standard input. stash moves a value out of the CIB, unstash moves it back, check compares the "
+             "members' files.\n"
+             "  secret ipmi1 set password < file\n  secret ipmi1 check password",
+     .run = run_secret,
+     .args = {Arg::kPrimitive, Arg::kAction, Arg::kParameter, Arg::kNone}},
     {.name = "meta",
      .usage = "<rsc> {set <name> <value> | delete <name> | show <name>}",
      .brief = "meta attributes",

@@ -166,6 +166,10 @@ std::optional<std::string> read_line(Editing& editing, const std::string& prompt
 }
 
 void remember(Editing& editing, const std::string& line, const std::string& file) {
+  // `secret RSC set NAME VALUE`, also abbreviated.
+  if (const auto at = (" " + line).find(" sec");
+      at != std::string::npos && line.find(" set ", at) != std::string::npos)
+    return;
   HistEvent event;
   history(editing.history, &event, H_ENTER, line.c_str());
   if (file.empty()) return;

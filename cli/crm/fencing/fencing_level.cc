@@ -1,0 +1,135 @@
+// The fencing level: check, history and cleanup.
+#include <algorithm>
+
+#include "cli/crm/shell.h"
+#include "cli/fencing/check_report.h"
+#include "cli/fencing/events.h"
+#include "cli/fencing/fire.h"
+#include "cli/fencing/requests.h"
+#include "cli/options.h"
+#include "cli/output.h"
+
+namespace systole::crm {
+namespace {
+
+struct FencingArguments {
+  std::string node;  // Empty: all.
+  bool json = false, fire = false;
+  Milliseconds timeout{20000};
+};
+
+Result<FencingArguments> fencing_arguments(const Invocation& call,
+                                           const std::vector<std::string_view>& allowed) {
+  using Takes = cli::Option::Takes;
+  std::vector<cli::Option> options{{"output-as", 0, Takes::kValue}, {"timeout", 0, Takes::kValue}, {"fire"}};
+  std::erase_if(options,
+                [&](const cli::Option& option) { return std::ranges::count(allowed, option.key) == 0; });
+  const auto parsed = cli::parse_options({"", "", {{"", options}}, ""}, call.args);
+  const auto usage = fail(Errc::kInvalidArgument, "usage: {} {}", call.command.name, call.command.usage);
+  if (!parsed || parsed->operands.size() > 1) return usage;
+  const std::string format = parsed->value("output-as", "text");
+  const auto timeout = cli::parse_interval(parsed->value("timeout", "20"));
+  if ((format != "text" && format != "json") || !timeout || *timeout <= Milliseconds::zero()) return usage;
+  const std::string node = parsed->operands.empty() || parsed->operands[0] == "*" ? "" : parsed->operands[0];
+  if (parsed->has("fire") && node.empty()) return usage;
+  return FencingArguments{node, format == "json", parsed->has("fire"), *timeout};
+}
+
+Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& session,
+                                                    const ipc::FenceCheck& check) {
+  const std::string& node = check.targets(0).node();
+  if (!check.targets(0).member())
+    return fail(Errc::kUnavailable, "{} is not a member, so nobody would see whether it goes down", node);
+  if (session.local_node() == node)
+    return fail(Errc::kInvalidArgument, "This is {}: run the test on another node, which can watch it", node);
+  const std::string question = fmt::format(
+      "Really {} {}? Its resources will fail over, and with swapped outlets another node loses power, "
+      "possibly this one",
+      check.action() == "off" ? "switch off" : "reboot", node);
+  if (!shell.ask(question))
+    return fail(Errc::kDenied,
+                "{} was not fenced: this test really cuts its power. To consent, run `crm -F fencing check "
+                "--fire {}`",
+                node, node);
+  shell.context().console->err(fmt::format("Fencing {} and watching which nodes go down...\n", node));
+  return cli::fire(session, check);
+}
+
+bool run_fencing_check(Shell& shell, const Invocation& call) {
+  const auto arguments = fencing_arguments(call, {"output-as", "timeout", "fire"});
+  if (!arguments) return shell.error(arguments.error());
+  const auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  if (shell.context().console->terminal())
+    shell.context().console->err("Asking the devices from every member...\n");
+  const auto check = cli::check_fencing(**session, arguments->node, arguments->timeout);
+  if (!check) return shell.error(check.error());
+  std::vector<cli::Finding> findings = cli::check_findings(*check);
+  if (!arguments->json) shell.out(cli::check_text(*check, findings));
+  if (arguments->fire && !check->targets().empty()) {
+    shell.context().console->flush();
+    const auto fired = fire_with_consent(shell, **session, *check);
+    if (!fired) return shell.error(fired.error());
+    if (!arguments->json) shell.out(cli::health_text(*fired));
+    findings.insert(findings.end(), fired->begin(), fired->end());
+  }
+  if (arguments->json) shell.out(cli::check_json(*check, findings));
+  return !cli::any_wrong(findings);
+}
+
+bool run_fencing_history(Shell& shell, const Invocation& call) {
+  const auto arguments = fencing_arguments(call, {"output-as"});
+  if (!arguments) return shell.error(arguments.error());
+  const auto all = shell.session().and_then([](cli::Session* session) { return session->fence_history(); });
+  if (!all) return shell.error(all.error());
+  const std::vector<cli::FenceEvent> events = cli::events_of(*all, arguments->node);
+  std::string text = events.empty() ? "No fencing events.\n" : "";
+  for (const cli::FenceEvent& event : events) text += cli::history_line(event) + "\n";
+  shell.out(arguments->json ? cli::history_json(events) : text);
+  return true;
+}
+
+bool run_fencing_cleanup(Shell& shell, const Invocation& call) {
+  const auto arguments = fencing_arguments(call, {});
+  if (!arguments) return shell.error(arguments.error());
+  const auto cleaned = shell.session().and_then(
+      [&](cli::Session* session) { return cli::clean_fence_history(*session, arguments->node); });
+  return cleaned || shell.error(cleaned.error());
+}
+
+constexpr Command kFencingCommands[] = {
+    {.name = "check",
+     .usage = "[[--fire] <node>] [--timeout <seconds>] [--output-as=text|json]",
+     .brief = "which devices can fence each node, and from where",
+     .help = "Every member asks every device for the power state of its nodes, for at most 20 s each. "
+             "Nothing is\n"
+             "switched, unless --fire is given: then the node is really fenced, to see that it and no other "
+             "goes down.\n"
+             "  check\n  check --fire node2",
+     .run = run_fencing_check,
+     .args = {Arg::kNode}},
+    {.name = "history",
+     .usage = "[<node>] [--output-as=text|json]",
+     .brief = "what was fenced, when, and which devices failed",
+     .help = "The newest 500 events, newest first. They survive restarts.",
+     .run = run_fencing_history,
+     .args = {Arg::kNode}},
+    {.name = "cleanup",
+     .usage = "[<node>]",
+     .brief = "remove events from the history, on all nodes",
+     .help = "Removes the events of one node, or all. It does not mark a node as fenced.",
+     .run = run_fencing_cleanup,
+     .args = {Arg::kNode}},
+};
+
+constexpr Level kFencingLevel = {
+    .name = "fencing",
+    .brief = "check fencing devices, show and clean the history",
+    .help = "Devices are configured with `configure primitive` and `configure fencing_topology`.",
+    .commands = kFencingCommands};
+
+}  // namespace
+
+const Level& fencing_level() { return kFencingLevel; }
+
+}  // namespace systole::crm

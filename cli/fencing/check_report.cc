@@ -1,0 +1,236 @@
+#include "cli/fencing/check_report.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "cli/output.h"
+
+namespace systole::cli {
+namespace {
+
+using FenceCheck = ipc::FenceCheck;
+using Reading = FenceCheck::Reading;
+
+const char* reading_word(const Reading& reading) {
+  switch (reading.state()) {
+    case Reading::ON:
+      return "on";
+    case Reading::OFF:
+      return "off";
+    case Reading::REACHABLE:
+      return "reachable";
+    case Reading::UNTESTED:
+      return "untested";
+    default:
+      return "failed";
+  }
+}
+
+// A running node that reads as off is not on that outlet.
+bool reads_wrong(const FenceCheck::Target& target, const Reading& reading) {
+  return target.member() && reading.state() == Reading::OFF;
+}
+
+// The members that got a usable answer from every device of some level.
+std::set<std::string> able_members(const FenceCheck::Target& target) {
+  std::set<std::string> able;
+  for (const FenceCheck::Level& level : target.levels()) {
+    std::map<std::string, int> devices;
+    for (const FenceCheck::Device& device : level.devices()) {
+      for (const Reading& reading : device.readings()) {
+        if (reading.state() == Reading::FAILED || reads_wrong(target, reading)) continue;
+        if (++devices[reading.from()] == level.devices_size()) able.insert(reading.from());
+      }
+    }
+  }
+  return able;
+}
+
+std::string tenths(std::uint64_t ms) { return fmt::format("{:.1f} s", static_cast<double>(ms) / 1000); }
+
+class CheckJudge {
+ public:
+  explicit CheckJudge(const FenceCheck& check) : check_(check) {}
+
+  std::vector<Finding> run() {
+    area_ = "cluster";
+    if (!check_.enabled())
+      wrong("fencing is disabled: a lost node's resources may run twice",
+            "crm configure property stonith-enabled=true");
+    for (const ipc::NodeAnswer& member : check_.members()) {
+      if (member.state() == ipc::NodeAnswer::DONE) continue;
+      note(fmt::format("{} was not asked: {}", member.node(), member.message()));
+      not_asked_.insert(member.node());
+    }
+    for (const std::string& conflict : check_.conflicts()) wrong(conflict, "change one of these settings");
+    for (const FenceCheck::Target& target : check_.targets()) judge(target);
+    return std::move(findings_);
+  }
+
+ private:
+  void wrong(const std::string& text, const std::string& remedy) {
+    findings_.push_back({Finding::Grade::kWrong, printable(area_), printable(text), printable(remedy)});
+  }
+  void note(const std::string& text, const std::string& remedy = {}) {
+    findings_.push_back({Finding::Grade::kNote, printable(area_), printable(text), printable(remedy)});
+  }
+
+  void judge(const FenceCheck::Target& target) {
+    area_ = target.node();
+    judge_reach(target);
+    std::set<std::string> seen;
+    for (const FenceCheck::Level& level : target.levels()) {
+      for (const FenceCheck::Device& device : level.devices())
+        if (seen.insert(device.id()).second) judge_device(target, device);
+    }
+    for (const std::string& conflict : target.conflicts()) wrong(conflict, "change one of these settings");
+  }
+
+  void judge_reach(const FenceCheck::Target& target) {
+    std::set<std::string> able = able_members(target);
+    const bool itself = able.erase(target.node()) > 0;
+    if (!able.empty()) return;
+    if (target.watchdog_ms() > 0) {
+      if (!target.levels().empty()) note(fmt::format("only its watchdog can fence {}", target.node()));
+    } else if (target.levels().empty()) {
+      wrong(fmt::format("no device can fence {}", target.node()),
+            "configure one, or check pcmk_host_list, pcmk_host_map and the fencing topology");
+    } else {
+      const bool others_missing = not_asked_.size() > not_asked_.count(target.node());
+      wrong(itself ? fmt::format("only {0} itself reaches its devices, which is of no use when {0} fails",
+                                 target.node())
+                   : fmt::format("no member reaches a working device for {}", target.node()),
+            fmt::format("check the devices, the network to them and their location constraints{}",
+                        others_missing ? "; a node that was not asked may reach them" : ""));
+    }
+  }
+
+  void judge_device(const FenceCheck::Target& target, const FenceCheck::Device& device) {
+    std::map<std::string, std::vector<std::string>> failures;  // Members by message.
+    bool off = false, untested = false;
+    for (const Reading& reading : device.readings()) {
+      // Many BMCs cannot be reached from their own host, and need not be.
+      if (reading.state() == Reading::FAILED && reading.from() != target.node())
+        failures[reading.message()].push_back(reading.from());
+      off = off || reads_wrong(target, reading);
+      untested = untested || reading.state() == Reading::UNTESTED;
+    }
+    for (const auto& [message, members] : failures)
+      wrong(fmt::format("{} fails from {}: {}", device.id(), fmt::join(members, ", "), message),
+            "check its address, credentials and outlet");
+    if (off) {
+      wrong(fmt::format("{} reports outlet {} as off, but {} is running", device.id(), device.outlet(),
+                        target.node()),
+            device.fabric() ? "stonith_admin --unfence " + target.node()
+                            : "check the cables and pcmk_host_map");
+    }
+    if (untested)
+      note(fmt::format("{} has neither status nor monitor, so it was not tested", device.id()),
+           "crm fencing check --fire " + target.node());
+    const auto [first, added] = outlets_.try_emplace({device.id(), device.outlet()}, target.node());
+    if (!added)
+      wrong(fmt::format("{} uses outlet {} for both {} and {}", device.id(), device.outlet(), first->second,
+                        target.node()),
+            "check pcmk_host_map");
+  }
+
+  const FenceCheck& check_;
+  std::string area_;
+  std::set<std::string> not_asked_;
+  std::map<std::pair<std::string, std::string>, std::string> outlets_;  // Nodes by device and outlet.
+  std::vector<Finding> findings_;
+};
+
+bool has_a_way(const FenceCheck::Target& target) { return target.fencing_ms() > 0; }
+
+std::string target_text(const FenceCheck& check, const FenceCheck::Target& target) {
+  std::string text = fmt::format("{}{}\n", target.node(), target.member() ? "" : " (not a member)");
+  int number = 0;
+  for (const FenceCheck::Level& level : target.levels()) {
+    std::string label = fmt::format("level {}", ++number);
+    for (const FenceCheck::Device& device : level.devices()) {
+      std::vector<std::string> readings;
+      for (const Reading& reading : device.readings())
+        readings.push_back(fmt::format("{}: {}", reading.from(), reading_word(reading)));
+      text += fmt::format("  {:<10} {} ({}, outlet {})  from {}\n", std::exchange(label, "  and"),
+                          device.id(), device.agent(), device.outlet(),
+                          readings.empty() ? "no member" : fmt::format("{}", fmt::join(readings, ", ")));
+    }
+  }
+  if (target.watchdog_ms() > 0)
+    text += fmt::format("  watchdog   armed; counts after {}\n", tenths(target.watchdog_ms()));
+  if (!has_a_way(target))
+    return printable_lines(text + "  worst case no recovery without stonith_admin --confirm\n");
+  return printable_lines(text +
+                         fmt::format("  worst case {} until recovery starts: {} to notice, {} to fence\n",
+                                     tenths(check.detection_ms() + target.fencing_ms()),
+                                     tenths(check.detection_ms()), tenths(target.fencing_ms())));
+}
+
+template <typename Items, typename Format>
+std::string json_array(const Items& items, Format format) {
+  std::string text;
+  for (const auto& item : items) text += (text.empty() ? "" : ",") + format(item);
+  return "[" + text + "]";
+}
+
+std::string device_json(const FenceCheck::Device& device) {
+  return fmt::format(R"({{"id":{},"agent":{},"outlet":{},"readings":{}}})", json_string(device.id()),
+                     json_string(device.agent()), json_string(device.outlet()),
+                     json_array(device.readings(), [](const Reading& r) {
+                       return fmt::format(R"({{"from":{},"state":"{}","message":{},"took_ms":{}}})",
+                                          json_string(r.from()), reading_word(r), json_string(r.message()),
+                                          r.took_ms());
+                     }));
+}
+
+std::string target_json(const FenceCheck& check, const FenceCheck::Target& target) {
+  std::set<std::string> able = able_members(target);
+  able.erase(target.node());
+  return fmt::format(
+      R"({{"name":{},"member":{},"fenceable_from":{},"levels":{},"watchdog_ms":{},"worst_case_ms":{}}})",
+      json_string(target.node()), target.member(), json_array(able, json_string),
+      json_array(target.levels(),
+                 [](const FenceCheck::Level& level) { return json_array(level.devices(), device_json); }),
+      target.watchdog_ms() > 0 ? std::to_string(target.watchdog_ms()) : "null",
+      has_a_way(target) ? std::to_string(check.detection_ms() + target.fencing_ms()) : "null");
+}
+
+}  // namespace
+
+std::vector<Finding> check_findings(const ipc::FenceCheck& check) { return CheckJudge(check).run(); }
+
+bool any_wrong(const std::vector<Finding>& findings) {
+  return std::ranges::count(findings, Finding::Grade::kWrong, &Finding::grade) > 0;
+}
+
+std::string check_text(const ipc::FenceCheck& check, const std::vector<Finding>& findings) {
+  std::string text;
+  for (const FenceCheck::Target& target : check.targets()) text += target_text(check, target);
+  return text + "\n" + health_text(findings) + (any_wrong(findings) ? "" : "No problems found.\n");
+}
+
+std::string check_json(const ipc::FenceCheck& check, const std::vector<Finding>& findings) {
+  std::vector<std::string> not_asked;
+  for (const ipc::NodeAnswer& member : check.members())
+    if (member.state() != ipc::NodeAnswer::DONE) not_asked.push_back(member.node());
+  const auto finding_json = [](const Finding& f) {
+    const char* grade = f.grade == Finding::Grade::kWrong  ? "wrong"
+                        : f.grade == Finding::Grade::kNote ? "note"
+                                                           : "ok";
+    return fmt::format(R"({{"grade":"{}","subject":{},"text":{},"remedy":{}}})", grade, json_string(f.area),
+                       json_string(f.text), json_string(f.remedy));
+  };
+  return fmt::format(
+      R"({{"ok":{},"enabled":{},"action":{},"detection_ms":{},"not_asked":{},"nodes":{},"findings":{}}})"
+      "\n",
+      !any_wrong(findings), check.enabled(), json_string(check.action()), check.detection_ms(),
+      json_array(not_asked, json_string),
+      json_array(check.targets(),
+                 [&check](const FenceCheck::Target& target) { return target_json(check, target); }),
+      json_array(findings, finding_json));
+}
+
+}  // namespace systole::cli

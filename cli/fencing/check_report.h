@@ -1,0 +1,15 @@
+// What `crm fencing check` makes of the devices' answers. Pure.
+#pragma once
+
+#include "cli/health.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::cli {
+
+// A finding's area is the node that it is about, or "cluster".
+std::vector<Finding> check_findings(const ipc::FenceCheck& check);
+std::string check_text(const ipc::FenceCheck& check, const std::vector<Finding>& findings);
+std::string check_json(const ipc::FenceCheck& check, const std::vector<Finding>& findings);
+bool any_wrong(const std::vector<Finding>& findings);
+
+}  // namespace systole::cli

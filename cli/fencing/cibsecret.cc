@@ -1,0 +1,86 @@
+// cibsecret: keeps sensitive resource parameters out of the CIB.
+#include "cli/fencing/secrets.h"
+#include "cli/options.h"
+#include "cli/output.h"
+#include "cli/tools.h"
+
+namespace systole::cli {
+namespace {
+
+Manual cibsecret_manual() {
+  return {"keep sensitive resource parameters out of the CIB",
+          "[-C] set RESOURCE PARAMETER [VALUE] | {get|check|stash|unstash|delete} RESOURCE PARAMETER | sync",
+          {{"Options",
+            {{"no-cib", 'C', Option::Takes::kNothing, "",
+              "Do not read or change the CIB (not with stash or unstash)"},
+             {"local", 0, Option::Takes::kValue, "DIRECTORY", nullptr}}}},
+          "  cibsecret set ipmi1 password < file    the value is in no process list\n"
+          "  cibsecret stash ipmi2 password         move a value from the CIB to the files\n"
+          "  cibsecret check ipmi1 password         all members have the same value\n"
+          "  cibsecret sync                         copy this node's secrets to all members\n"};
+}
+
+// For systoled: see lrmd::secret_tool().
+Result<std::string> serve_daemon(Console& console, const SecretFiles& files,
+                                 const std::vector<std::string>& words) {
+  if (words.size() < 3)
+    return fail(Errc::kInvalidArgument, "--local needs an action, a resource and a parameter");
+  const SecretName name{words[1], words[2]};
+  const auto nothing = [] { return std::string(); };
+  if (words[0] == "digest") return files.read(name).map(secret_digest);
+  if (words[0] == "remove") return files.remove(name).map(nothing);
+  if (words[0] == "write")
+    return console.input()
+        .and_then([&](const std::string& value) { return files.write(name, value); })
+        .map(nothing);
+  if (words[0] != "read")
+    return fail(Errc::kInvalidArgument, "--local has no action {}", printable(words[0]));
+  std::string values;
+  for (std::size_t i = 2; i < words.size(); ++i) {
+    auto value = files.read({words[1], words[i]});
+    if (!value) return value;
+    values += *value + '\0';
+  }
+  return values;
+}
+
+Result<std::string> serve_user(Context& context, const std::vector<std::string>& words, bool use_cib) {
+  const std::string action = words.empty() ? "" : words[0];
+  if (action == "sync" ? words.size() != 1 : words.size() != 3 && (action != "set" || words.size() != 4))
+    return fail(Errc::kInvalidArgument, "Usage: cibsecret {}", cibsecret_manual().usage);
+  if (!use_cib && (action == "stash" || action == "unstash"))
+    return fail(Errc::kInvalidArgument, "{} needs the CIB: leave out -C", action);
+  const auto session = context.session();
+  if (!session) return fail(session.error());
+  Secrets secrets(
+      context.paths, **session,
+      [&context](const std::string& text) { context.console->err("cibsecret: warning: " + text + "\n"); },
+      use_cib);
+  if (action == "sync") return secrets.sync().map([] { return std::string(); });
+  return secrets.run(*context.console, action, {words[1], words[2]},
+                     words.size() == 4 ? std::optional(words[3]) : std::nullopt);
+}
+
+}  // namespace
+
+int run_cibsecret(Context& context) {
+  // A value may begin with a dash, and must not be echoed as an unknown option.
+  if (const auto set = std::ranges::find(context.args, "set");
+      context.args.end() - set == 4 && std::ranges::count(context.args, "--") == 0)
+    context.args.insert(set, "--");
+  Parsed parsed;
+  if (const auto done = begin(context, cibsecret_manual(), parsed)) return *done;
+  const bool local = parsed.has("local");
+  const auto text = local
+                        ? serve_daemon(*context.console, SecretFiles(parsed.value("local")), parsed.operands)
+                        : serve_user(context, parsed.operands, !parsed.has("no-cib"));
+  if (text) {
+    context.console->out(*text);
+    return 0;
+  }
+  if (!local) return report(context, text.error());
+  context.console->err(text.error().message + "\n");
+  return exit_code(text.error().code);
+}
+
+}  // namespace systole::cli

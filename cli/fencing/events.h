@@ -1,0 +1,25 @@
+// Fencing events as the tools show them. Pure.
+#pragma once
+
+#include <pugixml.hpp>
+
+#include "cli/health.h"
+
+namespace systole::cli {
+
+// Whether status shows the event unasked: it failed, a level of it failed, or its target survived.
+bool needs_attention(const FenceEvent& event);
+// Its reason, and what went wrong on the way to a success; empty if there is nothing to say.
+std::string event_remark(const FenceEvent& event);
+// As stonith_admin --history prints it.
+std::string history_line(const FenceEvent& event);
+// Appends Pacemaker's <fence_event>.
+void add_event_xml(pugi::xml_node parent, const FenceEvent& event);
+std::string history_json(const std::vector<FenceEvent>& events);
+// Those of one node; "*" or an empty name: all.
+std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::string& node);
+
+// For `crm cluster health`: what the last fencing of each node says about its devices.
+std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info);
+
+}  // namespace systole::cli

@@ -1,0 +1,104 @@
+#include "cli/fencing/fire.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "cli/fencing/events.h"
+#include "cli/fencing/requests.h"
+#include "cli/host.h"
+#include "cli/output.h"
+
+namespace systole::cli {
+namespace {
+
+std::vector<std::string> lost_members(const ClusterInfo& before, const ClusterInfo& after) {
+  std::vector<std::string> lost;
+  for (const ClusterInfo::Node& node : before.nodes) {
+    const ClusterInfo::Node* now = after.find(node.id);
+    if (node.member && (now == nullptr || !now->member || now->incarnation != node.incarnation))
+      lost.push_back(node.name);
+  }
+  return lost;
+}
+
+// Until a member is lost, or the ring would have noticed it.
+Result<std::vector<std::string>> await_loss(Session& session, const ClusterInfo& before, Duration most) {
+  constexpr Milliseconds kStep{200};
+  for (Duration waited{};; waited += kStep) {
+    const auto now = session.info();
+    if (!now) return fail(now.error());
+    std::vector<std::string> lost = lost_members(before, *now);
+    if (!lost.empty() || waited >= most) return lost;
+    sleep_for(kStep);
+  }
+}
+
+bool only_fabric(const ipc::FenceCheck::Target& target, const std::string& used) {
+  for (const ipc::FenceCheck::Level& level : target.levels()) {
+    const auto& devices = level.devices();
+    if (std::ranges::all_of(devices, [&](const auto& device) {
+          return device.fabric() && used.find(device.id()) != std::string::npos;
+        }))
+      return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+std::vector<Finding> judge_fire(const FireObservation& seen) {
+  std::vector<Finding> findings;
+  const auto found = [&](Finding::Grade grade, const std::string& text, const std::string& remedy) {
+    findings.push_back({grade, printable(seen.target), printable(text), printable(remedy)});
+  };
+  std::vector<std::string> others = seen.lost;
+  const bool target_lost = std::erase(others, seen.target) > 0;
+  const std::string& device = seen.event.device;
+  if (!others.empty()) {
+    found(Finding::Grade::kWrong,
+          fmt::format("fencing {} took down {}: the outlets are probably swapped", seen.target,
+                      fmt::join(others, ", ")),
+          "check the cables, the devices' addresses and pcmk_host_map");
+  }
+  if (!seen.failure.empty()) {
+    found(Finding::Grade::kWrong, seen.failure, "crm fencing history " + seen.target);
+    return findings;
+  }
+  if (!seen.fabric && (seen.event.survived || !target_lost)) {
+    found(Finding::Grade::kWrong,
+          fmt::format("{} reported success, but {} was still running", device, seen.target),
+          "the device controls another outlet or machine: check the cables, its address and pcmk_host_map");
+  }
+  for (const std::string& attempt : seen.event.failed_attempts)
+    found(Finding::Grade::kWrong, attempt, "check this device; a later one succeeded");
+  if (findings.empty())
+    found(Finding::Grade::kGood,
+          fmt::format("{} fenced {} from {}, and no other node went down", device, seen.target,
+                      seen.event.executed_by),
+          "");
+  return findings;
+}
+
+Result<std::vector<Finding>> fire(Session& session, const ipc::FenceCheck& check) {
+  const auto before = session.info();
+  if (!before) return fail(before.error());
+  FireObservation seen;
+  seen.target = check.targets(0).node();
+  const auto fenced = fence_node(session, seen.target, check.action(), {}, {});
+  if (!fenced) seen.failure = fenced.error().message;
+  auto lost = await_loss(session, *before, Milliseconds(check.detection_ms()) + Seconds(2));
+  if (!lost) return fail(lost.error());
+  seen.lost = std::move(*lost);
+  // A target that survived says so before it leaves.
+  const auto history = session.fence_history();
+  if (!history) return fail(history.error());
+  const std::vector<FenceEvent> events = events_of(*history, seen.target);
+  const auto ours = std::ranges::find_if(
+      events, [](const FenceEvent& event) { return event.succeeded && event.action != "on"; });
+  if (fenced && ours != events.end()) seen.event = *ours;
+  seen.fabric = only_fabric(check.targets(0), seen.event.device);
+  return judge_fire(seen);
+}
+
+}  // namespace systole::cli

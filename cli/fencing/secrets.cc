@@ -1,0 +1,183 @@
+#include "cli/fencing/secrets.h"
+
+#include "cli/document_session.h"
+#include "cli/fencing/requests.h"
+#include "cli/nvpairs.h"
+#include "cli/output.h"
+#include "cli/resource_tree.h"
+#include "lrmd/secrets/secret.h"
+
+namespace systole::cli {
+namespace {
+
+PairPlace parameters_of_primitive(const std::string& id) {
+  return {"resources",
+          fmt::format("/cib/configuration/resources//primitive[@id={}]", xpath_literal(id)),
+          "primitive",
+          id,
+          "instance_attributes",
+          id + "-instance_attributes"};
+}
+
+}  // namespace
+
+Secrets::Secrets(const Paths& paths, Session& session, Warn warn, bool use_cib)
+    : files_(lrmd::secrets_directory(paths)), session_(session), warn_(std::move(warn)), use_cib_(use_cib) {}
+
+// The parameter's value in the CIB.
+Result<std::optional<std::string>> Secrets::configured(const SecretName& name) {
+  if (auto named = check_secret_name(name); !named) return fail(named.error());
+  if (!use_cib_) return std::nullopt;
+  const auto document = session_.document();
+  if (!document) return fail(document.error());
+  const pugi::xml_node resource = find_resource(*document, name.resource);
+  if (std::string_view(resource.name()) != "primitive" || resource.attribute("id").value() != name.resource)
+    return fail(Errc::kNotFound, "There is no primitive {}", name.resource);
+  const auto pairs = find_pairs(*document, parameters_of_primitive(name.resource), name.parameter);
+  if (pairs.size() > 1) {
+    return fail(Errc::kInvalidArgument, "Parameter {} of {} is set {} times, but a secret has only one value",
+                name.parameter, name.resource, pairs.size());
+  }
+  if (pairs.empty()) return std::nullopt;
+  return pairs.front().value;
+}
+
+Result<void> Secrets::require_secret(const SecretName& name) {
+  const auto value = configured(name);
+  if (!value) return fail(value.error());
+  if (!use_cib_ || *value == lrmd::kSecretReference) return {};
+  return fail(Errc::kNotFound, "Parameter {} of {} is not a secret", name.parameter, name.resource);
+}
+
+// Without a value the parameter is deleted.
+Result<void> Secrets::configure(const SecretName& name, const std::optional<std::string>& value) {
+  if (!use_cib_) return {};
+  const auto document = session_.document();
+  if (!document) return fail(document.error());
+  const PairPlace place = parameters_of_primitive(name.resource);
+  if (value) return set_pair(session_, *document, place, name.parameter, *value).map([](const Pair&) {});
+  for (const Pair& pair : find_pairs(*document, place, name.parameter))
+    if (auto deleted = delete_pair(session_, pair); !deleted) return deleted;
+  return {};
+}
+
+// Systole's own ring is always encrypted.
+Result<void> Secrets::check_transport() {
+  const auto info = session_.info(true);
+  if (!info) return fail(info.error());
+  if (!info->engine) return {};
+  const auto cipher = info->engine->settings.find("totem.crypto_cipher");
+  if (cipher != info->engine->settings.end() && cipher->second.value != "none") return {};
+  return fail(Errc::kDenied,
+              "Corosync would send the secret unencrypted: set totem.crypto_cipher in corosync.conf");
+}
+
+Result<void> Secrets::on_members(Action action, const SecretName& name, const std::string& value) {
+  ipc::Request request;
+  ipc::SecretRequest& body = *request.mutable_secret();
+  body.set_kind(action == Action::kSet      ? ipc::SecretRequest::SET
+                : action == Action::kDelete ? ipc::SecretRequest::DELETE
+                                            : ipc::SecretRequest::CHECK);
+  body.set_resource(name.resource);
+  body.set_parameter(name.parameter);
+  body.set_value(value);
+  const auto response = session_.ask_daemon(request, Seconds(60));
+  if (!response) return fail(response.error());
+  for (const ipc::NodeAnswer& answer : response->answers()) {
+    if (answer.state() != ipc::NodeAnswer::ABSENT) continue;
+    const char* consequence = action == Action::kSet
+                                  ? "did not get the secret; run `cibsecret sync` here when it is back"
+                              : action == Action::kDelete ? "keeps its copy of the secret"
+                                                          : "was not checked";
+    warn_(fmt::format("Node {} is not a member and {}", printable(answer.node()), consequence));
+  }
+  return all_members_did(*response, fmt::format("{} secret {} of {}",
+                                                action == Action::kSet      ? "Storing"
+                                                : action == Action::kDelete ? "Deleting"
+                                                                            : "Checking",
+                                                name.parameter, name.resource));
+}
+
+Result<void> Secrets::set(const SecretName& name, const std::string& value) {
+  if (value.empty() || value == lrmd::kSecretReference)
+    return fail(Errc::kInvalidArgument, "A secret cannot be empty or \"{}\"", lrmd::kSecretReference);
+  const auto before = configured(name);
+  if (!before) return fail(before.error());
+  if (auto safe = check_transport(); !safe) return safe;
+  // The files come first: agents run as soon as the CIB changes.
+  if (auto stored = on_members(Action::kSet, name, value); !stored) return stored;
+  if (*before == lrmd::kSecretReference) return {};
+  if (auto changed = configure(name, std::string(lrmd::kSecretReference)); !changed) return changed;
+  if (*before)
+    warn_(fmt::format(
+        "Earlier versions of the CIB, in every node's journal and in backups, still have the old value of {}",
+        name.parameter));
+  return {};
+}
+
+Result<std::string> Secrets::get(const SecretName& name) {
+  return require_secret(name).and_then([&] { return files_.read(name); });
+}
+
+Result<void> Secrets::check(const SecretName& name) {
+  return require_secret(name).and_then([&] { return on_members(Action::kCheck, name); });
+}
+
+Result<void> Secrets::stash(const SecretName& name) {
+  const auto value = configured(name);
+  if (!value) return fail(value.error());
+  if (!*value) return fail(Errc::kNotFound, "Parameter {} of {} is not set", name.parameter, name.resource);
+  if (*value == lrmd::kSecretReference)
+    return fail(Errc::kInvalidArgument, "Parameter {} of {} is already a secret", name.parameter,
+                name.resource);
+  return set(name, **value);
+}
+
+Result<void> Secrets::unstash(const SecretName& name) {
+  const auto value = get(name);
+  if (!value) return fail(value.error());
+  return configure(name, *value).and_then([&] { return on_members(Action::kDelete, name); });
+}
+
+Result<void> Secrets::remove(const SecretName& name) {
+  if (session_.place() != Session::Place::kLive)
+    return fail(Errc::kUnavailable, "Secrets are not part of {}: this command needs a running cluster",
+                session_.name());
+  if (auto known = require_secret(name); !known) return known;
+  return configure(name, std::nullopt).and_then([&] { return on_members(Action::kDelete, name); });
+}
+
+Result<void> Secrets::sync() {
+  const auto names = files_.list();
+  if (!names) return fail(names.error());
+  if (auto safe = check_transport(); !safe) return safe;
+  std::string failures;
+  for (const SecretName& name : *names) {
+    const auto copied = files_.read(name).and_then(
+        [&](const std::string& value) { return on_members(Action::kSet, name, value); });
+    if (!copied) failures += (failures.empty() ? "" : ". ") + copied.error().message;
+  }
+  if (!failures.empty()) return fail(Errc::kIo, "{}", failures);
+  return {};
+}
+
+Result<std::string> Secrets::run(Console& console, const std::string& action, const SecretName& name,
+                                 const std::optional<std::string>& value) {
+  const auto quietly = [](const Result<void>& done) { return done.map([] { return std::string(); }); };
+  if (action == "get" || action == "show")
+    return get(name).map([](const std::string& text) { return text + "\n"; });
+  if (action == "check") return quietly(check(name));
+  if (action == "stash") return quietly(stash(name));
+  if (action == "unstash") return quietly(unstash(name));
+  if (action == "delete") return quietly(remove(name));
+  if (action != "set")
+    return fail(Errc::kInvalidArgument, "\"{}\" is not an action on a secret", printable(action));
+  if (value) return quietly(set(name, *value));
+  if (console.terminal()) console.err("Type the value, then Enter and Ctrl-D: ");
+  auto typed = console.input();
+  if (!typed) return typed;
+  if (typed->ends_with('\n')) typed->pop_back();
+  return quietly(set(name, *typed));
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,11 @@
+// For `crm cluster health`: resources that should run, have failed, and run nowhere.
+#pragma once
+
+#include "cli/cluster_view.h"
+#include "cli/health.h"
+
+namespace systole::cli {
+
+std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info);
+
+}  // namespace systole::cli
