@@ -41,7 +41,7 @@ if(inside)
   add_test(NAME tools_load_the_c_library_alone
            COMMAND sh -c "! ldd '$<TARGET_FILE:systole>' | grep -vE 'linux-vdso|libc\\.so|ld-linux'")
 endif()
-set(names attrd_updater cibadmin corosync-cfgtool corosync-cmapctl corosync-quorumtool crm crm_attribute crm_diff
+set(names attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-quorumtool crm crm_attribute crm_diff
     crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_shadow crm_simulate crm_standby crm_ticket crm_verify
     crmadmin iso8601 pacemakerd stonith_admin systole-ring)
 foreach(name ${names})

@@ -1,5 +1,6 @@
 #include "stonith/device_runner.h"
 
+#include <cerrno>
 #include <csignal>
 #include <cstring>
 
@@ -19,6 +20,7 @@ std::string words_of(const ProcessResult& result) {
     case ProcessResult::End::kExited:
       return fmt::format("ended with {}{}{}", result.code, said.empty() ? "" : ": ", said);
     case ProcessResult::End::kFailedToStart:
+      if (result.code == ENOKEY) return "was not run: " + said;
       return fmt::format("cannot be executed: {}", std::strerror(result.code));
     case ProcessResult::End::kSignalled:
       return fmt::format("died of signal {}", result.code);
@@ -31,13 +33,17 @@ std::string words_of(const ProcessResult& result) {
 }  // namespace
 
 DeviceRunner::DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name)
-    : ports_(ports), log_(std::move(log)), paths_(std::move(paths)), node_name_(std::move(node_name)) {}
+    : ports_(ports),
+      log_(std::move(log)),
+      paths_(std::move(paths)),
+      node_name_(std::move(node_name)),
+      agents_(ports, log_, paths_) {}
 
 DeviceRunner::~DeviceRunner() {
   *alive_ = false;
   for (auto& [id, job] : jobs_) ports_.timers->cancel(job->timer);
   for (auto& [device, lane] : lanes_) {
-    for (auto& job : lane.running) ports_.processes->kill(job->process, SIGKILL);
+    for (auto& job : lane.running) agents_.kill(job->process, SIGKILL);
   }
 }
 
@@ -88,7 +94,7 @@ void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
   job->timer = ports_.timers->after(time, [this, job, time] {
     job->timer = 0;
     const bool runs = job->process != 0;
-    if (runs) ports_.processes->kill(job->process, SIGKILL);
+    if (runs) agents_.kill(job->process, SIGKILL);
     answer(job, {Answer::Kind::kTimedOut, 0, "",
                  runs ? fmt::format("did not answer within {} ms", time.count())
                       : fmt::format("was not run within {} ms: the device was busy", time.count())});
@@ -100,7 +106,7 @@ void DeviceRunner::cancel(Id id) {
   if (found == jobs_.end()) return;
   const JobPtr job = found->second;
   job->done = nullptr;
-  if (job->process != 0) ports_.processes->kill(job->process, SIGKILL);
+  if (job->process != 0) agents_.kill(job->process, SIGKILL);
   answer(job, {});
 }
 
@@ -133,7 +139,7 @@ bool DeviceRunner::make_room(Lane& lane, const Job& job) {
     running->set_aside = true;
     if (running->rank == Rank::kCheck && jobs_.count(running->id) != 0)
       give_time(running, running->timeout + kTurnMost);
-    ports_.processes->kill(running->process, SIGKILL);
+    agents_.kill(running->process, SIGKILL);
     break;
   }
   return false;  // Its end will call next().
@@ -151,10 +157,10 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
     give_time(job, job->timeout);  // That it had to wait is not the device's fault.
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
-  job->process =
-      ports_.processes->start(std::move(*spec), [this, alive = alive_, job](const ProcessResult& result) {
-        if (*alive) ended(job, result);
-      });
+  job->process = agents_.start_device(job->device.id, std::move(*spec),
+                                      [this, alive = alive_, job](const ProcessResult& result) {
+                                        if (*alive) ended(job, result);
+                                      });
 }
 
 void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {

@@ -13,6 +13,7 @@
 #include "base/paths.h"
 #include "base/ports.h"
 #include "lrmd/metadata.h"
+#include "lrmd/secrets/secret_processes.h"
 #include "stonith/agent.h"
 
 namespace systole::stonith {
@@ -81,6 +82,7 @@ class DeviceRunner {
   Logger log_;
   Paths paths_;
   std::string node_name_;
+  lrmd::SecretProcesses agents_;
   // By AgentProgram::plugin: a cache holds one answer for each program, and the adapter has many.
   std::map<std::string, lrmd::MetadataCache> metadata_;
   std::map<std::string, AgentFacts> facts_;  // By type.

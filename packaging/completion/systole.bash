@@ -66,7 +66,7 @@ _systole() {
 complete -F _systole systole systoled systole-keygen systole-mkqdisk systole-qnetd systole-qnetd-tool systole-ring
 # Beside Pacemaker and crmsh these names are theirs, and so is their completion.
 if [ "$(type -P crm)" -ef "$(type -P systole)" ]; then
-  complete -F _systole attrd_updater cibadmin corosync-cfgtool corosync-cmapctl corosync-keygen corosync-quorumtool crm \
+  complete -F _systole attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-keygen corosync-quorumtool crm \
     crm_attribute crm_diff crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_shadow crm_simulate \
     crm_standby crm_ticket crm_verify crmadmin iso8601 mkqdisk pacemakerd stonith_admin
 fi
