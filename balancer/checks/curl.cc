@@ -91,7 +91,7 @@ void CurlProbe::start() {
   option(CURLOPT_ERRORBUFFER, error_.data());
   option(CURLOPT_PROXY, "");  // None from the environment.
   option(CURLOPT_NOPROXY, "");
-  option(CURLOPT_PROTOCOLS_STR, "http,https,ftp,ldap,ldaps");
+  option(CURLOPT_PROTOCOLS_STR, "http,https,ftp");
   option(CURLOPT_NOSIGNAL, 1L);
   option(CURLOPT_QUICK_EXIT, 1L);  // Do not wait for a name lookup that hangs.
   option(CURLOPT_FRESH_CONNECT, 1L);

@@ -106,7 +106,11 @@ int Search::match(std::uint32_t options, std::size_t& start) {
 void Search::advance() {
   unsearched_ = 0;
   std::size_t start = text_.size();
-  const int result = match(PCRE2_PARTIAL_HARD, start);
+  int result = match(PCRE2_PARTIAL_HARD, start);
+  // "OK.*" on a long line could always match more, but what it has matched is enough.
+  if (result == PCRE2_ERROR_PARTIAL && text_.size() - start >= kMaxKeptText / 2 &&
+      match(PCRE2_NOTEOL, start) >= 0)
+    result = 0;
   next_ = std::max(next_, dropped_ + start);
   std::uint32_t lookbehind = 0;
   pcre2_pattern_info(pattern_.get(), PCRE2_INFO_MAXLOOKBEHIND, &lookbehind);

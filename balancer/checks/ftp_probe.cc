@@ -1,4 +1,4 @@
-// FTP and LDAP, through libcurl (which uses OpenLDAP).
+// FTP, through libcurl: log in, and retrieve a file if one is named.
 #include "balancer/checks/curl.h"
 #include "balancer/checks/socket.h"
 
@@ -91,40 +91,10 @@ class FtpProbe final : private FtpSockets, public CurlProbe {
   int reply_lines_ = 0;
 };
 
-// Reads the entry named by `request`. `receive` is searched in its text: "DN: ..." and one attribute a line.
-class LdapProbe final : public CurlProbe {
- public:
-  using CurlProbe::CurlProbe;
-
- private:
-  void configure() override {
-    option(CURLOPT_URL, fmt::format("{}://{}:{}/{}??base", check_.tls ? "ldaps" : "ldap",
-                                    bracketed(check_.address), check_.port, url_escaped(check_.request))
-                            .c_str());
-    if (check_.login.empty() || check_.password.empty()) return;
-    option(CURLOPT_USERNAME, check_.login.c_str());
-    option(CURLOPT_PASSWORD, check_.password.c_str());
-  }
-  void on_body(std::string_view bytes) override {
-    // Without the label, "^" anchors at the entry's name.
-    if (!std::exchange(entry_, true) && bytes.starts_with("DN: ")) bytes.remove_prefix(4);
-    search_.feed(bytes);
-  }
-  Outcome on_complete() override {
-    return entry_ ? judge_search(search_, check_.receive, "Entry found") : failed("No such entry");
-  }
-
-  Search search_{context_.pattern(check_.receive, {"multiline"})};
-  bool entry_ = false;
-};
-
 }  // namespace
 
 ProbePtr ftp_probe(Context& context, const Check& check) {
   return std::make_unique<FtpProbe>(context, check);
-}
-ProbePtr ldap_probe(Context& context, const Check& check) {
-  return std::make_unique<LdapProbe>(context, check);
 }
 
 }  // namespace systole::balancer::checks

@@ -1,0 +1,109 @@
+// LDAP (RFC 4511): a simple bind, then a read of the entry named by `request`. OpenLDAP's liblber encodes and
+// decodes the messages; its client library is not used because it blocks in the TLS handshake.
+#include <lber.h>
+#include <ldap.h>
+
+#include "balancer/checks/socket.h"
+
+namespace systole::balancer::checks {
+namespace {
+
+struct FreeBer {
+  void operator()(BerElement* element) const { ber_free(element, 1); }
+};
+using Ber = std::unique_ptr<BerElement, FreeBer>;
+
+std::string_view ber_text(const berval& value) { return {value.bv_val, value.bv_len}; }
+
+// The size of the message that `bytes` begins with; 0 until its header is there.
+std::size_t ldap_message_size(std::string_view bytes) {
+  if (bytes.size() < 2) return 0;
+  const std::size_t first = static_cast<unsigned char>(bytes[1]);
+  if (first < 0x80) return 2 + first;
+  const std::size_t digits = first - 0x80;
+  if (digits > 4) return SIZE_MAX;
+  if (bytes.size() < 2 + digits) return 0;
+  std::size_t size = 0;
+  for (const char digit : bytes.substr(2, digits)) size = size << 8 | static_cast<unsigned char>(digit);
+  return 2 + digits + size;
+}
+
+class LdapProbe final : public StreamProbe {
+ public:
+  LdapProbe(Context& context, const Check& check) : StreamProbe(context, check, check.tls) {}
+
+ private:
+  static constexpr std::size_t kMaxMessage = 1 << 20;
+
+  template <typename... Fields>
+  void send_message(const char* format, Fields... fields) {
+    const Ber message(ber_alloc_t(LBER_USE_DER));
+    berval bytes{};
+    if (!message || ber_printf(message.get(), format, ++last_id_, fields...) < 0 ||
+        ber_flatten2(message.get(), &bytes, 0) != 0)
+      return finish(system_failure(ENOMEM));
+    send(ber_text(bytes));
+  }
+
+  void on_connected() override {
+    send_message("{it{ists}}", LDAP_REQ_BIND, LDAP_VERSION3,
+                 check_.password.empty() ? "" : check_.login.c_str(), LDAP_AUTH_SIMPLE,
+                 check_.login.empty() ? "" : check_.password.c_str());
+  }
+
+  void on_data(std::string_view bytes) override {
+    input_ += bytes;
+    while (!finished()) {
+      const std::size_t size = ldap_message_size(input_);
+      if (size > kMaxMessage || input_.front() != '\x30')
+        return finish(failed("The reply is not LDAP, or is longer than 1 MiB"));
+      if (size == 0 || size > input_.size()) return;
+      berval whole{size, input_.data()};
+      const Ber message(ber_init(&whole));
+      if (!message || !on_message(message.get())) return finish(failed("The reply is not valid LDAP"));
+      if (input_.erase(0, size).empty()) return;
+    }
+  }
+
+  bool on_message(BerElement* message) {
+    ber_int_t id = 0, code = 0;
+    ber_tag_t type = 0;
+    if (ber_scanf(message, "{it", &id, &type) == LBER_ERROR) return false;
+    if (type == LDAP_RES_SEARCH_ENTRY) return on_entry(message);
+    if (type == LDAP_RES_SEARCH_REFERENCE) return true;
+    if (ber_scanf(message, "{e", &code) == LBER_ERROR) return false;
+    if (code != LDAP_SUCCESS) {
+      finish(failed(
+          fmt::format("{} failed: {}", type == LDAP_RES_BIND ? "Bind" : "Search", ldap_err2string(code))));
+    } else if (type == LDAP_RES_BIND) {
+      if (last_id_ != 1) return false;
+      send_message("{it{seeiibts{}}}", LDAP_REQ_SEARCH, check_.request.c_str(), LDAP_SCOPE_BASE,
+                   LDAP_DEREF_FINDING, 0, 0, 0, LDAP_FILTER_PRESENT, "objectClass");
+    } else {
+      send_message("{itn}", LDAP_REQ_UNBIND);
+      finish(has_entry_ ? judge_search(search_, check_.receive, "Entry found") : failed("No such entry"));
+    }
+    return true;
+  }
+
+  // `receive` is searched in the entry's name.
+  bool on_entry(BerElement* message) {
+    berval name{};
+    if (ber_scanf(message, "{m", &name) == LBER_ERROR) return false;
+    if (!std::exchange(has_entry_, true)) search_.feed(ber_text(name));
+    return true;
+  }
+
+  Search search_{context_.pattern(check_.receive)};
+  std::string input_;
+  ber_int_t last_id_ = 0;
+  bool has_entry_ = false;
+};
+
+}  // namespace
+
+ProbePtr ldap_probe(Context& context, const Check& check) {
+  return std::make_unique<LdapProbe>(context, check);
+}
+
+}  // namespace systole::balancer::checks
