@@ -97,13 +97,16 @@ install_command(systole systole-keygen systole-keygen)
 install_command(systole systole-mkqdisk mkqdisk)
 install_compat_command(corosync-keygen corosync-keygen systole-keygen)
 install_compat_command(mkqdisk mkqdisk systole-mkqdisk)
+install_step(compat install_link sbin/ldirectord ../${private_dir}/ldirectord)
+install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION share/man/man8 COMPONENT compat EXCLUDE_FROM_ALL)
 
 install_step(systole install_link sbin/systole ../${private_dir}/systole)
 install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME systole COMPONENT systole)
 install(FILES ${packaging_dir}/man/systole.8 ${packaging_dir}/man/systole-crm.8 DESTINATION share/man/man8 COMPONENT systole)
 install_service(systole systole)
 install(FILES ${packaging_dir}/systemd/systole.tmpfiles DESTINATION lib/tmpfiles.d RENAME systole.conf COMPONENT systole)
-install(DIRECTORY ${packaging_dir}/examples ${PROJECT_SOURCE_DIR}/docs/guide DESTINATION share/doc/systole COMPONENT systole)
+install(DIRECTORY ${packaging_dir}/examples ${PROJECT_SOURCE_DIR}/docs/guide ${PROJECT_SOURCE_DIR}/docs/reference
+        DESTINATION share/doc/systole COMPONENT systole)
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE DESTINATION share/doc/systole COMPONENT systole)
 
 # qnetd: the arbitrator, for a host that is not a node.
