@@ -171,7 +171,9 @@ std::size_t Fencer::State::others_under_way(const Pending& p) const {
 // Waits, if it must, and comes back to issue().
 bool Fencer::State::held(Key key, Pending& p) {
   const Time now = ports.clock->now();
-  if (!p.not_before) wait_for_turn(key, p);
+  // After a pause, or a hold by the rate limit, the rest of the turn is too short for an attempt.
+  const bool missed_turn = p.not_before && p.attempt == 0 && now - *p.not_before > kTurnMargin / 2;
+  if (!p.not_before || missed_turn) wait_for_turn(key, p);
   if (faces(p.request.target) && !race_began) race_began = now;
   Duration wait = *p.not_before - now;
   if (wait <= Duration::zero() && !p.let_go) {

@@ -49,8 +49,8 @@ Time Fencer::State::start_of_turn(Pending& p) {
   const Time origin = race_began.value_or(now);
   Duration earliest = std::max(now, exposed_until) - origin;
   // The request's delay passes here, because the other node cannot know it and leaves no room for it.
-  earliest = std::max<Duration>(earliest, now - origin + request.delay);
-  p.delay_served = true;
+  if (!std::exchange(p.delay_served, true))
+    earliest = std::max<Duration>(earliest, now - origin + request.delay);
   // After a pause the other node's schedule is ahead of this one's.
   if (slept) earliest = std::max<Duration>(earliest, turns.end_of_others_first());
   if (const auto wait = wait_of_old_peer(request); wait && turns.other > Milliseconds::zero())

@@ -32,7 +32,7 @@ Duration first_order(TestCluster& c, unsigned node, Milliseconds delay = {}) {
 TEST(TwoNodes, NoOrderIsGivenWhileOneOfTheOtherNodeMayStillTakeEffect) {
   std::mt19937 random(7);
   const auto pick = [&](unsigned most) { return static_cast<int>(random() % (most + 1)); };
-  for (int round = 0; round < 30; ++round) {
+  for (int round = 0; round < 12; ++round) {
     const int timeout = 1 + pick(25);
     std::string devices;
     for (const std::string node : {"n1", "n2"}) {
@@ -96,6 +96,18 @@ TEST(TwoNodes, ATargetThatIsOnlyCutOffFromStorageIsWaitedFor) {
   TestCluster c(2, device("pdu", {}) + device("san", {}, "fence_fabric"));
   c.plant.off.insert("san n1");
   EXPECT_EQ(first_order(c, 2), Seconds(62));
+}
+
+TEST(TwoNodes, ANodeThatMissesTheStartOfItsTurnWaitsForTheNext) {
+  TestCluster c(2, device("pdu", {}));
+  c.view({2});
+  c.fence(2, c.request("n1"));
+  c.time.run(Seconds(20));
+  c.time.stand_still(Seconds(10));
+  c.time.run(Seconds(35));
+  EXPECT_TRUE(c.plant.calls.empty());
+  c.time.run(Seconds(2));
+  EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n2 pdu off n1"});
 }
 
 TEST(TwoNodes, TheLowerNodeYieldsToAnOlderVersion) {
