@@ -72,8 +72,9 @@ void Feeder::feed() {
   if (allowed) device_->feed();
   if (std::exchange(starving_, !allowed) == !allowed) return;
   if (allowed) return log_.notice("Contact with a quorate partition is back; feeding the watchdog again");
-  log_.critical("No contact with a quorate partition: the watchdog resets this node within {} s",
-                in_seconds(*hardware_));
+  log_.log(contact_ ? systole::Level::kWarning : systole::Level::kCritical,
+           "{}: the watchdog resets this node unless that ends within {} s",
+           contact_ ? "The ring delivers no messages" : "This node has no quorum", in_seconds(*hardware_));
 }
 
 void Feeder::disarm() {

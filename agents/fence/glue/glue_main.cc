@@ -32,9 +32,8 @@ Result<std::string> perform(const Call& call) {
   if (!ended) return fail(ended.error());
   if (ended->code != 0) {
     std::cerr << ended->output;
-    return fail(Errc::kIo,
-                "{}{}{} failed with exit status {}; check the device's parameters and the system log",
-                call.action, call.target.empty() ? "" : " of ", call.target, ended->code);
+    return fail(Errc::kIo, "{}{}{} failed with exit status {}; see also the system log", call.action,
+                call.target.empty() ? "" : " of ", call.target, ended->code);
   }
   if (call.action == "metadata") return agent_metadata(ended->output);
   return call.action == "list" ? host_lines(ended->output) : ended->output;
@@ -47,7 +46,7 @@ int run() {
     return 1;
   }
   const auto answer = perform(*call);
-  if (!answer) std::cerr << "\nPlugin " << call->plugin << ": " << answer.error().message << '\n';
+  if (!answer) std::cerr << "Plugin " << call->plugin << ": " << answer.error().message << '\n';
   std::cout << answer.value_or("");
   return answer ? 0 : 1;
 }

@@ -1,0 +1,247 @@
+#!/usr/bin/env python3
+"""Watchdog and shared-disk fencing in virtual machines with softdog (docs/guide/fencing-watchdog.md)."""
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import shutil
+import sys
+import time
+
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
+
+from harness import binaries, expect, main, wait_for  # noqa: E402
+from lab.cluster_view import View  # noqa: E402
+from servers import PATIENCE, ROOT, TESTBEDS, run  # noqa: E402
+
+SHARE = "/run/vmlab/share"
+PROGRAMS = ("systoled", "systole-execd", "systole-unit", "systole-keygen", "systole-fence-glue", "systole", "crm", "crm_mon",
+            "crm_attribute", "crm_resource", "cibadmin", "stonith_admin")
+HARDWARE_TIMEOUT = 5
+WITH_WATCHDOG = f"SBD_WATCHDOG_DEV=/dev/watchdog SBD_WATCHDOG_TIMEOUT={HARDWARE_TIMEOUT}"
+# While the service runs it makes directories on this machine, which stamps them with one clock for all guests.
+AGENT = f"""#!/bin/sh
+case $1 in
+  meta-data) echo '<resource-agent name="Ticker"><parameters/><actions><action name="monitor"/></actions></resource-agent>' ;;
+  start) ticks=$(mktemp -d {SHARE}/ticks/XXXXXX) && mkdir "$ticks/0" || exit 1
+    setsid perl -e 'mkdir "$ARGV[0]/" . ++$n, 0755 and select undef, undef, undef, 0.1 while 1' "$ticks" >/dev/null 2>&1 &
+    echo $! >/run/ticker ;;
+  stop) [ ! -e /run/ticker ] || kill -KILL "$(cat /run/ticker)"; rm -f /run/ticker ;;
+  monitor) [ -e /run/ticker ] || exit 7 ;;
+esac
+"""
+PREPARE = f"""
+mkdir -p /usr/local/lib/systole /usr/lib/ocf/resource.d/test /etc/corosync
+cp -a {SHARE}/bin /usr/local/lib/systole/
+install {SHARE}/Ticker /usr/lib/ocf/resource.d/test/
+install -m 400 {SHARE}/authkey /etc/corosync/
+cp {SHARE}/corosync.conf /etc/corosync/
+rm -rf /var/lib/systole
+getent group haclient || groupadd --system haclient
+getent passwd hacluster || useradd --system --gid haclient hacluster
+"""
+DISK = "/dev/vmlab/shared"
+SET_UP_SBD = f"""
+cp {SHARE}/systole.service /etc/systemd/system/
+echo SYSTOLE_LOG={SHARE}/$(hostname).log >/etc/default/systole
+cat >>/etc/default/sbd <<END
+SBD_DEVICE={DISK}
+SBD_PACEMAKER=no
+SBD_SYNC_RESOURCE_STARTUP=no
+END
+systemctl add-requires systole.service sbd.service
+systemctl daemon-reload
+"""
+
+
+class Guests:
+    """A cluster of guests that stay off after a reset. Suite.show_logs() uses names, running() and log()."""
+
+    def __init__(self, count):
+        self.names = [f"n{number}" for number in range(1, count + 1)]
+        name = f"watchdog{os.getpid()}"
+        self.command = [TESTBEDS / "vmlab", "--lab", name]
+        self.share = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), name, "share")
+
+    def vmlab(self, *words, **options):
+        return run(*self.command, *words, **options)
+
+    def boot(self, *options):
+        self.vmlab("up", len(self.names), "--mem", "512M", "--on-reset", "off", "--timeout", PATIENCE, *options, timeout=None)
+        for directory in ("bin", "ticks"):
+            (self.share / directory).mkdir()
+        for program in PROGRAMS:
+            source = pathlib.Path(binaries(), program)
+            if source.is_symlink():
+                shutil.copy(source, self.share / "bin", follow_symlinks=False)
+            else:  # Each boot copies them, which is slow in a guest.
+                run("strip", "-o", self.share / "bin" / program, source)
+        nodes = "".join(f" node {{\n  name: {n}\n  nodeid: {n[1:]}\n  ring0_addr: 10.77.0.1{n[1:]}\n }}\n" for n in self.names)
+        (self.share / "corosync.conf").write_text(
+            "totem {\n version: 2\n cluster_name: dogs\n token: 2000\n}\n"
+            f"quorum {{\n provider: corosync_votequorum\n two_node: {int(len(self.names) == 2)}\n}}\nnodelist {{\n{nodes}}}\n")
+        (self.share / "authkey").write_bytes(os.urandom(256))
+        (self.share / "Ticker").write_text(AGENT)
+        unit = (ROOT / "packaging/systemd/systole.service.in").read_text()
+        (self.share / "systole.service").write_text(unit.replace("@PREFIX@", "/usr/local"))
+        self.on_each(PREPARE)
+
+    def shell(self, name, script, check=True):
+        return self.vmlab("exec", name, "--", "bash", "-ec", f"PATH=/usr/local/lib/systole/bin:$PATH\n{script}", check=check)
+
+    def on_each(self, script):
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda name: self.shell(name, script), self.names))
+
+    def start_daemon(self, name, settings=WITH_WATCHDOG, after=":"):
+        self.shell(name, f"{after}\n{settings} SYSTOLE_LOG={SHARE}/{name}.log setsid systoled >/dev/null 2>&1 &")
+
+    def signal(self, name, signal):
+        self.shell(name, f"kill -{signal} $(cat /run/systole/systoled.pid)")
+
+    def stop_daemon(self, name):
+        self.signal(name, "TERM")
+        self.shell(name, "while [ -e /run/systole/systoled.pid ]; do sleep 0.3; done")
+
+    def power_on(self, name):
+        self.vmlab("heal")
+        self.vmlab("start", name)
+        self.shell(name, PREPARE)
+
+    def is_on(self, name):
+        return self.vmlab("status", name, check=False).returncode == 0
+
+    def other(self, name):
+        return next(other for other in self.names if other != name)
+
+    def wait_output(self, name, script, condition, what):
+        def seen():
+            output = self.shell(name, script, check=False).stdout
+            return output if condition(output) else None
+        return wait_for(seen, 90, what, every=0.7, last=lambda: self.shell(name, script, check=False).stdout)
+
+    def wait_view(self, name, condition, what):
+        return View(self.wait_output(name, "crm_mon -1 --output-as=xml", lambda xml: condition(View(xml)), what))
+
+    def wait_armed(self, count):
+        self.wait_output("n1", "cibadmin -Q -o status", lambda xml: xml.count('value="armed ') == count, f"{count} nodes are armed")
+
+    def holder(self):
+        view = self.wait_view("n1", lambda view: view.online == self.names and view.running_on("ticker"), "the service runs")
+        return view.running_on("ticker")[0]
+
+    def expect_takeover(self, victim, device):
+        survivor = self.other(victim)
+        self.wait_view(survivor, lambda view: view.running_on("ticker") not in ([], [victim]), "the service has moved")
+        expect(not self.is_on(victim), f"{victim} was not reset")
+        history = self.shell(survivor, f"stonith_admin --history {victim} --verbose; cat {SHARE}/{survivor}.log").stdout
+        expect(any(f"of {victim}" in line and "succeeded" in line and device in line for line in history.splitlines()), history)
+        self.expect_one_copy()
+
+    def expect_one_copy(self):
+        stamps = [[tick.stat().st_mtime for tick in copy.iterdir()] for copy in (self.share / "ticks").iterdir()]
+        spans = sorted((min(times), max(times)) for times in stamps if times)
+        expect(len(spans) > 1 and all(a[1] < b[0] for a, b in zip(spans, spans[1:])), f"times of the service's copies: {spans}")
+
+    def expect_no_reset(self):
+        time.sleep(HARDWARE_TIMEOUT + 2)
+        expect(all(self.is_on(name) for name in self.names), "a node was reset")
+
+    def running(self):
+        return True
+
+    def log(self, name, program):
+        path = self.share / f"{name}.log"
+        return path.read_text(errors="replace") if program == "systole" and path.exists() else ""
+
+
+@contextlib.contextmanager
+def guests(suite, count, *options):
+    lab = Guests(count)
+    try:
+        with suite.step(f"{count} guests boot"):
+            lab.boot(*options)
+        suite.lab = lab
+        yield lab
+    finally:
+        suite.lab = None
+        lab.vmlab("down", check=False)
+
+
+def configure(lab, *lines):
+    lab.wait_view("n1", lambda view: view.online == lab.names, "all nodes are online")
+    lines += ("primitive ticker ocf:test:Ticker meta resource-stickiness=100",)
+    lab.shell("n1", "crm configure load update - <<'END'\n" + "\n".join(lines) + "\nEND")
+
+
+def watchdog(suite):
+    with guests(suite, 3) as lab:
+        with suite.step("with stonith-watchdog-timeout and no device, nodes arm their watchdogs and the service starts"):
+            for name, settings in zip(lab.names, (WITH_WATCHDOG, WITH_WATCHDOG, "")):
+                lab.start_daemon(name, settings)
+            configure(lab, "property stonith-watchdog-timeout=10s")
+            lab.wait_armed(2)
+            lab.holder()
+            expect("true" in lab.shell("n1", "crm_attribute -n have-watchdog -G -q").stdout, "have-watchdog is not set")
+        with suite.step("a node without a watchdog is named by crm cluster health, and is not counted on"):
+            lab.wait_output("n1", "crm cluster health", lambda text: "its watchdog can fence n3" in text, "health names n3")
+            lab.signal("n3", "KILL")
+            wait_for(lambda: "watchdog of n3 cannot be relied on" in lab.log("n1", "systole"), PATIENCE, "fencing fails", every=0.5)
+            expect("n3 is confirmed down" not in lab.log("n1", "systole"), "n3 counts as fenced")
+            lab.start_daemon("n3")
+            lab.wait_armed(3)
+        with suite.step("a node that a fence_watchdog resource leaves out disarms its watchdog without a reset"):
+            lab.shell("n1", "crm configure primitive dogs stonith:fence_watchdog params pcmk_host_list='n1 n2'")
+            wait_for(lambda: "Watchdog disarmed" in lab.log("n3", "systole"), PATIENCE, "n3 disarms", every=0.5)
+            lab.expect_no_reset()
+            lab.shell("n1", "crm resource param dogs set pcmk_host_list 'n1 n2 n3'")
+            lab.wait_armed(3)
+        faults = (("its daemon is stopped by SIGSTOP", lambda name: lab.signal(name, "STOP")),
+                  ("its daemon is killed", lambda name: lab.signal(name, "KILL")),
+                  ("it is cut off and loses quorum", lambda name: lab.vmlab("cut", name)),
+                  ("it is fenced as a healthy member", lambda name: lab.shell(lab.other(name), f"stonith_admin --reboot {name}")))
+        for sentence, fault in faults:
+            with suite.step(f"the holder is reset before the service moves when {sentence}"):
+                victim = lab.holder()
+                fault(victim)
+                lab.expect_takeover(victim, "watchdog")
+                lab.power_on(victim)
+                lab.start_daemon(victim)
+                lab.wait_armed(3)
+        with suite.step("stopping the nodes one by one resets none, though the last has no quorum for a while"):
+            lab.stop_daemon("n1")
+            lab.stop_daemon("n2")
+            lab.expect_no_reset()
+            lab.stop_daemon("n3")
+        with suite.step("a node that starts without quorum is not reset"):
+            lab.start_daemon("n1")
+            lab.wait_output("n1", "cibadmin -Q", lambda xml: "stonith-watchdog-timeout" in xml, "n1 runs")
+            lab.expect_no_reset()
+            lab.expect_one_copy()
+
+
+def shared_disk(suite):
+    run(TESTBEDS / "install-packages", "sbd", "cluster-glue", "fence-agents")
+    with guests(suite, 2, "--systemd", "--shared-disk", "16M") as lab:
+        with suite.step("systemd starts sbd with Systole, and sbd keeps the watchdog"):
+            lab.shell("n1", f"sbd -d {DISK} -1 {HARDWARE_TIMEOUT} -4 {2 * HARDWARE_TIMEOUT} create")
+            lab.on_each(SET_UP_SBD + "systemctl start systole\nsystemctl is-active sbd")
+            configure(lab, "primitive pill stonith:external/sbd")
+        with suite.step("external/sbd resets a holder that is cut off, and the service moves"):
+            if lab.holder() != "n2":
+                lab.shell("n1", "crm resource move ticker n2; crm_resource --wait; crm resource clear ticker")
+            lab.vmlab("cut", "n2")
+            lab.expect_takeover("n2", "pill")
+        with suite.step("fence_sbd resets a holder whose daemon hangs"):
+            lab.power_on("n2")
+            lab.shell("n2", SET_UP_SBD + "systemctl start systole")
+            expect(lab.holder() == "n1", "the service is not on n1")
+            lab.shell("n1", "crm -w resource stop pill; crm configure delete pill\n"
+                            f"crm -w configure primitive disk stonith:fence_sbd params devices={DISK} power_timeout=30")
+            lab.signal("n1", "STOP")
+            lab.expect_takeover("n1", "disk")
+
+
+if __name__ == "__main__":
+    main("watchdog", watchdog, shared_disk)
