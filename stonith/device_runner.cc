@@ -5,6 +5,8 @@
 #include <cstring>
 
 #include "lrmd/invocation.h"
+#include "stonith/watchdog/fallback.h"
+#include "stonith/watchdog/metadata.h"
 
 namespace systole::stonith {
 namespace {
@@ -202,6 +204,7 @@ void DeviceRunner::metadata(const std::string& type, std::function<void(Result<s
     });
   };
   if (type == kTestAgent) return later(test_metadata());
+  if (type == kWatchdogAgent) return later(std::string(kWatchdogMetadata));
   const auto program = find_program(type, paths_, *ports_.files);
   if (!program) return later(fail(program.error()));
   if (metadata_.size() >= kMostPlugins && !program->plugin.empty() && !metadata_.contains(program->plugin))
