@@ -102,7 +102,7 @@ def measure(name: str, program: contextlib.AbstractContextManager[int], count: i
     print(f"measuring {name} with {count} servers", file=sys.stderr, flush=True)
     warm = requests_served() + 2 * count + 100
     with program as pid:
-        until(lambda: requests_served() > warm, f"The warm-up of {name}")
+        until(lambda: requests_served() > warm, f"The warm-up of {name}", 180)
         cpu, served, began = cpu_seconds(pid), requests_served(), time.monotonic()
         time.sleep(seconds)
         cpu, served, elapsed = cpu_seconds(pid) - cpu, requests_served() - served - 1, time.monotonic() - began
@@ -169,7 +169,8 @@ def show(results: dict[str, Any]) -> None:
         memory = f"{row['peak_mib']:.0f}" if "peak_mib" in row else "-"
         print(f"{name:<12}{row['servers']:>8}{row['checks_per_second']:>10.0f}{row['cpu_us_per_check']:>14.1f}"
               f"{row['cores']:>8.3f}{memory:>10}")
-    print(f"\nBeside 100 hanging servers, a death was noticed after {results['detection_seconds']:.2f} s (interval 1 s, timeout 2 s).\n")
+    print(f"\nBeside 100 hanging servers, a death was noticed after {results['detection_seconds']:.2f} s",
+          "(interval 1 s, timeout 2 s).\n")
     for target, met in results["targets"].items():
         print(f"{'met   ' if met else 'MISSED'} {target}")
 

@@ -134,7 +134,8 @@ def ldirectord_section(virtual, port, settings):
 
 
 def keepalived_section(virtual, port, check):
-    return (f"virtual_server 192.0.2.1 {virtual} {{\ndelay_loop 1\nretry 0\nprotocol TCP\nreal_server 127.0.0.1 {port} {{\nweight 5\n"
+    return (f"virtual_server 192.0.2.1 {virtual} {{\ndelay_loop 1\nretry 0\nprotocol TCP\n"
+            f"real_server 127.0.0.1 {port} {{\nweight 5\n"
             + check.replace("; ", "\n").replace("{ ", "{\n").replace(" }", "\n}") + "\n}\n}\n")
 
 
@@ -173,7 +174,8 @@ def radius(request):
 def start_nginx(bed):
     certificate, key = bed.certificate()
     bed.write("big", "x" * 32760 + "a needle across two pieces" + "y" * 300_000)
-    bed.start("/usr/sbin/nginx", "-e", "stderr", "-c", bed.write("nginx.conf", f"""daemon off; master_process off; pid {bed.dir}/nginx.pid;
+    bed.start("/usr/sbin/nginx", "-e", "stderr", "-c", bed.write("nginx.conf", f"""
+        daemon off; master_process off; pid {bed.dir}/nginx.pid;
         events {{}} http {{ access_log off; server {{ listen 80; listen 443 ssl; root {bed.dir};
         ssl_certificate {certificate}; ssl_certificate_key {key};
         location = /ok {{ return 200 "hello $host sni=$ssl_server_name from=$remote_addr"; }}
@@ -235,8 +237,10 @@ def keepalived_checks(suite):
             ("missing", False, "Could not run", 80, f"MISC_CHECK {{ misc_path {bed.dir}/none; misc_dynamic }}"),
             ("digest", True, "200", 80, f"HTTP_GET {{ url {{ path /plain; digest {hashlib.md5(b'hello').hexdigest()} }} }}"),
             ("wrong digest", False, "digest", 80, f"HTTP_GET {{ url {{ path /plain; digest {'0' * 32} }} }}"),
-            ("codes", True, "404", 80, "HTTP_GET { url { path /moved; status_code 302 }; url { path /none; status_code 400-499 } }"),
-            ("no_match", False, "matches", 80, "HTTP_GET { url { path /ok; regex HELLO; regex_options caseless; regex_no_match } }"),
+            ("codes", True, "404", 80,
+             "HTTP_GET { url { path /moved; status_code 302 }; url { path /none; status_code 400-499 } }"),
+            ("no_match", False, "matches", 80,
+             "HTTP_GET { url { path /ok; regex HELLO; regex_options caseless; regex_no_match } }"),
             ("offset", False, "not match", 80, "HTTP_GET { url { path /big; regex needle; regex_min_offset 40000 } }"),
             ("source", True, "200", 443, "SSL_GET { bindto 127.0.0.5; url { path /ok; regex from=127.0.0.5 } }"),
             ("TCP", True, "Connected", CLOSED, "TCP_CHECK { connect_port 80 }"),
@@ -267,8 +271,9 @@ include /etc/ldap/schema/core.schema\nTLSCertificateFile {certificate}\nTLSCerti
 database monitor\nrootdn cn=u,cn=Monitor\nrootpw secret\n"""), port=636)
         os.mkdir(f"{bed.dir}/ftp", 0o755)
         bed.write("ftp/file", "alive\n" * 50_000 + "end\n")
-        bed.start("/usr/sbin/vsftpd", bed.write("vsftpd.conf", f"listen=YES\nanonymous_enable=YES\nanon_root={bed.dir}/ftp\n"
-                  f"ftp_username=daemon\nsecure_chroot_dir={bed.dir}/ftp\nseccomp_sandbox=NO\nisolate=NO\nisolate_network=NO\n"), port=21)
+        bed.write("vsftpd.conf", f"listen=YES\nanonymous_enable=YES\nanon_root={bed.dir}/ftp\nftp_username=daemon\n"
+                  f"secure_chroot_dir={bed.dir}/ftp\nseccomp_sandbox=NO\nisolate=NO\nisolate_network=NO\n")
+        bed.start("/usr/sbin/vsftpd", f"{bed.dir}/vsftpd.conf", port=21)
         pg, my = 'service=pgsql; login="u"; database="postgres"; ', 'service=mysql; login="u"; database="d"; request='
         ldap = 'request="cn=Monitor"; login="cn=u,cn=Monitor"; '
         bed.judge(suite, [
@@ -334,11 +339,16 @@ def misbehaving_servers(suite):
         quick = 'negotiatetimeout=2; login="u"; database="d"; request="SELECT 1"; service='
         once = "checkinterval=600; service="
         sleeper = bed.write("sleeper", f'#!/bin/sh\ntrap "" TERM\nsleep 600 &\necho $! > {bed.dir}/pid\nwait\n')
-        ftp = bed.tcp(dialogue(b"220 hi\r\n", {b"USER": b"230 in\r\n", b"PWD": b'257 "/"\r\n', b"TYPE": b"200 ok\r\n"}))
+        data = bed.tcp(lambda peer: peer.sendall(b"alive"))
+        ftp = bed.tcp(dialogue(b"220 hi\r\n", {
+            b"USER": b"230 in\r\n", b"PWD": b'257 "/"\r\n', b"TYPE": b"200 ok\r\n",
+            b"EPSV": b"229 (|||%d|)\r\n" % data, b"SIZE": b"213 5\r\n", b"RETR": b"150 ok\r\n"}))
         bed.judge(suite, [
-            *((f"silent {name}", False, "Timed out", silent, quick + name) for name in "https ftp ldap ldaps mysql pgsql imaps".split()),
+            *((f"silent {name}", False, "Timed out", silent, quick + name)
+              for name in "https ftp ldap ldaps mysql pgsql imaps".split()),
             *((f"silent {n}", False, "Timed out", silent, f'negotiatetimeout=2; service=http; request="/{n}"') for n in range(100)),
             ("no reply to QUIT", True, "Login", ftp, "service=ftp"),
+            ("no end of download", True, "retrieved", ftp, 'service=ftp; request="f"; receive="alive"'),
             ("trickle", False, "Timed out", bed.tcp(answer(ok, b"x", 0.1)), quick + "http"),
             ("endless", False, "16 MiB", bed.tcp(answer(ok, b"x" * 65536)), once + 'http; receive="y"'),
             ("endless header", False, "", bed.tcp(answer(ok[:-2], b"A: b\r\n" * 9999)), once + "http"),
@@ -347,7 +357,8 @@ def misbehaving_servers(suite):
         ])
         with suite.step("a script that ignores SIGTERM is ended with its children"):
             pid = bed.run("cat", "pid").strip()
-            until(lambda: subprocess.run(["ps", "-o", "stat=", pid], capture_output=True, check=False).stdout[:1] in (b"", b"Z"), "its end")
+            ps = ["ps", "-o", "stat=", pid]
+            until(lambda: subprocess.run(ps, capture_output=True, check=False).stdout[:1] in (b"", b"Z"), "its end")
         bed.stop(suite)
 
 
