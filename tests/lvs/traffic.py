@@ -1,0 +1,119 @@
+#!/usr/bin/env python3
+"""A real server and its clients, for threads of a test or as a program in a guest.
+
+  traffic.py serve NAME            answer on all of PORTS
+  traffic.py ask ADDRESS COUNT     count who answers on port 80
+  traffic.py talk ADDRESS          send each line of standard input over one connection, and print the answers
+"""
+import collections
+import contextlib
+import socket
+import sys
+import threading
+from collections.abc import Callable
+
+PORTS = (22, 23, 80, 90, 443, 3306, 8080)
+UDP_PORT = 5300
+TIMEOUT = 20.0
+SocketMaker = Callable[[int, int], socket.socket]
+
+
+class Server:
+    """Answers HTTP with "NAME GOOD", and any other line or datagram with "NAME PEER LINE"."""
+
+    def __init__(self, name: str, make_socket: SocketMaker = socket.socket) -> None:
+        self.name, self.make_socket, self.page = name, make_socket, "GOOD"
+        self.listeners: dict[int, socket.socket] = {}
+        self.start()
+
+    def start(self) -> None:
+        for port in {*PORTS, UDP_PORT} - set(self.listeners):
+            listener = self.make_socket(socket.AF_INET6, socket.SOCK_DGRAM if port == UDP_PORT else socket.SOCK_STREAM)
+            listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            listener.bind(("::", port))
+            if port != UDP_PORT:
+                listener.listen(64)
+            self.listeners[port] = listener
+            threading.Thread(target=self.echo if port == UDP_PORT else self.accept, args=(listener,), daemon=True).start()
+
+    def stop(self, *ports: int) -> None:
+        for port in ports or list(self.listeners):
+            with self.listeners.pop(port) as listener, contextlib.suppress(OSError):
+                listener.shutdown(socket.SHUT_RDWR)
+
+    def accept(self, listener: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=self.answer, args=listener.accept(), daemon=True).start()
+
+    def echo(self, listener: socket.socket) -> None:
+        with contextlib.suppress(OSError):
+            while (received := listener.recvfrom(2000))[0]:
+                listener.sendto(self.reply(received[1][0], received[0]), received[1])
+
+    def reply(self, peer: str, line: bytes) -> bytes:
+        return f"{self.name} {peer.removeprefix('::ffff:')} ".encode() + line
+
+    def answer(self, connection: socket.socket, peer: tuple[str, int]) -> None:
+        with contextlib.suppress(OSError), connection, connection.makefile("rb") as lines:
+            for line in lines:
+                if line.startswith(b"GET "):
+                    while lines.readline().strip():
+                        pass
+                    body = f"{self.name} {self.page}\n"
+                    connection.sendall(f"HTTP/1.0 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+                    return
+                connection.sendall(self.reply(peer[0], line))
+
+
+Answer = collections.namedtuple("Answer", "server peer text")
+
+
+class Connection:
+    def __init__(self, address: str, port: int = 80, make_socket: SocketMaker = socket.socket, source: str = "",
+                 timeout: float = TIMEOUT) -> None:
+        kind = socket.SOCK_DGRAM if port == UDP_PORT else socket.SOCK_STREAM
+        self.socket = make_socket(socket.AF_INET6 if ":" in address else socket.AF_INET, kind)
+        self.socket.settimeout(timeout)
+        self.socket.bind((source, 0))
+        self.socket.connect((address, port))
+        self.lines = self.socket.makefile("r")
+
+    def say(self, text: str = "hello") -> Answer:
+        self.socket.sendall(text.encode() + b"\n")
+        words = self.lines.readline().split()
+        if len(words) != 3 or words[2] != text:
+            raise ConnectionError(f"the server answered {str(words)[:80]}")
+        return Answer(*words)
+
+    def close(self) -> None:
+        self.lines.close()
+        self.socket.close()
+
+
+def spread(count: int, connect: Callable[[], Connection]) -> dict[str, int]:
+    """Who answers `count` connections, made one after the other; "nobody" counts those that fail."""
+    names: collections.Counter[str] = collections.Counter()
+    for _ in range(count):
+        try:
+            with contextlib.closing(connect()) as connection:
+                names[connection.say().server] += 1
+        except OSError:
+            names["nobody"] += 1
+    return dict(sorted(names.items()))
+
+
+def main(command: str, subject: str, count: str = "1") -> None:
+    if command == "serve":
+        Server(subject)
+        threading.Event().wait()
+    elif command == "ask":
+        print(", ".join(f"{name}: {times}" for name, times in spread(int(count), lambda: Connection(subject)).items()))
+    else:
+        connection = Connection(subject, timeout=120)
+        for line in sys.stdin:
+            print(*connection.say(line.strip()), flush=True)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
