@@ -83,9 +83,10 @@ void Dampener::apply(NodeId sender, wire::AttributeChange change) {
   Attribute& attribute = attributes_[key];
   const Done done = take_request(sender, change.request());
   const bool delay_only = change.kind() == wire::AttributeChange::DELAY;
+  const Milliseconds delay_before = attribute.delay;
   if (delay_only || change.delay_ms() > 0) attribute.delay = Milliseconds(change.delay_ms());
   if (delay_only) {
-    if (!attribute.waiting.empty()) wait(key, attribute.delay);
+    if (!attribute.waiting.empty() && attribute.delay != delay_before) wait(key, attribute.delay);
     return done({});
   }
 

@@ -64,6 +64,15 @@ TEST_F(DampenerTest, TheDelayBelongsToTheAttributeAndReachesNewMembers) {
   EXPECT_FALSE(cluster->node("n1").dampener().handles("pingd", false));
 }
 
+TEST_F(DampenerTest, RepeatingTheValueAndTheDelayDoesNotPutOffTheWrite) {
+  for (int turn = 0; turn < 6; ++turn) {
+    change("n1", "", 5, wire::AttributeChange::DELAY);
+    change("n1", "7", 5);
+    cluster->run_for(Seconds(1));
+  }
+  EXPECT_EQ(in_cib(), (Values{{"n1", "7"}}));
+}
+
 TEST_F(DampenerTest, AFlappingNodeDoesNotHoldBackTheOthersForEver) {
   change("n1", "7", 5);
   for (int turn = 0; turn < 5 * Dampener::kMostDelays; ++turn) {
