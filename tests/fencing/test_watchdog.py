@@ -106,7 +106,8 @@ class Guests:
 
     def power_on(self, name):
         self.vmlab("heal")
-        self.vmlab("start", name)
+        self.vmlab("power", "on", name)
+        wait_for(lambda: self.shell(name, ":", check=False).returncode == 0, PATIENCE, f"{name} has booted", every=1)
         self.shell(name, PREPARE)
 
     def is_on(self, name):
@@ -119,7 +120,7 @@ class Guests:
         def seen():
             output = self.shell(name, script, check=False).stdout
             return output if condition(output) else None
-        return wait_for(seen, 90, what, every=0.7, last=lambda: self.shell(name, script, check=False).stdout)
+        return wait_for(seen, PATIENCE, what, every=0.7, last=lambda: self.shell(name, script, check=False).stdout)
 
     def wait_view(self, name, condition, what):
         return View(self.wait_output(name, "crm_mon -1 --output-as=xml", lambda xml: condition(View(xml)), what))
@@ -171,7 +172,7 @@ def guests(suite, count, *options):
 
 def configure(lab, *lines):
     lab.wait_view("n1", lambda view: view.online == lab.names, "all nodes are online")
-    lines += ("primitive ticker ocf:test:Ticker meta resource-stickiness=100",)
+    lines = ("primitive ticker ocf:test:Ticker meta resource-stickiness=100", *lines)
     lab.shell("n1", "crm configure load update - <<'END'\n" + "\n".join(lines) + "\nEND")
 
 
@@ -227,20 +228,20 @@ def shared_disk(suite):
         with suite.step("systemd starts sbd with Systole, and sbd keeps the watchdog"):
             lab.shell("n1", f"sbd -d {DISK} -1 {HARDWARE_TIMEOUT} -4 {2 * HARDWARE_TIMEOUT} create")
             lab.on_each(SET_UP_SBD + "systemctl start systole\nsystemctl is-active sbd")
-            configure(lab, "primitive pill stonith:external/sbd")
+            # Of two nodes, n1 has the first turn at fencing.
+            configure(lab, "primitive pill stonith:external/sbd op start timeout=120s", "location on-n2 ticker 1000: n2")
         with suite.step("external/sbd resets a holder that is cut off, and the service moves"):
-            if lab.holder() != "n2":
-                lab.shell("n1", "crm resource move ticker n2; crm_resource --wait; crm resource clear ticker")
+            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"], "the service runs on n2")
             lab.vmlab("cut", "n2")
             lab.expect_takeover("n2", "pill")
         with suite.step("fence_sbd resets a holder whose daemon hangs"):
             lab.power_on("n2")
             lab.shell("n2", SET_UP_SBD + "systemctl start systole")
-            expect(lab.holder() == "n1", "the service is not on n1")
+            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"], "the service is back on n2")
             lab.shell("n1", "crm -w resource stop pill; crm configure delete pill\n"
                             f"crm -w configure primitive disk stonith:fence_sbd params devices={DISK} power_timeout=30")
-            lab.signal("n1", "STOP")
-            lab.expect_takeover("n1", "disk")
+            lab.signal("n2", "STOP")
+            lab.expect_takeover("n2", "disk")
 
 
 if __name__ == "__main__":
