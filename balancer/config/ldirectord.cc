@@ -284,6 +284,8 @@ class SectionReader {
       RealServer server{.destination = options.destination, .origin = real.place};
       server.destination.endpoint = {address, last.port};
       fit_to_service(server.destination, service_.id);
+      // Port 0 stays in the table, where it means the port that the client asked for.
+      if (server.destination.forwarding.method == Method::kNat) server.destination.endpoint.port = last.port;
       if (arrow == std::string::npos && !parse_endpoint(split_port(where).host))
         server.name = split_port(where).host;
       Check check = make_check({address, check_port}, options.exchange);

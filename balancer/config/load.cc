@@ -52,6 +52,11 @@ Format detect_format(std::string_view text) {
 Result<Loaded> load_file(const std::string& path, const System& system) {
   const auto text = system.read_file(path);
   if (!text) return fail(text.error());
+  // An editor or a copy that failed must not remove all services.
+  if (trimmed(*text).empty()) {
+    return fail(Errc::kInvalidConfig,
+                "{}:1: the file is empty; restore it, or write a comment if it is to define nothing", path);
+  }
   try {
     return detect_format(*text) == Format::kKeepalived ? read_keepalived(path, *text, system)
                                                        : read_ldirectord(path, *text, system);

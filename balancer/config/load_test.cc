@@ -38,7 +38,14 @@ TEST_F(Load, LdirectordDefaultsRangesAndPorts) {
             "-a -t 10.0.0.1:80 -r 192.0.2.101:80 -g -w 6\n"
             "-A -u 10.0.0.1:53 -s wrr\n"
             "-A -f 7 -6 -s wrr -p 9 -M 64\n"
-            "-a -f 7 -6 -r [2001:db8::1]:0 -i -w 1\n");
+            "-a -f 7 -6 -r [2001:db8::1]:0 -i -w 1 --tun-type ipip\n");
+}
+
+// As ldirectord 4.12 and ipvsadm 1.31 do.
+TEST_F(Load, LdirectordKeepsPortsOfMarksAndOfMasq) {
+  EXPECT_EQ(table("virtual=10.0.0.1:80\n\treal=10.0.0.2 masq\nvirtual=5\n\treal=10.0.0.2:83 gate"),
+            "-A -t 10.0.0.1:80 -s wrr\n-a -t 10.0.0.1:80 -r 10.0.0.2:0 -m -w 1\n"
+            "-A -f 5 -s wrr\n-a -f 5 -r 10.0.0.2:83 -g -w 1\n");
 }
 
 TEST_F(Load, LineEndsAndEncodingChangeNothing) {
@@ -80,6 +87,7 @@ TEST_F(Load, ErrorsNameFileLineAndRemedy) {
               HasSubstr(":2: the block of \"virtual_server\" is not closed"));
   EXPECT_THAT(table("virtual_server 10.0.0.1 80 {\nreal_server 10.0.0.2 {\nweight x\n}\n}"),
               HasSubstr(":3: weight: invalid number"));
+  EXPECT_THAT(table("\n"), HasSubstr(":1: the file is empty"));
   EXPECT_THAT(table("include lb"), HasSubstr(":1: /etc/lb includes itself"));
   EXPECT_THAT(table("$A=x ${A}\n$A"), HasSubstr(":2: variables and loops nest"));
   EXPECT_THAT(table("~SEQ(A, 2000000000) x"), HasSubstr(":1: ~SEQ has more"));
@@ -145,7 +153,7 @@ TEST_F(Load, ResourceParameters) {
   EXPECT_THAT(
       resource({{"ip", "10.0.0.1"}, {"port", "80"}, {"real_servers", "10.0.0.2"}, {"check_request", "/"}}),
       HasSubstr("check_request has no effect"));
-  system.files["/etc/lb"] = "";
+  system.files["/etc/lb"] = "#";
   EXPECT_THAT(resource({{"configfile", "/etc/lb"}, {"port", "80"}}), HasSubstr("cannot be combined"));
 }
 

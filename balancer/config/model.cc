@@ -40,7 +40,8 @@ std::string options_rule(const ServiceOptions& options) {
 }
 
 std::string tunnel_rule(const Forwarding& forwarding) {
-  if (forwarding.method != Method::kTunnel || forwarding.tunnel_type == TunnelType::kIpip) return "";
+  if (forwarding.method != Method::kTunnel) return "";
+  if (forwarding.tunnel_type == TunnelType::kIpip) return " --tun-type ipip";
   std::string rule = forwarding.tunnel_type == TunnelType::kGre
                          ? " --tun-type gre"
                          : fmt::format(" --tun-type gue --tun-port {}", forwarding.tunnel_port);

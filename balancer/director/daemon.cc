@@ -302,15 +302,18 @@ class Daemon {
 Result<void> run_director(Instance instance, Loaded loaded, const std::function<void()>& on_ready) {
   const auto lock = instance.lock_pid_file();
   if (!lock) return fail(lock.error());
-  Daemon daemon(instance);
-  if (auto started = daemon.start(std::move(loaded)); !started) {
-    instance.remove_files();
-    return started;
+  auto daemon = std::make_unique<Daemon>(instance);
+  Result<void> outcome = daemon->start(std::move(loaded));
+  const bool started = outcome.has_value();
+  if (started) {
+    on_ready();
+    daemon->run();
+    outcome = daemon->stop();
   }
-  on_ready();
-  daemon.run();
-  // If cleaning up fails, the pid file stays, and the stop command tries again.
-  return daemon.stop().map([&] { instance.remove_files(); });
+  daemon.reset();  // A successor may start as soon as the pid file is gone.
+  // If cleaning up failed, the pid file stays, and the stop command tries again.
+  if (outcome || !started) instance.remove_files();
+  return outcome;
 }
 
 Result<void> clean_up_after(const Instance& instance) {
