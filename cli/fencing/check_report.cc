@@ -160,7 +160,7 @@ std::string target_text(const FenceCheck& check, const FenceCheck::Target& targe
     }
   }
   if (target.watchdog_ms() > 0)
-    text += fmt::format("  watchdog   armed; counts after {}\n", tenths(target.watchdog_ms()));
+    text += fmt::format("  watchdog   armed; fences within {}\n", tenths(target.watchdog_ms()));
   if (!has_a_way(target))
     return printable_lines(text + "  worst case no recovery without stonith_admin --confirm\n");
   return printable_lines(text +

@@ -18,6 +18,12 @@ const char* event_status(const FenceEvent& event) {
   return event.completed == 0 ? "pending" : event.succeeded ? "success" : "failed";
 }
 
+// The target rejoined, or the partition lost its right to fence. Old daemons say so only in the reason.
+bool was_withdrawn(const FenceEvent& event) {
+  return event.called_off || event.reason.find(" is a member") != std::string::npos ||
+         event.reason.find(" since it was asked") != std::string::npos;
+}
+
 std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
   const std::string target = printable(event.target), remark = printable(event_remark(event));
   const std::string check =
@@ -31,15 +37,15 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
                    fmt::format("{} was fenced by {}, but {}", target, printable(event.device), remark),
                    check);
   }
-  if (event.called_off && event.failed_attempts.empty()) return std::nullopt;
-  if (member)
-    return finding(Finding::Grade::kNote,
-                   fmt::format("{} is a member, but its last fencing ({}) did not succeed: {}", target,
-                               printable(event.action), remark),
+  if (was_withdrawn(event) && (member || event.called_off)) {
+    if (event.failed_attempts.empty()) return std::nullopt;
+    return finding(Finding::Grade::kNote, fmt::format("the fencing of {} was called off: {}", target, remark),
                    check);
-  return finding(Finding::Grade::kWrong,
-                 fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
-                 "make its device work, or, if it is certainly off: stonith_admin --confirm " + target);
+  }
+  return finding(
+      Finding::Grade::kWrong,
+      fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
+      member ? check : "make its device work, or, if it is certainly off: stonith_admin --confirm " + target);
 }
 
 }  // namespace

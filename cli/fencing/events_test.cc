@@ -10,15 +10,15 @@ TEST(FenceEventsTest, HealthNeverAdvisesToConfirmAMember) {
                    false, 100};
   ClusterInfo info;
   info.nodes.push_back({.id = 1, .name = "n1", .member = true});
-  const auto findings = history_findings({event}, info);
-  ASSERT_EQ(findings.size(), 1U);
-  EXPECT_EQ(findings[0].grade, Finding::Grade::kNote);
-  EXPECT_EQ(findings[0].remedy.find("--confirm"), std::string::npos);
-
-  info.nodes[0].member = false;
-  EXPECT_EQ(history_findings({event}, info).at(0).grade, Finding::Grade::kWrong);
-  event.called_off = true;
   EXPECT_TRUE(history_findings({event}, info).empty());
+  event.failed_attempts = {"level 1 device bmc failed"};
+  EXPECT_EQ(history_findings({event}, info).at(0).grade, Finding::Grade::kNote);
+
+  event.reason = "timed out";
+  EXPECT_EQ(history_findings({event}, info).at(0).grade, Finding::Grade::kWrong);
+  EXPECT_EQ(history_findings({event}, info).at(0).remedy.find("--confirm"), std::string::npos);
+  info.nodes[0].member = false;
+  EXPECT_NE(history_findings({event}, info).at(0).remedy.find("--confirm"), std::string::npos);
 }
 
 }  // namespace

@@ -180,7 +180,7 @@ void add_watchdog(Node& node, Check::Target& target, NodeLife life, const std::s
   if (time)
     target.set_watchdog_ms(check_ms(*time));
   else if (time.error().code != Errc::kUnsupported && target.member())
-    target.add_conflicts("its watchdog does not count: " + time.error().message);
+    target.add_conflicts(time.error().message);
 }
 
 }  // namespace

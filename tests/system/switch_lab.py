@@ -16,7 +16,7 @@ if [ "$action" = metadata ]; then
     echo '<resource-agent name="fence_switch"><parameters>'
     for each in port name password power_wait; do echo "<parameter name='$each'><content type='string'/></parameter>"; done
     echo '</parameters><actions>'
-    for each in on off status monitor metadata; do echo "<action name='$each'/>"; done
+    for each in on off reboot status monitor metadata; do echo "<action name='$each'/>"; done
     echo '</actions></resource-agent>'
     exit 0
 fi
