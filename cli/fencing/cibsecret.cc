@@ -1,4 +1,6 @@
 // cibsecret: keeps sensitive resource parameters out of the CIB.
+#include <algorithm>
+
 #include "cli/fencing/secrets.h"
 #include "cli/options.h"
 #include "cli/output.h"

@@ -1,4 +1,6 @@
 // The local API's requests that every member takes part in: secrets, fencing checks and history cleanups.
+#include <algorithm>
+
 #include "controller/fencing/fence_check.h"
 #include "controller/service_state.h"
 #include "lrmd/secrets/secret.h"
