@@ -16,7 +16,7 @@ LOOPBACK = "127.0.0.1"
 SWITCH = """#!/bin/sh
 cd "${0%/*}"
 if [ "$1" = status ]; then read -r state <"$2"; echo "$state"; exit; fi
-[ -e stuck ] || { echo "$1" >"$2.new"; mv "$2.new" "$2"; echo "$1 $2" >>history; }
+[ -e stuck ] || { echo "$1 $2" >>history; echo "$1" >"$2.new"; mv "$2.new" "$2"; }
 """
 
 
@@ -120,14 +120,18 @@ class Relay(Server):
         super().__exit__()
         self.upstream.close()
 
-    def answer(self, request):
-        began = time.perf_counter()
-        self.upstream.sendto(request, self.device)
-        ready = []
-        while not ready and not self.stopping:  # Until the client's next request: the device may not answer this one.
+    def _serve(self):
+        client, asked, answered = None, None, 0.0
+        while not self.stopping:
             ready = select.select([self.upstream, self.sock], [], [], 0.05)[0]
-        if self.upstream not in ready:
-            return []
-        self.answers.append(self.upstream.recv(65536))
-        self.device_seconds += time.perf_counter() - began
-        return self.change(self.answers)
+            if self.upstream in ready:
+                self.answers.append(self.upstream.recv(65536))
+                now = time.perf_counter()
+                self.device_seconds += now - (asked or answered)  # Without `asked`, it answers a retransmission.
+                asked, answered = None, now
+                for datagram in self.change(self.answers):
+                    self.sock.sendto(datagram, client)
+            if self.sock in ready:
+                request, client = self.sock.recvfrom(65536)
+                asked = asked or time.perf_counter()
+                self.upstream.sendto(request, self.device)

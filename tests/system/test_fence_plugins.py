@@ -36,10 +36,10 @@ def plugins(suite):
             wait_for(lambda: power.commands() == [("bmc", "n3", "off"), ("bmc", "n3", "on")], 30, "off and on by the BMC",
                      last=lambda: str(power.commands()))
             cluster.wait_online(*lab.names, seconds=60)
-        with suite.step("without its BMC the node is switched off by both PDUs"):
-            power.stop_bmc("n3")
-            lab.exec("n1", "stonith_admin", "--fence", "n3", check=True, timeout=120)
-            expect(lab.power("status", "n3")[1] == "off", f"n3 is on after {power.commands()}")
+        with suite.step("a node without its BMC is switched off by both PDUs"):
+            power.stop_bmc("n2")
+            lab.exec("n1", "stonith_admin", "--fence", "n2", check=True, timeout=120)
+            expect(lab.power("status", "n2")[1] == "off", f"n2 is on after {power.commands()}")
             expect(not any("secret" in lab.log(node) for node in lab.names), "a log shows the password")
 
 
