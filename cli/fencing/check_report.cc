@@ -85,7 +85,13 @@ class CheckJudge {
       for (const FenceCheck::Device& device : level.devices())
         if (seen.insert(device.id()).second) judge_device(target, device);
     }
-    for (const std::string& conflict : target.conflicts()) wrong(conflict, "change one of these settings");
+    for (const std::string& conflict : target.conflicts()) {
+      // A node may be left without a watchdog on purpose; judge_reach() says if it then has no way at all.
+      if (conflict.starts_with("the watchdog of "))
+        note(conflict);
+      else
+        wrong(conflict, "change one of these settings");
+    }
   }
 
   void judge_reach(const FenceCheck::Target& target) {
