@@ -13,6 +13,7 @@ class UnitResources : public testing::Test {
   UnitResources() {
     paths.tools = world.dir + "/bin";
     paths.lsb = world.dir + "/init.d";
+    paths.heartbeat = world.dir + "/ha.d";
     Ports ports = world.ports();
     ports.files = &files;
     executor = std::make_unique<Executor>(ports, Logger(), paths, "n1");

@@ -225,6 +225,7 @@ def late_disk(suite):
                          last=lambda n=node: str(quorum(lab, n)) + lab.log(n)[-2000:])
         with suite.step("another cluster's disk: the node does not start"):
             lab.exec("n2", "crm", "cluster", "stop", check=True)
+            wait_for(lambda: not lab.status()["daemons"].get("n2"), 15, "the end of n2's daemon")
             os.remove(path)
             make("other")
             lab.start("n2")
