@@ -92,7 +92,7 @@ TEST(Search, FindsTheSameWhereverTheTextIsCut) {
                                                            {"^needle", false},     {"needle$", false},
                                                            {"\\bneedl\\b", false}, {"y$", true},
                                                            {"^y", false}};
-  const std::string text = std::string(40'000, 'x') + " needle " + std::string(40'000, 'y');
+  const std::string text = fmt::format("{:x<40000} needle {:y<40000}", "", "");
   for (const auto& [expression, expected] : cases) {
     for (std::size_t cut = 39'998; cut < 40'011; ++cut) {
       checks::Search search(*checks::compile_pattern(expression));
