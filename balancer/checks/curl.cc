@@ -91,7 +91,7 @@ void CurlProbe::start() {
   option(CURLOPT_ERRORBUFFER, error_.data());
   option(CURLOPT_PROXY, "");  // None from the environment.
   option(CURLOPT_NOPROXY, "");
-  option(CURLOPT_PROTOCOLS_STR, "http,https,ftp");
+  option(CURLOPT_PROTOCOLS_STR, "http,https");
   option(CURLOPT_NOSIGNAL, 1L);
   option(CURLOPT_QUICK_EXIT, 1L);  // Do not wait for a name lookup that hangs.
   option(CURLOPT_FRESH_CONNECT, 1L);
@@ -128,7 +128,7 @@ std::size_t CurlProbe::write(char* bytes, std::size_t /*size*/, std::size_t coun
 }
 
 void CurlProbe::complete(CURLcode code) {
-  if (acceptable(code)) return finish(on_complete());
+  if (code == CURLE_OK) return finish(on_complete());
   long error = 0;
   curl_easy_getinfo(easy_, CURLINFO_OS_ERRNO, &error);
   if (code == CURLE_COULDNT_CONNECT && error != 0) return finish(system_failure(static_cast<int>(error)));

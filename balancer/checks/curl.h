@@ -44,7 +44,6 @@ class CurlProbe : public Probe {
   virtual void configure() = 0;
   virtual void on_body(std::string_view bytes) = 0;
   virtual Outcome on_complete() = 0;
-  virtual bool acceptable(CURLcode code) const { return code == CURLE_OK; }
 
  private:
   friend class CurlMulti;

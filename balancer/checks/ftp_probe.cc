@@ -1,94 +1,96 @@
-// FTP, through libcurl: log in, and retrieve a file if one is named.
-#include "balancer/checks/curl.h"
+// FTP (RFC 959, RFC 2428): log in, and retrieve a file in passive mode if one is named. libcurl is not used:
+// it waits for some replies without returning to the event loop.
+#include <charconv>
+
 #include "balancer/checks/socket.h"
 
 namespace systole::balancer::checks {
 namespace {
 
-std::string url_escaped(std::string_view text) {
-  std::string escaped;
-  for (const char c : text) escaped += c == '/' ? "/" : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  return escaped;
+// From "229 ... (|||port|)" or "227 ... (a,b,c,d,high,low)"; 0 if there is none. The address is ignored.
+std::uint16_t passive_port(std::string_view reply) {
+  std::vector<unsigned> numbers;
+  for (std::size_t at = 4; (at = reply.find_first_of("0123456789", at)) != std::string_view::npos;)
+    at = static_cast<std::size_t>(
+        std::from_chars(reply.data() + at, reply.data() + reply.size(), numbers.emplace_back()).ptr -
+        reply.data());
+  unsigned port = 0;
+  if (reply.starts_with("229") && !numbers.empty()) port = numbers.back();
+  if (reply.starts_with("227") && numbers.size() >= 6) port = numbers[4] * 256 + numbers[5];
+  return port <= UINT16_MAX ? static_cast<std::uint16_t>(port) : std::uint16_t{0};
 }
 
-// libcurl blocks until QUIT is answered. Closing the reading side of its sockets ends that wait at once.
-// It is a base class so that it outlives the transfer.
-struct FtpSockets {
-  std::vector<int> open;
-
-  void stop_reading() const {
-    for (const int fd : open) ::shutdown(fd, SHUT_RD);
-  }
-  static int on_open(void* self, curl_socket_t fd, curlsocktype /*purpose*/) {
-    static_cast<FtpSockets*>(self)->open.push_back(fd);
-    return CURL_SOCKOPT_OK;
-  }
-  static int on_close(void* self, curl_socket_t fd) {
-    std::erase(static_cast<FtpSockets*>(self)->open, fd);
-    return ::close(fd);
-  }
-  static int on_trace(CURL* /*easy*/, curl_infotype type, char* text, std::size_t size, void* self) {
-    if (type == CURLINFO_HEADER_OUT && std::string_view(text, size).starts_with("QUIT"))
-      static_cast<FtpSockets*>(self)->stop_reading();
-    return 0;
-  }
-};
-
-class FtpProbe final : private FtpSockets, public CurlProbe {
+class FtpDownload final : public StreamProbe {
  public:
-  using CurlProbe::CurlProbe;
-  ~FtpProbe() override {
-    option(CURLOPT_HEADERFUNCTION, static_cast<curl_write_callback>(nullptr));
-    option(CURLOPT_HEADERDATA, static_cast<void*>(nullptr));
-    stop_reading();
-  }
+  FtpDownload(Context& context, const Check& check, std::uint16_t port)
+      : StreamProbe(context, check, false),
+        port_(port),
+        search_(context.pattern(check.receive, {"multiline"})) {}
 
  private:
-  void configure() override {
-    const bool absolute = check_.request.starts_with('/');
-    const std::string path =
-        check_.request.empty() ? "" : (absolute ? "" : "/") + url_escaped(check_.request);
-    option(CURLOPT_URL, fmt::format("ftp://{}:{}/{}", bracketed(check_.address), check_.port, path).c_str());
-    option(CURLOPT_USERNAME, check_.login.empty() ? "Anonymous" : check_.login.c_str());
-    option(CURLOPT_PASSWORD, (check_.password.empty() ? default_identity() : check_.password).c_str());
-    option(CURLOPT_FTP_FILEMETHOD, long{CURLFTPMETHOD_NOCWD});
-    option(CURLOPT_FTP_SKIP_PASV_IP, 1L);
-    option(CURLOPT_NOBODY, check_.request.empty() ? 1L : 0L);
-    auto* sockets = static_cast<FtpSockets*>(this);
-    option(CURLOPT_SOCKOPTFUNCTION, on_open);
-    option(CURLOPT_SOCKOPTDATA, sockets);
-    option(CURLOPT_CLOSESOCKETFUNCTION, on_close);
-    option(CURLOPT_CLOSESOCKETDATA, sockets);
-    option(CURLOPT_DEBUGFUNCTION, on_trace);
-    option(CURLOPT_DEBUGDATA, sockets);
-    option(CURLOPT_VERBOSE, 1L);
-    option(CURLOPT_HEADERFUNCTION, on_reply);
-    option(CURLOPT_HEADERDATA, this);
+  void start() override { connect(check_.address, port_); }
+  void on_data(std::string_view bytes) override { search_.feed(bytes); }
+  void on_end() override { finish(judge_search(search_, check_.receive, "File retrieved")); }
+
+  std::uint16_t port_;
+  Search search_;
+};
+
+class FtpProbe final : public LineProbe {
+ public:
+  FtpProbe(Context& context, const Check& check) : LineProbe(context, check, false) {}
+
+ private:
+  void command(std::string_view verb, const std::string& argument = {}) {
+    last_ = verb;
+    send(fmt::format("{}{}{}\r\n", verb, argument.empty() ? "" : " ", argument));
   }
 
-  // Once the download starts, nothing more is read from the control connection: libcurl would block on it.
-  static std::size_t on_reply(char* text, std::size_t /*size*/, std::size_t count, void* self) {
-    auto* probe = static_cast<FtpProbe*>(self);
-    const std::string_view line(text, count);
-    if (line.starts_with("150 ") || line.starts_with("125 ")) {
-      probe->downloading_ = true;
-      if (!probe->open.empty()) ::shutdown(probe->open.front(), SHUT_RD);
+  void on_line(std::string_view line) override {
+    // A reply of several lines runs from "NNN-" to "NNN ".
+    if (last_line_.empty() && line.size() > 3 && line[3] == '-')
+      last_line_ = std::string(line.substr(0, 3)) + ' ';
+    if (!line.starts_with(last_line_)) return;
+    last_line_.clear();
+    if (!line.starts_with('1')) on_reply(line);
+  }
+
+  void on_reply(std::string_view reply) {
+    if (last_ == "USER" && reply.starts_with("331"))
+      return command("PASS", check_.password.empty() ? default_identity() : check_.password);
+    if (last_ == "EPSV" && reply.starts_with('5')) return command("PASV");
+    if (!reply.starts_with('2')) return leave(failed(fmt::format("{} failed: {}", last_, reply)));
+    if (last_ == "Greeting") return command("USER", check_.login.empty() ? "anonymous" : check_.login);
+    if (last_ == "USER" || last_ == "PASS")
+      return check_.request.empty() ? leave(passed("Login succeeded")) : command("TYPE", "I");
+    if (last_ == "TYPE") return command("EPSV");
+    if (last_ == "RETR") {
+      confirmed_ = true;
+      return conclude();
     }
-    return ++probe->reply_lines_ > 1000 ? 0 : count;
+    const std::uint16_t port = passive_port(reply);
+    if (port == 0) return leave(failed(fmt::format("The reply names no port: {}", reply)));
+    download_.emplace(context_, check_, port).run(downloaded_);
+    command("RETR", check_.request.starts_with('/') ? check_.request : "/" + check_.request);
   }
 
-  bool acceptable(CURLcode code) const override {
-    return code == CURLE_OK || (downloading_ && code == CURLE_RECV_ERROR);
-  }
-  void on_body(std::string_view bytes) override { search_.feed(bytes); }
-  Outcome on_complete() override {
-    return check_.request.empty() ? passed("Login succeeded")
-                                  : judge_search(search_, check_.receive, "File retrieved");
+  // The end of the download and the server's reply to RETR come in either order.
+  void conclude() {
+    const auto& result = download_->outcome();
+    if (result && (confirmed_ || result->shortage)) leave(*result);
   }
 
-  Search search_{context_.pattern(check_.receive, {"multiline"})};
-  bool downloading_ = false;
-  int reply_lines_ = 0;
+  void leave(const Outcome& result) {
+    send("QUIT\r\n");
+    flush();
+    finish(result);
+  }
+
+  std::string_view last_ = "Greeting";
+  std::string last_line_;
+  bool confirmed_ = false;
+  Timer downloaded_{context_.poller, [this] { conclude(); }};
+  std::optional<FtpDownload> download_;
 };
 
 }  // namespace

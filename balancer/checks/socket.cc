@@ -204,6 +204,17 @@ void StreamProbe::flush() {
   if (output_.empty() && std::exchange(end_output_, false)) ::shutdown(socket_.get(), SHUT_WR);
 }
 
+void LineProbe::on_data(std::string_view bytes) {
+  constexpr std::size_t kMaxLine = 16 << 10;
+  input_ += bytes;
+  std::size_t begin = 0;
+  for (std::size_t end = 0; !finished() && (end = input_.find('\n', begin)) != std::string::npos;
+       begin = end + 1)
+    on_line(std::string_view(input_).substr(begin, end - begin));
+  input_.erase(0, begin);
+  if (input_.size() > kMaxLine) finish(failed("A line of the reply is longer than 16 KiB"));
+}
+
 DatagramProbe::DatagramProbe(Context& context, const Check& check, bool resend)
     : Probe(context, check),
       resend_(resend),

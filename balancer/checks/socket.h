@@ -37,6 +37,7 @@ class StreamProbe : public Probe {
   void send(std::string_view bytes) { output_ += bytes; }  // Also before connect().
   void end_output() { end_output_ = true; }                // Half-closes after what was sent.
   void reset_on_close();                                   // Leaves no socket in TIME_WAIT.
+  void flush();                                            // Needed after send() outside the handlers below.
   int socket() const { return socket_.get(); }
 
   virtual void on_connected() {}
@@ -48,7 +49,6 @@ class StreamProbe : public Probe {
   void on_ready();
   bool establish();
   void receive();
-  void flush();
   void wait_for_tls(int result);
 
   bool use_tls_;
@@ -58,6 +58,19 @@ class StreamProbe : public Probe {
   std::string output_;
   std::size_t received_ = 0;
   bool connected_ = false, established_ = false, end_output_ = false, tls_wants_write_ = false;
+};
+
+// A stream whose replies are lines.
+class LineProbe : public StreamProbe {
+ public:
+  using StreamProbe::StreamProbe;
+
+ protected:
+  virtual void on_line(std::string_view line) = 0;
+
+ private:
+  void on_data(std::string_view bytes) override;
+  std::string input_;
 };
 
 // One request in a datagram, and the replies to it.

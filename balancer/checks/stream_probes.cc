@@ -91,29 +91,18 @@ std::vector<DialogueStep> dialogue_of(const Check& check) {
   }
 }
 
-class DialogueProbe final : public StreamProbe {
+class DialogueProbe final : public LineProbe {
  public:
   DialogueProbe(Context& context, const Check& check)
-      : StreamProbe(context, check, check.tls), steps_(dialogue_of(check)) {}
+      : LineProbe(context, check, check.tls), steps_(dialogue_of(check)) {}
 
  private:
-  void on_data(std::string_view bytes) override {
-    constexpr std::size_t kMaxLine = 16 << 10;
-    input_ += bytes;
-    std::size_t begin = 0;
-    for (std::size_t end = 0; !finished() && (end = input_.find('\n', begin)) != std::string::npos;
-         begin = end + 1)
-      on_line(std::string_view(input_).substr(begin, end - begin));
-    input_.erase(0, begin);
-    if (input_.size() > kMaxLine) finish(failed("A line of the reply is longer than 16 KiB"));
-  }
-
   bool continues(std::string_view line) const {
     if (check_.kind == CheckKind::kSmtp) return line.size() > 3 && line[3] == '-';
     return check_.kind == CheckKind::kImap && step_ > 0 && line.starts_with("* ");
   }
 
-  void on_line(std::string_view line) {
+  void on_line(std::string_view line) override {
     if (continues(line)) return;
     const DialogueStep& step = steps_[step_];
     if (!line.starts_with(step.good_reply))
@@ -125,7 +114,6 @@ class DialogueProbe final : public StreamProbe {
 
   std::vector<DialogueStep> steps_;
   std::size_t step_ = 0;
-  std::string input_;
 };
 
 }  // namespace

@@ -293,7 +293,7 @@ database monitor\nrootdn cn=u,cn=Monitor\nrootpw secret\n"""), port=636)
             ("no entry", False, "No such", 389, 'service=ldap; request="cn=none,cn=Monitor"'),
             ("ftp", True, "retrieved", 21, 'service=ftp; request="file"; receive="^end$"'),
             ("ftp mismatch", False, "not match", 21, 'service=ftp; request="file"; receive="dead"'),
-            ("no file", False, "not exist", 21, 'service=ftp; request="none"'),
+            ("no file", False, "RETR failed: 550", 21, 'service=ftp; request="none"'),
             ("ftp login", True, "Login", 21, "service=ftp"),
         ])
         bed.stop(suite)
@@ -341,14 +341,14 @@ def misbehaving_servers(suite):
         sleeper = bed.write("sleeper", f'#!/bin/sh\ntrap "" TERM\nsleep 600 &\necho $! > {bed.dir}/pid\nwait\n')
         data = bed.tcp(lambda peer: peer.sendall(b"alive"))
         ftp = bed.tcp(dialogue(b"220 hi\r\n", {
-            b"USER": b"230 in\r\n", b"PWD": b'257 "/"\r\n', b"TYPE": b"200 ok\r\n",
-            b"EPSV": b"229 (|||%d|)\r\n" % data, b"SIZE": b"213 5\r\n", b"RETR": b"150 ok\r\n"}))
+            b"USER": b"230 in\r\n", b"TYPE": b"200 ok\r\n",
+            b"EPSV": b"229 (|||%d|)\r\n" % data, b"RETR": b"150 ok\r\n"}))
         bed.judge(suite, [
             *((f"silent {name}", False, "Timed out", silent, quick + name)
               for name in "https ftp ldap ldaps mysql pgsql imaps".split()),
             *((f"silent {n}", False, "Timed out", silent, f'negotiatetimeout=2; service=http; request="/{n}"') for n in range(100)),
             ("no reply to QUIT", True, "Login", ftp, "service=ftp"),
-            ("no end of download", True, "retrieved", ftp, 'service=ftp; request="f"; receive="alive"'),
+            ("no end of download", False, "Timed out", ftp, 'negotiatetimeout=2; service=ftp; request="f"; receive="alive"'),
             ("trickle", False, "Timed out", bed.tcp(answer(ok, b"x", 0.1)), quick + "http"),
             ("endless", False, "16 MiB", bed.tcp(answer(ok, b"x" * 65536)), once + 'http; receive="y"'),
             ("endless header", False, "", bed.tcp(answer(ok[:-2], b"A: b\r\n" * 9999)), once + "http"),
