@@ -111,7 +111,7 @@ class Bed(contextlib.ExitStack):
             services = json.load(status.makefile())["services"]
         return {int(service["service"].rsplit(":", 1)[1]): service["servers"][0] for service in services}
 
-    def judge(self, suite, cases, head="checkinterval=1\nnegotiatetimeout=20\n", section=None):
+    def judge(self, suite, cases, head="checkinterval=1\nnegotiatetimeout=60\n", section=None):
         """Each case is (name, healthy, part of the reason, port, settings)."""
         self.direct(head + "".join((section or ldirectord_section)(1000 + i, *case[3:]) for i, case in enumerate(cases)))
         until(lambda: (now := self.servers()) and all(server["checked"] for server in now.values()), "a result of every check")
