@@ -182,7 +182,7 @@ TEST(Topology, TakesTheFormsOfCrmsh) {
             std::string::npos);
   EXPECT_EQ(to_xml("fencing_topology pattern:n.* a attr:rack=1 b,c"),
             to_xml("fencing_topology pattern:n.*: a attr:rack=1: b,c"));
-  for (const char* wrong : {"n1:", "n1: n2: a", "a n1: b", "n1: a, b", "attr:rack a", "pattern: a"})
+  for (const char* wrong : {"n1:", "n1: n2: a", "a n1: b", "n1: a, b", "attr:rack a", "pattern:: a"})
     EXPECT_TRUE(to_xml(std::string("fencing_topology ") + wrong).starts_with("ERROR")) << wrong;
 }
 

@@ -123,7 +123,8 @@ Result<void> parse_topology(Parsing& p) {
         return p.c.error("levels for all nodes cannot be mixed with targets; use pattern:.* for them");
       if (!target.implied && index == 0) break;
       target = parse_target(word);
-      if (target.name.empty() || (word.starts_with("attr:") && target.value.empty()))
+      if (target.name.empty() ||
+          (word.starts_with("attr:") && (target.value.empty() || word.find('=') == std::string::npos)))
         return p.c.error("expected NODE:, pattern:REGEX or attr:NAME=VALUE");
       p.c.next();
       index = 0;
