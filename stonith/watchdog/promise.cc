@@ -9,6 +9,7 @@ namespace systole::stonith {
 namespace {
 
 constexpr std::uint64_t kLongestPromiseMs = 86'400'000;
+constexpr Milliseconds kSlowProbe{2000};  // Probes that all take this long still keep the watchdog fed.
 
 // Takes `label` and the number after it from the front of `text`.
 std::optional<std::uint64_t> take_labelled(std::string_view& text, std::string_view label) {
@@ -48,7 +49,7 @@ Milliseconds ring_pause(const membership::ClusterConfig& config, Duration patien
 
 // The pause may begin one interval after the last probe, and the last feeding may come one interval early.
 Milliseconds notice_time(Milliseconds pause, Milliseconds hardware) {
-  return std::max(pause - hardware, Milliseconds::zero()) + 2 * kProbeInterval;
+  return std::max(pause - hardware, kSlowProbe) + 2 * kProbeInterval;
 }
 
 }  // namespace systole::stonith

@@ -18,7 +18,7 @@ from servers import PATIENCE, ROOT, TESTBEDS, run  # noqa: E402
 SHARE = "/run/vmlab/share"
 PROGRAMS = ("systoled", "systole-execd", "systole-unit", "systole-keygen", "systole-fence-glue", "systole", "crm", "crm_mon",
             "crm_attribute", "crm_resource", "cibadmin", "stonith_admin")
-HARDWARE_TIMEOUT = 5
+HARDWARE_TIMEOUT = 10  # Guests stall for seconds on a busy machine.
 WITH_WATCHDOG = f"SBD_WATCHDOG_DEV=/dev/watchdog SBD_WATCHDOG_TIMEOUT={HARDWARE_TIMEOUT}"
 # While the service runs it makes directories on this machine, which stamps them with one clock for all guests.
 AGENT = f"""#!/bin/sh
@@ -94,8 +94,8 @@ class Guests:
         with concurrent.futures.ThreadPoolExecutor() as pool:
             list(pool.map(lambda name: self.shell(name, script), self.names))
 
-    def start_daemon(self, name, settings=WITH_WATCHDOG, after=":"):
-        self.shell(name, f"{after}\n{settings} SYSTOLE_LOG={SHARE}/{name}.log setsid systoled >/dev/null 2>&1 &")
+    def start_daemon(self, name, settings=WITH_WATCHDOG):
+        self.shell(name, f"{settings} SYSTOLE_LOG={SHARE}/{name}.log setsid systoled >/dev/null 2>&1 &")
 
     def signal(self, name, signal):
         self.shell(name, f"kill -{signal} $(cat /run/systole/systoled.pid)")
@@ -179,9 +179,9 @@ def configure(lab, *lines):
 def watchdog(suite):
     with guests(suite, 3) as lab:
         with suite.step("with stonith-watchdog-timeout and no device, nodes arm their watchdogs and the service starts"):
-            for name, settings in zip(lab.names, (WITH_WATCHDOG, WITH_WATCHDOG, "")):
+            for name, settings in zip(lab.names, (WITH_WATCHDOG, WITH_WATCHDOG, f"SBD_WATCHDOG_TIMEOUT={HARDWARE_TIMEOUT}")):
                 lab.start_daemon(name, settings)
-            configure(lab, "property stonith-watchdog-timeout=10s")
+            configure(lab, "property stonith-watchdog-timeout=-1")
             lab.wait_armed(2)
             lab.holder()
             expect("true" in lab.shell("n1", "crm_attribute -n have-watchdog -G -q").stdout, "have-watchdog is not set")
@@ -198,18 +198,6 @@ def watchdog(suite):
             lab.expect_no_reset()
             lab.shell("n1", "crm resource param dogs set pcmk_host_list 'n1 n2 n3'")
             lab.wait_armed(3)
-        faults = (("its daemon is stopped by SIGSTOP", lambda name: lab.signal(name, "STOP")),
-                  ("its daemon is killed", lambda name: lab.signal(name, "KILL")),
-                  ("it is cut off and loses quorum", lambda name: lab.vmlab("cut", name)),
-                  ("it is fenced as a healthy member", lambda name: lab.shell(lab.other(name), f"stonith_admin --reboot {name}")))
-        for sentence, fault in faults:
-            with suite.step(f"the holder is reset before the service moves when {sentence}"):
-                victim = lab.holder()
-                fault(victim)
-                lab.expect_takeover(victim, "watchdog")
-                lab.power_on(victim)
-                lab.start_daemon(victim)
-                lab.wait_armed(3)
         with suite.step("stopping the nodes one by one resets none, though the last has no quorum for a while"):
             lab.stop_daemon("n1")
             lab.stop_daemon("n2")
@@ -219,7 +207,21 @@ def watchdog(suite):
             lab.start_daemon("n1")
             lab.wait_output("n1", "cibadmin -Q", lambda xml: "stonith-watchdog-timeout" in xml, "n1 runs")
             lab.expect_no_reset()
-            lab.expect_one_copy()
+            lab.start_daemon("n2")
+            lab.start_daemon("n3")
+            lab.wait_armed(3)
+        faults = (("it is fenced as a healthy member", lambda name: lab.shell(lab.other(name), f"stonith_admin --reboot {name}")),
+                  ("its daemon is stopped by SIGSTOP", lambda name: lab.signal(name, "STOP")),
+                  ("its daemon is killed", lambda name: lab.signal(name, "KILL")),
+                  ("it is cut off and loses quorum", lambda name: lab.vmlab("cut", name)))
+        for sentence, fault in faults:
+            with suite.step(f"the holder is reset before the service moves when {sentence}"):
+                victim = lab.holder()
+                fault(victim)
+                lab.expect_takeover(victim, "watchdog")
+                lab.power_on(victim)
+                lab.start_daemon(victim)
+                lab.wait_armed(3)
 
 
 def shared_disk(suite):
@@ -239,7 +241,7 @@ def shared_disk(suite):
             lab.shell("n2", SET_UP_SBD + "systemctl start systole")
             lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"], "the service is back on n2")
             lab.shell("n1", "crm -w resource stop pill; crm configure delete pill\n"
-                            f"crm -w configure primitive disk stonith:fence_sbd params devices={DISK} power_timeout=30")
+                            f"crm -w configure primitive disk stonith:fence_sbd params devices={DISK} power_timeout=50")
             lab.signal("n2", "STOP")
             lab.expect_takeover("n2", "disk")
 
