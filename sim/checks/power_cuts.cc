@@ -26,10 +26,10 @@ class PowerCuts : public Checker {
     if (event.kind == EventKind::kFenceRuns && event.action != "status" && event.action != "on")
       note_faults();
     if (event.kind == EventKind::kPowerOn) off_by_.erase(event.node);
-    if (event.kind != EventKind::kPowerOff || event.by == event.node || !is_node(event.by)) return;
+    if (event.kind != EventKind::kPowerOff || !is_node(event.by)) return;
     off_by_[event.node] = event.by;
     check_target(event);
-    check_survivor(event);
+    if (event.by != event.node) check_survivor(event);
   }
 
  private:
