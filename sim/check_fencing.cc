@@ -136,6 +136,8 @@ class Fencing : public Checker {
   void harmless(const Event& event, const Machine& m) {
     const bool majority = bench_.majority(m);
     if (!majority || event.by == event.node) return;
+    // Most nodes can be without quorum, and this policy then has them all fenced.
+    if (!m.quorum.quorate && bench_.workload.no_quorum_policy == "suicide") return;
     // As it is in that view: it may have come back a moment ago.
     const NodeId target = bench_.cluster.machine(event.node).id;
     const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
