@@ -185,6 +185,9 @@ std::string Fencer::State::objection(const Request& request, const Grounds& had)
   if (!cuts(request.action)) return {};
   if (lost_majority(request, had)) return fmt::format("{} has lost the majority since it was asked", name);
   if (had.quorate && !quorate) return fmt::format("{} has lost quorum since it was asked", name);
+  // As under no-quorum-policy=suicide. If there is another reason to fence the member, the DC asks again.
+  if (!had.quorate && quorate && !had.absent && !grounds(request).absent)
+    return fmt::format("{} has regained quorum since it was asked", name);
   if (!had.absent && grounds(request).absent && !quorate)
     return fmt::format("{} has left since it was asked for, and {} has no quorum", request.target, name);
   return rejoined(request, had);

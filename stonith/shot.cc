@@ -304,6 +304,12 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
       if (!again) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(answer)));
       return after(kRetryPause, [this, &device, tries_left, next] { act(device, tries_left - 1, next); });
     }
+    // A node that can still report its own reboot has not been rebooted.
+    if (step_ == "reboot" && request_.target == world_.self) {
+      return after(step_end_ - world_.ports.clock->now(), [next] {
+        next(false, "claims success, but this node still runs (check the outlet and pcmk_host_map)");
+      });
+    }
     const Step step = step_of(device);
     if (step_ != "off" || !step.reads_back) return next(true, "");
     begin_step("status", step.status_timeout);

@@ -68,6 +68,18 @@ TEST(Attempts, ARejoinCallsTheRequestOffAndKeepsWhatHadFailed) {
   EXPECT_EQ(heard.attempts[0].step, "off");
 }
 
+TEST(Attempts, AMemberIsNotFencedForLackOfQuorumOnceQuorumIsBack) {
+  TestCluster c(5, device("pdu", {{"pcmk_delay_base", "5s"}}));
+  for (const unsigned node : {1U, 2U}) c.nodes[node]->fencer->on_quorum(false);
+  c.view({1, 2});
+  c.time.after(Seconds(1), [&] {
+    for (const unsigned node : {1U, 2U}) c.nodes[node]->fencer->on_quorum(true);
+    c.view({1, 2, 3});
+  });
+  EXPECT_FALSE(outcome_of(c, "n2", "off").succeeded);
+  EXPECT_TRUE(c.plant.calls.empty());
+}
+
 TEST(Attempts, LongDetailsHaveTheFormOfAnOrderAndSurviveIt) {
   const Details sent{
       {{{}, std::vector<Attempt>(kMostAttempts, {2, "pdu", "n1", "off", std::string(1000, '\x80')})}}};
@@ -106,7 +118,7 @@ TEST(Reboot, TheAgentsOwnIsUsedWhereOffAndOnWouldBeWrong) {
   }
   TestCluster alone(3, device("pdu", {}));
   alone.view({1});
-  outcome_of(alone, "n1", "reboot");
+  EXPECT_FALSE(outcome_of(alone, "n1", "reboot").succeeded) << "it still runs";
   EXPECT_EQ(alone.plant.calls, Orders{"n1 pdu reboot n1"});
 }
 
