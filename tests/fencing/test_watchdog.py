@@ -79,7 +79,7 @@ class Guests:
                 run("strip", "-o", self.share / "bin" / program, source)
         nodes = "".join(f" node {{\n  name: {n}\n  nodeid: {n[1:]}\n  ring0_addr: 10.77.0.1{n[1:]}\n }}\n" for n in self.names)
         (self.share / "corosync.conf").write_text(
-            "totem {\n version: 2\n cluster_name: dogs\n token: 2000\n}\n"
+            "totem {\n version: 2\n cluster_name: dogs\n token: 6000\n}\n"
             f"quorum {{\n provider: corosync_votequorum\n two_node: {int(len(self.names) == 2)}\n}}\nnodelist {{\n{nodes}}}\n")
         (self.share / "authkey").write_bytes(os.urandom(256))
         (self.share / "Ticker").write_text(AGENT)
@@ -231,19 +231,19 @@ def shared_disk(suite):
             lab.shell("n1", f"sbd -d {DISK} -1 {HARDWARE_TIMEOUT} -4 {2 * HARDWARE_TIMEOUT} create")
             lab.on_each(SET_UP_SBD + "systemctl start systole\nsystemctl is-active sbd")
             # Of two nodes, n1 has the first turn at fencing.
-            configure(lab, "primitive pill stonith:external/sbd op start timeout=120s", "location on-n2 ticker 1000: n2")
+            configure(lab, f"primitive disk stonith:fence_sbd params devices={DISK} power_timeout=50 op start timeout=120s",
+                      "location on-n2 ticker 1000: n2")
+        with suite.step("fence_sbd resets a holder whose daemon hangs, and the service moves"):
+            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"] and view.running_on("disk"), "all runs")
+            lab.signal("n2", "STOP")
+            lab.expect_takeover("n2", "device disk")
         with suite.step("external/sbd resets a holder that is cut off, and the service moves"):
-            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"], "the service runs on n2")
-            lab.vmlab("cut", "n2")
-            lab.expect_takeover("n2", "pill")
-        with suite.step("fence_sbd resets a holder whose daemon hangs"):
             lab.power_on("n2")
             lab.shell("n2", SET_UP_SBD + "systemctl start systole")
-            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"], "the service is back on n2")
-            lab.shell("n1", "crm -w resource stop pill; crm configure delete pill\n"
-                            f"crm -w configure primitive disk stonith:fence_sbd params devices={DISK} power_timeout=50")
-            lab.signal("n2", "STOP")
-            lab.expect_takeover("n2", "disk")
+            lab.shell("n1", "crm configure primitive pill stonith:external/sbd op start timeout=120s\ncrm resource stop disk")
+            lab.wait_view("n1", lambda view: view.running_on("ticker") == ["n2"] and view.running_on("pill"), "all runs")
+            lab.vmlab("cut", "n2")
+            lab.expect_takeover("n2", "device pill")
 
 
 if __name__ == "__main__":
