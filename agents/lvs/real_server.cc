@@ -90,7 +90,7 @@ struct RealServerPlan {
 
 Result<Address> virtual_address() {
   if (parameter("ip").empty()) return fail(Errc::kInvalidArgument, "The parameter ip is required");
-  const auto address = parse_address(parameter("ip"));
+  auto address = parse_address(parameter("ip"));
   if (!address) return fail(Errc::kInvalidArgument, "Invalid parameter ip: {}", address.error().message);
   return address;
 }

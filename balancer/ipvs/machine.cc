@@ -100,7 +100,7 @@ class RealMachine : public Machine {
   }
 
   Result<std::string> run(const std::vector<std::string>& words, const std::string& input) override {
-    const auto path = find_system_program(words.front());
+    auto path = find_system_program(words.front());
     if (!path) return path;
     const Fd source(::memfd_create("input", MFD_CLOEXEC));
     std::array<int, 2> ends{-1, -1};
