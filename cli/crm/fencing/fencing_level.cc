@@ -66,6 +66,8 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
   if (!check) return shell.error(check.error());
   std::vector<cli::Finding> findings = cli::check_findings(*check);
   if (!arguments->json) shell.out(cli::check_text(*check, findings));
+  if (!arguments->json && !arguments->node.empty())
+    shell.context().console->err("Outlets were not compared with other nodes'. For that, name no node.\n");
   if (arguments->fire && !check->targets().empty()) {
     shell.context().console->flush();
     const auto fired = fire_with_consent(shell, **session, *check);
