@@ -1,4 +1,5 @@
 // Changes on a node that has just started or has no quorum, through the local API.
+#include "base/system_random.h"
 #include "controller/service.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"
@@ -20,6 +21,8 @@ class ProvisionalChanges : public testing::Test {
     Ports ports;
     ports.clock = &cluster_.loop;
     ports.timers = &cluster_.loop;
+    static SystemRandom random;
+    ports.random = &random;
     service_ =
         std::make_unique<Service>(ports, Logger(), cluster_.node("n3"),
                                   [this](std::uint64_t, const ipc::Response& r) { answers_.push_back(r); });
