@@ -1,7 +1,7 @@
 // Every request of the local API, asked of a running cluster.
 #include "controller/service.h"
 
-#include "base/system_random.h"
+#include ""
 #include "controller/attributes.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"

@@ -1,5 +1,5 @@
 // Changes on a node that has just started or has no quorum, through the local API.
-#include "base/system_random.h"
+#include ""
 #include "controller/service.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"
