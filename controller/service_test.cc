@@ -1,7 +1,7 @@
 // Every request of the local API, asked of a running cluster.
 #include "controller/service.h"
 
-#include ""
+#include "base/asio_runtime.h"
 #include "controller/attributes.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"
@@ -25,8 +25,8 @@ class ServiceTest : public testing::Test {
     Ports ports;
     ports.clock = &cluster.loop;
     ports.timers = &cluster.loop;
-    static SystemRandom random;
-    ports.random = &random;
+    static const std::unique_ptr<Random> kRandom = system_random();
+    ports.random = kRandom.get();
     service = std::make_unique<Service>(ports, Logger(), cluster.node("n2"),
                                         [this](std::uint64_t to, const Response& r) {
                                           EXPECT_EQ(to, 5U);

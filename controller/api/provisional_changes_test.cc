@@ -1,5 +1,5 @@
 // Changes on a node that has just started or has no quorum, through the local API.
-#include ""
+#include "base/asio_runtime.h"
 #include "controller/service.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"
@@ -21,8 +21,8 @@ class ProvisionalChanges : public testing::Test {
     Ports ports;
     ports.clock = &cluster_.loop;
     ports.timers = &cluster_.loop;
-    static SystemRandom random;
-    ports.random = &random;
+    static const std::unique_ptr<Random> kRandom = system_random();
+    ports.random = kRandom.get();
     service_ =
         std::make_unique<Service>(ports, Logger(), cluster_.node("n3"),
                                   [this](std::uint64_t, const ipc::Response& r) { answers_.push_back(r); });
