@@ -65,6 +65,8 @@ def lose_director(client: Node, pair: DirectorPair, active: Node, standby: Node)
                 raise LabError("the connection broke")
             print(f'The client sends "{word}", and {answer[0]} answers "{answer[2]}"', flush=True)
 
+        if not talk.stdout or not talk.stdout.readline():
+            raise LabError("the client could not connect")
         say("before")
         eventually(lambda: knows_connection(standby), True)
         heading(f"{active.name}, the active director, loses power")

@@ -111,6 +111,7 @@ def main(command: str, subject: str, count: str = "1") -> None:
         print(", ".join(f"{name}: {times}" for name, times in spread(int(count), lambda: Connection(subject)).items()))
     else:
         connection = Connection(subject, timeout=120)
+        print("connected", flush=True)
         for line in sys.stdin:
             print(*connection.say(line.strip()), flush=True)
 
