@@ -28,6 +28,8 @@ constexpr Duration kStopHere = Seconds(60);
 constexpr Duration kStopFenced = Seconds(10);  // When the others wait for it, or take it for dead already.
 constexpr Duration kGivePower = Seconds(20);   // So long a node that leaves is at it at most.
 constexpr Milliseconds kRetry{100};
+// A node that survives its fencing stays in the ring this long, so that its report of that is delivered.
+constexpr Milliseconds kReportSurvival{500};
 
 std::string own_name(const Node::Parts& parts) {
   const auto* node = parts.config.find(parts.self.node);
@@ -242,7 +244,7 @@ void Node::State::on_outcome(const stonith::Outcome& outcome) {
       outcome.request.origin, outcome.device);
   panic_if_configured(replica.document(), parts.local_now(), *parts.ports.processes, log);
   // Its services start elsewhere in a moment: they have no order here any more.
-  stop_here("this node counts as down", kStopFenced, true);
+  stop_here("this node counts as down", kStopFenced, true, {}, kReportSurvival);
 }
 
 // --- Joining ----------------------------------------------------------------------------------------------
@@ -441,13 +443,17 @@ std::set<std::string> Node::State::unmanaged() const {
 }
 
 void Node::State::stop_here(const char* why, Duration deadline, bool at_once,
-                            const std::set<std::string>& kept) {
+                            const std::set<std::string>& kept, Duration linger) {
   if (stopping_here && (!at_once || in_a_hurry)) return;
   stopping_here = true;
   in_a_hurry = at_once;
   log.warning("this node stops its resources by itself: {}", why);
-  runner.stop_all(deadline, at_once, kept, [this, watch = alive] {
-    if (*watch) leave();
+  runner.stop_all(deadline, at_once, kept, [this, watch = alive, linger] {
+    if (!*watch) return;
+    if (linger == Duration::zero()) return leave();
+    parts.ports.timers->after(linger, [this, watch] {
+      if (*watch) leave();
+    });
   });
 }
 

@@ -68,7 +68,8 @@ struct Node::State {
   void watch_shutdown();
   void go_unasked(const char* why, bool at_once = false);
   std::set<std::string> unmanaged() const;
-  void stop_here(const char* why, Duration deadline, bool at_once, const std::set<std::string>& kept = {});
+  void stop_here(const char* why, Duration deadline, bool at_once, const std::set<std::string>& kept = {},
+                 Duration linger = {});
   void leave();
   void end(Time latest);
 
