@@ -51,9 +51,23 @@ endfunction()
 
 # Several sources are compiled as one: their headers and templates are most of a clean build. So names in anonymous
 # namespaces differ within a folder. Off in the presets for editing (dev) and for tools that look at single files.
-option(SYSTOLE_UNITY "Compile up to 8 sources of a component as one" ON)
+# A batch never spans directories, so that adding a source leaves the other directories' batches in the compiler cache.
+option(SYSTOLE_UNITY "Compile up to 10 sources of a directory as one" ON)
 function(compile_together target)
-  set_target_properties(${target} PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY} UNITY_BUILD_BATCH_SIZE 8)
+  set_target_properties(${target} PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY} UNITY_BUILD_MODE GROUP)
+  get_target_property(sources ${target} SOURCES)
+  foreach(source ${sources})
+    get_source_file_property(apart ${source} SKIP_UNITY_BUILD_INCLUSION)
+    if(NOT apart)
+      cmake_path(ABSOLUTE_PATH source NORMALIZE OUTPUT_VARIABLE path)
+      cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
+      cmake_path(GET path PARENT_PATH directory)
+      string(MAKE_C_IDENTIFIER ${directory} directory)
+      math(EXPR batch "(0${count_${directory}}) / 10")
+      math(EXPR count_${directory} "0${count_${directory}} + 1")
+      set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${directory}_${batch})
+    endif()
+  endforeach()
   if(SYSTOLE_UNITY AND CMAKE_CXX_COMPILER_ID STREQUAL GNU)
     # It takes the sources for headers, and an anonymous namespace in a header for a mistake.
     target_compile_options(${target} PRIVATE -Wno-subobject-linkage)
@@ -65,17 +79,18 @@ function(compile_apart)
   set_source_files_properties(${ARGN} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 endfunction()
 
-# component(name SOURCES x.cc... [TESTS x_test.cc...] [DIRECTORIES sub...] [USES lower...] [LINKS imported-library...])
+# component(name SOURCES x.cc... [TESTS x_test.cc...] [DIRECTORIES sub...] [WITHOUT x.cc...]
+#           [USES lower...] [LINKS imported-library...])
 # A static library and, from TESTS, one program NAME_test that ctest runs. Each of DIRECTORIES adds its *_test.cc to
-# TESTS and its other sources, except *_main.cc, *_fuzz.cc and *_bench.cc, to SOURCES.
+# TESTS and its other sources, except *_main.cc, *_fuzz.cc and *_bench.cc and those named by WITHOUT, to SOURCES.
 function(component name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;TESTS;DIRECTORIES;USES;LINKS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;TESTS;DIRECTORIES;WITHOUT;USES;LINKS")
   foreach(directory ${arg_DIRECTORIES})
-    file(GLOB found CONFIGURE_DEPENDS ${directory}/*.cc)
+    file(GLOB found CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${directory}/*.cc)
     foreach(source ${found})
       if(source MATCHES "_test\\.cc$")
         list(APPEND arg_TESTS ${source})
-      elseif(NOT source MATCHES "_(main|fuzz|bench)\\.cc$")
+      elseif(NOT source MATCHES "_(main|fuzz|bench)\\.cc$" AND NOT source IN_LIST arg_WITHOUT)
         list(APPEND arg_SOURCES ${source})
       endif()
     endforeach()
