@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <thread>
 
-#include "base/asio_runtime.h"
 #include "base/local_time.h"
 #include "base/log.h"
+#include "base/os/asio_runtime.h"
 #include "base/sha256.h"
 #include "base/text.h"
 

@@ -1,7 +1,7 @@
 // Ports: everything through which a module touches the world. Production has one implementation of each
-// (base/asio_runtime.h, base/posix_files.h, lrmd's process helper); sim/ has another in which a seed decides
-// everything. A clock, random source, socket, file or process used outside those implementations is a defect
-// (tests/layout_test checks the sources).
+// (base/os/asio_runtime.h, base/posix_files.h, lrmd's process helper); sim/ has another in which a seed
+// decides everything. A clock, random source, socket, file or process used outside those implementations is a
+// defect (tests/layout_test checks the sources).
 //
 // Threads: a port belongs to one event loop; its callbacks run there, never inside the call that asked for
 // them. Only Timers::post may be called from another thread.

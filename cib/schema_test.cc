@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <filesystem>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "cib/ops.h"
 
 namespace systole::cib {

@@ -15,7 +15,7 @@
 #include <system_error>
 #include <thread>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "cib/journal/sqlite_file.h"
 #include "cib/journal_restore.h"
 #include "cib/sqlite_store.h"

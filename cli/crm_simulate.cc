@@ -6,7 +6,7 @@
 #include <ctime>
 #include <filesystem>
 
-#include "base/heap.h"
+#include "base/os/heap.h"
 #include "cib/saved.h"
 #include "cli/host.h"
 #include "cli/options.h"

@@ -18,7 +18,7 @@
 #include <cstring>
 #include <ctime>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <cctype>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "cli/host.h"
 #include "lrmd/agents.h"
 #include "lrmd/glue_plugins.h"

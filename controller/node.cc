@@ -4,7 +4,7 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
-#include "base/loop_watch.h"
+#include "base/os/loop_watch.h"
 #include "controller/attributes.h"
 #include "controller/cleanup.h"
 #include "controller/cluster_properties.h"

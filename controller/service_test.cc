@@ -1,7 +1,7 @@
 // Every request of the local API, asked of a running cluster.
 #include "controller/service.h"
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "controller/attributes.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"

@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "daemon/startup.h"
 
 namespace systole::daemon {

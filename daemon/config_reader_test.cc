@@ -5,8 +5,8 @@
 
 #include <future>
 
-#include "base/asio_runtime.h"
 #include "base/no_threads.h"
+#include "base/os/asio_runtime.h"
 
 namespace systole::daemon {
 namespace {

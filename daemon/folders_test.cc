@@ -8,7 +8,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 
 namespace systole::daemon {
 namespace {

@@ -11,9 +11,9 @@
 #include <cstdlib>
 #include <memory>
 
-#include "base/asio_runtime.h"
 #include "base/command_line.h"
-#include "base/log_writer.h"
+#include "base/os/asio_runtime.h"
+#include "base/os/log_writer.h"
 #include "cib/sqlite_journal.h"
 #include "controller/cluster_properties.h"
 #include "controller/node.h"

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 
 namespace systole::daemon {
 namespace {

@@ -12,7 +12,7 @@
 #include <fstream>
 #include <thread>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "ipc/client.h"
 #include "ipc/framing.h"
 #include "ipc/server.h"

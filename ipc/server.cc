@@ -19,7 +19,7 @@
 #include <deque>
 #include <map>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "ipc/framing.h"
 #include "ipc/systole.pb.h"
 

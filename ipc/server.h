@@ -13,8 +13,8 @@
 #include <memory>
 #include <string>
 
-#include "base/asio_runtime.h"
 #include "base/log.h"
+#include "base/os/asio_runtime.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "ipc/peer.h"

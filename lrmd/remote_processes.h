@@ -4,7 +4,7 @@
 #include <functional>
 #include <memory>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "lrmd/process_helper.h"
 
 namespace systole::lrmd {

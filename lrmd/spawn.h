@@ -9,7 +9,7 @@
 
 #include <utility>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "base/ports.h"
 
 namespace systole::lrmd {

@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <fstream>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "lrmd/remote_processes.h"
 #include "places.h"
 

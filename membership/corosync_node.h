@@ -13,7 +13,7 @@
 
 #include <memory>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "membership/config.h"
 #include "membership/life.h"
 #include "membership/membership.h"

@@ -2,8 +2,8 @@
 // tool does: sizes in bytes, a key that is there is replaced, and every mistake ends with 1.
 #include <cstdio>
 
-#include "base/asio_runtime.h"
 #include "base/command_line.h"
+#include "base/os/asio_runtime.h"
 #include "base/paths.h"
 #include "membership/key.h"
 #include "membership/seal.h"

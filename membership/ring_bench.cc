@@ -11,7 +11,7 @@
 
 #include <filesystem>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "membership/ring_thread.h"
 
 namespace systole::membership {

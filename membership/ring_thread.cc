@@ -16,7 +16,7 @@
 #include <mutex>
 #include <thread>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 
 namespace systole::membership {
 namespace {

@@ -8,9 +8,9 @@
 
 #include <memory>
 
-#include "base/asio_lines.h"
-#include "base/asio_runtime.h"
-#include "base/loop_watch.h"
+#include "base/os/asio_lines.h"
+#include "base/os/asio_runtime.h"
+#include "base/os/loop_watch.h"
 #include "membership/ring_node.h"
 
 namespace systole::membership {

@@ -8,7 +8,7 @@
 #include <future>
 #include <thread>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 
 namespace systole::membership {
 namespace {

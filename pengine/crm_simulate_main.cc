@@ -7,7 +7,7 @@
 #include <iostream>
 #include <iterator>
 
-#include "base/heap.h"
+#include "base/os/heap.h"
 #include "cib/saved.h"
 #include "pengine/crm_simulate.h"
 #include "pengine/rules.h"

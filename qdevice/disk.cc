@@ -16,7 +16,7 @@
 #include <thread>
 
 #include "base/check.h"
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "base/stored_format.h"
 #include "membership/wire.h"
 #include "qdevice/arbiter.h"

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "base/ports.h"
 #include "base/result.h"
 

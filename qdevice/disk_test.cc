@@ -12,7 +12,7 @@
 #include <fstream>
 #include <thread>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "qdevice/disk_opener.h"
 #include "tests/fixtures/fixtures.h"
 

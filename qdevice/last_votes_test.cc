@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "membership/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "base/command_line.h"
-#include "base/log_writer.h"
+#include "base/os/log_writer.h"
 #include "qdevice/server.h"
 
 namespace systole::qdevice {

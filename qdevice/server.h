@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 
-#include "base/asio_runtime.h"
 #include "base/log.h"
+#include "base/os/asio_runtime.h"
 #include "qdevice/certificates.h"
 #include "qdevice/last_votes.h"
 

@@ -6,7 +6,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/write.hpp>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "qdevice/net_device.h"
 #include "qdevice/server.h"
 #include "qdevice/tcp_connection.h"

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "membership/config.h"
 #include "qdevice/certificates.h"
 #include "qdevice/connection.h"

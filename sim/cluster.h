@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "base/loop_watch.h"
+#include "base/os/loop_watch.h"
 #include "controller/node.h"
 #include "qdevice/device_ring.h"
 #include "sim/cluster_world.h"

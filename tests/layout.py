@@ -42,11 +42,11 @@ WORLD = [
 # Pure folders: every source is checked, but for the port implementations named here with the port they implement.
 PURE = ["base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller", "sim"]
 PORTS = {
-    "base/asio_runtime.cc": "Clock, Timers",
-    "base/asio_network.cc": "Network",
-    "base/posix_files.cc": "Files",
-    "base/system_random.cc": "Random",
-    "base/log_writer.cc": "the log's sink",
+    "base/os/asio_runtime.cc": "Clock, Timers",
+    "base/os/asio_network.cc": "Network",
+    "base/os/posix_files.cc": "Files",
+    "base/os/system_random.cc": "Random",
+    "base/os/log_writer.cc": "the log's sink",
 }
 ALLOW_FILE = ROOT / "tests" / "ports.txt"  # further "path: port" lines, one for each implementation
 

@@ -12,7 +12,7 @@
 #include <fstream>
 
 #include "agents/lvs/agent.h"
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::agents {
 namespace {

@@ -3,7 +3,7 @@
 
 #include "agents/address_plan.h"
 #include "agents/shared_address/share_rules.h"
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::agents {
 

@@ -8,7 +8,7 @@
 #include <optional>
 #include <unordered_map>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "base/result.h"
 #include "base/time.h"
 

@@ -9,7 +9,7 @@
 
 #include <cstring>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::balancer {
 namespace {

@@ -13,7 +13,7 @@
 #include <mutex>
 #include <thread>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::balancer {
 namespace {

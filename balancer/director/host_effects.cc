@@ -11,7 +11,7 @@
 #include <filesystem>
 
 #include "balancer/config/values.h"
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::balancer {
 namespace {

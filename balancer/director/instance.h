@@ -7,7 +7,7 @@
 #include <string>
 
 #include "balancer/config/load.h"
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::balancer {
 

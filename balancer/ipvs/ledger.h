@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "base/fd.h"
 #include "base/log.h"
+#include "base/os/fd.h"
 #include "base/result.h"
 
 namespace systole::balancer {

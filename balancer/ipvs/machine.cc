@@ -15,7 +15,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "base/text.h"
 
 namespace systole::balancer {

@@ -4,7 +4,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "cib/journal/inspection.h"
 #include "cib/sqlite_journal.h"
 #include "tests/fixtures/fixtures.h"

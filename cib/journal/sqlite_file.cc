@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::cib {
 namespace {

@@ -14,7 +14,7 @@
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 #include <openssl/md5.h>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "cli/host.h"
 #include "cli/output.h"
 #include "lrmd/secrets/secret.h"

@@ -1,5 +1,5 @@
 // Changes on a node that has just started or has no quorum, through the local API.
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "controller/service.h"
 #include "controller/test_cluster.h"
 #include "ipc/systole.pb.h"

@@ -17,7 +17,7 @@
 #include <csignal>
 #include <iostream>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "qdevice/net_device.h"
 #include "qdevice/qdevice.pb.h"
 #include "qdevice/tcp_connection.h"

@@ -4,7 +4,7 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "membership/ring_thread.h"
 #include "tests/bench/load.h"
 

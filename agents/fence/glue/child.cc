@@ -9,7 +9,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::fence::glue {
 namespace {

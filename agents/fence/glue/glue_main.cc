@@ -5,7 +5,7 @@
 
 #include "agents/fence/glue/child.h"
 #include "agents/fence/glue/metadata.h"
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 #include "lrmd/glue_plugins.h"
 
 namespace systole::fence::glue {

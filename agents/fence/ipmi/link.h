@@ -5,7 +5,7 @@
 
 #include "agents/fence/protocol/host.h"
 #include "base/bytes.h"
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::fence::ipmi {
 

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <memory>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole::fence {
 namespace {

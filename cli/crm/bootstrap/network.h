@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "cli/crm/bootstrap/host.h"
 
 namespace systole::crm::bootstrap {

@@ -12,7 +12,7 @@
 #include <csignal>
 #include <cstring>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/wire.h"
 #include "cli/output.h"

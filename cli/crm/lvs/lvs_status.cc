@@ -7,8 +7,8 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "base/fd.h"
 #include "base/local_time.h"
+#include "base/os/fd.h"
 #include "cli/crm/lvs/lvs.h"
 #include "cli/crm/running.h"
 

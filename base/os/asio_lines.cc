@@ -1,7 +1,7 @@
 // Asio must see std::exchange before its awaitable header: <utility> first (Boost 1.74).
 #include <utility>
 
-#include "base/asio_lines.h"
+#include "base/os/asio_lines.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -15,7 +15,7 @@
 #include <cstring>
 #include <list>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole {
 namespace asio = boost::asio;

@@ -1,7 +1,7 @@
 // Asio must see std::exchange before its awaitable header: <utility> first (Boost 1.74).
 #include <utility>
 
-#include "base/asio_socket.h"
+#include "base/os/asio_socket.h"
 
 #include <linux/errqueue.h>
 #include <netinet/in.h>

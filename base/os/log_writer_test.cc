@@ -1,4 +1,4 @@
-#include "base/log_writer.h"
+#include "base/os/log_writer.h"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 #include <fstream>
 #include <thread>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "base/time.h"
 
 namespace systole {

@@ -1,5 +1,5 @@
 // Lines over loopback, also to a process that is killed or stopped.
-#include "base/asio_lines.h"
+#include "base/os/asio_lines.h"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
@@ -11,8 +11,8 @@
 #include <boost/asio/io_context.hpp>
 #include <csignal>
 
-#include "base/asio_runtime.h"
-#include "base/fd.h"
+#include "base/os/asio_runtime.h"
+#include "base/os/fd.h"
 
 namespace systole {
 namespace {

@@ -8,8 +8,8 @@
 #include <cstring>
 #include <filesystem>
 
-#include "base/asio_runtime.h"
-#include "base/fd.h"
+#include "base/os/asio_runtime.h"
+#include "base/os/fd.h"
 
 namespace systole {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <cstring>
 
-#include "base/asio_runtime.h"
 #include "base/check.h"
+#include "base/os/asio_runtime.h"
 
 namespace systole {
 namespace {

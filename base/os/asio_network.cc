@@ -3,7 +3,7 @@
 // Asio must see std::exchange before its awaitable header: <utility> first (Boost 1.74).
 #include <utility>
 
-#include "base/asio_network.h"
+#include "base/os/asio_network.h"
 
 #include <ifaddrs.h>
 #include <net/if.h>
@@ -15,7 +15,7 @@
 #include <boost/asio/ip/udp.hpp>
 #include <cstring>
 
-#include "base/asio_socket.h"
+#include "base/os/asio_socket.h"
 
 namespace systole {
 namespace asio = boost::asio;

@@ -1,7 +1,7 @@
 // Asio must see std::exchange before its awaitable header: <utility> first (Boost 1.74).
 #include <utility>
 
-#include "base/asio_runtime.h"
+#include "base/os/asio_runtime.h"
 
 #include <sys/eventfd.h>
 #include <unistd.h>
@@ -16,7 +16,7 @@
 #include <thread>
 #include <unordered_map>
 
-#include "base/asio_network.h"
+#include "base/os/asio_network.h"
 
 namespace systole {
 namespace asio = boost::asio;

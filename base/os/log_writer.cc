@@ -1,4 +1,4 @@
-#include "base/log_writer.h"
+#include "base/os/log_writer.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -19,7 +19,7 @@
 #include <system_error>
 #include <thread>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 
 namespace systole {
 namespace {

@@ -1,4 +1,4 @@
-#include "base/loop_watch.h"
+#include "base/os/loop_watch.h"
 
 #include <gtest/gtest.h>
 
