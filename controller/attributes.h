@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "cib/document.h"
 #include "cib/ops.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::controller {
 

@@ -6,7 +6,7 @@
 
 #include "cib/document.h"
 #include "cib/ops.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::controller {
 

@@ -9,7 +9,7 @@
 #include "base/local_time.h"
 #include "base/time.h"
 #include "cib/document.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::controller {

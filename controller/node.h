@@ -18,7 +18,7 @@
 #include "cib/replica.h"
 #include "controller/ring_changes.h"
 #include "lrmd/executor.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 #include "pengine/scheduler.h"
 #include "stonith/fencer.h"

@@ -12,7 +12,7 @@
 
 #include "cib/document.h"
 #include "cib/ops.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::controller {

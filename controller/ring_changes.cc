@@ -1,8 +1,8 @@
 #include "controller/ring_changes.h"
 
 #include "base/mutation.h"
-#include "membership/key.h"
-#include "membership/seal.h"
+#include "membership/crypto/key.h"
+#include "membership/crypto/seal.h"
 
 namespace systole::controller {
 using membership::RingChange;

@@ -11,7 +11,7 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::controller {

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "membership/seal.h"
+#include "membership/crypto/seal.h"
 
 namespace systole::controller {
 namespace {

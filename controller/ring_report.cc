@@ -6,8 +6,8 @@
 #include <optional>
 
 #include "ipc/systole.pb.h"
-#include "membership/links.h"
-#include "membership/ring_node.h"
+#include "membership/node/ring_node.h"
+#include "membership/transport/links.h"
 
 namespace systole::controller {
 namespace {

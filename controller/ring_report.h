@@ -1,7 +1,7 @@
 // What the local API says of the ring: its counters, links, peers and settings.
 #pragma once
 
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::ipc {

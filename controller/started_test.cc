@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "controller/digest.h"
-#include "membership/memory_files.h"
+#include "membership/testing/memory_files.h"
 
 namespace systole::controller {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "controller/properties.h"
 #include "controller/results.h"
-#include "membership/memory_files.h"
+#include "membership/testing/memory_files.h"
 
 namespace systole::controller {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "base/result.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::daemon {
 

@@ -7,7 +7,7 @@
 
 #include "base/result.h"
 #include "daemon/identity.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::daemon {
 

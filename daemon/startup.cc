@@ -5,8 +5,8 @@
 #include "cib/journal/sqlite_file.h"
 #include "controller/local/started_format.h"
 #include "daemon/host.h"
-#include "membership/key.h"
-#include "membership/life.h"
+#include "membership/crypto/key.h"
+#include "membership/totem/life.h"
 
 namespace systole::daemon {
 namespace {

@@ -7,7 +7,7 @@
 #include "base/paths.h"
 #include "base/ports.h"
 #include "base/result.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "qdevice/certificates.h"
 #include "qdevice/disk.h"
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "membership/memory_files.h"
+#include "membership/testing/memory_files.h"
 
 namespace systole::daemon {
 namespace {

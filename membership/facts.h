@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "membership/electorate.h"
+#include "membership/quorum/electorate.h"
 
 namespace systole::membership {
 

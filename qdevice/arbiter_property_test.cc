@@ -9,7 +9,7 @@
 #include <map>
 #include <random>
 
-#include "membership/quorum.h"
+#include "membership/quorum/quorum.h"
 #include "qdevice/arbiter.h"
 #include "qdevice/vote_keeper.h"
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <tuple>
 
-#include "membership/ring_node.h"
+#include "membership/node/ring_node.h"
 
 namespace systole::qdevice {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::qdevice {
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::qdevice {
 namespace {

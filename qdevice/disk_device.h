@@ -6,7 +6,7 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "qdevice/device.h"
 #include "qdevice/disk.h"
 #include "qdevice/disk_election.h"

@@ -4,7 +4,7 @@
 #include <csignal>
 #include <cstring>
 
-#include "membership/config_device.h"
+#include "membership/config/config_device.h"
 
 namespace systole::qdevice {
 namespace {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/ports.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "qdevice/ballot.h"
 
 namespace systole::qdevice {

@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "base/os/asio_runtime.h"
-#include "membership/memory_files.h"
+#include "membership/testing/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 
 namespace systole::qdevice {

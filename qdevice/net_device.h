@@ -7,7 +7,7 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "qdevice/connection.h"
 #include "qdevice/device.h"
 #include "qdevice/heuristics.h"

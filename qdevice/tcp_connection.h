@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "base/os/asio_runtime.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "qdevice/certificates.h"
 #include "qdevice/connection.h"
 

@@ -1,5 +1,5 @@
 // What administrators change of the ring while it runs: the cluster's key, and timers in corosync.conf.
-#include "membership/seal.h"
+#include "membership/crypto/seal.h"
 #include "sim/faults.h"
 
 namespace systole::sim {

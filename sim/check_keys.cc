@@ -1,5 +1,5 @@
 // L11: each node's disk has the key by which its next start joins the others.
-#include "membership/seal.h"
+#include "membership/crypto/seal.h"
 #include "sim/checkers.h"
 
 namespace systole::sim {

@@ -5,7 +5,7 @@
 #include "base/check.h"
 #include "controller/bus.h"
 #include "controller/follower.h"
-#include "membership/key.h"
+#include "membership/crypto/key.h"
 #include "sim/programs.h"
 
 namespace systole::sim {

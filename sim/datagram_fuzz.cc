@@ -7,7 +7,7 @@
 //        for the link it comes by
 //   2    the network, 3 the node that gets it
 #include "membership/codec.h"
-#include "membership/seal.h"
+#include "membership/crypto/seal.h"
 #include "sim/fuzz_bench.h"
 #include "sim/ring_cluster.h"
 

@@ -7,7 +7,7 @@
 #include <memory>
 
 #include "base/log.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "qdevice/device.h"
 #include "sim/world.h"
 

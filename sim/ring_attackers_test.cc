@@ -2,7 +2,7 @@
 // the attackers that docs/ring.md lists, with the tests of the others.
 #include <malloc.h>
 
-#include "membership/seal.h"
+#include "membership/crypto/seal.h"
 #include "membership/wire.h"
 #include "sim/working_ring.h"
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "membership/ring_node.h"
+#include "membership/node/ring_node.h"
 #include "sim/ring_checker.h"
 #include "sim/ring_lines.h"
 #include "sim/world.h"

@@ -4,8 +4,8 @@
 
 #include "base/check.h"
 #include "base/paths.h"
-#include "membership/key.h"
-#include "membership/seal.h"
+#include "membership/crypto/key.h"
+#include "membership/crypto/seal.h"
 
 namespace systole::sim {
 namespace {

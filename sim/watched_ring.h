@@ -6,7 +6,7 @@
 #include <deque>
 #include <memory>
 
-#include "membership/ring_node.h"
+#include "membership/node/ring_node.h"
 #include "sim/world.h"
 
 namespace systole::sim {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "sim/fencing/wiring.h"
 #include "sim/world.h"
 

@@ -1,5 +1,5 @@
 // UDP sockets. Path MTU: datagrams leave with "don't fragment" and without the kernel's own discovery, whose
-// answers (ICMP) may be lost or forged: membership/path_size.h finds the size by itself.
+// answers (ICMP) may be lost or forged: membership/transport/path_size.h finds the size by itself.
 // Asio must see std::exchange before its awaitable header: <utility> first (Boost 1.74).
 #include <utility>
 

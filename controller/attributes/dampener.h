@@ -18,7 +18,7 @@
 #include "base/ports.h"
 #include "cib/replica.h"
 #include "controller/messages.pb.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::controller {

@@ -9,7 +9,7 @@
 #include "base/local_time.h"
 #include "base/result.h"
 #include "cib/document.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::controller {
 

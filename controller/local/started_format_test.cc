@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "controller/started.h"
-#include "membership/memory_files.h"
+#include "membership/testing/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 
 namespace systole::controller {

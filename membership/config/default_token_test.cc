@@ -1,9 +1,9 @@
 // The timers of a corosync.conf that sets no token.
 #include <gtest/gtest.h>
 
-#include "membership/config.h"
-#include "membership/links.h"
-#include "membership/ring_node.h"
+#include "membership/config/config.h"
+#include "membership/node/ring_node.h"
+#include "membership/transport/links.h"
 
 namespace systole::membership {
 namespace {

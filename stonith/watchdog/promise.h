@@ -16,7 +16,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::stonith {
 

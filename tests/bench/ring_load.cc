@@ -5,7 +5,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/os/asio_runtime.h"
-#include "membership/ring_thread.h"
+#include "membership/node/ring_thread.h"
 #include "tests/bench/load.h"
 
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "base/result.h"
-#include "membership/config.h"
+#include "membership/config/config.h"
 
 namespace systole::crm::bootstrap {
 

@@ -6,7 +6,7 @@
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
 #include "cli/output.h"
-#include "membership/key.h"
+#include "membership/crypto/key.h"
 
 namespace systole::crm::bootstrap {
 namespace {

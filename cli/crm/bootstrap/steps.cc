@@ -2,7 +2,7 @@
 
 #include <fmt/chrono.h>
 
-#include "membership/key.h"
+#include "membership/crypto/key.h"
 
 namespace systole::crm::bootstrap {
 namespace {

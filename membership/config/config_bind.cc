@@ -1,0 +1,134 @@
+// Binding by address or by network: which address of this host each link gets.
+#include <arpa/inet.h>
+
+#include <array>
+#include <cstring>
+
+#include "membership/config/config.h"
+
+namespace systole::membership {
+namespace {
+
+struct Address {
+  std::array<std::uint8_t, 16> bytes{};
+  unsigned bits = 0;  // 32 or 128.
+};
+
+std::optional<Address> parse(const std::string& text) {
+  Address a;
+  const std::string plain = text.substr(0, text.find('%'));  // Without scope.
+  if (inet_pton(AF_INET, plain.c_str(), a.bytes.data()) == 1) {
+    a.bits = 32;
+  } else if (inet_pton(AF_INET6, plain.c_str(), a.bytes.data()) == 1) {
+    a.bits = 128;
+  } else {
+    return {};
+  }
+  return a;
+}
+
+bool same_network(const Address& a, const Address& b, unsigned prefix) {
+  if (a.bits != b.bits) return false;
+  for (unsigned bit = 0; bit < std::min(prefix, a.bits); ++bit) {
+    if (((a.bytes[bit / 8] ^ b.bytes[bit / 8]) >> (7 - bit % 8) & 1) != 0) return false;
+  }
+  return true;
+}
+
+std::string broadcast_of(const Interface& interface) {
+  auto a = parse(interface.address);
+  if (!a || a->bits != 32 || interface.prefix >= 31) return {};
+  for (unsigned bit = interface.prefix; bit < 32; ++bit)
+    a->bytes[bit / 8] = static_cast<std::uint8_t>(a->bytes[bit / 8] | (0x80U >> (bit % 8)));
+  return fmt::format("{}.{}.{}.{}", a->bytes[0], a->bytes[1], a->bytes[2], a->bytes[3]);
+}
+
+// This host's interface for `wanted`: the one that has the address, or else one in whose network it is.
+const Interface* choose(const std::string& wanted, const std::vector<Interface>& interfaces) {
+  const auto address = parse(wanted);
+  if (!address) return nullptr;
+  for (const Interface& each : interfaces) {
+    const auto own = parse(each.address);
+    if (own && same_network(*address, *own, own->bits)) return &each;
+  }
+  for (const Interface& each : interfaces) {
+    const auto own = parse(each.address);
+    if (own && same_network(*address, *own, each.prefix)) return &each;
+  }
+  return nullptr;
+}
+
+std::string list(const std::vector<Interface>& interfaces) {
+  std::string have;
+  for (const Interface& each : interfaces)
+    have += fmt::format("{}{}/{}", have.empty() ? "" : " ", each.address, each.prefix);
+  return have.empty() ? "none" : have;
+}
+
+bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
+
+// A host's own name often stands for 127.0.1.1 in its /etc/hosts. From there no other host is reached.
+void warn_of_loopback(ClusterConfig& config, unsigned link) {
+  const ConfiguredNode* inside = nullptr;
+  bool outside = false;
+  for (const ConfiguredNode& node : config.nodes) {
+    if (link >= node.addresses.size() || node.addresses[link].empty()) continue;
+    if (is_loopback(node.addresses[link])) {
+      inside = &node;
+    } else {
+      outside = true;
+    }
+  }
+  if (inside == nullptr || !outside) return;
+  config.warnings.push_back(
+      fmt::format("link {}: {} has the address {} here, from which no other host is reached: give its name "
+                  "the address that the others use in /etc/hosts, or write that into ring{}_addr",
+                  link, inside->name, inside->addresses[link], link));
+}
+
+}  // namespace
+
+Result<void> resolve_bindings(ClusterConfig& config, NodeId self, const std::vector<Interface>& interfaces) {
+  const ConfiguredNode* node = config.find(self);
+  config.local.clear();
+  if (node == nullptr) return fail(Errc::kInvalidConfig, "node {} is not in the nodelist", raw(self));
+  const auto warn = [&]<typename... A>(fmt::format_string<A...> text, A&&... what) {
+    config.warnings.push_back(fmt::format(text, std::forward<A>(what)...));
+  };
+  for (unsigned link = 0; link < node->addresses.size(); ++link) {
+    const std::string& address = node->addresses[link];
+    if (address.empty()) continue;
+    if (address.starts_with("fe80:") && address.find('%') == std::string::npos) {
+      return fail(Errc::kInvalidConfig,
+                  "ring{}_addr {} is of a kind that every interface has: write which one, as in {}%eth0",
+                  link, address, address);
+    }
+    warn_of_loopback(config, link);
+    const std::string network = config.link(link).bind_network;
+    const Interface* own = choose(address, interfaces);
+    const bool exact =
+        own != nullptr && (parse(own->address)->bytes == parse(address)->bytes || is_loopback(address));
+    // As in Corosync, an address of the nodelist that this host has wins: it is where the others send to. The
+    // loopback counts for a host's own name in /etc/hosts, and for nodes on one host.
+    const bool reachable = exact && !is_loopback(address);
+    const Interface* named = network.empty() || reachable ? nullptr : choose(network, interfaces);
+    if (named != nullptr && is_loopback(named->address) && !is_loopback(address)) named = nullptr;
+    if (named != nullptr) {
+      const bool fits = exact && same_network(*parse(address), *parse(network), own->prefix);
+      config.local[link] = {fits ? address : named->address, broadcast_of(fits ? *own : *named)};
+      continue;
+    }
+    config.local[link] = exact ? LocalLink{address, broadcast_of(*own)} : LocalLink{};
+    if (exact && !network.empty() && !same_network(*parse(address), *parse(network), own->prefix))
+      warn("link {}: bindnetaddr {} is of another network than ring{}_addr {}, which is used: take it out",
+           link, network, link, address);
+    if (!exact)
+      warn("link {}: this host does not have the address {}: the link is down until it has{}. It has {}",
+           link, address,
+           config.transport_of(link) == Transport::kBroadcast ? ", and  crm cluster reload  is run" : "",
+           list(interfaces));
+  }
+  return {};
+}
+
+}  // namespace systole::membership

@@ -1,0 +1,226 @@
+// What must fit together in corosync.conf, looked at once it has been read.
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <set>
+
+#include "membership/config/config_parser.h"
+#include "membership/wire.h"
+
+namespace systole::membership {
+
+Result<void> ConfigParser::finish() {
+  if (!sections_.empty()) {
+    return fail(Errc::kInvalidConfig, "corosync.conf line {}: section {} is not closed: add a line with `}}`",
+                sections_.back().line, shown(sections_.back().path));
+  }
+  if (auto checked = check_nodes(); !checked) return checked;
+  if (auto checked = check_totem(); !checked) return checked;
+  if (auto checked = check_quorum(); !checked) return checked;
+  check_logging();
+  return {};
+}
+
+// Standard error and syslog are Corosync's defaults. Where a file says nothing of either, standard error is
+// enough: systemd puts both into the same journal.
+void ConfigParser::check_logging() {
+  const bool named = to_logfile_ || to_stderr_ || to_syslog_;
+  config_.log_to_stderr = to_stderr_.value_or(true);
+  config_.log_to_syslog = to_syslog_.value_or(named);
+  if (!to_logfile_.value_or(false)) return;
+  config_.log_file = logfile_;
+  if (logfile_.empty()) config_.warnings.push_back("logging: to_logfile is on, but there is no logfile");
+}
+
+// As Corosync: with transport udp and udpu the IPv4 address of link 0 is a node's id unless it has one.
+Result<void> ConfigParser::derive_id(DraftNode& draft) const {
+  const Line line{draft.line, {}, {}};
+  if (!ids_from_addresses_)
+    return bad(line, "this node has no nodeid: give each node one of its own, from 1");
+  in_addr address{};
+  const auto first = draft.addresses.find(0);
+  if (first == draft.addresses.end() || inet_pton(AF_INET, first->second.c_str(), &address) != 1) {
+    return bad(line,
+               "this node has no nodeid, and no numeric IPv4 address as ring0_addr to make one of: give each "
+               "node one of its own, from 1");
+  }
+  const std::uint32_t id = ntohl(address.s_addr);
+  draft.node.id = NodeId{clear_high_bit_ ? id & 0x7fffffffU : id};
+  return {};
+}
+
+Result<void> ConfigParser::check_nodes() {
+  if (nodes_.empty()) {
+    return fail(Errc::kInvalidConfig,
+                "corosync.conf lists no nodes: add  nodelist {{ node {{ nodeid: 1 name: ... ring0_addr: ... "
+                "}} }}, a line each");
+  }
+  std::map<NodeId, unsigned> ids;
+  std::map<std::string, unsigned> names, addresses;
+  for (DraftNode& d : nodes_) {
+    const Line line{d.line, {}, {}};
+    if (!d.has_id) {
+      if (auto derived = derive_id(d); !derived) return derived;
+    }
+    if (const auto [it, added] = ids.emplace(d.node.id, d.line); !added) {
+      return bad(line, fmt::format("nodeid {} is that of the node in line {} too: give each its own",
+                                   raw(d.node.id), it->second));
+    }
+    if (const auto [it, added] = names.emplace(d.node.name, d.line); !added) {
+      return bad(line, fmt::format("the name {} is that of the node in line {} too: give each its own",
+                                   shown(d.node.name), it->second));
+    }
+    for (std::size_t link = 0; link < d.node.addresses.size(); ++link) {
+      if (d.node.addresses[link].empty()) continue;
+      const auto [it, added] = addresses.emplace(fmt::format("{} {}", link, d.node.addresses[link]), d.line);
+      if (!added) {
+        return bad(line, fmt::format("ring{}_addr {} is that of the node in line {} too", link,
+                                     shown(d.node.addresses[link]), it->second));
+      }
+    }
+    d.node.line = d.line;
+    config_.nodes.push_back(d.node);
+  }
+  std::sort(config_.nodes.begin(), config_.nodes.end(),
+            [](const ConfiguredNode& a, const ConfiguredNode& b) { return a.id < b.id; });
+  return {};
+}
+
+Result<void> ConfigParser::check_totem() {
+  if (config_.totem.transport == "udp" && !ip_version_given_) config_.totem.ip_version = "ipv4";
+  config_.totem.token_is_default = !token_given_;
+  if (!token_given_) config_.totem.token = TotemOptions::kDefaultToken;
+  const TotemOptions& t = config_.totem;
+  if (t.consensus && *t.consensus < t.join) {
+    return fail(Errc::kInvalidConfig,
+                "corosync.conf: consensus ({} ms) is below join ({} ms): leave it out, or raise it",
+                t.consensus->count(), t.join.count());
+  }
+  if (t.token_retransmit && *t.token_retransmit >= t.token) {
+    return fail(
+        Errc::kInvalidConfig,
+        "corosync.conf: token_retransmit ({} ms) is not below token ({} ms): leave it out, or lower it",
+        t.token_retransmit->count(), t.token.count());
+  }
+  return check_links();
+}
+
+Result<void> ConfigParser::check_links() {
+  const TotemOptions& t = config_.totem;
+  for (std::size_t link = 0; link < config_.links(); ++link) {
+    const auto number = static_cast<unsigned>(link);
+    if (!config_.link(number).port && t.port + link > 65535) {
+      return fail(Errc::kInvalidConfig,
+                  "corosync.conf: link {} would have port {}: give it an interface section with mcastport",
+                  link, t.port + link);
+    }
+  }
+  for (const auto& [link, options] : t.links) {
+    const auto line = group_lines_.find(link);
+    const bool group = options.broadcast || !options.multicast_group.empty();
+    if (group && t.transport != "udp") {
+      warn({line->second, {}, {}},
+           fmt::format("it has no effect with transport {}: write transport: udp", t.transport));
+    }
+    if (link >= config_.links())
+      warn({last_line_, {}, {}},
+           fmt::format("no node has a ring{}_addr for the interface section of link {}", link, link));
+  }
+  for (const ConfiguredNode& node : config_.nodes) {
+    const ConfiguredNode& first = config_.nodes.front();
+    for (unsigned link = 0; link < config_.links(); ++link) {
+      const auto has = [link](const ConfiguredNode& n) {
+        return link < n.addresses.size() && !n.addresses[link].empty();
+      };
+      if (has(node) != has(first)) {
+        warn({last_line_, {}, {}},
+             fmt::format("node {} has {} ring{}_addr, node {} has {}: they are not joined by link {}",
+                         node.name, has(node) ? "a" : "no", link, first.name, has(first) ? "one" : "none",
+                         link));
+      }
+    }
+  }
+  return {};
+}
+
+Result<void> ConfigParser::check_quorum() {
+  const QuorumOptions& q = config_.quorum;
+  if (q.two_node && (config_.nodes.size() != 2 || (q.expected_votes && *q.expected_votes != 2))) {
+    return bad({two_node_line_, {}, {}},
+               fmt::format("two_node needs exactly two nodes with a vote each, but {} are listed: remove it",
+                           config_.nodes.size()));
+  }
+  if (q.two_node && q.auto_tie_breaker) {
+    return bad({two_node_line_, {}, {}}, "two_node and auto_tie_breaker exclude each other: remove one");
+  }
+  if (tie_breaker_line_ > 0 && !q.auto_tie_breaker)
+    unused({tie_breaker_line_, "auto_tie_breaker_node", {}}, "it needs auto_tie_breaker: 1");
+  unsigned votes = 0;
+  bool equal = true;
+  for (const ConfiguredNode& node : config_.nodes) {
+    votes += node.votes;
+    equal &= node.votes == 1;
+  }
+  for (const NodeId id : q.tie_breaker_nodes) {
+    if (config_.find(id) == nullptr) {
+      return fail(Errc::kInvalidConfig,
+                  "corosync.conf: auto_tie_breaker_node names node {}, which is not in the nodelist",
+                  raw(id));
+    }
+  }
+  if (q.last_man_standing && !equal) {
+    return fail(
+        Errc::kInvalidConfig,
+        "corosync.conf: last_man_standing needs nodes that have one vote each: leave quorum_votes out");
+  }
+  if (device_) {
+    if (auto checked = check_device(votes, equal); !checked) return checked;
+  }
+  if (q.last_man_standing && !q.wait_for_all.value_or(false)) {
+    config_.warnings.push_back(
+        "quorum: last_man_standing without wait_for_all lets nodes that start apart go on apart: add "
+        "wait_for_all: 1");
+  }
+  if (q.allow_downscale && (q.two_node || q.device_votes)) {
+    config_.warnings.push_back(
+        "quorum: allow_downscale has no effect beside two_node or a quorum device: nodes that leave are "
+        "still "
+        "expected");
+  }
+  if (votes == 0)
+    return fail(Errc::kInvalidConfig, "corosync.conf: no node has a vote: leave quorum_votes out");
+  return {};
+}
+
+Result<void> ConfigParser::check_device(unsigned votes, bool equal) {
+  QuorumOptions& q = config_.quorum;
+  const Line line{device_lines_["quorum.device"], {}, {}};
+  if (q.last_man_standing || q.auto_tie_breaker) {
+    warn(line, "a quorum device excludes last_man_standing and auto_tie_breaker: the device is not used");
+    return {};
+  }
+  if (q.two_node)
+    return bad(
+        line,
+        "two_node and a quorum device exclude each other: remove two_node, the device's vote does its work");
+  const auto least = std::ranges::min_element(config_.nodes, {}, &ConfiguredNode::votes);
+  auto options =
+      device_->finish({config_.totem.cluster_name, votes, least->votes, equal, q.expected_votes.has_value()});
+  if (!options) return bad(line, options.error().message);
+  for (const std::string& warning : options->warnings) warn(line, warning);
+  if (options->device.tie_breaker == DeviceOptions::TieBreaker::kNode &&
+      config_.find(options->device.tie_breaker_node) == nullptr) {
+    return bad(line, fmt::format("the device's tie_breaker names node {}, which is not in the nodelist",
+                                 raw(options->device.tie_breaker_node)));
+  }
+  if (options->device.model == DeviceOptions::Model::kDisk && raw(config_.nodes.back().id) > kMaxNodes) {
+    return bad(line,
+               fmt::format("a quorum disk has slots for the nodeids 1 to {}, not for {}: renumber the nodes",
+                           kMaxNodes, raw(config_.nodes.back().id)));
+  }
+  q.device_votes = options->votes;
+  q.device = std::move(options->device);
+  return {};
+}
+
+}  // namespace systole::membership

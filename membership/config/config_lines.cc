@@ -1,0 +1,160 @@
+// corosync.conf's syntax: text into lines and sections.
+#include <algorithm>
+#include <charconv>
+#include <set>
+
+#include "membership/config/config_parser.h"
+#include "membership/wire.h"
+
+namespace systole::membership {
+namespace {
+
+constexpr std::size_t kMaxText = 1 << 20;
+constexpr std::size_t kMaxDepth = 4;
+
+std::string_view trim(std::string_view s) {
+  constexpr std::string_view kBlank = " \t\r\f\v";
+  const auto first = s.find_first_not_of(kBlank);
+  if (first == std::string_view::npos) return {};
+  return s.substr(first, s.find_last_not_of(kBlank) - first + 1);
+}
+
+}  // namespace
+
+tl::unexpected<Error> ConfigParser::bad(const Line& line, const std::string& what) {
+  return fail(Errc::kInvalidConfig, "corosync.conf line {}: {}", line.number, what);
+}
+
+Result<std::uint64_t> ConfigParser::number(const Line& line, std::uint64_t least, std::uint64_t most) {
+  std::uint64_t value = 0;
+  const char* end = line.value.data() + line.value.size();
+  const auto [at, error] = std::from_chars(line.value.data(), end, value);
+  if (error != std::errc{} || at != end || line.value.empty() || value < least || value > most) {
+    return bad(line, fmt::format("{}: \"{}\" is not usable: give a whole number from {} to {}",
+                                 shown(line.key), shown(line.value), least, most));
+  }
+  return value;
+}
+
+Result<bool> ConfigParser::flag(const Line& line) {
+  if (line.value == "1" || line.value == "yes" || line.value == "on" || line.value == "true") return true;
+  if (line.value == "0" || line.value == "no" || line.value == "off" || line.value == "false") return false;
+  return bad(line, fmt::format("{}: \"{}\" is neither yes nor no", shown(line.key), shown(line.value)));
+}
+
+Result<void> ConfigParser::one_of(const Line& line, std::initializer_list<std::string_view> words) {
+  if (std::find(words.begin(), words.end(), line.value) != words.end()) return {};
+  return bad(line, fmt::format("{} \"{}\" is not known: use {}", shown(line.key), shown(line.value),
+                               fmt::join(words, ", ")));
+}
+
+Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
+  if (text.size() > kMaxText) {
+    return fail(Errc::kInvalidConfig,
+                "corosync.conf has {} bytes, at most {} are expected: is it the right file?", text.size(),
+                kMaxText);
+  }
+  while (!text.empty()) {
+    const auto end = text.find('\n');
+    const std::string_view raw = text.substr(0, end);
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    ++last_line_;
+    const std::string_view line = trim(raw);
+    if (line.empty() || line.front() == '#') continue;
+    if (line.find('\0') != std::string_view::npos) {
+      return bad({last_line_, {}, {}}, "a zero byte is no text: is it the right file?");
+    }
+    if (auto taken = take({last_line_, line, {}}); !taken) return fail(taken.error());
+  }
+  if (auto finished = finish(); !finished) return fail(finished.error());
+  return std::move(config_);
+}
+
+Result<void> ConfigParser::take(const Line& line) {
+  const std::string_view text = line.key;
+  if (text == "}") return end_section(line);
+  if (text.back() == '{') return begin_section({line.number, trim(text.substr(0, text.size() - 1)), {}});
+  const auto colon = text.find(':');
+  if (colon == std::string_view::npos) {
+    return bad(line, fmt::format("\"{}\" is neither `section {{`, `}}` nor `key: value`", shown(text)));
+  }
+  const Line option{line.number, trim(text.substr(0, colon)), trim(text.substr(colon + 1))};
+  if (option.key.empty()) return bad(line, "there is no key before the colon");
+  if (sections_.empty()) {
+    return bad(option,
+               fmt::format("{} stands outside of any section: put it into totem, nodelist, quorum or logging",
+                           shown(option.key)));
+  }
+  const std::string& section = sections_.back().path;
+  if (section == "totem") return totem(option);
+  if (section == "totem.interface") return interface(option);
+  if (section == "nodelist.node") return node(option);
+  if (section == "quorum") return quorum(option);
+  if (section.starts_with("quorum.device")) return device(option, section);
+  if (section == "logging") return logging(option);
+  if (section == "logging.logger_subsys") {
+    subsystem_logging(option);
+    return {};
+  }
+  if (section == "systole") return systole(option);
+  if (section == "nodelist") {
+    return bad(option,
+               fmt::format("{} belongs into a node {{ }} section within nodelist", shown(option.key)));
+  }
+  unknown(option);
+  return {};
+}
+
+Result<void> ConfigParser::begin_section(const Line& line) {
+  if (line.key.empty()) return bad(line, "a section needs a name before the brace");
+  if (line.key.find_first_of(" \t:{}") != std::string_view::npos) {
+    return bad(line, fmt::format("\"{}\" is not a section's name: write `name {{` on a line of its own",
+                                 shown(line.key)));
+  }
+  if (sections_.size() >= kMaxDepth)
+    return bad(line, "sections are nested too deeply: is a closing brace missing?");
+  const std::string path =
+      sections_.empty() ? std::string(line.key) : sections_.back().path + "." + std::string(line.key);
+  static const std::set<std::string, std::less<>> kKnown = {"totem",
+                                                            "totem.interface",
+                                                            "nodelist",
+                                                            "nodelist.node",
+                                                            "quorum",
+                                                            "quorum.device",
+                                                            "quorum.device.net",
+                                                            "quorum.device.disk",
+                                                            "quorum.device.heuristics",
+                                                            "logging",
+                                                            "logging.logger_subsys",
+                                                            "systole"};
+  static const std::set<std::string, std::less<>> kIgnored = {"system", "resources", "uidgid", "qb",
+                                                              "nozzle", "aisexec",   "amf",    "service"};
+  if (!kKnown.contains(path) && !kIgnored.contains(path) &&
+      !(sections_.size() && kIgnored.contains(sections_[0].path))) {
+    warn(line, fmt::format("section {} is not known and has no effect", shown(path)));
+  }
+  if (path == "quorum.device") device_ = DeviceSection{};
+  if (path.starts_with("quorum.device")) device_lines_[path] = line.number;
+  if (path == "nodelist.node") {
+    if (nodes_.size() >= kMaxNodes) return bad(line, fmt::format("at most {} nodes are possible", kMaxNodes));
+    node_ = DraftNode{};
+    node_->line = line.number;
+  }
+  if (path == "totem.interface") {
+    interface_ = DraftInterface{};
+    interface_->line = line.number;
+  }
+  sections_.push_back({path, line.number});
+  return {};
+}
+
+Result<void> ConfigParser::end_section(const Line& line) {
+  if (sections_.empty()) return bad(line, "this brace closes nothing: remove it");
+  const std::string path = sections_.back().path;
+  sections_.pop_back();
+  if (path == "nodelist.node") return end_node();
+  if (path == "totem.interface") return end_interface();
+  return {};
+}
+
+}  // namespace systole::membership

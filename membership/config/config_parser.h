@@ -1,0 +1,126 @@
+// ConfigParser: corosync.conf(5), line by line: `section {`, `}`, `key: value` and `# comment`. Where lines
+// come from is in config_lines.cc, what each option does in config_options.cc, what must fit together in
+// config_checks.cc.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "membership/config/config.h"
+#include "membership/config/config_device.h"
+
+namespace systole::membership {
+
+// Not a name.
+bool is_numeric(std::string_view address);
+// A numeric one that there can be, %scope aside.
+bool is_address(std::string_view text);
+// An IPv6 address as systems write it, and as senders are named, with its %scope: FD00:0::1 is fd00::1.
+// Others as they are.
+std::string canonical(std::string_view address);
+
+class ConfigParser {
+ public:
+  Result<ClusterConfig> parse(std::string_view text);
+
+ private:
+  struct Line {
+    unsigned number = 0;
+    std::string_view key, value;
+  };
+  struct Section {
+    std::string path;  // "totem.interface"
+    unsigned line = 0;
+  };
+  struct DraftNode {
+    ConfiguredNode node;
+    std::map<unsigned, std::string> addresses;
+    unsigned line = 0;
+    bool has_id = false;
+  };
+  struct DraftInterface {
+    unsigned line = 0, group_line = 0;
+    std::optional<unsigned> link;
+    LinkOptions options;
+  };
+
+  static tl::unexpected<Error> bad(const Line& line, const std::string& what);
+  static Result<std::uint64_t> number(const Line& line, std::uint64_t least, std::uint64_t most);
+  static Result<bool> flag(const Line& line);
+  static Result<void> one_of(const Line& line, std::initializer_list<std::string_view> words);
+
+  // config_lines.cc
+  Result<void> take(const Line& line);
+  Result<void> begin_section(const Line& line);
+  Result<void> end_section(const Line& line);
+  // config_options.cc
+  Result<void> totem(const Line& line);
+  std::optional<Result<void>> network(const Line& line);
+  Result<void> interface(const Line& line);
+  Result<void> node(const Line& line);
+  Result<void> quorum(const Line& line);
+  Result<void> device(const Line& line, std::string_view section);
+  Result<void> systole(const Line& line);
+  Result<void> tie_breaker(const Line& line);
+  Result<void> logging(const Line& line);
+  void subsystem_logging(const Line& line);
+  Result<void> end_node();
+  Result<void> end_interface();
+  // config_checks.cc
+  Result<void> finish();
+  Result<void> derive_id(DraftNode& draft) const;
+  Result<void> check_nodes();
+  Result<void> check_totem();
+  Result<void> check_links();
+  Result<void> check_quorum();
+  Result<void> check_device(unsigned votes, bool equal);
+  void check_logging();
+
+  template <typename T>
+  Result<void> set_number(const Line& line, T& target, std::uint64_t least, std::uint64_t most) {
+    const auto value = number(line, least, most);
+    if (!value) return fail(value.error());
+    target = static_cast<T>(*value);
+    return {};
+  }
+  template <typename T>
+  Result<void> set_ms(const Line& line, T& target, std::uint64_t least, std::uint64_t most) {
+    const auto value = number(line, least, most);
+    if (!value) return fail(value.error());
+    target = Milliseconds(static_cast<std::int64_t>(*value));
+    return {};
+  }
+  void warn(const Line& line, std::string_view what) {
+    if (config_.warnings.size() < 100) {
+      config_.warnings.push_back(fmt::format("line {}: {}", line.number, what));
+    }
+  }
+  void unknown(const Line& line) {
+    warn(line, fmt::format("option {} in section {} is not known and has no effect", shown(line.key),
+                           shown(sections_.empty() ? "" : sections_.back().path)));
+  }
+  void unused(const Line& line, std::string_view why) {
+    warn(line, fmt::format("option {} has no effect: {}", shown(line.key), why));
+  }
+
+  ClusterConfig config_;
+  std::vector<Section> sections_;
+  std::vector<DraftNode> nodes_;
+  std::optional<DraftNode> node_;
+  std::optional<DraftInterface> interface_;
+  unsigned interfaces_ = 0;
+  std::map<unsigned, unsigned> group_lines_;  // By link: where it names a group.
+  std::optional<bool> to_logfile_, to_stderr_, to_syslog_;
+  std::string logfile_;
+  bool ip_version_given_ = false, token_given_ = false;
+  bool ids_from_addresses_ = false, clear_high_bit_ = false;
+  unsigned two_node_line_ = 0, tie_breaker_line_ = 0;
+  std::optional<DeviceSection> device_;
+  std::map<std::string, unsigned> device_lines_;  // By section: where it begins.
+  unsigned last_line_ = 0;
+};
+
+}  // namespace systole::membership

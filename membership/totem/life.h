@@ -1,0 +1,66 @@
+// RingState: what the ring must remember across restarts: the incarnation, the highest ring sequence and the
+// ring's level, in one small file, and what quorum.h needs in another. The sequence on disk is reserved
+// ahead: reserve.h.
+#pragma once
+
+#include "base/ids.h"
+#include "base/log.h"
+#include "base/ports.h"
+#include "base/result.h"
+#include "membership/levels.h"
+#include "membership/quorum/quorum_memory.h"
+
+namespace systole::membership {
+
+class RingState {
+ public:
+  // Begins a new life: reads `directory`/ring-NODEID and quorum-NODEID, raises the incarnation above the
+  // stored one and not below the wall clock's milliseconds, and stores it. A missing file begins at nothing;
+  // a damaged one is set aside with a warning. `levels`: what this program speaks. Errors: kIo, when the
+  // state cannot be stored; kUnsupported, when an earlier life was in a ring of a higher level, or as
+  // check_format().
+  static Result<RingState> begin_life(Files& files, const Clock& clock, const std::string& directory,
+                                      NodeId self, const Logger& log, Levels levels = kLevels);
+  // Error: kUnsupported if either file has a newer format. Only reads.
+  static Result<void> check_format(Files& files, const std::string& directory, NodeId self);
+
+  NodeLife self() const { return self_; }
+  std::uint64_t ring_sequence() const { return first_; }  // No earlier life used a greater one.
+  // Whether no later life will use `sequence` again.
+  bool has(std::uint64_t sequence) const { return sequence <= reserved_; }
+  // Whether half of what is reserved ahead is used, once `sequence` is.
+  bool runs_low(std::uint64_t sequence) const { return !has(sequence + kReserve / 2); }
+  // Makes sure that no later life will use `sequence` again.
+  Result<void> use(std::uint64_t sequence);
+  // The same, and that some more are reserved, and the ring's level is kept.
+  Result<void> keep(std::uint64_t sequence, std::uint8_t level);
+  // In which this node can be in a ring: `oldest` is that of its last ring, or what the program speaks.
+  Levels levels() const { return levels_; }
+  const QuorumMemory& quorum() const { return quorum_; }
+  // Durable before it returns; no write when it is known already.
+  Result<void> remember(const QuorumMemory& quorum);
+
+ private:
+  static constexpr std::uint64_t kReserve = 64;  // Ring sequences stored ahead.
+
+  RingState(Files& files, std::string path, std::string quorum_path, NodeLife self, std::uint64_t first,
+            Levels levels)
+      : files_(&files),
+        path_(std::move(path)),
+        quorum_path_(std::move(quorum_path)),
+        self_(self),
+        first_(first),
+        reserved_(first),
+        levels_(levels) {}
+  Result<void> store(std::uint64_t sequence);
+  Result<void> recall(const Logger& log);
+
+  Files* files_;
+  std::string path_, quorum_path_;
+  NodeLife self_;
+  std::uint64_t first_, reserved_;
+  Levels levels_;
+  QuorumMemory quorum_;
+};
+
+}  // namespace systole::membership

@@ -1,0 +1,467 @@
+// TotemRing in GATHER and COMMIT: from disagreement to one list of members with one ring id.
+#include <algorithm>
+
+#include "membership/totem/totem_ring.h"
+
+namespace systole::membership {
+namespace {
+
+// Joins that a silent candidate may leave unanswered, and how many are sent at the fast pace.
+constexpr unsigned kUnansweredJoins = 4;
+constexpr unsigned kFastJoins = 10;
+constexpr unsigned kSoonJoins = 40;  // Of one gathering.
+
+Duration fast_pace(const RingParameters& p) {
+  return std::clamp<Duration>(p.token / 200, Milliseconds(5), Milliseconds(10));
+}
+Duration commit_timeout(const RingParameters& p) { return std::max<Duration>(p.token / 5, Milliseconds(50)); }
+
+}  // namespace
+
+void TotemRing::enter_gather(const char* why, const std::vector<NodeLife>& extra,
+                             const std::vector<NodeLife>& failed, Duration at_least) {
+  log_.debug("gathering: {}", why);
+  std::vector<NodeLife> candidates = extra;
+  candidates.insert(candidates.end(), ring_->members.begin(), ring_->members.end());
+  if (new_ring_) candidates.insert(candidates.end(), new_ring_->members.begin(), new_ring_->members.end());
+  if (commit_) candidates.insert(candidates.end(), commit_->members.begin(), commit_->members.end());
+  state_ = State::kGather;
+  ++counters_.gathers;
+  held_.reset();
+  retransmit_at_.reset();
+  call_at_.reset();
+  wanted_ = false;
+  could_change_since_.reset();
+  new_ring_.reset();
+  commit_.reset();
+  recovery_ = {};
+
+  gather_ = Gather(self_, now_);
+  gathered_at_ = now_;
+  for (const NodeLife& life : candidates) {
+    const Peer* peer = peers_.find(life.node);
+    if (peer == nullptr) continue;
+    gather_.add(life, now_);
+    if (life.incarnation <= peer->gone || life.incarnation < peer->life.incarnation) gather_.fail(life, now_);
+  }
+  for (const NodeLife& life : failed) gather_.fail(life, now_);
+  gather_until_ = now_ + at_least;
+  joins_sent_ = 0;
+  consensus_at_ = now_ + parameters_.consensus;
+  send_join();
+  check_consensus();
+}
+
+void TotemRing::renew(Time now, std::uint64_t after) {
+  now_ = now;
+  if (state_ != State::kOperational || ring_->id.sequence > after || !plausible(after)) return;
+  const Stored stored = output_.store_sequence(after);
+  if (stored == Stored::kSoon) renew_after_ = after;
+  if (stored != Stored::kYes) return;
+  ring_sequence_ = std::max(ring_sequence_, after);
+  enter_gather("a later ring is wanted", {}, {});
+}
+
+// After a change of the sets. Many changes in a row, as when a large cluster starts, make one join; where
+// they go on without end, as when datagrams take seconds, joins must not make it worse.
+void TotemRing::send_join_soon() {
+  const Duration pause = joins_sent_ < kSoonJoins ? pace() : std::max(pace(), parameters_.join);
+  if (now_ - joined_at_ >= pause) {
+    send_join();
+  } else {
+    next_join_ = std::min(next_join_, joined_at_ + pause);
+  }
+}
+
+Join TotemRing::own_join() {
+  Join join{++report_number_, ring_sequence_, {}, levels_};
+  std::map<NodeLife, std::uint8_t> flags;
+  for (const auto& [id, candidate] : gather_.candidates()) flags[candidate.life] |= Opinion::kCandidate;
+  for (const NodeLife& life : gather_.failed()) {
+    flags[life] |= Opinion::kFailed;
+    if (gather_.gave_us_up(life)) flags[life] |= Opinion::kInAnswer;
+  }
+  for (const auto& [id, peer] : peers_.all()) {
+    if (peers_.heard(peer, now_)) flags[peer.life] |= Opinion::kHeard;
+    if (shuns(peer.life)) flags[peer.life] |= Opinion::kShunned;
+  }
+  if (cannot_commit()) flags[self_] |= Opinion::kFailed;
+  for (const auto& [life, bits] : flags) {
+    if (join.nodes.size() < 2 * kMaxNodes) join.nodes.push_back({life, bits});
+  }
+  return join;
+}
+
+void TotemRing::send_join_to(const std::vector<NodeId>& to, const Join& join) {
+  frame_.clear();
+  encode(frame_, join);
+  output_.broadcast(to, frame_);
+}
+
+void TotemRing::send_join() {
+  if (cannot_commit()) return;
+  send_join_to(everyone_, own_join());
+  ++joins_sent_;
+  joined_at_ = now_;
+  next_join_ = now_ + (joins_sent_ < kFastJoins ? fast_pace(parameters_) : parameters_.join);
+}
+
+void TotemRing::on_join(NodeLife from, Peer& peer, const Join& join) {
+  if (!peers_.report(peer, join.number, join.nodes, now_)) return;
+  judge_distance(peer);
+  peer.operational = peer.gathering = false;
+  const auto own =
+      std::find_if(join.nodes.begin(), join.nodes.end(), [&](const Opinion& o) { return o.life == from; });
+  if (own != join.nodes.end() && own->failed()) return lost(from, "it cannot commit");
+  if (cannot_commit()) send_join_to({from.node}, own_join());
+  peer.gathering = true;
+  if (!peers_.hears_us(peer)) answer(peer);
+  switch (state_) {
+    case State::kStopped:
+      return;
+    case State::kGather:
+      gather_join(from, peer, join);
+      return;
+    case State::kOperational:
+      if (ring_->contains(from)) {
+        if (join.ring_sequence < ring_->id.sequence) return;  // Sent before it came to this ring.
+        enter_gather("a member gathers", {}, {});
+        gather_join(from, peer, join);
+      } else {
+        look_for_merge();
+        if (state_ == State::kGather) gather_join(from, peer, join);
+      }
+      return;
+    case State::kCommit:
+    case State::kRecovery: {
+      const auto& members = state_ == State::kCommit ? commit_->members : new_ring_->members;
+      const RingId id = state_ == State::kCommit ? commit_->id : new_ring_->id;
+      if (!std::binary_search(members.begin(), members.end(), from)) return;
+      bool same = true;
+      if (state_ == State::kCommit && join.ring_sequence < id.sequence) {
+        std::vector<NodeLife> active;
+        std::set<NodeLife> failed;
+        for (const Opinion& o : join.nodes) {
+          if (o.failed()) failed.insert(o.life);
+        }
+        for (const Opinion& o : join.nodes) {
+          if (o.candidate() && !failed.contains(o.life)) active.push_back(o.life);
+        }
+        std::sort(active.begin(), active.end());
+        same = active == members;
+      }
+      if (same && join.ring_sequence < id.sequence) {  // It has not committed yet.
+        if (state_ == State::kCommit) repeat_join(from.node);
+        return;
+      }
+      enter_gather("a member of the coming ring gathers", {}, {});
+      gather_join(from, peer, join);
+      return;
+    }
+  }
+}
+
+// Who commits sends no joins any more. One that missed the last, and so cannot commit, would have to wait
+// until all gather anew: with many nodes and few losses somebody nearly always would. Mostly it is only a
+// little later.
+void TotemRing::repeat_join(NodeId to) {
+  if (now_ - commit_->started < fast_pace(parameters_)) return;
+  Join join = own_join();
+  join.ring_sequence = commit_->id.sequence - 1;  // As it was: this node does not gather beyond that ring.
+  send_join_to({to}, join);
+}
+
+// Two that each have given up the other only because it had done so would keep each other out of everybody's
+// ring: the third ones wait for both. So who hears that the other tries anew does so too.
+bool TotemRing::gathers_anew(NodeLife from, const Join& join) const {
+  return gather_.gave_us_up(from) &&
+         std::ranges::none_of(join.nodes, [this](const Opinion& o) { return o.life == self_ && o.failed(); });
+}
+
+void TotemRing::gather_join(NodeLife from, Peer& peer, const Join& join) {
+  if (state_ != State::kGather) return;
+  if (gathers_anew(from, join)) {
+    std::vector<NodeLife> candidates, failed;
+    for (const auto& [id, candidate] : gather_.candidates()) candidates.push_back(candidate.life);
+    std::ranges::copy_if(gather_.failed(), std::back_inserter(failed),
+                         [this](NodeLife life) { return !gather_.gave_us_up(life); });
+    enter_gather("who had given this node up gathers anew", candidates, failed);
+  }
+  if (state_ != State::kGather || gather_.has_failed(from)) return;
+  bool changed = false;
+  if (!gather_.is_candidate(from)) {
+    if (!peers_.mutual(peer, now_) || shuns(from) || peer.shuns_us) return;
+    changed = gather_.add(from, now_);
+  }
+  changed |= gather_.merge(from, join, now_);
+  for (const auto& [id, candidate] : gather_.candidates()) {
+    const Peer* known = peers_.find(id);
+    if (known == nullptr) continue;
+    const NodeLife life = candidate.life;
+    if (life.incarnation <= known->gone || life.incarnation < known->life.incarnation || shuns(life)) {
+      changed |= gather_.fail(life, now_);
+    }
+  }
+  if (changed) send_join_soon();
+  check_consensus();
+}
+
+void TotemRing::check_consensus() {
+  if (state_ != State::kGather || commit_retry_ || !gather_.agreed()) return;
+  const std::vector<NodeLife> active = gather_.active();
+  if (now_ < gather_until_ && active.size() < parameters_.nodes.size()) return;
+  if (active.front() == self_) begin_commit(active);
+}
+
+void TotemRing::advance_gather() {
+  if (commit_retry_ && *commit_retry_ <= now_) {
+    commit_retry_.reset();
+    if (!disk_works()) return go_alone();
+    send_join();
+  }
+  if (next_join_ <= now_) {
+    send_join();
+    next_join_ = std::max(next_join_, now_ + Milliseconds(1));
+  }
+  judge_candidates();
+  check_consensus();
+}
+
+// Whether `other` would be missed more than this node: more of the others hear it.
+bool TotemRing::yields_to(NodeId other) const {
+  const auto deaf_to = [&](NodeId node) {
+    return std::ranges::count_if(ring_->others, [&](NodeId third) {
+      const Peer* peer = peers_.find(third);
+      return third != other && peer != nullptr && peers_.heard(*peer, now_) &&
+             !peers_.hears(third, node, now_);
+    });
+  };
+  const auto ours = deaf_to(self_.node), theirs = deaf_to(other);
+  return ours != theirs ? ours > theirs : self_.node > other;
+}
+
+// Fails the candidates that will not agree: those that are silent, those that do not hear us, and, once the
+// consensus timeout is over, all that still disagree.
+void TotemRing::judge_candidates() {
+  const Duration patience = fast_pace(parameters_) * kUnansweredJoins;
+  // Who learns only now whom others have given up has not had the time to agree.
+  const bool out_of_time =
+      consensus_at_ <= now_ && now_ - gather_.changed() >= std::max<Duration>(patience, 2 * parameters_.join);
+  bool failed = false;
+  const bool all_agree = gather_.agreed();
+  const std::vector<NodeLife> active = gather_.active();
+  // Against the sets as they were told to all: the first that fails changes them.
+  std::vector<NodeLife> awaited;
+  std::copy_if(active.begin(), active.end(), std::back_inserter(awaited), [&](NodeLife life) {
+    return life != self_ && (!gather_.agrees(life) || (all_agree && life == active.front()));
+  });
+  for (const NodeLife& life : awaited) {
+    Peer* peer = peers_.find(life.node);
+    const Duration way = std::min(output_.round_trip(life.node), farthest());
+    // Of two that do not hear each other one must go: it lets the other say so first.
+    const Duration grace = yields_to(life.node) ? patience : Duration{};
+    const bool asked = now_ - gather_.candidates().at(life.node).since >= patience + grace + way;
+    const bool known = peer != nullptr && peer->life == life;
+    const bool silent = !known || !peer->heard_at || now_ - *peer->heard_at >= parameters_.token / 2;
+    const bool deaf = known && peer->report_at && *peer->report_at > gather_.started() + patience / 2 + way &&
+                      !peers_.hears_us(*peer);
+    // It goes on in a ring without us, although it had time to answer.
+    const bool elsewhere = known && peer->operational && peer->report_at > gather_.started() + patience + way;
+    if ((asked && (silent || deaf || elsewhere)) || out_of_time) {
+      log_.debug("node {} fails: {}", raw(life.node),
+                 silent ? "silent"
+                 : deaf ? "does not hear us"
+                        : "disagrees");
+      failed |= gather_.fail(life, now_);
+      // Who does not answer is not heard any more: others would believe that it could be asked again.
+      if (known && asked && silent) peer->heard_at.reset();
+    }
+  }
+  if (out_of_time) {
+    consensus_at_ = now_ + parameters_.consensus;
+    counters_.consensus_timeouts += all_agree ? 0 : 1;
+  }
+  if (failed) send_join();
+}
+
+// True when `ring_sequence` may be used: it is on disk. Otherwise this node keeps silent for a while. With
+// others it commits only if one more is on disk, by which it can go alone when the disk refuses the next. A
+// disk that has not answered yet is asked again soon; but the others wait no longer than for a token.
+bool TotemRing::commit_to(std::uint64_t ring_sequence, std::uint8_t level, bool alone) {
+  const std::uint64_t needed = alone ? ring_sequence : ring_sequence + 1;
+  const Stored stored = output_.store_sequence(needed);
+  if (stored == Stored::kSoon) {
+    if (!disk_awaited_since_) disk_awaited_since_ = now_;
+    if (now_ - *disk_awaited_since_ < parameters_.token) return false;
+  }
+  if (stored != Stored::kYes) {
+    commit_retry_ = now_ + kRetryDisk;
+    refused_sequence_ = std::max(refused_sequence_.value_or(0), needed);
+    // Others shall not count on this node. It says so once and in answer to their joins: silence would cost
+    // them the consensus timeout.
+    send_join_to(everyone_, own_join());
+    return false;
+  }
+  ring_sequence_ = std::max(ring_sequence_, ring_sequence);
+  if (level > levels_.oldest) {
+    log_.notice("the ring's protocol rises to level {}", level);
+    levels_.oldest = level;
+    output_.store_level(level);
+  }
+  return true;
+}
+
+// Whether the disk has taken by now what it once refused.
+bool TotemRing::disk_works() {
+  if (!refused_sequence_) return true;
+  if (output_.store_sequence(*refused_sequence_) != Stored::kYes) return false;
+  ring_sequence_ = std::max(ring_sequence_, *refused_sequence_);
+  refused_sequence_.reset();
+  return true;
+}
+
+// Into a ring of this node only, as far as sequences reach that are on disk already: those above must learn
+// that there is no quorum here. The others do not count on it, and it does not call them, until the disk
+// works.
+void TotemRing::go_alone() {
+  gather_ = Gather(self_, now_);
+  gathered_at_ = now_;
+  begin_commit({self_});
+}
+
+CommitMember TotemRing::own_commit_member() const {
+  CommitMember m;
+  m.life = self_;
+  m.old_ring = ring_->id;
+  m.aru = ring_->store.aru();
+  m.high_delivered = ring_->delivered;
+  m.quorum = facts_;
+  if (commit_ && commit_->level < kElections) {  // Older programs do not know of these.
+    m.quorum.votes_changed = {};
+    m.quorum.listed_votes = 0;
+  }
+  m.obligations.assign(obligations_.begin(), obligations_.end());
+  m.left_well.assign(left_well_.begin(), left_well_.end());
+  return m;
+}
+
+void TotemRing::note_levels(Peer& peer, Levels levels) {
+  if (levels.oldest < peer.levels.oldest) return;  // Of a frame that was overtaken.
+  peer.levels = peer.said = levels;
+  if (levels.shared_with(levels_) || levels == peer.refused_levels) return;
+  peer.refused_levels = levels;
+  if (levels.newest < levels_.oldest) {
+    log_.error(
+        "node {} speaks the protocol up to level {}, and this cluster uses level {} already: it is kept out "
+        "until it has the version of Systole that this node has",
+        raw(peer.life.node), levels.newest, levels_.oldest);
+  } else {
+    log_.error(
+        "node {} uses level {} of the protocol, and this node speaks {} at most: they cannot be in one "
+        "cluster until this node has the version of Systole that node {} has",
+        raw(peer.life.node), levels.oldest, levels_.newest, raw(peer.life.node));
+  }
+}
+
+// That of the members' last rings. With all nodes here, the highest that all speak: one that is away must
+// find a ring that it can join.
+std::uint8_t TotemRing::coming_level(const std::vector<NodeLife>& members) const {
+  Levels common = levels_;
+  for (const NodeLife& life : members) {
+    const Peer* peer = peers_.find(life.node);
+    if (peer == nullptr) continue;
+    common.oldest = std::max(common.oldest, peer->levels.oldest);
+    common.newest = std::min(common.newest, peer->levels.newest);
+  }
+  return members.size() >= parameters_.nodes.size() ? common.newest : common.oldest;
+}
+
+void TotemRing::begin_commit(const std::vector<NodeLife>& members) {
+  const std::uint64_t sequence = std::max(ring_sequence_, gather_.highest_ring_sequence()) + 1;
+  const std::uint8_t level = coming_level(members);
+  if (!commit_to(sequence, level, members.size() == 1)) return;
+  commit_ =
+      Commit{{sequence, self_.node}, level, members, {}, now_, now_ + commit_timeout(parameters_), now_};
+  state_ = State::kCommit;
+  commit_->replies[self_.node] = own_commit_member();
+  if (members.size() == 1) {
+    enter_recovery({commit_->id, {own_commit_member()}});
+    return;
+  }
+  advance_commit();
+}
+
+void TotemRing::advance_commit() {
+  if (commit_->deadline <= now_) {
+    enter_gather("the commit took too long", {}, {});
+    return;
+  }
+  if (commit_->next_send > now_) return;
+  commit_->next_send = now_ + fast_pace(parameters_);
+  frame_.clear();
+  if (commit_->id.representative == self_.node) {
+    encode(frame_, CommitRequest{commit_->id, commit_->members, commit_->level});
+    std::vector<NodeId> missing;
+    for (const NodeLife& life : commit_->members) {
+      if (!commit_->replies.contains(life.node)) missing.push_back(life.node);
+    }
+    output_.broadcast(missing, frame_);
+  } else {
+    encode(frame_, CommitReply{commit_->id, own_commit_member()});
+    output_.send(commit_->id.representative, frame_);
+  }
+}
+
+void TotemRing::on_commit_request(NodeLife from, const CommitRequest& request) {
+  const auto& members = request.members;
+  if (request.ring.representative != from.node || members.empty() || members.front() != from) return;
+  if (!std::is_sorted(members.begin(), members.end()) || request.ring.sequence <= ring_sequence_) return;
+  if (!plausible(request.ring.sequence - 1)) return;
+  if (request.level < levels_.oldest || request.level > levels_.newest) return;
+  if (state_ == State::kGather) {
+    // The representative knows that it hears all of them, not that they hear each other. Its own sets are
+    // those of the request: its last join may be older.
+    if (members != gather_.active()) return;
+    std::vector<NodeId> unheard;
+    for (const NodeLife& life : members) {
+      if (life != from && !gather_.agrees(life)) unheard.push_back(life.node);
+    }
+    if (!unheard.empty()) return send_join_to(unheard, own_join());
+  } else if (state_ != State::kCommit || commit_->members != members) {
+    return;
+  }
+  if (commit_retry_ || !commit_to(request.ring.sequence, request.level, false)) return;
+  commit_ = Commit{request.ring, request.level, members, {}, now_, now_ + commit_timeout(parameters_), now_};
+  state_ = State::kCommit;
+  advance_commit();
+}
+
+void TotemRing::on_commit_reply(NodeLife from, const CommitReply& reply) {
+  if (reply.ring.representative != self_.node || reply.member.life != from) return;
+  if (state_ == State::kCommit && commit_->id == reply.ring) {
+    if (!std::binary_search(commit_->members.begin(), commit_->members.end(), from)) return;
+    commit_->replies[from.node] = reply.member;
+    if (commit_->replies.size() < commit_->members.size()) return;
+    CommitInfo info{commit_->id, {}};
+    for (const NodeLife& life : commit_->members) info.members.push_back(commit_->replies[life.node]);
+    if (commit_->level >= kElections) info.share_electorates();
+    info.share_obligations();
+    enter_recovery(info);
+  } else if (Ring* ring = token_ring(); ring != nullptr && ring->id == reply.ring && ring->contains(from)) {
+    // It missed the first one, perhaps because that was too large for the way.
+    frame_.clear();
+    encode(frame_, last_info_);
+    output_.rebroadcast({from.node}, frame_);
+  }
+}
+
+void TotemRing::on_commit_info(NodeLife from, const CommitInfo& info) {
+  if (state_ != State::kCommit || commit_->id != info.ring || info.ring.representative != from.node) return;
+  if (from.node == self_.node || info.members.size() != commit_->members.size()) return;
+  for (std::size_t i = 0; i < info.members.size(); ++i) {
+    if (info.members[i].life != commit_->members[i]) return;
+  }
+  enter_recovery(info);
+}
+
+}  // namespace systole::membership

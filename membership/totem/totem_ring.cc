@@ -1,0 +1,594 @@
+// TotemRing's common part: dispatch of frames, heartbeats, what is known of peers, deadlines.
+#include "membership/totem/totem_ring.h"
+
+#include <algorithm>
+
+#include "base/mutation.h"
+
+namespace systole::membership {
+namespace {
+
+constexpr Duration kAnswerInterval = Milliseconds(5);  // At most one extra heartbeat per peer in this time.
+constexpr Duration kProbeInterval = Milliseconds(5);   // After a refused datagram.
+constexpr Duration kTellApart = Seconds(5);            // Less may be a start, or a network that heals.
+constexpr unsigned kProbes = 4;
+constexpr unsigned kRefusalsOfTheGone = 2;
+
+}  // namespace
+
+bool TotemRing::Ring::contains(NodeLife life) const {
+  return std::binary_search(members.begin(), members.end(), life);
+}
+
+TotemRing::TotemRing(RingParameters parameters, NodeLife self, std::uint64_t ring_sequence,
+                     RingOutput& output, Logger log, Levels levels)
+    : parameters_(std::move(parameters)),
+      self_(self),
+      ring_sequence_(ring_sequence),
+      levels_(levels),
+      output_(output),
+      log_(std::move(log)),
+      peers_(self, parameters_.nodes, parameters_.token),
+      queue_(parameters_.queue_bytes) {
+  take_parameters(parameters_);
+  // Until the first view: a ring of this node alone, whose id no other node can have.
+  ring_ = make_ring({ring_sequence, self.node}, levels.oldest, {self});
+}
+
+void TotemRing::take_parameters(RingParameters parameters) {
+  parameters.packet_payload = parameters_.packet_payload;  // That of the paths.
+  parameters.seqno_unchanged_const = std::max(parameters.seqno_unchanged_const, 3U);
+  parameters_ = std::move(parameters);
+  everyone_.clear();
+  for (const NodeId id : parameters_.nodes) {
+    if (id != self_.node) everyone_.push_back(id);
+  }
+  std::vector<NodeId> keep = everyone_;  // A member that is not configured any more is one until it leaves.
+  if (ring_) keep.insert(keep.end(), ring_->others.begin(), ring_->others.end());
+  peers_.configure(keep, parameters_.token);
+}
+
+void TotemRing::set_parameters(RingParameters parameters) {
+  if (state_ == State::kOperational) {
+    take_parameters(std::move(parameters));
+  } else {
+    next_parameters_ = std::move(parameters);
+  }
+}
+
+std::unique_ptr<TotemRing::Ring> TotemRing::make_ring(RingId id, std::uint8_t level,
+                                                      std::vector<NodeLife> members) const {
+  auto ring = std::make_unique<Ring>();
+  ring->id = id;
+  ring->level = level;
+  ring->stuck_since = now_;
+  ring->members = std::move(members);
+  const auto me = std::find(ring->members.begin(), ring->members.end(), self_);
+  check(me != ring->members.end(), "a node is a member of its own ring");
+  ring->next = (me + 1 == ring->members.end() ? ring->members.begin() : me + 1)->node;
+  ring->previous = (me == ring->members.begin() ? ring->members.end() - 1 : me - 1)->node;
+  for (const NodeLife& life : ring->members) {
+    if (life != self_) ring->others.push_back(life.node);
+  }
+  return ring;
+}
+
+void TotemRing::start(Time now) {
+  now_ = now;
+  heartbeat_at_ = now + parameters_.heartbeat;
+  enter_gather("start", {}, {}, parameters_.join);
+}
+
+void TotemRing::leave(Time now) {
+  now_ = now;
+  if (state_ == State::kStopped) return;
+  // What only this node may have goes out once more: nobody can ask for it later.
+  unsigned sent = 0;
+  for (std::uint64_t seq = ring_->safe + 1; seq <= ring_->store.high() && sent < parameters_.window_size;
+       ++seq) {
+    const Packet* packet = ring_->store.get(seq);
+    if (packet == nullptr || packet->sender != self_.node || state_ != State::kOperational) continue;
+    frame_.clear();
+    encode_data(frame_, ring_->id, *packet);
+    output_.broadcast(ring_->others, frame_);
+    ++sent;
+  }
+  frame_.clear();
+  encode_goodbye(frame_);
+  for (int i = 0; i < 3; ++i) output_.broadcast(everyone_, frame_);
+  state_ = State::kStopped;
+  held_.reset();
+}
+
+void TotemRing::receive(Time now, NodeLife from, ByteView frame) {
+  now_ = now;
+  if (state_ == State::kStopped) return;
+  Peer* peer = peers_.find(from.node);
+  if (peer == nullptr || from.incarnation <= peer->gone || from.incarnation < peer->life.incarnation) return;
+  const bool news = !peers_.heard(*peer, now);
+  if (from.incarnation > peer->life.incarnation) {
+    note_life(*peer, from);
+    peer = peers_.find(from.node);  // A ring may have been formed, and the nodes' list been replaced.
+    if (peer == nullptr) return;
+  }
+  if (const auto levels = decode_levels(frame)) note_levels(*peer, *levels);
+  // Who shares no level with this node, or has not said yet, is as good as not heard. So the rules for
+  // partial cuts keep it out, and it disturbs nobody.
+  if (!peer->levels.shared_with(levels_) || is_ahead(*peer, frame)) return;
+  peer->heard_at = now;
+  peer->check.reset();
+  // Others should know soon that we hear it; soon, not at once: a whole cluster may be starting.
+  if (news) heartbeat_at_ = std::min(heartbeat_at_, std::max(now, heartbeat_sent_at_ + pace()));
+  dispatch(from, *peer, frame);
+  if (state_ != State::kStopped && heartbeat_at_ <= now_) advance(now_);
+}
+
+void TotemRing::dispatch(NodeLife from, Peer& peer, ByteView frame) {
+  bool good = false;
+  const auto with = [&](auto decoded, auto&& handle) {
+    good = decoded.has_value();
+    if (good) handle(*decoded);
+  };
+  switch (frame_type(frame).value_or(FrameType{})) {
+    case FrameType::kData:
+      with(decode_data(frame), [&](DataView& d) { on_data(from, d); });
+      break;
+    case FrameType::kToken:
+      with(decode_token(frame), [&](Token& t) { on_token(from, std::move(t)); });
+      break;
+    case FrameType::kJoin:
+      with(decode_join(frame), [&](Join& j) { on_join(from, peer, j); });
+      break;
+    case FrameType::kHeartbeat:
+      with(decode_heartbeat(frame), [&](Heartbeat& h) { on_heartbeat(peer, h); });
+      break;
+    case FrameType::kCommitRequest:
+      with(decode_commit_request(frame), [&](CommitRequest& c) { on_commit_request(from, c); });
+      break;
+    case FrameType::kCommitReply:
+      with(decode_commit_reply(frame), [&](CommitReply& c) { on_commit_reply(from, c); });
+      break;
+    case FrameType::kCommitInfo:
+      with(decode_commit_info(frame), [&](CommitInfo& c) { on_commit_info(from, c); });
+      break;
+    case FrameType::kWant:
+      with(decode_want(frame), [&](Want& w) { on_want(from, w); });
+      break;
+    case FrameType::kTokenSeen:
+      with(decode_token_seen(frame), [&](TokenSeen& s) { on_token_seen(from, s); });
+      break;
+    case FrameType::kGoodbye:
+      good = true;
+      on_goodbye(peer);
+      break;
+    case FrameType::kProbe:
+      with(decode_probe(frame), [&](Probe& p) {
+        frame_.clear();
+        encode(frame_, p, FrameType::kProbeReply);
+        output_.send(from.node, frame_);
+      });
+      break;
+    case FrameType::kProbeReply:
+      with(decode_probe(frame), [this](Probe&) { pass_knock_on(); });
+      break;
+    case FrameType::kAside:
+      good = true;
+      break;
+  }
+  if (!good) ++counters_.frames_refused_malformed;
+}
+
+void TotemRing::note_life(Peer& peer, NodeLife life) {
+  const NodeLife old = peer.life;
+  peer.life = life;
+  peer.report_number = 0;
+  peer.report_at.reset();
+  peer.hears.clear();
+  peer.members.clear();
+  peer.operational = peer.gathering = false;
+  peer.levels = {};
+  peer.ahead = false;
+  peer.check.reset();
+  if (old.incarnation != Incarnation{}) lost(old, "a later life of it was heard");
+}
+
+// Whether this node could not follow it into a ring yet: of a node that begins a new life the ring's sequence
+// is far beyond the others'. Until theirs is stored it is as good as not heard, and nobody leaves a ring that
+// works to wait for a slow disk.
+bool TotemRing::is_ahead(Peer& peer, ByteView frame) {
+  const bool member = ring_->contains(peer.life);
+  const auto sequence = decode_ring_sequence(frame);
+  if (sequence && !plausible(*sequence)) {
+    if (!std::exchange(peer.absurd, true))
+      log_.error(
+          "node {} says that its ring is number {}, this node's is {}: that cannot be, it is not listened to",
+          raw(peer.life.node), *sequence, ring_sequence_);
+    return true;
+  }
+  // The coming ring's, and one more: see commit_to().
+  if (sequence && !member) {
+    const std::uint64_t wanted = std::min(*sequence + 2, ring_sequence_ + kFarthest / 2);  // See plausible().
+    peer.ahead = output_.store_sequence(wanted) == Stored::kSoon;
+  }
+  if (member) peer.ahead = false;
+  if (peer.ahead) peer.heard_at.reset();
+  return peer.ahead;
+}
+
+void TotemRing::stored(Time now) {
+  now_ = now;
+  if (state_ == State::kStopped) return;
+  disk_awaited_since_.reset();
+  if (const auto after = std::exchange(renew_after_, {})) renew(now, *after);
+  if (refused_sequence_ && state_ == State::kOperational) (void)disk_works();
+  check_consensus();
+  // Who was ahead answers that.
+  if (std::ranges::any_of(peers_.all(), [](const auto& one) { return one.second.ahead; })) send_heartbeats();
+}
+
+// `life` is over, or as good as: it cannot be a member any more.
+void TotemRing::lost(NodeLife life, const char* why) {
+  switch (state_) {
+    case State::kStopped:
+      return;
+    case State::kGather:
+      if (gather_.is_candidate(life) && gather_.fail(life, now_)) {
+        send_join();
+        check_consensus();
+      }
+      return;
+    case State::kCommit:
+      if (std::binary_search(commit_->members.begin(), commit_->members.end(), life))
+        enter_gather(why, {}, {life});
+      return;
+    case State::kRecovery:
+      if (new_ring_->contains(life)) enter_gather(why, {}, {life});
+      return;
+    case State::kOperational:
+      if (ring_->contains(life)) enter_gather(why, {}, {life});
+      return;
+  }
+}
+
+void TotemRing::on_goodbye(Peer& peer) {
+  peer.gone = peer.life.incarnation;
+  if (ring_->contains(peer.life)) left_well_.insert(peer.life.node);
+  lost(peer.life, "it said goodbye");
+}
+
+void TotemRing::on_heartbeat(Peer& peer, const Heartbeat& heartbeat) {
+  if (!peers_.report(peer, heartbeat.number, heartbeat.nodes, now_)) return;
+  judge_distance(peer);
+  peer.ring = heartbeat.ring;
+  peer.operational = heartbeat.operational;
+  peer.gathering = false;
+  if (!peers_.hears_us(peer)) answer(peer);
+  if (state_ != State::kOperational) return;
+  if (ring_->contains(peer.life)) {
+    if (heartbeat.operational && heartbeat.ring.sequence > ring_->id.sequence) {
+      enter_gather("a member is in another ring", {}, {});
+      return;
+    }
+  }
+  tell_apart(peer);
+  look_for_merge();
+}
+
+// Of our ring and that of `peer`: two nodes of which one does not hear the other.
+std::optional<std::pair<NodeId, NodeId>> TotemRing::deaf_pair(const Peer& peer) const {
+  std::vector<NodeId> theirs = peer.members;
+  theirs.push_back(peer.life.node);
+  for (const NodeLife& ours : ring_->members) {
+    for (const NodeId other : theirs) {
+      if (!peers_.hears(ours.node, other, now_) || !peers_.hears(other, ours.node, now_))
+        return std::minmax({ours.node, other});
+    }
+  }
+  return {};
+}
+
+// Who runs, and is kept out because of a partial cut, would else be taken for dead.
+void TotemRing::tell_apart(Peer& peer) {
+  const bool member = ring_->contains(peer.life);
+  if (member) peer.apart_told = false;
+  if (peer.apart_told) return;
+  const auto pair = !member && peers_.mutual(peer, now_) ? deaf_pair(peer) : std::nullopt;
+  if (!pair) return peer.apart_since.reset();
+  if (!peer.apart_since) peer.apart_since = now_;
+  if (now_ - *peer.apart_since < kTellApart) return;
+  peer.apart_told = true;
+  log_.warning(
+      "node {} runs and is heard here, but cannot be in one ring with this node, because nodes {} and {} do "
+      "not hear each other: look at the network between these two, and at their logs",
+      raw(peer.life.node), raw(pair->first), raw(pair->second));
+}
+
+void TotemRing::judge_distance(Peer& peer) {
+  const bool far = output_.round_trip(peer.life.node) > farthest();
+  if (std::exchange(peer.too_far, far) || !far || ring_->contains(peer.life)) return;
+  const auto milliseconds = [](Duration d) { return std::chrono::duration_cast<Milliseconds>(d).count(); };
+  log_.warning(
+      "node {} answers after {} ms: with a token of {} ms it is admitted once that is less than {} ms, "
+      "unless there "
+      "is no quorum without it",
+      raw(peer.life.node), milliseconds(output_.round_trip(peer.life.node)), milliseconds(parameters_.token),
+      milliseconds(farthest()));
+}
+
+// A heartbeat to one peer that may not know that we hear it.
+void TotemRing::answer(Peer& peer) {
+  if (peer.answered_at && now_ - *peer.answered_at < kAnswerInterval) return;
+  peer.answered_at = now_;
+  send_heartbeat(peer.life.node);
+}
+
+Bytes TotemRing::heartbeat_frame() {
+  Heartbeat heartbeat{
+      ++report_number_, ring_->id, state_ == State::kOperational && !refused_sequence_, {}, levels_};
+  for (const auto& [id, peer] : peers_.all()) {
+    Opinion o{peer.life, 0};
+    if (peers_.heard(peer, now_)) o.flags |= Opinion::kHeard;
+    if (installed_any_ && ring_->contains(peer.life)) o.flags |= Opinion::kMember;
+    if (shuns(peer.life)) o.flags |= Opinion::kShunned;
+    if (o.flags != 0) heartbeat.nodes.push_back(o);
+  }
+  Bytes out;
+  encode(out, heartbeat);
+  return out;
+}
+
+void TotemRing::send_heartbeats() {
+  heartbeat_at_ = now_ + parameters_.heartbeat;
+  heartbeat_sent_at_ = now_;
+  output_.broadcast(everyone_, heartbeat_frame());
+}
+
+void TotemRing::send_heartbeat(NodeId to) { output_.send(to, heartbeat_frame()); }
+
+// Whether the ring of `peer` and ours hear each other completely, and nobody in one shuns anybody in the
+// other: they would part again at once. `group` gets the nodes of its ring.
+bool TotemRing::mergeable(const Peer& peer, std::vector<NodeLife>& group) const {
+  group = {peer.life};
+  if (peer.operational) {
+    for (const NodeId id : peer.members) {
+      const Peer* other = peers_.find(id);
+      if (id == self_.node || other == &peer) continue;
+      if (other == nullptr || ring_->contains(other->life) || shuns(other->life)) return false;
+      group.push_back(other->life);
+    }
+  }
+  return std::ranges::all_of(ring_->members,
+                             [&](const NodeLife& ours) { return could_join(ours.node, group); });
+}
+
+void TotemRing::set_quorate(bool quorate) {
+  quorate_ = quorate;
+  if (!quorate) return;  // The quorum device may still vote for this view.
+  for (const NodeId node : std::exchange(departed_, {})) {
+    const Duration quarantine = flaps_.departed(node, now_);
+    if (quarantine == Duration{}) continue;
+    log_.warning(
+        "node {} has left the ring {} times lately: it is not admitted for {} s, unless there is no quorum "
+        "without it",
+        raw(node), flaps_.departures(node, now_), std::chrono::duration_cast<Seconds>(quarantine).count());
+  }
+}
+
+void TotemRing::look_for_merge() {
+  if (now_ < merge_after_ || refused_sequence_ || mutation("rings-do-not-merge")) return;
+  bool could_change = false;
+  for (const auto& [id, peer] : peers_.all()) {
+    if (ring_->contains(peer.life) || !peers_.mutual(peer, now_) || shuns(peer.life) || peer.shuns_us ||
+        peer.gave_us_up)
+      continue;
+    if (peer.report_at && *peer.report_at < gathered_at_)
+      continue;                                          // Silent since we last asked: it would be again.
+    if (!peer.operational && !peer.gathering) continue;  // On its way into a ring: let it arrive.
+    std::vector<NodeLife> group, left;
+    if (!mergeable(peer, group)) {
+      if (!may_change_to(peer, group, left)) continue;
+      could_change = true;
+      if (!could_change_since_) could_change_since_ = now_;
+      if (now_ - *could_change_since_ < parameters_.token) continue;
+    }
+    merging_ = ring_->members.size();
+    enter_gather("another ring is in reach", group, left);
+    return;
+  }
+  if (!could_change) could_change_since_.reset();
+}
+
+// Whether the rings cannot merge, but this node could go over to that of `peer`, which is the larger one. So
+// nobody stays for ever in a minority whose others cannot: `left` gets those. But a network that heals tells
+// everybody so at another time, and then all merge.
+bool TotemRing::may_change_to(const Peer& peer, std::vector<NodeLife>& group,
+                              std::vector<NodeLife>& left) const {
+  const std::size_t ours = ring_->members.size(), theirs = peer.members.size();
+  if (quorate_ || ours == 1 || !peer.operational) return false;
+  if (theirs < ours || (theirs == ours && peer.ring.representative > ring_->id.representative)) return false;
+  group.clear();
+  for (const NodeId id : peer.members) {
+    const Peer* other = peers_.find(id);
+    if (other == nullptr || ring_->contains(other->life)) return false;
+    group.push_back(other->life);
+  }
+  for (const NodeLife& member : ring_->members) {
+    if (!could_join(member.node, group)) left.push_back(member);
+  }
+  return std::ranges::find(left, self_) == left.end();
+}
+
+// Whether it and all of `group` hear each other, and nobody shuns it nor is shunned by it.
+bool TotemRing::could_join(NodeId node, const std::vector<NodeLife>& group) const {
+  return std::ranges::all_of(group, [&](const NodeLife& other) {
+    return peers_.hears(node, other.node, now_) && peers_.hears(other.node, node, now_) &&
+           !peers_.shuns(node, other.node) && !peers_.shuns(other.node, node);
+  });
+}
+
+// Two that do not hear each other keep each other out of a third one's ring for as long as they try at the
+// same time. So after some attempts each waits, longer and longer, and each for another time.
+void TotemRing::judge_merge() {
+  constexpr unsigned kAtOnce = 4, kMostDoublings = 6;
+  const std::size_t before = std::exchange(merging_, 0);
+  if (before == 0) return;
+  futile_merges_ = ring_->members.size() > before ? 0 : futile_merges_ + 1;
+  if (futile_merges_ <= kAtOnce) return;
+  const Duration unit = Milliseconds(5) * (1 << std::min(futile_merges_ - kAtOnce, kMostDoublings));
+  merge_after_ = now_ + unit + unit * (raw(self_.node) * (futile_merges_ | 1) % 61) / 30;
+}
+
+// A process that ends says nothing, but its host refuses what comes next. So that something comes soon, each
+// member of an idle ring knocks at the one after it: a cost that does not grow with their number. Unless it
+// has a line to that one (next_line.h), which costs nothing.
+bool TotemRing::knocks() const {
+  return state_ == State::kOperational && !ring_->others.empty() && !output_.line_stands(ring_->next);
+}
+
+void TotemRing::knock(Duration until_next) {
+  knock_at_ = now_ + until_next;
+  frame_.clear();
+  encode(frame_, Probe{}, FrameType::kProbeReply);  // Asks for no answer.
+  output_.send(ring_->next, frame_);
+}
+
+// Who has just been knocked at knocks at the next one if it would soon do so anyway: one wake serves both.
+// Its own clock runs a little longer, so that one and the same member begins each round.
+void TotemRing::pass_knock_on() {
+  const Duration interval = knock_interval();
+  if (knocks() && knock_at_ - now_ <= interval / 2) knock(interval + interval / 4);
+}
+
+void TotemRing::refused(Time now, NodeId id, bool everywhere) {
+  now_ = now;
+  Peer* peer = peers_.find(id);
+  if (peer == nullptr || state_ == State::kStopped || peer->life.incarnation <= peer->gone) return;
+  const bool matters = state_ == State::kGather     ? gather_.is_candidate(peer->life)
+                       : state_ == State::kRecovery ? new_ring_->contains(peer->life)
+                       : state_ == State::kCommit
+                           ? std::binary_search(commit_->members.begin(), commit_->members.end(), peer->life)
+                           : ring_->contains(peer->life);
+  if (!matters) return;
+  if (!peer->check) peer->check = Peer::Check{now, now, 0, 0};
+  if (everywhere) ++peer->check->refusals;
+  run_checks();
+}
+
+void TotemRing::reported_down(Time now, NodeLife life) {
+  now_ = now;
+  Peer* peer = peers_.find(life.node);
+  if (peer == nullptr || peer->life != life || state_ == State::kStopped) return;
+  peer->check = Peer::Check{now, now, 0, 0, true};
+  run_checks();
+}
+
+// Probes each peer whose port refused, over all links. Only its silence, and more refusals on every link that
+// works, are a verdict: a process that is stopped or slow is silent too, but its port is open.
+void TotemRing::run_checks() {
+  for (auto& [id, peer] : peers_.all()) {
+    if (!peer.check || peer.check->next > now_) continue;
+    Peer::Check& running = *peer.check;
+    if (running.probes < kProbes) {
+      ++running.probes;
+      running.next = now_ + kProbeInterval;
+      frame_.clear();
+      encode(frame_, Probe{static_cast<std::uint64_t>(now_.time_since_epoch().count())}, FrameType::kProbe);
+      output_.send(id, frame_);
+      continue;
+    }
+    const bool down = running.reported_down, gone = down || running.refusals >= kRefusalsOfTheGone;
+    peer.check.reset();
+    if (gone) {
+      lost(peer.life, down ? "it is reported to be down" : "its port is closed");
+      return;
+    }
+  }
+}
+
+std::optional<NodeLife> TotemRing::next() const {
+  if (ring_->others.empty()) return {};
+  return *std::ranges::find(ring_->members, ring_->next, &NodeLife::node);
+}
+
+TotemRing::Ring* TotemRing::token_ring() const {
+  if (state_ == State::kOperational) return ring_.get();
+  return state_ == State::kRecovery ? new_ring_.get() : nullptr;
+}
+
+void TotemRing::on_want(NodeLife from, const Want& want) {
+  if (state_ != State::kOperational || want.ring != ring_->id || !ring_->contains(from)) return;
+  wanted_ = true;
+  if (held_) {
+    kick(now_);
+  } else {
+    expect_token();
+  }
+}
+
+void TotemRing::advance(Time now) {
+  now_ = now;
+  if (state_ == State::kStopped) return;
+  if (refused_sequence_ && state_ == State::kOperational && disk_retry_at_ <= now_) {
+    disk_retry_at_ = now_ + kRetryDisk;
+    (void)disk_works();
+  }
+  if (heartbeat_at_ <= now_) send_heartbeats();
+  run_checks();
+  if (knocks() && knock_at_ <= now_) knock(knock_interval());
+  switch (state_) {
+    case State::kGather:
+      advance_gather();
+      break;
+    case State::kCommit:
+      advance_commit();
+      break;
+    case State::kRecovery:
+    case State::kOperational:
+      advance_token();
+      break;
+    case State::kStopped:
+      break;
+  }
+}
+
+Time TotemRing::deadline() const {
+  if (state_ == State::kStopped) return Time::max();
+  Time next = knocks() ? std::min(heartbeat_at_, knock_at_) : heartbeat_at_;
+  const auto at = [&](Time t) { next = std::min(next, t); };
+  for (const auto& [id, peer] : peers_.all()) {
+    if (peer.check) at(peer.check->next);
+  }
+  if (state_ == State::kGather) {
+    at(next_join_);
+    if (gather_until_ > now_) at(gather_until_);
+    if (commit_retry_) at(*commit_retry_);
+  } else if (state_ == State::kCommit) {
+    at(commit_->next_send);
+    at(commit_->deadline);
+  } else if (token_ring()->others.empty()) {
+    return next;
+  } else {
+    if (held_) {
+      at(held_until_);
+    } else {
+      at(token_lost_at_);
+      if (retransmit_at_) at(*retransmit_at_);
+      if (call_at_) at(*call_at_);
+    }
+    if (state_ == State::kRecovery) at(recovery_.deadline);
+  }
+  return next;
+}
+
+std::string TotemRing::gather_text() const {
+  std::string text;
+  for (const auto& [id, candidate] : gather_.candidates()) {
+    text += fmt::format("{}{}{}", text.empty() ? "" : " ", raw(id),
+                        gather_.has_failed(candidate.life) ? "(failed)"
+                        : gather_.agrees(candidate.life)   ? ""
+                                                           : "?");
+  }
+  return text;
+}
+
+}  // namespace systole::membership
