@@ -85,7 +85,8 @@ class Network {
                                                        unsigned ttl, Handler handler) = 0;
 };
 
-// Small files: configuration, keys, ring ids. (The CIB's journal is a port of its own: cib/journal.h.)
+// Small files: configuration, keys, ring ids. (The CIB's journal is a port of its own:
+// cib/journal/journal.h.)
 class Files {
  public:
   struct Status {

@@ -4,9 +4,9 @@
 #include <charconv>
 #include <cstring>
 
-#include "cib/schema.h"
-#include "cib/sections.h"
-#include "cib/xml_scan.h"
+#include "cib/document/sections.h"
+#include "cib/document/xml_scan.h"
+#include "cib/schema/schema.h"
 
 namespace systole::cib {
 namespace {

@@ -14,7 +14,7 @@
 
 #include "base/bytes.h"
 #include "base/result.h"
-#include "cib/digest.h"
+#include "cib/document/digest.h"
 
 namespace systole::cib {
 

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cib/schema.h"
+#include "cib/schema/schema.h"
 
 namespace systole::cib {
 namespace {

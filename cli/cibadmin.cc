@@ -1,7 +1,7 @@
 // cibadmin: queries and changes of the CIB.
 #include <array>
 
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "cli/host.h"
 #include "cli/options.h"
 #include "cli/output.h"

@@ -1,5 +1,5 @@
 // crm_diff: the patch between two CIBs, and its application.
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "cli/host.h"
 #include "cli/options.h"
 #include "cli/output.h"

@@ -1,6 +1,6 @@
 // crm_shadow: configurations to try changes on. They are files DIR/shadow.NAME, which CIB_shadow=NAME
 // selects.
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "cli/host.h"
 #include "cli/options.h"
 #include "cli/output.h"

@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "base/os/heap.h"
-#include "cib/saved.h"
+#include "cib/document/saved.h"
 #include "cli/host.h"
 #include "cli/options.h"
 #include "cli/output.h"

@@ -1,6 +1,6 @@
 // crm_verify: is this configuration valid, and would the cluster act on it?
 #include "cib/document/check.h"
-#include "cib/schema.h"
+#include "cib/schema/schema.h"
 #include "cli/host.h"
 #include "cli/options.h"
 #include "cli/output.h"

@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "cib/document/op_target.h"
-#include "cib/path_cost.h"
+#include "cib/document/path_cost.h"
 #include "cli/cluster_view.h"
 #include "cli/document_session.h"
 #include "cli/host.h"

@@ -3,8 +3,8 @@
 #include <charconv>
 
 #include "base/roff.h"
+#include "cib/document/saved.h"
 #include "cib/document/values.h"
-#include "cib/saved.h"
 #include "cli/host.h"
 #include "cli/output.h"
 

@@ -17,7 +17,7 @@
 #include "base/result.h"
 #include "base/time.h"
 #include "cib/document.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::ipc {
 class Request;  // ipc/systole.pb.h

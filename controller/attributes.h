@@ -8,7 +8,7 @@
 
 #include "base/result.h"
 #include "cib/document.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "membership/config/config.h"
 
 namespace systole::controller {

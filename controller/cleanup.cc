@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cib/path.h"
+#include "cib/document/path.h"
 #include "controller/configured.h"
 #include "controller/messages.pb.h"
 #include "controller/node_states.h"

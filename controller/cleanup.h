@@ -9,7 +9,7 @@
 
 #include "base/ids.h"
 #include "cib/document.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::controller {
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "cib/wire.h"
+#include "cib/replica/wire.h"
 #include "controller/bus.h"
 #include "controller/messages.pb.h"
 #include "controller/test_cluster.h"

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "cib/document.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "membership/config/config.h"
 
 namespace systole::controller {

@@ -16,7 +16,7 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "cib/replica.h"
+#include "cib/replica/replica.h"
 #include "controller/dc.h"
 #include "controller/dc/stop_failure_recorder.h"
 #include "controller/messages.pb.h"

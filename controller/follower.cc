@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::controller {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <gtest/gtest.h>
 
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "pengine/scheduler.h"
 
 namespace systole::controller {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "cib/document.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"
 

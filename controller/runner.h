@@ -16,7 +16,7 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "cib/replica.h"
+#include "cib/replica/replica.h"
 #include "controller/local/reload_rules.h"
 #include "controller/messages.pb.h"
 #include "controller/results.h"

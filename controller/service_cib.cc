@@ -1,6 +1,6 @@
 // The local API's requests about the document.
-#include "cib/admission.h"
 #include "cib/document/op_target.h"
+#include "cib/ops/admission.h"
 #include "controller/node_states.h"
 #include "controller/properties.h"
 #include "controller/service_state.h"

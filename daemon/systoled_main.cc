@@ -14,7 +14,7 @@
 #include "base/command_line.h"
 #include "base/os/asio_runtime.h"
 #include "base/os/log_writer.h"
-#include "cib/sqlite_journal.h"
+#include "cib/journal/sqlite_journal.h"
 #include "controller/cluster_properties.h"
 #include "controller/node.h"
 #include "controller/results.h"

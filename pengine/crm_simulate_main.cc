@@ -8,7 +8,7 @@
 #include <iterator>
 
 #include "base/os/heap.h"
-#include "cib/saved.h"
+#include "cib/document/saved.h"
 #include "pengine/crm_simulate.h"
 #include "pengine/rules.h"
 

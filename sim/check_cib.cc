@@ -1,5 +1,5 @@
 // S8 and S9: one document under one version, and digests and journals that are the document's.
-#include "cib/schema.h"
+#include "cib/schema/schema.h"
 #include "sim/checkers.h"
 
 namespace systole::sim {

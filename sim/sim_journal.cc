@@ -1,7 +1,7 @@
 #include "sim/sim_journal.h"
 
 #include "base/check.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::sim {
 

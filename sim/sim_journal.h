@@ -6,7 +6,7 @@
 #include <deque>
 
 #include "base/ports.h"
-#include "cib/journal.h"
+#include "cib/journal/journal.h"
 
 namespace systole::sim {
 

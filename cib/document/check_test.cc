@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "cib/admission.h"
 #include "cib/document/agent_limits.h"
+#include "cib/ops/admission.h"
 
 namespace systole::cib {
 namespace {

@@ -1,7 +1,7 @@
 // Which part of the CIB an operation addresses.
 #pragma once
 
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::cib {
 

@@ -6,7 +6,7 @@
 
 #include "base/os/asio_runtime.h"
 #include "cib/journal/inspection.h"
-#include "cib/sqlite_journal.h"
+#include "cib/journal/sqlite_journal.h"
 #include "tests/fixtures/fixtures.h"
 
 namespace systole::cib {

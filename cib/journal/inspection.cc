@@ -4,7 +4,7 @@
 
 #include "cib/journal/delta.h"
 #include "cib/journal/notes.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::cib {
 namespace {

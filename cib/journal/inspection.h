@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "cib/journal.h"
 #include "cib/journal/dropped_change.h"
+#include "cib/journal/journal.h"
 
 namespace systole::cib {
 

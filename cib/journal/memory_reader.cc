@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "cib/journal.h"
+#include "cib/journal/journal.h"
 
 namespace systole::cib {
 namespace {

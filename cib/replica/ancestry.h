@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "cib/journal.h"
+#include "cib/journal/journal.h"
 #include "cib/journal/notes.h"
 
 namespace systole::cib {

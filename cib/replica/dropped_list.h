@@ -14,8 +14,8 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "cib/journal.h"
 #include "cib/journal/dropped_change.h"
+#include "cib/journal/journal.h"
 
 namespace systole::cib {
 

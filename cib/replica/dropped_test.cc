@@ -4,7 +4,7 @@
 #include <random>
 
 #include "cib/journal/notes.h"
-#include "cib/replica_test_bus.h"
+#include "cib/testing/replica_test_bus.h"
 
 namespace systole::cib {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cib/schema.h"
+#include "cib/schema/schema.h"
 #include "cli/crm/agents.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/format.h"

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <random>
 
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "cli/crm/select.h"
 #include "cli/crm/xml.h"
 #include "cli/host.h"

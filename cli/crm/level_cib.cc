@@ -1,7 +1,7 @@
 // The cib level: shadow configurations, to try changes out.
 #include <algorithm>
 
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
 #include "cli/host.h"

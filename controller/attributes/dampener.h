@@ -16,7 +16,7 @@
 
 #include "base/log.h"
 #include "base/ports.h"
-#include "cib/replica.h"
+#include "cib/replica/replica.h"
 #include "controller/messages.pb.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "cib/path.h"
+#include "cib/document/path.h"
 #include "controller/attributes.h"
 #include "controller/configured.h"
 #include "controller/properties.h"

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "cib/document.h"
-#include "cib/ops.h"
+#include "cib/ops/ops.h"
 
 namespace systole::controller {
 

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "base/log.h"
-#include "cib/replica.h"
+#include "cib/replica/replica.h"
 #include "pengine/scheduler.h"
 
 namespace systole::controller {

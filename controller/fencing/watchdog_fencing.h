@@ -13,7 +13,7 @@
 #include <string>
 
 #include "base/local_time.h"
-#include "cib/replica.h"
+#include "cib/replica/replica.h"
 #include "controller/messages.pb.h"
 #include "membership/membership.h"
 #include "stonith/watchdog/contact.h"

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-#include "cib/saved.h"
+#include "cib/document/saved.h"
 #include "pengine/incremental.h"
 #include "pengine/scheduler.h"
 

@@ -1,0 +1,313 @@
+// One document in a view. Each member says what it has; all of them then choose alike, by rules that know
+// only these statements: the highest admin_epoch; then the document that went furthest with a
+// majority, so that what a majority acknowledged never gives way to what a minority made of an older one;
+// then the highest version; among several documents of that version the one that most members have, then the
+// greater digest. The lowest node that has it sends it when somebody needs it. The place of the last
+// statement or of the document in the total order is where the view is synced.
+#include <algorithm>
+#include <charconv>
+
+#include "base/mutation.h"
+#include "cib/journal/notes.h"
+#include "cib/replica/replica_state.h"
+
+namespace systole::cib {
+
+namespace {
+constexpr Duration kForgotten = std::chrono::minutes(1);  // After the last attempt.
+constexpr Duration kHearOthers = Seconds(1);
+}  // namespace
+
+// cib/@update-quorum ("sequence.representative.epoch"), or what this life knows if that is later.
+MajorityMark Replica::State::known_mark() const {
+  const std::string_view text = document.root().attribute("update-quorum").value();
+  std::uint64_t numbers[3] = {};
+  const char* at = text.data();
+  const char* end = at + text.size();
+  for (std::uint64_t& number : numbers) {
+    const auto read = std::from_chars(at, end, number);
+    if (read.ec != std::errc{}) return mark;
+    at = read.ptr == end ? end : read.ptr + 1;
+  }
+  const RingId stored{numbers[0], NodeId{static_cast<std::uint32_t>(numbers[1])}};
+  return std::max(MajorityMark{stored, numbers[2]}, mark);
+}
+
+// For the next life. Else nodes that have all started anew could believe a document of others that were not
+// in the last view with a majority: what those saw end well may have come back since, and be active.
+void Replica::State::keep_mark() {
+  keeper.keep_mark(fmt::format("{}.{}.{}", mark.view.sequence, raw(mark.view.representative), mark.epoch));
+}
+
+void Replica::State::on_view(const membership::View& v, bool majority_of_votes) {
+  view = v;
+  has_majority = majority_of_votes;
+  in_view = true;
+  queue.clear();  // The senders send them again.
+  channel.new_view();
+  shared.new_view();
+  resync_asked = attempts = 0;
+  begin_round(0);
+}
+
+void Replica::State::begin_round(std::uint32_t next) {
+  round = next;
+  synced = chosen = false;
+  states.clear();
+  source_ancestry.reset();
+  refusing.clear();
+  if (round > 0) reread();
+  StateMessage message;
+  message.sync = sync_id();
+  message.stamp = stamp();
+  message.lineage = lineage;
+  message.majority = known_mark();
+  message.durable = keeper.journaled().has_value();
+  message.journaled = keeper.journaled().value_or(Version{});
+  message.applied = applied;
+  channel.send(encode(message));
+}
+
+void Replica::State::on_state(NodeId sender, StateMessage message) {
+  if (!in_view || message.sync != sync_id() || chosen) return;
+  states[sender] = std::move(message);
+  for (const NodeLife& member : view.members)
+    if (!states.contains(member.node)) return;
+  choose();
+}
+
+void Replica::State::choose() {
+  struct Holders {
+    MajorityMark mark;
+    std::size_t count = 0;
+  };
+  std::map<std::pair<Version, std::string>, Holders> documents;
+  for (const auto& [node, state] : states) {
+    Holders& holders = documents[{state.stamp.version, state.stamp.digest}];
+    holders.mark = std::max(holders.mark, state.majority);
+    ++holders.count;
+  }
+  const auto rank = [](const auto& entry) {
+    const Version& version = entry.first.first;
+    return std::tie(version.admin_epoch, entry.second.mark, version, entry.second.count, entry.first.second);
+  };
+  const auto best = std::max_element(documents.begin(), documents.end(), [&](const auto& a, const auto& b) {
+    return mutation("older-document-wins") ? rank(b) < rank(a) : rank(a) < rank(b);
+  });
+  const Stamp winner{best->first.first, best->first.second};
+  for (auto state = states.rbegin(); state != states.rend(); ++state)
+    if (state->second.stamp == winner) source = state->first;
+  chosen_mark = best->second.mark;
+  chosen = true;
+  if (best->second.count == states.size()) return complete();
+  log.info("the CIB {} of {} is the best of {} members", to_string(winner.version), name_of_source(),
+           states.size());
+  if (source != self.node) return;
+  share(ancestry.to_xml());
+  channel.send(encode(DocumentMessage{sync_id(), document.serialize()}));
+}
+
+void Replica::State::on_document(NodeId sender, const DocumentMessage& message) {
+  if (message.sync != sync_id() || !chosen || synced || sender != source) return;
+  if (states[self.node].stamp != states[source].stamp && !adopt(message.xml)) return request_resync();
+  complete();
+}
+
+bool Replica::State::adopt(const std::string& xml) {
+  const Stamp expected = states[source].stamp;
+  auto parsed = Document::parse(xml, kMaxWritten);
+  if (!parsed) {
+    log.critical("the CIB from {} cannot be read: {}", name_of_source(), parsed.error().message);
+    return false;
+  }
+  parsed->track_digest();
+  if (parsed->version() != expected.version || parsed->digest() != expected.digest) {
+    log.critical("the CIB {} from {} is not the one that was announced", to_string(parsed->version()),
+                 name_of_source());
+    return false;
+  }
+  const Version mine = ancestry.head();
+  const bool described = source_ancestry && source_ancestry->ends_at(*parsed);
+  Ancestry winner = described ? std::move(*source_ancestry) : Ancestry(*parsed);
+  const bool other_configuration = parsed->configuration_digest() != document.configuration_digest();
+  const Version fork = ancestry.fork_from(winner, {mine.admin_epoch, known_mark().epoch, 0});
+  if (other_configuration) keep_superseded(winner, fork);
+  const bool only_status = !other_configuration && winner.head() == mine;
+  const std::string note =
+      only_status ? kMajorityNote
+                  : adopted_note(name_of_source(), Ancestry::gap_after(fork, winner, name_of_source()));
+  if (described || !only_status) ancestry = std::move(winner);
+  replace(std::move(*parsed), note);
+  for (auto& [sequence, p] : pending) p.applied = false;
+  return true;
+}
+
+// Versions that the winner does not descend from are kept in the journal, where DroppedList finds them.
+void Replica::State::keep_superseded(const Ancestry& winner, const Version& fork) {
+  const Version mine = ancestry.head();
+  if (fork >= mine)
+    return log.info("Updating this node's CIB from {} to {} of {}", to_string(mine), to_string(winner.head()),
+                    name_of_source());
+  log.info("CIB {} of {} supersedes this node's CIB {}; checking for dropped changes after {}",
+           to_string(winner.head()), name_of_source(), to_string(mine), to_string(fork));
+  keeper.keep_loser(superseded_note(winner.head(), name_of_source(), fork));
+  for (const auto& [sequence, p] : pending)  // Not acknowledged yet: resume_pending() submits them again.
+    if (p.applied && p.result.changed_configuration) dropped.ignore(p.version, p.op.when);
+  scan_due = true;
+}
+
+void Replica::State::replace(Document other, const std::string& note) {
+  Change change;
+  change.configuration = change.status = true;
+  change.before = document.version();
+  change.after = other.version();
+  document = std::move(other);
+  stamped.reset();
+  keeper.replaced(note);
+  if (effects.changed) effects.changed(change);
+}
+
+// A round has failed. Nobody could take over a document that is read as another one than it is here: so it
+// becomes what is read, at all who have it.
+void Replica::State::reread() {
+  auto read = Document::parse(document.serialize(), kMaxWritten);
+  if (!read) return log.critical("the CIB of this node cannot be read again: {}", read.error().message);
+  read->track_digest();
+  if (read->digest() == stamp().digest) return;
+  log.critical("the CIB {} of this node is another one when it is read again: that one is taken",
+               to_string(document.version()));
+  ancestry = Ancestry(*read);
+  replace(std::move(*read), "as it was read again");
+}
+
+std::vector<NodeId> Replica::State::joined() const {
+  const StateMessage& chosen_state = states.at(source);
+  std::vector<NodeId> out;
+  for (const NodeLife& member : view.members) {
+    const StateMessage& state = states.at(member.node);
+    if (state.lineage == RingId{} || state.lineage != chosen_state.lineage ||
+        state.stamp != chosen_state.stamp)
+      out.push_back(member.node);
+  }
+  return out;
+}
+
+// The table belongs to the document: what its history has applied, and nothing else.
+void Replica::State::take_over_table() {
+  applied = states.at(source).applied;
+  for (auto entry = applied.begin(); entry != applied.end();) {
+    const auto later = std::next(entry);
+    bool over = later != applied.end() && later->first.node == entry->first.node;
+    for (const NodeLife& member : view.members)
+      over = over || (member.node == entry->first.node && member.incarnation > entry->first.incarnation);
+    entry = over ? applied.erase(entry) : later;
+  }
+}
+
+void Replica::State::complete() {
+  take_over_table();
+  disks.clear();
+  for (const auto& [node, state] : states)
+    if (state.stamp == states.at(source).stamp && state.durable) disks[node].journaled = state.journaled;
+  const std::vector<NodeId> newcomers = joined();
+  lineage = view.id;
+  mark = chosen_mark;
+  if (has_majority) mark_majority();
+  keep_mark();
+  synced = true;
+  digests.clear();
+  remember();
+  log.info("in view {}.{} all {} members have the CIB {}", view.id.sequence, raw(view.id.representative),
+           view.members.size(), to_string(document.version()));
+  reported = {};
+  awaited = {};
+  awaited.version = document.version();  // Of changes that an earlier view left open.
+  awaited.version.num_updates = 0;
+  collected = {};
+  keeper.collect();
+  disk_progressed();
+  dropped.announce();
+  const SyncId here = sync_id();
+  if (effects.synced) effects.synced(view, newcomers);
+  const auto waited = std::exchange(queue, {});
+  for (const OpMessage& message : waited) on_op(message);
+  if (synced && sync_id() == here) resume_pending();
+}
+
+void Replica::State::resume_pending() {
+  const Sequences& done = applied[self];
+  std::vector<std::uint64_t> known, unknown, late;
+  for (auto& [sequence, p] : pending) {
+    if (p.op.of_dc && p.view != view.id) {
+      late.push_back(sequence);
+    } else if (!done.contains(sequence)) {
+      p.applied = false;
+      send_op(sequence, p);
+    } else if (!p.applied) {  // It went with the document that was taken over, well or not.
+      if (p.op.section ==
+          "status") {  // Written by the cluster itself, which asks for nothing that is refused.
+        known.push_back(sequence);
+        continue;
+      }
+      if (!is_in_effect(document, p.op)) unknown.push_back(sequence);
+      p.applied = true;
+      p.version = document.version();
+      p.version.num_updates = 0;  // Status changes are not journaled.
+      p.result.changed_configuration = true;
+    }
+  }
+  for (const std::uint64_t sequence : known) {  // No disk is waited for.
+    Applied made;
+    made.changed_status = true;
+    finish(sequence, std::move(made));
+  }
+  for (const std::uint64_t sequence : unknown)
+    finish(sequence, fail(Errc::kUnavailable,
+                          "this node was away when the others judged the change, and the CIB is not as it "
+                          "would have made it: it was refused, or changed again; look before repeating it"));
+  for (const std::uint64_t sequence : late)
+    finish(sequence, fail(Errc::kUnavailable, "the view in which the DC asked for it is over"));
+  settle();
+}
+
+std::uint32_t Replica::State::recent_attempts() const {
+  return ports.clock->now() - last_attempt < kForgotten ? attempts : 0;
+}
+
+void Replica::State::request_resync() {
+  if (resync_asked >= round + 1) return;
+  resync_asked = round + 1;
+  const bool refuses = !synced && recent_attempts() >= kMaxRounds;
+  channel.send(encode(ResyncMessage{{view.id, resync_asked}, refuses}));
+}
+
+void Replica::State::on_resync(NodeId sender, const ResyncMessage& message) {
+  if (!in_view || message.sync.view != view.id || message.sync.round != round + 1) return;
+  // Its sender decides, by its own clock: so all do the same.
+  if (message.refuses) return on_refusal(sender);
+  attempts = recent_attempts() + 1;
+  last_attempt = ports.clock->now();
+  log.warning("the CIB is agreed on again in this view, attempt {}", attempts);
+  begin_round(message.sync.round);
+}
+
+// The fewer go: who cannot take over what the others have, or who has what most cannot take over.
+void Replica::State::on_refusal(NodeId sender) {
+  refusing.insert(sender);
+  const auto most = [this] { return 2 * refusing.size() > view.members.size(); };
+  if (most() && states[self.node].stamp == states[source].stamp)
+    return give_up("most members cannot take over the CIB of this node");
+  if (sender != self.node) return;
+  ports.timers->after(kHearOthers, [this, watch = std::weak_ptr(alive), most, here = sync_id()] {
+    if (!watch.expired() && here == sync_id() && !most())
+      give_up(fmt::format("this node cannot take over the CIB of {}", name_of_source()));
+  });
+}
+
+void Replica::State::give_up(const std::string& why) {
+  log.critical("{}, in {} attempts: it leaves the cluster; keep its journal and report this", why,
+               kMaxRounds);
+  if (effects.give_up) effects.give_up(why);
+}
+
+}  // namespace systole::cib
