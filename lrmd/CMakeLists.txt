@@ -6,10 +6,10 @@ component(lrmd_agents
 component(lrmd_units SOURCES systemd/unit_control.cc TESTS systemd/unit_control_test.cc USES lrmd_agents)
 
 component(lrmd
-  SOURCES agent_log.cc executor.cc helper_codec.cc metadata.cc process_helper.cc remote_processes.cc
+  SOURCES agent_log.cc executor.cc execd/helper_codec.cc metadata.cc process_helper.cc remote_processes.cc
           systemd/unit_watch.cc
-  TESTS agent_log_test.cc agents_test.cc environment_test.cc executor_test.cc helper_codec_test.cc invocation_test.cc
-        process_helper_test.cc systemd/unit_resources_test.cc test_world.cc
+  TESTS agent_log_test.cc agents_test.cc environment_test.cc executor_test.cc execd/helper_codec_test.cc invocation_test.cc
+        process_helper_test.cc systemd/unit_resources_test.cc testing/test_world.cc
   DIRECTORIES secrets
   USES lrmd_agents base
   LINKS PkgConfig::PUGIXML)
@@ -25,12 +25,12 @@ set(whole)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   set(whole ../base/fmt_impl.cc)
 endif()
-program(systole-execd SOURCES guard.cc helper_codec.cc helper_main.cc spawn.cc supervisor.cc ${whole})
+program(systole-execd SOURCES execd/guard.cc execd/helper_codec.cc execd/helper_main.cc execd/spawn.cc execd/supervisor.cc ${whole})
 if(whole)
   target_link_options(systole-execd PRIVATE -static-pie)
 endif()
 add_dependencies(lrmd systole-execd)
 
-microbench(lrmd_bench SOURCES spawn_bench.cc USES lrmd)
+microbench(lrmd_bench SOURCES testing/spawn_bench.cc USES lrmd)
 
-fuzzer(lrmd_fuzz SOURCES helper_codec_fuzz.cc USES lrmd)
+fuzzer(lrmd_fuzz SOURCES testing/helper_codec_fuzz.cc USES lrmd)

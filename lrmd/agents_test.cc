@@ -2,7 +2,7 @@
 #include "lrmd/agents.h"
 
 #include "lrmd/systemd/test_files.h"
-#include "lrmd/test_world.h"
+#include "lrmd/testing/test_world.h"
 
 namespace systole::lrmd {
 namespace {

@@ -1,7 +1,7 @@
 // The executor with real scripts through the real process helper.
 #include "lrmd/executor.h"
 
-#include "lrmd/test_world.h"
+#include "lrmd/testing/test_world.h"
 
 namespace systole::lrmd {
 namespace {

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "lrmd/spawn.h"
+#include "lrmd/execd/spawn.h"
 
 namespace systole::lrmd {
 namespace {

@@ -1,7 +1,7 @@
 // The process helper with real programs: what they print, how they end, what they leave behind.
-#include "lrmd/helper_codec.h"
-#include "lrmd/supervisor.h"
-#include "lrmd/test_world.h"
+#include "lrmd/execd/helper_codec.h"
+#include "lrmd/execd/supervisor.h"
+#include "lrmd/testing/test_world.h"
 
 namespace systole::lrmd {
 namespace {

@@ -9,7 +9,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <cerrno>
 
-#include "lrmd/helper_codec.h"
+#include "lrmd/execd/helper_codec.h"
 
 namespace systole::lrmd {
 namespace asio = boost::asio;

@@ -1,7 +1,7 @@
 #include "stonith/messages.h"
 
 #include "base/text.h"
-#include "lrmd/wire.h"
+#include "lrmd/execd/wire.h"
 
 namespace systole::stonith {
 namespace {

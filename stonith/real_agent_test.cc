@@ -1,6 +1,6 @@
 // A fence agent that is a real program, through the real process helper: what the protocol's tests fake.
 #include "cib/document.h"
-#include "lrmd/test_world.h"
+#include "lrmd/testing/test_world.h"
 #include "stonith/fencer.h"
 
 namespace systole::stonith {

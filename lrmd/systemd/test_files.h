@@ -1,7 +1,7 @@
 // For tests: the host's files, with systemd's directories moved below the test's own directory.
 #pragma once
 
-#include "lrmd/test_world.h"
+#include "lrmd/testing/test_world.h"
 
 namespace systole::lrmd {
 

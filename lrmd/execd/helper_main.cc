@@ -6,8 +6,8 @@
 #include <cerrno>
 #include <cstdio>
 
-#include "lrmd/spawn.h"
-#include "lrmd/supervisor.h"
+#include "lrmd/execd/spawn.h"
+#include "lrmd/execd/supervisor.h"
 
 int main() {
   int type = 0;

@@ -1,6 +1,6 @@
-#include "lrmd/helper_codec.h"
+#include "lrmd/execd/helper_codec.h"
 
-#include "lrmd/wire.h"
+#include "lrmd/execd/wire.h"
 
 namespace systole::lrmd {
 namespace {

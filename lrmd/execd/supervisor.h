@@ -10,9 +10,9 @@
 #include <map>
 
 #include "base/time.h"
-#include "lrmd/guard.h"
-#include "lrmd/helper_codec.h"
-#include "lrmd/spawn.h"
+#include "lrmd/execd/guard.h"
+#include "lrmd/execd/helper_codec.h"
+#include "lrmd/execd/spawn.h"
 
 namespace systole::lrmd {
 

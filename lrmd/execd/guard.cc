@@ -1,4 +1,4 @@
-#include "lrmd/guard.h"
+#include "lrmd/execd/guard.h"
 
 #include <signal.h>
 #include <sys/mman.h>

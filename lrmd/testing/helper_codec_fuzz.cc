@@ -1,6 +1,6 @@
 // The helper's codec on arbitrary bytes: what decodes encodes to something that decodes again.
 #include "base/check.h"
-#include "lrmd/helper_codec.h"
+#include "lrmd/execd/helper_codec.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace systole;

@@ -1,7 +1,7 @@
 // Asio must see std::exchange before its awaitable header: <utility> first (Boost 1.74).
 #include <utility>
 
-#include "lrmd/test_world.h"
+#include "lrmd/testing/test_world.h"
 
 #include <boost/asio/io_context.hpp>
 

@@ -1,4 +1,4 @@
-#include "lrmd/spawn.h"
+#include "lrmd/execd/spawn.h"
 
 #include <fcntl.h>
 #include <sys/prctl.h>

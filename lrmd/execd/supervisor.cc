@@ -1,4 +1,4 @@
-#include "lrmd/supervisor.h"
+#include "lrmd/execd/supervisor.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -1,8 +1,8 @@
-#include "lrmd/helper_codec.h"
+#include "lrmd/execd/helper_codec.h"
 
 #include <gtest/gtest.h>
 
-#include "lrmd/wire.h"
+#include "lrmd/execd/wire.h"
 
 namespace systole::lrmd {
 namespace {
