@@ -1,6 +1,6 @@
 // Which device reaches whom, topology, and devices as resources.
 #include "lrmd/executor.h"
-#include "stonith/test_cluster.h"
+#include "stonith/testing/test_cluster.h"
 
 namespace systole::stonith {
 namespace {

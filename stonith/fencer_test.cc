@@ -1,5 +1,5 @@
 // Fencing one node: who shoots, what is asked of the device, what counts as done.
-#include "stonith/test_cluster.h"
+#include "stonith/testing/test_cluster.h"
 
 namespace systole::stonith {
 namespace {

@@ -1,6 +1,6 @@
 // Fencing while members come and go: requests, orders and lives of nodes over views, and minorities.
 #include "stonith/guard.h"
-#include "stonith/test_cluster.h"
+#include "stonith/testing/test_cluster.h"
 
 namespace systole::stonith {
 namespace {

@@ -8,7 +8,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "stonith/registry.h"
+#include "stonith/devices/registry.h"
 
 namespace systole::stonith {
 

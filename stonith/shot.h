@@ -12,7 +12,7 @@
 #include <functional>
 #include <memory>
 
-#include "stonith/device_runner.h"
+#include "stonith/devices/device_runner.h"
 #include "stonith/devices/reach.h"
 #include "stonith/fencer.h"
 

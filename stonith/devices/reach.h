@@ -8,8 +8,8 @@
 #include <set>
 #include <string>
 
-#include "stonith/agent.h"
-#include "stonith/registry.h"
+#include "stonith/devices/agent.h"
+#include "stonith/devices/registry.h"
 
 namespace systole::stonith {
 

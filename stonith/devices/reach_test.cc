@@ -1,7 +1,7 @@
 // A device is used only for a node that it can fence, with the outlet that was configured.
 #include "stonith/devices/reach.h"
 
-#include "stonith/test_cluster.h"
+#include "stonith/testing/test_cluster.h"
 
 namespace systole::stonith {
 namespace {

@@ -1,6 +1,6 @@
 // What each device is asked for, where, for how long, and what the outcome says of it.
 #include "stonith/messages.h"
-#include "stonith/test_cluster.h"
+#include "stonith/testing/test_cluster.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {

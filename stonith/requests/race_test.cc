@@ -1,7 +1,7 @@
 // Two nodes that have lost each other.
 #include <random>
 
-#include "stonith/test_cluster.h"
+#include "stonith/testing/test_cluster.h"
 
 namespace systole::stonith {
 namespace {

@@ -14,7 +14,7 @@
 #include "base/ports.h"
 #include "lrmd/metadata.h"
 #include "lrmd/secrets/secret_processes.h"
-#include "stonith/agent.h"
+#include "stonith/devices/agent.h"
 
 namespace systole::stonith {
 

@@ -6,7 +6,7 @@
 
 #include "base/paths.h"
 #include "base/ports.h"
-#include "stonith/registry.h"
+#include "stonith/devices/registry.h"
 
 namespace systole::stonith {
 

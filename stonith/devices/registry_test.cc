@@ -1,5 +1,5 @@
 // What a CIB's stonith resources and topology are understood as; the two brakes.
-#include "stonith/registry.h"
+#include "stonith/devices/registry.h"
 
 #include <gtest/gtest.h>
 

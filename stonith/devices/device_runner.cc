@@ -1,4 +1,4 @@
-#include "stonith/device_runner.h"
+#include "stonith/devices/device_runner.h"
 
 #include <cerrno>
 #include <csignal>

@@ -1,5 +1,5 @@
 // How fencing programs are called.
-#include "stonith/agent.h"
+#include "stonith/devices/agent.h"
 
 #include <gtest/gtest.h>
 

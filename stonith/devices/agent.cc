@@ -1,4 +1,4 @@
-#include "stonith/agent.h"
+#include "stonith/devices/agent.h"
 
 #include <fmt/format.h>
 

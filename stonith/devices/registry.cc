@@ -1,4 +1,4 @@
-#include "stonith/registry.h"
+#include "stonith/devices/registry.h"
 
 #include <fmt/format.h>
 
