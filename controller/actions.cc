@@ -1,8 +1,8 @@
 #include "controller/actions.h"
 
-#include "controller/digest.h"
 #include "controller/messages.pb.h"
-#include "controller/properties.h"
+#include "controller/records/digest.h"
+#include "controller/records/properties.h"
 
 namespace systole::controller {
 namespace {

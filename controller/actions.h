@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/ids.h"
-#include "controller/results.h"
+#include "controller/records/results.h"
 #include "lrmd/executor.h"
 #include "pengine/scheduler.h"
 #include "stonith/fencer.h"

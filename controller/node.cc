@@ -5,15 +5,15 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include "base/os/loop_watch.h"
-#include "controller/attributes.h"
-#include "controller/cleanup.h"
-#include "controller/cluster_properties.h"
+#include "controller/dc/cluster_properties.h"
 #include "controller/fencing/device_rules.h"
 #include "controller/fencing/fence_reaction.h"
 #include "controller/node_state.h"
-#include "controller/node_states.h"
-#include "controller/properties.h"
-#include "controller/results.h"
+#include "controller/records/attributes.h"
+#include "controller/records/cleanup.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+#include "controller/records/results.h"
 #include "pengine/cluster_status.h"
 
 namespace systole::controller {

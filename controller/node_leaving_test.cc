@@ -1,7 +1,7 @@
 // Nodes that leave: in order, without a DC, or because they count as fenced.
-#include "controller/cluster_fixture.h"
-#include "controller/dc.h"
-#include "controller/node_states.h"
+#include "controller/dc/dc.h"
+#include "controller/records/node_states.h"
+#include "controller/testing/cluster_fixture.h"
 
 namespace systole::controller {
 namespace {

@@ -1,9 +1,9 @@
 // What controllers say to each other, as every member applies it.
 #include "base/mutation.h"
 #include "controller/actions.h"
-#include "controller/cleanup.h"
 #include "controller/node_state.h"
-#include "controller/node_states.h"
+#include "controller/records/cleanup.h"
+#include "controller/records/node_states.h"
 
 namespace systole::controller {
 namespace {

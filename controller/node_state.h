@@ -11,12 +11,12 @@
 #include "controller/attributes/dampener.h"
 #include "controller/bus.h"
 #include "controller/clocks.h"
-#include "controller/dc.h"
-#include "controller/engine.h"
+#include "controller/dc/dc.h"
+#include "controller/dc/engine.h"
 #include "controller/fencing/watchdog_fencing.h"
+#include "controller/local/runner.h"
 #include "controller/node.h"
 #include "controller/ring_changes.h"
-#include "controller/runner.h"
 #include "stonith/power/early_query.h"
 
 namespace systole::controller {

@@ -1,9 +1,9 @@
 // Nodes working together: starting, recovering, losing the DC, rejoining.
 #include "controller/node.h"
 
-#include "controller/cluster_fixture.h"
-#include "controller/dc.h"
-#include "controller/node_states.h"
+#include "controller/dc/dc.h"
+#include "controller/records/node_states.h"
+#include "controller/testing/cluster_fixture.h"
 
 namespace systole::controller {
 namespace {

@@ -7,7 +7,7 @@
 #include <optional>
 #include <thread>
 
-#include "controller/follower.h"
+#include "controller/dc/follower.h"
 
 namespace systole::daemon {
 

@@ -1,7 +1,7 @@
 // What administrators do meanwhile: configuration, attributes, maintenance, moves, upgrades.
 #include <algorithm>
 
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "sim/faults.h"
 
 namespace systole::sim {

@@ -3,7 +3,7 @@
 #include <array>
 #include <cerrno>
 
-#include "controller/configured.h"
+#include "controller/records/configured.h"
 #include "pengine/analysis/stop_failures.h"
 #include "sim/faults.h"
 

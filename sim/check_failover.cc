@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "controller/attributes.h"
-#include "controller/properties.h"
+#include "controller/records/attributes.h"
+#include "controller/records/properties.h"
 #include "sim/checkers.h"
 
 namespace systole::sim {

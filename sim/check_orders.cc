@@ -7,8 +7,8 @@
 
 #include "controller/bus.h"
 #include "controller/messages.pb.h"
-#include "controller/node_states.h"
-#include "controller/properties.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
 #include "sim/checkers.h"
 
 namespace systole::sim {

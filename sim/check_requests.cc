@@ -1,7 +1,7 @@
 // L4: what becomes of a request to fence. Whoever asks hears of an outcome; what failed is for the scheduler
 // to ask for again. S18: a majority in maintenance mode asks for none.
 #include "controller/bus.h"
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "sim/checkers.h"
 #include "stonith/messages.h"
 

@@ -2,7 +2,7 @@
 // no-quorum-policy: what agents are asked.
 #include <algorithm>
 
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "sim/checkers.h"
 
 namespace systole::sim {

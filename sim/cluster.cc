@@ -4,7 +4,7 @@
 
 #include "base/check.h"
 #include "controller/bus.h"
-#include "controller/follower.h"
+#include "controller/dc/follower.h"
 #include "membership/crypto/key.h"
 #include "sim/programs.h"
 

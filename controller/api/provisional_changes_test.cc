@@ -1,7 +1,7 @@
 // Changes on a node that has just started or has no quorum, through the local API.
 #include "base/os/asio_runtime.h"
-#include "controller/service.h"
-#include "controller/test_cluster.h"
+#include "controller/api/service.h"
+#include "controller/testing/test_cluster.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::controller {

@@ -1,6 +1,6 @@
 // The local API's requests about the journal and about dropped changes.
 #include "cib/journal/inspection.h"
-#include "controller/service_state.h"
+#include "controller/api/service_state.h"
 
 namespace systole::controller {
 namespace {

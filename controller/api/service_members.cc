@@ -1,8 +1,8 @@
 // The local API's requests that every member takes part in: secrets, fencing checks and history cleanups.
 #include <algorithm>
 
+#include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
-#include "controller/service_state.h"
 #include "lrmd/secrets/secret.h"
 
 namespace systole::controller {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "controller/attributes.h"
+#include "controller/records/attributes.h"
 
 namespace systole::controller {
 namespace {

@@ -1,7 +1,7 @@
 #include "controller/attributes/dampener.h"
 
-#include "controller/attributes.h"
-#include "controller/cluster_fixture.h"
+#include "controller/records/attributes.h"
+#include "controller/testing/cluster_fixture.h"
 
 namespace systole::controller {
 namespace {

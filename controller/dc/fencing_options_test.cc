@@ -1,5 +1,5 @@
 // Cluster properties and rules that change how the DC and the fencer fence.
-#include "controller/cluster_fixture.h"
+#include "controller/testing/cluster_fixture.h"
 
 namespace systole::controller {
 namespace {

@@ -5,10 +5,10 @@
 #include <algorithm>
 
 #include "cib/document/path.h"
-#include "controller/attributes.h"
-#include "controller/configured.h"
-#include "controller/properties.h"
-#include "controller/results.h"
+#include "controller/records/attributes.h"
+#include "controller/records/configured.h"
+#include "controller/records/properties.h"
+#include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
 
 namespace systole::controller {

@@ -5,7 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "controller/results.h"
+#include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
 #include "pengine/scheduler.h"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "controller/dc/stop_failure_changes.h"
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "pengine/analysis/stop_failures.h"
 
 namespace systole::controller {

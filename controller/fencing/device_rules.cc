@@ -1,6 +1,6 @@
 #include "controller/fencing/device_rules.h"
 
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "pengine/rules.h"
 
 namespace systole::controller {

@@ -1,6 +1,6 @@
 // Connects the early power query to this node's fencer, ring and cluster properties.
 #include "controller/node_state.h"
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 
 namespace systole::controller {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <deque>
 
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "stonith/requests/turns.h"
 #include "stonith/watchdog/fallback.h"
 

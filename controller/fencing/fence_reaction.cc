@@ -1,6 +1,6 @@
 #include "controller/fencing/fence_reaction.h"
 
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 
 namespace systole::controller {
 

@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
-#include "controller/attributes.h"
 #include "controller/bus.h"
-#include "controller/cluster_properties.h"
-#include "controller/dc.h"
+#include "controller/dc/cluster_properties.h"
+#include "controller/dc/dc.h"
 #include "controller/fencing/watchdog_policy.h"
-#include "controller/node_states.h"
-#include "controller/properties.h"
+#include "controller/records/attributes.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
 #include "pengine/analysis/watchdogs.h"
 #include "stonith/fencer.h"
 

@@ -4,7 +4,7 @@
 #include <sstream>
 
 #include "cib/document/values.h"
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::controller {

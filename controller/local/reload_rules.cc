@@ -2,7 +2,7 @@
 
 #include <pugixml.hpp>
 
-#include "controller/digest.h"
+#include "controller/records/digest.h"
 
 namespace systole::controller {
 namespace {

@@ -13,7 +13,7 @@
 
 #include "base/ports.h"
 #include "controller/messages.pb.h"
-#include "controller/results.h"
+#include "controller/records/results.h"
 #include "lrmd/executor.h"
 
 namespace systole::controller {

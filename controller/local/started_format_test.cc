@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-#include "controller/started.h"
+#include "controller/local/started.h"
 #include "membership/testing/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 

@@ -1,6 +1,6 @@
 #include "daemon/watchdog/settings.h"
 
-#include "controller/properties.h"
+#include "controller/records/properties.h"
 
 namespace systole::daemon {
 namespace {

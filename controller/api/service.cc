@@ -1,0 +1,173 @@
+#include "controller/api/service.h"
+
+#include "controller/api/service_state.h"
+#include "controller/dc/cluster_properties.h"
+#include "controller/dc/dc.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller {
+namespace {
+
+// The others may have to time out this node's previous incarnation before they admit the new one.
+Duration startup_wait(const membership::TotemOptions& totem) {
+  constexpr Duration kShortest = Seconds(5), kLongest = Seconds(15);
+  return std::clamp<Duration>(totem.token + totem.consensus.value_or(totem.token * 6 / 5), kShortest,
+                              kLongest);
+}
+
+// A lone node of two may be quorate and still be superseded by the other.
+bool has_joined(Node& node) {
+  return node.cib().synced() && node.quorum().quorate &&
+         (excludes_others(node.quorum()) || node.view().members.size() == node.config().nodes.size());
+}
+
+}  // namespace
+
+Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection, const Response&)> s)
+    : ports(p),
+      log(std::move(l)),
+      node(n),
+      send(std::move(s)),
+      gate(*ports.clock, *ports.timers, startup_wait(node.config().totem), [&n] { return has_joined(n); }),
+      poll(ports, log, node,
+           [this](const Request& request, const MemberPoll::Respond& respond) {
+             do_members_part(request, respond);
+           }),
+      fence_history(log, node) {}
+
+void add_outcome(Response& response, const stonith::Outcome& outcome) {
+  *response.add_fencing() = to_event(outcome);
+}
+
+void set_error(Response& response, const Error& error) {
+  response.set_error(static_cast<int>(error.code) + 1);
+  response.set_message(error.message);
+}
+
+// --- Events -----------------------------------------------------------------------------------------------
+
+template <typename Wanted, typename Fill>
+void Service::State::tell(Wanted wanted, Fill fill) {
+  if (over || subscribers.empty()) return;
+  Response event;
+  event.set_event(true);
+  fill(event);
+  const auto now = subscribers;  // Sending may close a connection.
+  for (const auto& [connection, list] : now) {
+    for (const Subscriber& s : list) {
+      if (!(s.*wanted)) continue;
+      event.set_id(s.id);
+      send(connection, event);
+    }
+  }
+}
+
+void Service::State::count_joins(const membership::View& view) {
+  for (const NodeLife& member : view.members) {
+    const auto& before = last_view.members;
+    if (std::find(before.begin(), before.end(), member) == before.end()) ++joins[member.node];
+  }
+  last_view = view;
+}
+
+void Service::State::observe() {
+  count_joins(node.view());
+  const std::weak_ptr<State> weak = weak_from_this();
+  node.on_change([weak](const cib::Change& change) {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->tell(&Subscriber::cib, [&change](Response& event) {
+      event.set_text(std::string(change.patch));
+      event.add_items(change.configuration ? "configuration" : "status");
+      event.add_items(cib::to_string(change.after));
+    });
+  });
+  node.on_view([weak](const membership::View& view) {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->count_joins(view);
+    self->poll.on_view();
+    self->fence_history.on_view();
+    self->tell(&Subscriber::view, [&view](Response& event) {
+      event.add_items("view");
+      for (const NodeLife& member : view.members) event.add_items(std::to_string(raw(member.node)));
+    });
+  });
+  node.on_fencing([weak](const stonith::Outcome& outcome) {
+    const auto self = weak.lock();
+    if (!self) return;
+    self->fence_history.on_outcome(outcome);
+    self->tell(&Subscriber::fencing, [&outcome](Response& event) { add_outcome(event, outcome); });
+  });
+  node.on_shared([weak](NodeId sender, ByteView message) {
+    const auto self = weak.lock();
+    if (!self || self->over) return;
+    const auto kind = static_cast<Shared>(message[0]);
+    self->poll.on_message(sender, kind, message.subspan(1));
+    self->fence_history.on_message(sender, kind, message.subspan(1));
+  });
+}
+
+// --- Service ----------------------------------------------------------------------------------------------
+
+Service::Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const Response&)> send)
+    : state_(std::make_shared<State>(ports, std::move(log), node, std::move(send))) {
+  state_->observe();
+}
+Service::~Service() {
+  state_->over = true;
+  state_->gate.clear();
+}
+
+void Service::request(Connection from, const Caller& caller, Request request) {
+  State& s = *state_;
+  const std::string& user = caller.user;
+  const State::Reply reply(state_, from, request);
+  if (!caller.unrestricted && property_is(s.node.cib().document(), "enable-acl", false, s.node.local_now()))
+    return reply(
+        fail(Errc::kDenied,
+             "enable-acl is on, and this version does not know yet what ACLs allow {}: only root and "
+             "hacluster are let in. Set enable-acl=false to let all members of haclient do everything",
+             user));
+  switch (request.body_case()) {
+    case Request::kCib:
+      return s.cib(request.cib(), user, request.client(), reply);
+    case Request::kStatus:
+      return s.status(request.status(), reply);
+    case Request::kAttribute:
+      return s.attribute(request.attribute(), reply);
+    case Request::kAgent:
+      return s.agent(request.agent(), reply);
+    case Request::kFence:
+      return s.fence(request.fence(), user, reply);
+    case Request::kControl:
+      return s.control(request.control(), user, reply);
+    case Request::kCleanup:
+      return s.cleanup(request.cleanup(), reply);
+    case Request::kHistory:
+      return s.history(request.history(), reply);
+    case Request::kSubscribe: {
+      const ipc::SubscribeRequest& body = request.subscribe();
+      auto& list = s.subscribers[from];
+      if (list.size() >= 16)
+        return reply(fail(Errc::kUnavailable, "this connection has 16 subscriptions already"));
+      list.push_back({request.id(), body.cib(), body.view(), body.fencing()});
+      return reply(Result<void>());
+    }
+    case Request::kDropped:
+      return s.dropped(request.dropped(), reply);
+    case Request::kSecret:
+      return s.secret(request.secret(), caller, reply);
+    case Request::BODY_NOT_SET:
+      break;
+  }
+  reply(fail(Errc::kUnsupported, "this daemon does not know this request: is the tool of another version?"));
+}
+
+void Service::closed(Connection connection) { state_->subscribers.erase(connection); }
+
+void Service::stopped() {
+  for (const State::Reply& reply : std::exchange(state_->stopping, {})) reply(Result<void>());
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,86 @@
+// The local API's requests about node attributes, which may be written a while later.
+#include "controller/api/service_state.h"
+#include "controller/attributes/dampener.h"
+#include "controller/records/attributes.h"
+
+namespace systole::controller {
+
+void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& reply) {
+  const std::string on = body.node().empty() ? node.name() : body.node();
+  if (body.kind() == ipc::AttributeRequest::QUERY) return query_attribute(body, on, reply);
+  if (body.kind() == ipc::AttributeRequest::WAITING) return waiting_attributes(reply);
+  if (body.kind() == ipc::AttributeRequest::SET_DAMPENING) return dampen(body, on, reply);
+  const bool sets = body.kind() == ipc::AttributeRequest::SET;
+  if (!sets && body.kind() != ipc::AttributeRequest::DELETE)
+    return reply(fail(Errc::kUnsupported, "this daemon does not know this request about attributes"));
+  if (sets && body.value().empty()) {
+    return reply(
+        fail(Errc::kInvalidArgument, "no value given for the attribute {}: delete it instead", body.name()));
+  }
+  if (body.dampen_ms() > 0 || node.dampener().handles(body.name(), body.permanent()))
+    return dampen(body, on, reply);
+  const std::string value = sets ? body.value() : std::string();
+  reply.arm();
+  const auto set = [self = shared_from_this(), on, body, value, reply] {
+    const auto done = [self, reply, permanent = body.permanent()](const Result<void>& result) {
+      if (!result || self->over) return reply(result);
+      reply(self->accepted(permanent, "a node attribute request"));
+    };
+    self->node.set_attribute(on, body.name(), value, body.permanent(), done, body.is_private());
+  };
+  if (body.permanent()) return gate.pass(reply.timeout() / 2, set);
+  set();
+}
+
+// A deletion waits only if its own request has a delay.
+void Service::State::dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply) {
+  wire::AttributeChange change;
+  if (body.kind() == ipc::AttributeRequest::SET_DAMPENING) change.set_kind(wire::AttributeChange::DELAY);
+  if (body.kind() == ipc::AttributeRequest::DELETE && body.dampen_ms() == 0)
+    change.set_kind(wire::AttributeChange::IMMEDIATE);
+  if (body.kind() == ipc::AttributeRequest::SET) change.set_value(body.value());
+  change.set_name(body.name());
+  change.set_permanent(body.permanent());
+  change.set_node(on);
+  change.set_is_private(body.is_private());
+  change.set_delay_ms(std::min(body.dampen_ms(), kTimeoutMostMs));
+  reply.arm();
+  node.dampener().request(std::move(change), reply);
+}
+
+void Service::State::waiting_attributes(const Reply& reply) {
+  Response response;
+  for (const wire::AttributeChange& change : node.dampener().waiting()) {
+    ipc::AttributeRequest& item = *response.add_waiting();
+    item.set_kind(change.value().empty() ? ipc::AttributeRequest::DELETE : ipc::AttributeRequest::SET);
+    item.set_name(change.name());
+    item.set_value(change.value());
+    item.set_node(change.node());
+    item.set_permanent(change.permanent());
+    item.set_is_private(change.is_private());
+  }
+  reply(std::move(response));
+}
+
+// Items are "NODE=VALUE".
+void Service::State::query_attribute(const ipc::AttributeRequest& body, const std::string& on,
+                                     const Reply& reply) {
+  Response response;
+  auto values = attribute_values(node.cib().document(), body.name(), body.permanent());
+  for (const wire::AttributeChange& change : node.dampener().waiting()) {
+    if (change.name() != body.name() || change.permanent() != body.permanent()) continue;
+    values[change.node()] = change.value();
+    if (change.value().empty()) values.erase(change.node());
+  }
+  for (const auto& [name, value] : values) {
+    if (on == "*" || on == name) response.add_items(fmt::format("{}={}", name, value));
+  }
+  if (response.items_size() == 0) {
+    return reply(
+        fail(Errc::kNotFound, "no attribute {} is set on {}", body.name(), on == "*" ? "any node" : on));
+  }
+  if (on != "*") response.set_text(response.items(0).substr(on.size() + 1));
+  reply(std::move(response));
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,108 @@
+// The local API's requests about the document.
+#include "cib/document/op_target.h"
+#include "cib/ops/admission.h"
+#include "controller/api/service_state.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+#include "lrmd/invocation.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr std::size_t kClientNameMost = 100;  // Bytes: it stands in the document and its journal.
+
+// Nothing: a newer tool's.
+std::optional<cib::Op::Kind> to_kind(ipc::CibRequest::Kind kind) {
+  switch (kind) {
+    case ipc::CibRequest::QUERY:
+      return cib::Op::Kind::kQuery;
+    case ipc::CibRequest::CREATE:
+      return cib::Op::Kind::kCreate;
+    case ipc::CibRequest::MODIFY:
+      return cib::Op::Kind::kModify;
+    case ipc::CibRequest::REPLACE:
+      return cib::Op::Kind::kReplace;
+    case ipc::CibRequest::DELETE:
+      return cib::Op::Kind::kDelete;
+    case ipc::CibRequest::DELETE_ALL:
+      return cib::Op::Kind::kDeleteAll;
+    case ipc::CibRequest::PATCH:
+      return cib::Op::Kind::kPatch;
+    case ipc::CibRequest::UPGRADE:
+      return cib::Op::Kind::kUpgrade;
+    case ipc::CibRequest::ERASE:
+      return cib::Op::Kind::kErase;
+    case ipc::CibRequest::BUMP:
+      return cib::Op::Kind::kBump;
+    default:
+      return {};
+  }
+}
+
+cib::Op to_op(cib::Op::Kind kind, const ipc::CibRequest& body, const std::string& user,
+              const std::string& client) {
+  cib::Op op;
+  op.kind = kind;
+  op.section = body.section();
+  op.xpath = body.xpath();
+  op.xml = body.xml();
+  op.allow_create = body.allow_create();
+  op.force = body.force();
+  op.no_children = body.no_children();
+  op.node_path = body.node_path();
+  op.user = user;
+  // The cluster's own names mark changes of its own.
+  const std::string name = lrmd::printable(client, kClientNameMost);
+  op.client = is_reserved_client(name) ? "user-" + name : name;
+  return op;
+}
+
+}  // namespace
+
+void Service::State::cib(const ipc::CibRequest& body, const std::string& user, const std::string& client,
+                         const Reply& reply) {
+  const auto kind = to_kind(body.kind());
+  if (!kind) return reply(fail(Errc::kUnsupported, "this daemon does not know this request about the CIB"));
+  cib::Op op = to_op(*kind, body, user, client);
+  op.when = ports.clock->wall();
+  op.origin = node.name();
+  const auto answer = [reply](const Result<cib::Applied>& applied) {
+    if (!applied) return reply(fail(applied.error()));
+    Response response;
+    response.set_text(applied->answer);
+    reply(std::move(response));
+  };
+  if (body.dry_run()) {
+    if (auto ok = cib::admit(node.cib().document(), op); !ok) return answer(fail(std::move(ok.error())));
+    op.keep_status = true;
+    cib::Document copy = node.cib().document().clone();
+    return answer(cib::apply(copy, op));
+  }
+  if (op.kind == cib::Op::Kind::kQuery) return node.cib().submit(std::move(op), answer);
+  reply.arm();
+  // A request that changed nothing may rest on an earlier change that is just as provisional.
+  const bool of_status = cib::is_for_status(op);
+  const auto changed = [self = shared_from_this(), reply, of_status,
+                        author =
+                            fmt::format("{} via {}", user, op.client)](const Result<cib::Applied>& applied) {
+    if (!applied) return reply(fail(applied.error()));
+    if (self->over) return reply(Result<void>());
+    reply(self->accepted(applied->changed_configuration || (!applied->changed_status && !of_status), author));
+  };
+  if (of_status) return node.cib().submit(std::move(op), changed);
+  gate.pass(reply.timeout() / 2, [this, op = std::move(op), changed]() mutable {
+    op.when = ports.clock->wall();
+    node.cib().submit(std::move(op), changed);
+  });
+}
+
+Response Service::State::accepted(bool configuration, const std::string& author) const {
+  const bool at_risk = configuration && !node.quorum().quorate;
+  if (at_risk)
+    log.warning("Accepted a configuration change from {} without quorum; it may be superseded", author);
+  Response response;
+  response.set_acceptance(at_risk ? Response::WITHOUT_QUORUM : Response::NORMAL);
+  return response;
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,79 @@
+// The local API's requests that change the daemon or the ring, or forget what is known of resources.
+#include "controller/api/service_state.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller {
+
+void Service::State::control(const ipc::ControlRequest& body, const std::string& user, const Reply& reply) {
+  switch (body.kind()) {
+    case ipc::ControlRequest::SHUTDOWN:
+      return shutdown(body.node().empty() ? node.name() : body.node(), reply);
+    case ipc::ControlRequest::WAIT_IDLE:
+      reply.arm();
+      return node.when_idle([reply] { reply(Result<void>()); });
+    case ipc::ControlRequest::RECHECK:
+      node.recheck();
+      return reply(Result<void>());
+    case ipc::ControlRequest::SET_EXPECTED_VOTES:
+      return reply(set_expected_votes(body.value()));
+    case ipc::ControlRequest::CANCEL_WAIT_FOR_ALL:
+      log.warning("wait_for_all: {} asks not to wait for nodes that were not seen yet", user);
+      return reply(node.membership().cancel_wait_for_all());
+    case ipc::ControlRequest::RELOAD:
+      reply.arm();
+      return node.reload_ring([reply](const RingChanges::Outcome& r) { reply(r); });
+    case ipc::ControlRequest::ROTATE_KEY:
+      reply.arm();
+      return node.rotate_key([reply](const RingChanges::Outcome& r) { reply(r); });
+    case ipc::ControlRequest::CHECK_FILES:
+      reply.arm();
+      return node.check_files([reply](const FilesOnDisk& found) {
+        Response response;
+        ipc::Files& files = *response.mutable_files();
+        files.set_conf_problem(found.conf_problem);
+        files.set_conf_differs(found.conf_differs);
+        files.set_key_problem(found.key_problem);
+        files.set_key_differs(found.key_differs);
+        reply(std::move(response));
+      });
+    case ipc::ControlRequest::REPROBE:
+      reply.arm();
+      return node.cleanup("", body.node(), [reply](const Result<void>& r) { reply(r); });
+    default:
+      return reply(fail(Errc::kUnsupported, "this daemon does not know this request"));
+  }
+}
+
+// As votequorum, which never expects fewer votes than are here.
+Result<void> Service::State::set_expected_votes(unsigned votes) {
+  const unsigned here = node.membership().status().quorum.votes;
+  if (votes < here) return fail(Errc::kInvalidArgument, "{} votes are here: expect as many at least", here);
+  return node.membership().set_expected_votes(votes);
+}
+
+void Service::State::shutdown(const std::string& target, const Reply& reply) {
+  reply.arm();
+  if (target == node.name()) {
+    stopping.push_back(reply);
+    return node.shutdown();
+  }
+  const std::string when = std::to_string(epoch_seconds(ports.clock->wall()));
+  node.set_attribute(target, "shutdown", when, false, [reply](const Result<void>& r) { reply(r); });
+}
+
+void Service::State::cleanup(const ipc::CleanupRequest& body, const Reply& reply) {
+  Node::Cleanup what{body.resource(), body.node(), !body.refresh(), body.operation(), Milliseconds(0)};
+  if (!body.interval().empty()) {
+    const auto interval = parse_interval(body.interval());
+    if (!interval)
+      return reply(fail(Errc::kInvalidArgument, "{} is not an interval: 10s, 5min, 500ms…", body.interval()));
+    what.interval = *interval;
+  }
+  if (!what.node.empty() && node.config().find(what.node) == nullptr) {
+    return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", what.node));
+  }
+  reply.arm();
+  node.cleanup(what, [reply](const Result<void>& r) { reply(r); });
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,130 @@
+// The local API's requests about agents and fencing.
+#include "controller/api/service_state.h"
+#include "controller/records/node_states.h"
+
+namespace systole::controller {
+
+void Service::State::agent(const ipc::AgentRequest& body, const Reply& reply) {
+  Response response;
+  const auto add = [&response](const std::vector<std::string>& names) {
+    for (const std::string& name : names) response.add_items(name);
+  };
+  const bool device = body.agent_class() == "stonith";
+  switch (body.kind()) {
+    case ipc::AgentRequest::CLASSES: {
+      std::vector<std::string> classes = node.executor().classes();
+      if (std::find(classes.begin(), classes.end(), "stonith") == classes.end())
+        classes.emplace_back("stonith");
+      add(classes);
+      break;
+    }
+    case ipc::AgentRequest::PROVIDERS:
+      add(node.executor().providers(body.agent_class()));
+      break;
+    case ipc::AgentRequest::TYPES:
+      add(device ? node.fencer().types() : node.executor().types(body.agent_class(), body.provider()));
+      break;
+    case ipc::AgentRequest::METADATA: {
+      reply.arm();
+      const auto answer = [reply](const Result<std::string>& xml) {
+        if (!xml) return reply(fail(xml.error()));
+        Response with;
+        with.set_text(*xml);
+        reply(std::move(with));
+      };
+      if (device) return node.fencer().metadata(body.type(), answer);
+      return node.executor().metadata({body.agent_class(), body.provider(), body.type()}, answer);
+    }
+    default:
+      return reply(fail(Errc::kUnsupported, "this daemon does not know this question about agents"));
+  }
+  reply(std::move(response));
+}
+
+bool Service::State::is_member(const std::string& name) const {
+  const auto* configured = node.config().find(name);
+  return configured != nullptr && std::ranges::any_of(node.view().members, [&](const NodeLife& member) {
+           return member.node == configured->id;
+         });
+}
+
+void Service::State::query_device(const ipc::FenceRequest& body, const Reply& reply) {
+  if (std::ranges::count(node.fencer().devices(), body.device()) == 0)
+    return reply(fail(Errc::kNotFound, "there is no fencing device {}", body.device()));
+  const Milliseconds timeout(body.timeout_ms() > 0 ? std::min(body.timeout_ms(), kTimeoutMostMs)
+                                                   : kDefaultTimeoutMs);
+  node.fencer().query(body.device(), "monitor", "", timeout,
+                      [reply, device = body.device()](const stonith::DeviceReply& said) {
+                        if (said.succeeded) return reply(Result<void>());
+                        reply(fail(Errc::kIo, "Query of device {} failed: {}", device, said.reason));
+                      });
+}
+
+void Service::State::fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply) {
+  Response response;
+  switch (body.kind()) {
+    case ipc::FenceRequest::FENCE: {
+      stonith::Request request;
+      request.target = body.target();
+      request.action = body.action().empty() ? "reboot" : body.action();
+      if (request.target.empty() ||
+          (request.action != "off" && request.action != "reboot" && request.action != "on")) {
+        return reply(fail(Errc::kInvalidArgument, "a node to fence and one of off, reboot, on are needed"));
+      }
+      request.life = known_life(node.cib().document(), request.target);
+      if (const auto* configured = node.config().find(request.target)) request.life.node = configured->id;
+      request.timeout = body.timeout_ms() > 0 ? Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs))
+                                              : node.fencer().registry().timeout;
+      request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
+      request.origin = "stonith_admin by " + user + " on " + node.name();
+      reply.arm();
+      return node.fencer().fence(std::move(request), [reply](const stonith::Outcome& outcome) {
+        Response with;
+        add_outcome(with, outcome);
+        if (!outcome.succeeded) {
+          set_error(with, Error{Errc::kIo, fmt::format("{} could not be fenced: {}", outcome.request.target,
+                                                       outcome.reason)});
+        }
+        reply(std::move(with));
+      });
+    }
+    case ipc::FenceRequest::CONFIRM:
+      // One that was taken out of corosync.conf after it was lost has yet to be confirmed.
+      if (node.config().find(body.target()) == nullptr &&
+          raw(known_life(node.cib().document(), body.target()).node) == 0) {
+        return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
+      }
+      // Nobody would believe it.
+      if (is_member(body.target()))
+        return reply(fail(Errc::kUnavailable,
+                          "{} is still a member: if it is off, confirm it again once the others have noticed",
+                          body.target()));
+      node.fencer().confirm(body.target(), user);
+      break;
+    case ipc::FenceRequest::HISTORY:
+      for (ipc::FenceOutcome& event : fence_history.events()) *response.add_fencing() = std::move(event);
+      break;
+    case ipc::FenceRequest::CHECK:
+    case ipc::FenceRequest::CLEAN_HISTORY: {
+      // The history may name a node that has been removed.
+      const auto events =
+          body.kind() == ipc::FenceRequest::CHECK ? std::vector<ipc::FenceOutcome>() : fence_history.events();
+      if (!body.target().empty() && node.config().find(body.target()) == nullptr &&
+          std::ranges::count(events, body.target(), &ipc::FenceOutcome::target) == 0)
+        return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
+      Request request;
+      *request.mutable_fence() = body;
+      return ask_members(request, reply);
+    }
+    case ipc::FenceRequest::QUERY:
+      return query_device(body, reply);
+    case ipc::FenceRequest::DEVICES:
+      for (const std::string& device : node.fencer().devices(body.target())) response.add_items(device);
+      break;
+    default:
+      return reply(fail(Errc::kUnsupported, "this daemon does not know this request about fencing"));
+  }
+  reply(std::move(response));
+}
+
+}  // namespace systole::controller

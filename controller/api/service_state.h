@@ -1,0 +1,129 @@
+// What is behind Service: requests by subject, each in a file of its own (service_*.cc), and those who
+// subscribed.
+#pragma once
+
+#include <map>
+#include <set>
+#include <tuple>
+#include <vector>
+
+#include "controller/api/service.h"
+#include "controller/api/startup_gate.h"
+#include "controller/fencing/history_keeper.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::controller {
+
+using ipc::Request;
+using ipc::Response;
+
+void set_error(Response& response, const Error& error);
+void add_outcome(Response& response, const stonith::Outcome& outcome);
+
+struct Service::State : std::enable_shared_from_this<Service::State> {
+  static constexpr std::uint32_t kDefaultTimeoutMs = 30'000, kTimeoutMostMs = 86'400'000;
+
+  State(Ports p, Logger l, Node& n, std::function<void(Connection, const Response&)> s);
+
+  // One request: answered once, by whoever is first. Copies share it.
+  class Reply {
+   public:
+    Reply(std::shared_ptr<State> service, Connection to, const Request& request)
+        : shared_(std::make_shared<Shared>(Shared{std::move(service), to, request.id(), 0, false})) {
+      const std::uint32_t asked = request.timeout_ms() == 0 ? kDefaultTimeoutMs : request.timeout_ms();
+      timeout_ = Milliseconds(std::min(asked, kTimeoutMostMs));
+    }
+    // For what is not answered at once.
+    void arm() const {
+      shared_->timer = shared_->service->ports.timers->after(timeout_, [reply = *this] {
+        reply.shared_->timer = 0;
+        reply(fail(Errc::kTimeout, "no result within {} s; it may still come",
+                   std::chrono::duration_cast<Seconds>(reply.timeout_).count()));
+      });
+    }
+    Milliseconds timeout() const { return timeout_; }
+    void operator()(Response response) const {
+      Shared& s = *shared_;
+      if (std::exchange(s.answered, true)) return;
+      s.service->ports.timers->cancel(s.timer);
+      if (s.service->over) return;
+      response.set_id(s.id);
+      s.service->send(s.to, response);
+    }
+    void operator()(tl::unexpected<Error> error) const {
+      Response response;
+      set_error(response, error.value());
+      (*this)(std::move(response));
+    }
+    void operator()(const Result<void>& result) const {
+      Response response;
+      if (!result) set_error(response, result.error());
+      (*this)(std::move(response));
+    }
+    void operator()(const Result<std::vector<std::string>>& items) const {
+      if (!items) return (*this)(fail(items.error()));
+      Response response;
+      for (const std::string& item : *items) response.add_items(item);
+      (*this)(std::move(response));
+    }
+
+   private:
+    struct Shared {
+      std::shared_ptr<State> service;
+      Connection to;
+      std::uint64_t id;
+      Timers::Id timer;
+      bool answered;
+    };
+    std::shared_ptr<Shared> shared_;
+    Milliseconds timeout_{};
+  };
+
+  struct Subscriber {
+    std::uint64_t id = 0;  // Of the request.
+    bool cib = false, view = false, fencing = false;
+  };
+
+  void cib(const ipc::CibRequest& body, const std::string& user, const std::string& client,
+           const Reply& reply);
+  // The answer to a successful change; `configuration`: it was one of the configuration.
+  Response accepted(bool configuration, const std::string& author) const;
+  void status(const ipc::StatusRequest& body, const Reply& reply);
+  void attribute(const ipc::AttributeRequest& body, const Reply& reply);
+  void dampen(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
+  void waiting_attributes(const Reply& reply);
+  void query_attribute(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
+  void agent(const ipc::AgentRequest& body, const Reply& reply);
+  bool is_member(const std::string& name) const;
+  void fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply);
+  void query_device(const ipc::FenceRequest& body, const Reply& reply);
+  void secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply);
+  void ask_members(const Request& request, const Reply& reply);
+  void do_members_part(const Request& request, const MemberPoll::Respond& respond);
+  void control(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
+  Result<void> set_expected_votes(unsigned votes);
+  void shutdown(const std::string& target, const Reply& reply);
+  void cleanup(const ipc::CleanupRequest& body, const Reply& reply);
+  void history(const ipc::HistoryRequest& body, const Reply& reply);
+  void history_entry(std::int64_t entry, const Reply& reply);
+  void dropped(const ipc::DroppedRequest& body, const Reply& reply);
+  void observe();
+  void count_joins(const membership::View& view);
+  template <typename Wanted, typename Fill>
+  void tell(Wanted wanted, Fill fill);
+
+  Ports ports;
+  Logger log;
+  Node& node;
+  std::function<void(Connection, const Response&)> send;
+  StartupGate gate;
+  MemberPoll poll;
+  HistoryKeeper fence_history;
+  std::map<Connection, std::vector<Subscriber>> subscribers;
+  std::vector<Reply> stopping;
+  std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.
+  membership::View last_view;
+  bool over = false;
+};
+
+}  // namespace systole::controller

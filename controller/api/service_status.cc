@@ -1,0 +1,71 @@
+// The local API's answer to what the ring, the node and its configuration are like now.
+#include "controller/api/ring_report.h"
+#include "controller/api/service_state.h"
+#include "controller/dc/cluster_properties.h"
+
+namespace systole::controller {
+
+void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) {
+  Response response;
+  ipc::Status& out = *response.mutable_status();
+  const membership::View& view = node.view();
+  for (const membership::ConfiguredNode& configured : node.config().nodes) {
+    ipc::Status::Member& m = *out.add_nodes();
+    m.set_id(raw(configured.id));
+    m.set_name(configured.name);
+    m.set_votes(configured.votes);
+    m.set_local(configured.name == node.name());
+    for (const std::string& address : configured.addresses) m.add_addresses(address);
+    if (const auto known = joins.find(configured.id); known != joins.end()) m.set_joins(known->second);
+    if (m.local()) {
+      out.set_local_id(m.id());
+      out.set_local_node(m.name());
+    }
+    for (const NodeLife& life : view.members) {
+      if (life.node != configured.id) continue;
+      m.set_member(true);
+      m.set_incarnation(raw(life.incarnation));
+    }
+  }
+  out.set_ring_sequence(view.id.sequence);
+  out.set_ring_representative(raw(view.id.representative));
+  const membership::Quorum& quorum = node.quorum();
+  out.set_quorate(quorum.quorate);
+  out.set_votes(quorum.votes);
+  out.set_expected_votes(quorum.expected_votes);
+  out.set_threshold(quorum.threshold);
+  out.set_two_node(quorum.two_node);
+  out.set_wait_for_all(quorum.wait_for_all);
+  out.set_waiting_for_all(quorum.waiting_for_all);
+  out.set_last_man_standing(quorum.last_man_standing);
+  out.set_auto_tie_breaker(quorum.auto_tie_breaker);
+  out.set_allow_downscale(quorum.allow_downscale);
+  out.set_device_votes(quorum.device_votes);
+  out.set_device_casts(quorum.device_casts);
+  out.set_device_master_wins(node.config().quorum.device.master_wins);
+  out.set_device_is_disk(node.config().quorum.device.model == membership::DeviceOptions::Model::kDisk);
+  out.set_cluster_name(node.config().totem.cluster_name);
+  const NodeStatus now = node.status();
+  out.set_dc(now.dc);
+  out.set_dc_version(kDcVersion);
+  out.set_state(now.state);
+  out.set_synced(now.synced);
+  out.set_shutting_down(now.shutting_down);
+  const membership::RingStatus ring = node.membership().status();
+  out.set_ring_state(ring_state(ring.state));
+  if (!body.ring()) return reply(std::move(response));
+  add_ring(out, ring);
+  for (const auto& [name, ahead] : now.clocks_ahead) (*out.mutable_clock_ahead_ms())[name] = to_ms(ahead);
+  if (node.config().provider == membership::Provider::kRing) {
+    add_settings(out, node.config());
+    return reply(std::move(response));
+  }
+  reply.arm();
+  node.membership().read_engine([reply, response](const std::shared_ptr<const membership::EngineKeys>& keys) {
+    Response with = response;
+    add_engine(*with.mutable_status(), keys ? *keys : membership::EngineKeys());
+    reply(std::move(with));
+  });
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,490 @@
+// Engine: when to act, when to plan. What a plan's execution does is in engine_run.cc.
+#include "controller/dc/engine.h"
+
+#include "base/mutation.h"
+#include "controller/actions.h"
+#include "controller/dc/cluster_properties.h"
+#include "controller/records/attributes.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr const char* kNodeStates = "node states";
+
+constexpr Duration kJoinLook = Seconds(1);  // Between looks whether all members have said what runs there.
+
+// While changes of the configuration or of node attributes pour in, plans are void before they come back.
+// Such a plan is used all the same after this time, for what it begins with: it was right a moment ago, and
+// the next one follows at once.
+constexpr Duration kVoidMost = Milliseconds(300);
+constexpr Duration kVoidStep = Milliseconds(10);
+constexpr unsigned kVoidSteps = 10;
+// Changes of the configuration that come to nothing, one after the other, are not planned faster than this.
+constexpr Duration kPace = Milliseconds(20);
+constexpr std::size_t kPatchesMost = 256;  // For the scheduler to follow; beyond, a snapshot is cheaper.
+
+std::string make_uuid(Random& random) {
+  std::uint8_t b[16];
+  random.fill(b);
+  std::string text;
+  for (std::size_t i = 0; i < sizeof b; ++i) {
+    if (i == 4 || i == 6 || i == 8 || i == 10) text += '-';
+    text += fmt::format("{:02x}", b[i]);
+  }
+  return text;
+}
+
+}  // namespace
+
+Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::ClusterConfig& config,
+               unsigned cores, const cib::Replica& replica, SchedulerPort& scheduler, Effects effects)
+    : ports_(ports),
+      log_(std::move(log)),
+      self_(self),
+      config_(config),
+      cores_(std::max(1U, cores)),
+      replica_(replica),
+      scheduler_(scheduler),
+      effects_(std::move(effects)),
+      stop_failures_(log_, replica,
+                     {[this](cib::Op op, cib::Replica::Done done) {
+                        effects_.submit(as_dc(std::move(op)), std::move(done));
+                      },
+                      [this] { poke(); }}),
+      uuid_(make_uuid(*ports.random)),
+      alive_(std::make_shared<bool>(true)) {
+  seen_.started = ports_.clock->now();
+}
+
+Engine::~Engine() {
+  *alive_ = false;
+  resign();
+}
+
+void Engine::on_view(const membership::View& view, const membership::Quorum& quorum) {
+  view_ = view;
+  synced_ = false;
+  note_quorum(quorum);
+  if (!mutation("old-dc-acts")) resign();
+}
+
+void Engine::note_quorum(const membership::Quorum& quorum) {
+  if (quorum.overtaken > quorum_.overtaken) fenced_.clear();  // They may have come back since, to others.
+  quorum_ = quorum;
+  if (!quorum_.quorate) return;
+  if (!seen_.quorate_since) seen_.quorate_since = ports_.clock->now();
+  // Of a view that broke up before its members had one document some have never heard.
+  if (synced_ && std::exchange(quorate_sequence_, view_.id.sequence) != view_.id.sequence) fencings_ = 0;
+}
+
+// What was under way goes on without this engine; the document knows of it, and so will the next plan.
+void Engine::resign() {
+  acting_ = false;
+  due_ = due_by_status_ = scheduling_ = holding_ = false;
+  ++generation_;
+  void_since_.reset();
+  voids_ = 0;
+  writes_ = std::make_shared<unsigned>(0);  // Those under way are counted for nobody.
+  stop_failures_.reset();
+  drop_transition();
+  ports_.timers->cancel(wake_);
+  ports_.timers->cancel(recheck_);
+  wake_ = recheck_ = 0;
+}
+
+void Engine::on_synced(const membership::View& view, const std::vector<NodeId>& joined) {
+  if (synced_) resign();  // Agreed on again: what was ordered meanwhile has been dropped by all.
+  view_ = view;
+  synced_ = true;
+  note_quorum(quorum_);
+  waited_ = {};
+  waited_at_ = ports_.clock->now();
+  joined_ = joined;
+  for (const auto& [name, life] : fenced_)
+    if (std::ranges::find(view_.members, life) != view_.members.end()) must_be_unfenced(name);
+  std::erase_if(fence_failures_, [&](const auto& entry) {
+    const auto id = member(entry.first);
+    return id && std::ranges::find(joined, *id) != joined.end();
+  });
+  // A node that is back is no longer down, whatever was once confirmed.
+  std::erase_if(fenced_, [this](const auto& entry) { return member(entry.first).has_value(); });
+  if (speaks_for_who_stayed(joined))
+    for (const auto& [name, life] : std::map(fenced_)) confirm_down(name, life);
+  try_to_act();
+}
+
+// Who was cut off from its storage has lived on, and needs it again before anything starts there. Neither it
+// nor a DC of its part of the cluster has heard of that.
+void Engine::must_be_unfenced(const std::string& name) {
+  auto op = attribute_op(replica_.document(), config_, name, "#node-unfenced", "0", false);
+  if (op) effects_.submit(std::move(*op), [](const Result<cib::Applied>&) {});
+}
+
+// A DC that has just come never heard who was fenced, and the DC before may not have had the time to write it
+// down: the lowest of those who know does.
+bool Engine::speaks_for_who_stayed(const std::vector<NodeId>& joined) const {
+  const auto is_new = [&](NodeId node) { return std::ranges::find(joined, node) != joined.end(); };
+  const auto stayed =
+      std::ranges::find_if(view_.members, [&](const NodeLife& member) { return !is_new(member.node); });
+  const auto dc = dc_of(view_);
+  return dc && is_new(*dc) && stayed != view_.members.end() && stayed->node == self_.node;
+}
+
+void Engine::on_quorum(const membership::Quorum& quorum) {
+  const bool changed = quorum.quorate != quorum_.quorate;
+  note_quorum(quorum);
+  if (!acting_) return try_to_act();
+  write_view({});
+  if (!changed) return;
+  write_nodes(false);  // Others had it until now.
+  // A plan that is being made knows nothing of it, and would come back before the document says so.
+  due(true, "quorum changed");
+}
+
+void Engine::try_to_act() {
+  if (acting_ || !synced_ || dc_of(view_) != self_.node) return;
+  const Time when = may_act_at(seen_);
+  if (ports_.clock->now() < when) return wake_at(when);
+  acting_ = true;
+  log_.notice("this node is the DC of a view of {} nodes, {} quorum", view_.members.size(),
+              quorum_.quorate ? "with" : "without");
+  write_view(std::exchange(joined_, {}));
+  for (const auto& [name, life] : std::map(fenced_)) confirm_down(name, life);
+  if (auto departed = forget_departed(replica_.document(), view_))
+    submit(std::move(*departed), "departed nodes", true);
+  write_nodes(!is_overtaken(replica_.document(), quorum_));
+  write_properties();
+  due(true, "a new view");
+}
+
+void Engine::write_view(const std::vector<NodeId>& joined) {
+  if (auto update = view_update(replica_.document(), view_, quorum_, joined, config_)) {
+    submit(std::move(*update), kNodeStates, true);
+  }
+}
+
+void Engine::on_configuration() {
+  if (acting_) write_nodes(true);
+}
+
+// `new_ones`: what nobody knows has not run anywhere; else it would be taken for lost, and fenced.
+void Engine::write_nodes(bool new_ones) {
+  const auto unknown = newcomers(replica_.document(), view_, config_);
+  if (!unknown.empty() && !quorum_.quorate) return;  // Others may know more of them.
+  if (new_ones) {
+    for (const auto& node : unknown)
+      submit(confirmed_down(replica_.document(), node.name, node.id), "a new node", true);
+  }
+  if (auto nodes = node_entries(replica_.document(), config_)) submit(std::move(*nodes), "the nodes section");
+}
+
+void Engine::write_properties() {
+  if (auto update = property_update(replica_.document(), config_, view_.level, false))
+    submit(std::move(*update), "cluster properties");
+}
+
+cib::Op Engine::as_dc(cib::Op op) const {
+  op.when = ports_.clock->wall();
+  op.of_dc = true;
+  if (const auto* self = config_.find(self_.node)) op.origin = self->name;
+  return op;
+}
+
+void Engine::submit(cib::Op op, const char* what, bool wait) {
+  if (wait) ++*writes_;
+  effects_.submit(as_dc(std::move(op)),
+                  [this, what, wait, writes = writes_, alive = alive_](const Result<cib::Applied>& applied) {
+                    if (!*alive) return;
+                    // Of an earlier view it is another DC's business, or is written again. What is not found
+                    // has answered in time: see unresponsive().
+                    if (!applied && writes == writes_ && applied.error().code != Errc::kNotFound)
+                      log_.error("the DC could not write {}: {}", what, applied.error().message);
+                    if (!wait) return;
+                    --*writes;
+                    // The quorum may have changed while this was under way, when the document did not say so
+                    // yet.
+                    if (what == kNodeStates && applied && acting_) write_view({});
+                    if (*writes == 0) poke();
+                  });
+}
+
+// --- Fencing outcomes -------------------------------------------------------------------------------------
+
+void Engine::on_outcome(const stonith::Outcome& outcome) {
+  stonith::Request request = outcome.request;
+  if (!outcome.succeeded || request.action == "on") return;
+  // A person speaks of the node as it is known, and of no member.
+  if (outcome.device.empty()) {
+    const NodeLife known = known_life(replica_.document(), request.target);
+    if (raw(known.incarnation) != 0) request.life = known;
+  }
+  const auto present = std::find_if(view_.members.begin(), view_.members.end(),
+                                    [&](const NodeLife& m) { return m.node == request.life.node; });
+  if (present != view_.members.end() && present->incarnation != request.life.incarnation &&
+      !mutation("older-life-confirmed"))
+    return;
+  ++fencings_;
+  fence_failures_.erase(request.target);
+  fenced_[request.target] = request.life;
+  if (acting_) confirm_down(request.target, request.life);
+}
+
+void Engine::confirm_down(const std::string& target, const NodeLife& life) {
+  const auto* node = config_.find(target);
+  // Taken out of corosync.conf meanwhile: it is confirmed all the same, as long as the document knows it.
+  const NodeId id = node != nullptr ? node->id : known_life(replica_.document(), target).node;
+  if (raw(id) == 0 || !needs_confirmation(replica_.document(), life, target)) return;
+  log_.notice("{} is confirmed down", target);
+  submit(confirmed_down(replica_.document(), target, id), "a node's fencing", true);
+}
+
+// --- When to plan -----------------------------------------------------------------------------------------
+
+void Engine::on_change(const cib::Change& change) {
+  if (!acting_ || change.patch.empty() || (patches_ && patches_->size() == kPatchesMost))
+    patches_.reset();
+  else if (patches_)
+    patches_->emplace_back(change.patch);
+  if (!acting_) return;
+  stop_failures_.on_change(change);
+  const std::string_view client = change.op == nullptr ? std::string_view() : change.op->client;
+  if (change.configuration) {
+    reconfigured_ = true;
+    write_properties();
+    due(false, "the configuration changed");
+  }
+  if (change.op == nullptr) return due(true, "another document was taken over");
+  // An old file, or a person, may have said otherwise of quorum and members, and of what runs there.
+  if (change.status && !is_reserved_client(client))
+    write_view(rewrites_history(change.patch) ? members() : std::vector<NodeId>());
+  if (!change.status || client == clients::kPending) return;
+  if (client == clients::kResult) return on_results(*change.op);
+  if (client == clients::kFencing && fences(change.op->xml)) return;  // Planned: the transition goes on.
+  // Agents change them within their notifications: a promotion that waits for these would never begin.
+  if (client != clients::kAttributes) return due(true, "the status changed");
+  if (!changes_only_private(change.patch)) due(false, "a node attribute changed");
+}
+
+void Engine::recheck(const char* why) {
+  if (acting_) due(true, why);
+}
+
+void Engine::due(bool status, std::string why) {
+  if (!due_) why_ = why;
+  due_ = true;
+  due_by_status_ = due_by_status_ || status;
+  if (transition_) transition_->abort(Transition::kAbortAll, std::move(why));
+  poke();
+}
+
+void Engine::poke() {
+  if (std::exchange(poked_, true)) return;
+  ports_.timers->post([this, alive = alive_] {
+    if (!*alive) return;
+    poked_ = false;
+    evaluate();
+  });
+}
+
+void Engine::wake_at(Time when) {
+  if (wake_ != 0 && wake_time_ <= when) return;
+  ports_.timers->cancel(wake_);
+  wake_time_ = when;
+  wake_ = ports_.timers->after(when - ports_.clock->now(), [this] {
+    wake_ = 0;
+    try_to_act();
+    poke();
+  });
+}
+
+void Engine::evaluate() {
+  if (transition_ && transition_->finished()) complete();
+  if (!acting_ || scheduling_) return;
+  if (!transition_) stop_failures_.revise(true);
+  if (stop_failures_.writing()) return;
+  if (!due_) {
+    if (idle() && effects_.idle) effects_.idle();
+    return;
+  }
+  if (transition_) return;  // Waits for what is in flight.
+  if (const Time when = may_plan_at(); ports_.clock->now() < when) return wake_at(when);
+  holding_ = hold();
+  if (!holding_) schedule();
+}
+
+Time Engine::may_plan_at() const {
+  if (due_by_status_ || !idle_plan_at_) return not_before_;
+  return std::max(not_before_, *idle_plan_at_ + kPace);
+}
+
+// Whether it is too early to plan: members have not said yet what runs on them, or nodes that nobody has seen
+// since the cluster started may be about to appear.
+bool Engine::hold() {
+  const Time now = ports_.clock->now();
+  const cib::Document& document = replica_.document();
+  if (*writes_ > 0) return true;
+  if (mutation("lost-awaited") && view_.members.size() < config_.nodes.size()) return true;
+  if (const auto joining = joining_nodes(document); !joining.empty()) {
+    // Only the time in which this node was awake counts: while it slept, nobody could tell it anything.
+    waited_ += std::min<Duration>(now - std::exchange(waited_at_, now), 2 * kJoinLook);
+    if (waited_ < kJoinPatience) {
+      wake_at(now + kJoinLook);
+    } else {
+      log_.error("{} did not say what runs there within {} s", fmt::join(joining, " "),
+                 std::chrono::duration_cast<Seconds>(kJoinPatience).count());
+      for (const std::string& name : joining)
+        submit(unresponsive(known_life(document, name).node), "a member that does not answer", true);
+    }
+    return true;
+  }
+  waited_ = {};
+  const Time appeared = may_act_at(seen_) + kStartGrace;
+  if (now < appeared && startup_fencing(document, effects_.local_now()) &&
+      !unseen_nodes(document, config_).empty()) {
+    wake_at(appeared);
+    return true;
+  }
+  return false;
+}
+
+void Engine::schedule() {
+  due_ = due_by_status_ = reconfigured_ = false;
+  scheduling_ = true;
+  log_.debug("planning: {}", why_);
+  const std::function<void(pengine::Plan)> done = [this, generation = ++generation_,
+                                                   alive = alive_](pengine::Plan plan) {
+    if (*alive) planned(generation, std::move(plan));
+  };
+  const auto refused = [this, generation = generation_, alive = alive_] {
+    if (*alive) replan(generation);
+  };
+  const WallTime now = ports_.clock->wall();
+  // no-quorum-policy=suicide applies only to a node that has had quorum, and not to one that is starting.
+  const auto policy = property(replica_.document(), "no-quorum-policy", effects_.local_now());
+  const bool lost_quorum =
+      seen_.quorate_since && !quorum_.quorate && (policy == "suicide" || policy == "fence");
+  if (std::exchange(planned_after_quorum_loss_, lost_quorum) || lost_quorum) patches_.reset();
+  if (!patches_ || !scheduler_.schedule_after(*patches_, now, done, refused)) {
+    cib::Document snapshot = replica_.document().clone();
+    snapshot.root().remove_attribute("no-quorum-panic");
+    if (lost_quorum) snapshot.root().append_attribute("no-quorum-panic") = "1";
+    scheduler_.schedule(std::move(snapshot), now, done);
+  }
+  patches_.emplace();
+}
+
+// From a snapshot: the scheduler's own document has gone astray.
+void Engine::replan(std::uint64_t generation) {
+  if (generation != generation_) return;
+  log_.error("the scheduler's copy of the CIB does not follow; it gets a new one");
+  patches_.reset();
+  scheduling_ = false;
+  due_ = true;
+  poke();
+}
+
+void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
+  if (generation != generation_) return;  // Of a time before the last view.
+  scheduling_ = false;
+  const Time now = ports_.clock->now();
+  // Written since the plan was begun: whom it would fence may be down by now.
+  if (*writes_ > 0) due_ = due_by_status_ = true;
+  if (due_) {
+    if (!void_since_) void_since_ = now;
+    if (due_by_status_ || reconfigured_ || now - *void_since_ < kVoidMost) {
+      voids_ = std::min(voids_ + 1, kVoidSteps);
+      not_before_ = due_by_status_ ? now : now + kVoidStep * voids_;
+      return poke();
+    }
+  }
+  void_since_.reset();
+  voids_ = 0;
+  if (!stop_failures_.admit(plan, ports_.clock->wall())) return due(true, "a failed stop was recorded");
+  begin(std::move(plan));
+}
+
+void Engine::begin(pengine::Plan plan) {
+  for (const pengine::Problem& problem : plan.problems) {
+    if (problem.severity == pengine::Problem::Severity::kError) {
+      log_.error("{}", problem.message);
+    } else {
+      log_.info("{}", problem.message);
+    }
+  }
+  for (const pengine::Decision& decision : plan.decisions) log_.notice("{}", decision.text);
+  set_recheck(plan.graph);
+  if (plan.graph.actions.empty()) {
+    idle_plan_at_ = ports_.clock->now();
+    return poke();
+  }
+  const TransitionLimits bounds = limits(plan.graph);
+  begun_ = ports_.clock->now();
+  transition_.emplace(++transition_id_, std::move(plan.graph), bounds);
+  log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
+              why_);
+  run();
+  if (due_) transition_->abort(Transition::kAbortAll, "the cluster changed while it was planned");
+}
+
+TransitionLimits Engine::limits(const pengine::Graph& graph) const {
+  TransitionLimits bounds;
+  bounds.batch = graph.batch_limit;
+  bounds.migrations = graph.migration_limit;
+  bounds.per_node = static_cast<int>(2 * cores_);
+  if (const auto set = property(replica_.document(), "node-action-limit", effects_.local_now())) {
+    const auto number = parse_number(*set);
+    if (number && *number > 0 && *number < 100'000) bounds.per_node = static_cast<int>(*number);
+  }
+  return bounds;
+}
+
+void Engine::set_recheck(const pengine::Graph& graph) {
+  ports_.timers->cancel(recheck_);
+  recheck_ = 0;
+  std::optional<Duration> wait;
+  const pengine::ClusterProperties properties(replica_.document().root(), effects_.local_now());
+  const Milliseconds interval = properties.duration("cluster-recheck-interval");
+  if (interval > Milliseconds::zero()) wait = interval;
+  if (graph.recheck_by) {
+    // A second's fraction later: what expires is judged in whole seconds.
+    const Duration until =
+        std::max<Duration>(*graph.recheck_by - ports_.clock->wall(), Duration::zero()) + Seconds(1);
+    wait = wait ? std::min(*wait, until) : until;
+  }
+  if (!wait || mutation("recheck-forgotten")) return;
+  recheck_ = ports_.timers->after(*wait, [this] {
+    recheck_ = 0;
+    recheck("time has passed");
+  });
+}
+
+bool Engine::idle() const {
+  return acting_ && !due_ && !scheduling_ && !transition_ && !fence_retry_ && !stop_failures_.writing();
+}
+
+const char* Engine::state() const {
+  if (!synced_) return "S_STARTING";
+  if (dc_of(view_) != self_.node) return "S_NOT_DC";
+  if (!acting_ || holding_) return "S_INTEGRATION";
+  if (transition_) return "S_TRANSITION_ENGINE";
+  if (scheduling_ || due_) return "S_POLICY_ENGINE";
+  return "S_IDLE";
+}
+
+std::vector<NodeId> Engine::members() const {
+  std::vector<NodeId> ids;
+  for (const NodeLife& member : view_.members) ids.push_back(member.node);
+  return ids;
+}
+
+std::optional<NodeId> Engine::member(const std::string& name) const {
+  const auto* node = config_.find(name);
+  if (node == nullptr) return {};
+  const bool there = std::any_of(view_.members.begin(), view_.members.end(),
+                                 [node](const NodeLife& m) { return m.node == node->id; });
+  return there ? std::optional(node->id) : std::nullopt;
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,548 @@
+#include "controller/local/runner.h"
+
+#include "base/mutation.h"
+#include "controller/actions.h"
+#include "controller/records/attributes.h"
+#include "controller/records/configured.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr Milliseconds kFirstRetry{50};
+constexpr Milliseconds kRetryMost{5000};
+constexpr const char* kNoTransition = "00000000-0000-0000-0000-000000000000";  // Asked by this node itself.
+
+bool is_device(const wire::Action& a) { return a.agent_class() == "stonith"; }
+
+bool changes_state(const std::string& task) {
+  return task == "start" || task == "stop" || task == "promote" || task == "demote" || task == "migrate_to" ||
+         task == "migrate_from";
+}
+
+Milliseconds later(unsigned refusals) {
+  return std::min(kRetryMost, kFirstRetry * (1U << std::min(refusals, 10U)));
+}
+
+}  // namespace
+
+Runner::Runner(Ports ports, Logger log, const std::string& started, NodeLife self, std::string name,
+               const cib::Replica& replica, lrmd::Executor& executor, stonith::Fencer& fencer,
+               Effects effects)
+    : ports_(ports),
+      log_(std::move(log)),
+      self_(self),
+      name_(std::move(name)),
+      id_(std::to_string(raw(self.node))),
+      replica_(replica),
+      executor_(executor),
+      fencer_(fencer),
+      effects_(std::move(effects)),
+      started_(*ports.files, started, log_),
+      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }),
+      alive_(std::make_shared<bool>(true)) {}
+
+Runner::~Runner() {
+  *alive_ = false;
+  for (const auto& [id, watched] : watched_) ports_.timers->cancel(watched.timer);
+}
+
+void Runner::perform(wire::Action action, const std::string& key, std::int64_t now) {
+  started_.seen(action.resource());
+  if (changes_state(action.task())) cancel_recurring(action.resource());
+  if (action.task() == "stop" || action.task() == "demote") withdraw(action.resource(), "promote");
+  if (action.task() == "stop") withdraw(action.resource(), "start");
+  const Milliseconds missing = missing_time(action);
+  if (missing > Milliseconds::zero()) {
+    action.set_timeout_ms(action.timeout_ms() + static_cast<std::uint32_t>(missing.count()));
+    (*action.mutable_meta())["CRM_meta_timeout"] = std::to_string(action.timeout_ms());
+  }
+  tell_wait(key, executor_.busy(action.resource()) + missing);
+  if (action.interval_ms() > 0) return start_recurring(action, key);
+  history_.record(pending(action, key, now));
+  const auto found = in_flight_.find(id_of(action));
+  // What a notification tells is not in its digest: the next one is news.
+  // Nor is one the same after which its resource's state is to change otherwise: that would undo it.
+  const auto is_later = [&](const auto& other) {
+    return std::get<0>(other.first) == action.resource() && changes_state(std::get<1>(other.first)) &&
+           other.second->number > found->second->number;
+  };
+  const bool same = found != in_flight_.end() && action.task() != "notify" &&
+                    found->second->action.digest() == action.digest() &&
+                    std::ranges::none_of(in_flight_, is_later);
+  if (same) {
+    found->second->action = action;
+    found->second->key = key;
+    return;
+  }
+  run(action, key);
+}
+
+// The plan that wanted it is over, and its quorum may be: nobody waits for the result.
+void Runner::withdraw(const std::string& resource, const std::string& task) {
+  const auto found = in_flight_.find({resource, task, 0});
+  if (found == in_flight_.end() || !executor_.withdraw(resource, found->second->call_id)) return;
+  log_.info("{} of {} has not begun, and is not wanted any more", task, resource);
+  in_flight_.erase(found);
+}
+
+// The timeout of a stop goes with its resource's configuration. Without that it gets as long as the start
+// had.
+Milliseconds Runner::missing_time(const wire::Action& action) const {
+  const wire::Action* started = action.task() == "stop" ? started_.find(action.resource()) : nullptr;
+  if (started == nullptr || started->timeout_ms() <= action.timeout_ms() ||
+      ConfiguredResources(replica_.document().section("resources")).has(action.resource()))
+    return Milliseconds::zero();
+  return Milliseconds(started->timeout_ms() - action.timeout_ms());
+}
+
+void Runner::tell_wait(const std::string& key, Duration most) {
+  if (most == Duration::zero()) return;
+  wire::Waiting waiting;
+  waiting.set_transition_key(key);
+  waiting.set_most_ms(to_ms(most));
+  effects_.waiting(waiting);
+}
+
+void Runner::run(const wire::Action& action, const std::string& key) {
+  if (mutation("secret-logged")) {
+    for (const auto& [name, value] : action.parameters()) log_.info("{}: {}={}", action.key(), name, value);
+  }
+  auto job = std::make_shared<InFlight>(InFlight{action, key, ++asked_});
+  job->was_active = may_be_active(action.resource());
+  in_flight_[id_of(action)] = job;
+  if (is_device(action)) return run_device(job);
+  if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
+  job->call_id = executor_.execute(to_operation(started_.fitted(action), key),
+                                   [this, job](const lrmd::OpResult& result) { ended(job, result); });
+  if (ReloadRules::concerns(action)) reload_rules_.learn(action);
+}
+
+void Runner::run_device(const InFlightPtr& job) {
+  const wire::Action& action = job->action;
+  const Time asked = ports_.clock->now();
+  const auto done = [this, job, asked, alive = alive_](int rc, const std::string& reason) {
+    if (!*alive) return;
+    lrmd::OpResult result;
+    result.call_id = ++device_calls_;
+    result.rc = rc;
+    const bool plain = rc == lrmd::ocf::kOk || rc == lrmd::ocf::kNotRunning;
+    result.status = plain ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError;
+    result.exit_reason = reason;
+    result.changed_at = ports_.clock->wall();
+    result.exec_time = ports_.clock->now() - asked;
+    ended(job, result);
+  };
+  // A device that was not started here is not running here, whatever it would answer.
+  if (action.task() == "monitor" && !started_.contains(action.resource())) {
+    ports_.timers->post([done] { done(lrmd::ocf::kNotRunning, ""); });
+    return;
+  }
+  fencer_.device_operation(action.resource(), action.task(), Milliseconds(action.timeout_ms()), done);
+}
+
+void Runner::start_recurring(const wire::Action& action, const std::string& key) {
+  const OpId id = id_of(action);
+  if (is_device(action)) {
+    ports_.timers->cancel(watched_[id].timer);
+    watched_[id] = {action, key, 0, ++device_calls_, -1, false, 0};
+    return watch_device(id);
+  }
+  recurring_[action.resource()].insert(id);
+  executor_.execute(to_operation(action, key), [this, action](const lrmd::OpResult& result) {
+    // It was asked for when the resource was thought to be here, and came after that had been found wrong: no
+    // failure, but the DC waits for an answer.
+    const bool stray = result.rc == lrmd::ocf::kNotRunning &&
+                       action.expected_rc() != lrmd::ocf::kNotRunning &&
+                       !started_.contains(action.resource());
+    if (stray) {
+      cancel(action);
+      return answer(result);
+    }
+    finish(action, to_recorded(action, result), result.executed);
+  });
+}
+
+void Runner::watch_device(const OpId& id) {
+  const auto found = watched_.find(id);
+  if (found == watched_.end()) return;
+  const wire::Action& action = found->second.action;
+  const int call_id = found->second.call_id;
+  const Time asked = ports_.clock->now();
+  fencer_.device_operation(action.resource(), "monitor", Milliseconds(action.timeout_ms()),
+                           [this, id, call_id, asked, alive = alive_](int rc, const std::string& reason) {
+                             if (*alive) device_watched(id, call_id, rc, reason, asked);
+                           });
+}
+
+void Runner::device_watched(const OpId& id, int call_id, int rc, const std::string& reason, Time asked) {
+  const auto found = watched_.find(id);
+  if (found == watched_.end() || found->second.call_id != call_id) return;
+  Watched& w = found->second;
+  const Time now = ports_.clock->now();
+  const Duration next = std::max(Duration::zero(), Milliseconds(w.action.interval_ms()) - (now - asked));
+  w.timer = ports_.timers->after(next, [this, id] { watch_device(id); });
+  if (w.reported && w.last_rc == rc) return;
+  w.reported = true;
+  w.last_rc = rc;
+  Recorded op = pending(w.action, w.key, epoch_seconds(ports_.clock->wall()));
+  op.call_id = call_id;
+  op.rc = rc;
+  op.status = static_cast<int>(rc == lrmd::ocf::kOk ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError);
+  op.exit_reason = reason;
+  op.exec_ms = to_ms(now - asked);
+  finish(w.action, std::move(op));
+}
+
+void Runner::cancel(const wire::Action& action) {
+  const OpId id = id_of(action);
+  history_.erase_operation(action.resource(), action.task(), action.interval_ms());
+  if (const auto watched = watched_.find(id); watched != watched_.end()) {
+    ports_.timers->cancel(watched->second.timer);
+    watched_.erase(watched);
+    return;
+  }
+  const auto found = recurring_.find(action.resource());
+  if (found == recurring_.end() || found->second.erase(id) == 0) return;
+  executor_.cancel(action.resource(), action.task(), Milliseconds(action.interval_ms()), nullptr);
+}
+
+// Before the state of a resource changes, what watches it must not judge the change.
+void Runner::cancel_recurring(const std::string& resource) {
+  for (const OpId& id : recurring_[resource]) {
+    executor_.cancel(resource, std::get<1>(id), Milliseconds(std::get<2>(id)), nullptr);
+  }
+  recurring_.erase(resource);
+  for (auto it = watched_.begin(); it != watched_.end();) {
+    if (std::get<0>(it->first) != resource) {
+      ++it;
+      continue;
+    }
+    ports_.timers->cancel(it->second.timer);
+    it = watched_.erase(it);
+  }
+}
+
+// What is queued or runs for it ends unreported.
+void Runner::break_off(const std::string& resource) {
+  cancel_recurring(resource);
+  executor_.forget(resource);
+  std::erase_if(in_flight_, [&](const auto& entry) { return std::get<0>(entry.first) == resource; });
+}
+
+// Whether this node is finding out that the resource runs, or has, and the document may not say so yet.
+bool Runner::has_news(const std::string& resource) const {
+  const auto about = [&](const Finished& f) { return f.op.resource == resource; };
+  return in_flight_.contains({resource, "monitor", 0}) ||
+         (started_.contains(resource) &&
+          (std::ranges::any_of(sent_, about) || std::ranges::any_of(waiting_, about)));
+}
+
+void Runner::erase(const std::string& resource) {
+  // The DC will hear of it, and then has it stopped or asks for this again.
+  if (has_news(resource)) return;
+  break_off(resource);
+  history_.erase(resource);
+  started_.forget(resource);
+  doubtful_.erase(resource);
+}
+
+void Runner::cleanup(const std::string& resource) { history_.erase(resource); }
+
+void Runner::failures_erased(const std::string& resource) {
+  executor_.report_failures_again(resource);
+  history_.erase_failure(resource);  // It is not to come back when this node says anew what it ran.
+  for (auto& [id, watched] : watched_) {
+    if (std::get<0>(id) == resource) watched.reported = watched.reported && watched.last_rc == lrmd::ocf::kOk;
+  }
+}
+
+void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
+  const auto found = in_flight_.find(id_of(job->action));
+  if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
+  if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != lrmd::ocf::kOk)
+    return run(job->action, job->key);
+  // It does not run as it was started; perhaps as the configuration has it now.
+  if (job->action.task() == "monitor" && result.rc == lrmd::ocf::kNotRunning &&
+      started_.differs(job->action)) {
+    started_.forget(job->action.resource());
+    return run(job->action, job->key);
+  }
+  lrmd::OpResult keyed = result.executed ? result : without_agent(*job, result);
+  keyed.transition_key = job->key;
+  if (!is_recorded(job->action.task())) return answer(keyed);
+  const wire::Action done = started_.fitted(job->action);
+  finish(done, to_recorded(done, keyed), keyed.executed);
+}
+
+bool Runner::may_be_active(const std::string& resource) const {
+  return started_.contains(resource) || doubtful_.contains(resource);
+}
+
+// The agent could not be run. A resource that never ran here needs no stop, and a failed one would get the
+// node fenced. One that may be active must not pass for stopped, as it would with a probe that says "not
+// installed".
+lrmd::OpResult Runner::without_agent(const InFlight& job, lrmd::OpResult result) {
+  const std::string &resource = job.action.resource(), &task = job.action.task();
+  const bool starts = task == "start" || task == "migrate_from";
+  if (starts && !job.was_active && !doubtful_.contains(resource)) started_.forget(resource);
+  if (task == "stop" && !may_be_active(resource)) {
+    log_.notice("{} has not run on this node and needs no stop ({})", resource, result.exit_reason);
+    result.rc = lrmd::ocf::kOk;
+    result.status = lrmd::OpStatus::kDone;
+    result.exit_reason.clear();
+  } else if (task == "monitor" && may_be_active(resource)) {
+    result.rc = lrmd::ocf::kGenericError;
+    result.status = lrmd::OpStatus::kError;
+    result.exit_reason = "it may still be active, but cannot be checked: " + result.exit_reason;
+  }
+  return result;
+}
+
+// Without history.
+void Runner::answer(const lrmd::OpResult& result) {
+  wire::ActionResult unrecorded;
+  unrecorded.set_transition_key(result.transition_key);
+  unrecorded.set_rc(effective_rc(result.rc));
+  unrecorded.set_status(static_cast<int>(result.status));
+  effects_.unrecorded(unrecorded);
+}
+
+void Runner::heard_of_dc(WallTime now) { dc_said_ = {ports_.clock->now(), now}; }
+
+// By the monotonic clock: this node's wall clock may have been set since.
+std::int64_t Runner::at_dc(std::int64_t changed) const {
+  if (!dc_said_) return changed;
+  const WallTime there = dc_said_->second + (ports_.clock->now() - dc_said_->first);
+  return epoch_seconds(WallTime(Seconds(changed)) + (there - ports_.clock->wall()) +
+                       Milliseconds(500));  // Nearest.
+}
+
+void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
+  op.changed = at_dc(op.changed);
+  // A new DC's clock may be behind the last one's: a failure is not older than the success before it.
+  const std::int64_t before = history_.last_change(op.resource, op.call_id);
+  if (op.changed < before) op.changed = before + 1;
+  // Failures expire by their stamps. But where a migration has failed, it matters more what may be left of
+  // it.
+  const bool bad = has_failed(op);
+  if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
+  if (executed) note_activity(action, op);
+  const bool active = op.rc == lrmd::ocf::kOk || op.rc == lrmd::ocf::kRunningPromoted;
+  std::optional<wire::Action> needs_rules;
+  if (active && ReloadRules::concerns(action)) {
+    op.restart = reload_rules_.record_for(action);
+    if (reload_rules_.pending(action)) needs_rules = action;
+  }
+  history_.record(op);
+  if (bad) {
+    log_.warning("{} of {} on {} failed: rc {} {}{}", op.task, op.resource, name_, op.rc,
+                 op.status == static_cast<int>(lrmd::OpStatus::kTimedOut) ? "(timed out) " : "",
+                 op.exit_reason);
+  } else if (op.interval_ms == 0) {
+    log_.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
+  }
+  auto failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
+  waiting_.push_back({std::move(op), std::move(failure), std::move(needs_rules)});
+  post_flush();
+}
+
+void Runner::add_restart_records() {
+  for (Finished& f : waiting_) {
+    if (!f.needs_rules || reload_rules_.pending(*f.needs_rules)) continue;
+    f.op.restart = reload_rules_.record_for(*f.needs_rules);
+    f.needs_rules.reset();
+    if (f.op.restart && history_.knows(f.op.resource)) history_.record(f.op);
+  }
+  post_flush();
+}
+
+void Runner::note_activity(const wire::Action& action, const Recorded& op) {
+  const bool done = op.status == static_cast<int>(lrmd::OpStatus::kDone);
+  const bool ok = done && op.rc == lrmd::ocf::kOk;
+  const std::string& task = op.task;
+  // A start that failed may have left something behind: it counts until a stop succeeded.
+  const bool starts = task == "start" || task == "migrate_from";
+  const bool runs = starts || task == "promote" ||
+                    (task == "monitor" && (ok || (done && op.rc == lrmd::ocf::kRunningPromoted)));
+  const bool reloaded = ok && (task == "reload" || task == "reload-agent");
+  const bool gone = (ok && (task == "stop" || task == "migrate_to")) ||
+                    (done && op.rc == lrmd::ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
+  if (reloaded || (runs && !started_.contains(op.resource))) started_.remember(action);
+  if (gone) started_.forget(op.resource);
+  // The scheduler takes a probe with one of these codes to mean that the resource is inactive.
+  const bool absent = done && task == "monitor" &&
+                      (op.rc == lrmd::ocf::kNotRunning || op.rc == lrmd::ocf::kNotInstalled ||
+                       op.rc == lrmd::ocf::kInvalidArgs);
+  if (gone || absent) {
+    doubtful_.erase(op.resource);
+  } else {
+    doubtful_.insert(op.resource);
+  }
+}
+
+bool Runner::quiet() const { return in_flight_.empty() && waiting_.empty() && sent_.empty(); }
+
+bool Runner::stopping() const {
+  return std::ranges::any_of(in_flight_, [this](const auto& entry) {
+    const auto& [resource, task, interval] = entry.first;
+    return task == "stop" && executor_.busy(resource) > Duration::zero();
+  });
+}
+
+void Runner::stop_all(Duration deadline, bool at_once, const std::set<std::string>& kept,
+                      std::function<void()> done) {
+  std::vector<std::string> all = started_.resources();
+  std::erase_if(all, [&](const std::string& resource) { return kept.contains(resource); });
+  // A stop would wait for what runs, and its timeout counts only from its own beginning.
+  for (const std::string& resource : all) break_off(resource);
+  const auto untold = std::make_shared<std::function<void()>>(std::move(done));
+  const auto over = [alive = alive_, untold] {
+    if (const auto tell = std::exchange(*untold, nullptr); tell && *alive) tell();
+  };
+  const Time end = ports_.clock->now() + deadline;
+  ports_.timers->after(deadline, [this, alive = alive_, untold, over] {
+    if (*alive && *untold) log_.error("not all resources have stopped at the deadline");
+    over();
+  });
+  if (!at_once || all.empty()) return stop_last(all, end, over);
+  const auto running = std::make_shared<std::size_t>(all.size());
+  for (const std::string& resource : all) {
+    stop_last({resource}, end, [running, over] {
+      if (--*running == 0) over();
+    });
+  }
+}
+
+// One after the other, the youngest first: the order of constraints is not known without a plan.
+void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done) {
+  const Time now = ports_.clock->now();
+  if (left.empty() || now >= deadline) {
+    ports_.timers->post(done);
+    return;
+  }
+  const wire::Action* action = started_.find(left.back());
+  left.pop_back();
+  if (action == nullptr || is_device(*action)) return stop_last(std::move(left), deadline, done);
+  lrmd::Operation stop = to_operation(*action, "");
+  stop.task = "stop";
+  stop.interval = stop.start_delay = Milliseconds(0);
+  // Half of what is left, as long as there are others: one that hangs does not keep them from being stopped.
+  stop.timeout = std::chrono::ceil<Milliseconds>((deadline - now) / (left.empty() ? 1 : 2));
+  log_.notice("stopping {} without a DC", stop.resource);
+  executor_.execute(std::move(stop), [this, left, deadline, done](const lrmd::OpResult& result) {
+    if (result.rc == lrmd::ocf::kOk) {
+      started_.forget(result.resource);
+    } else {
+      log_.error("{} did not stop: {}", result.resource, result.exit_reason);
+    }
+    stop_last(left, deadline, done);
+  });
+}
+
+void Runner::look_for_leftovers() {
+  if (started_.unseen().empty()) return;
+  const ConfiguredResources configured(replica_.document().section("resources"));
+  for (const std::string& resource : std::set(started_.unseen())) {
+    if (configured.has(resource)) continue;
+    wire::Action probe = *started_.find(resource);
+    log_.notice("an earlier life of this daemon started {}, which is no longer configured: is it running?",
+                resource);
+    probe.set_task("monitor");
+    probe.set_interval_ms(0);
+    probe.set_start_delay_ms(0);
+    probe.set_expected_rc(lrmd::ocf::kNotRunning);
+    probe.set_key(operation_key(resource, "monitor", 0));
+    perform(probe, to_string(TransitionKey{0, 0, lrmd::ocf::kNotRunning, kNoTransition}),
+            epoch_seconds(ports_.clock->wall()));
+  }
+}
+
+// On a later turn, so that results that come together go together.
+void Runner::post_flush() {
+  if (flush_posted_ || !sent_.empty()) return;
+  flush_posted_ = true;
+  ports_.timers->post([this, alive = alive_] {
+    if (!*alive) return;
+    flush_posted_ = false;
+    flush();
+  });
+}
+
+void Runner::flush() {
+  if (!sent_.empty()) return;
+  while (!waiting_.empty() && !waiting_.front().needs_rules && sent_.size() < together_) {
+    sent_.push_back(std::move(waiting_.front()));
+    waiting_.pop_front();
+  }
+  if (sent_.empty()) return;
+  effects_.submit(to_change(sent_), [this, alive = alive_](const Result<cib::Applied>& applied) {
+    if (*alive) flushed(applied);
+  });
+}
+
+void Runner::flushed(const Result<cib::Applied>& applied) {
+  if (applied) {
+    refusals_ = 0;
+    together_ = std::min(kTogether, together_ * 2);
+    sent_.clear();
+    return post_flush();
+  }
+  const bool for_ever = applied.error().code != Errc::kUnavailable && applied.error().code != Errc::kTimeout;
+  log_.warning("the results of {} operations could not be recorded and are tried again: {}", sent_.size(),
+               applied.error().message);
+  // One that the document has no room for must not keep the others from being recorded.
+  if (for_ever && sent_.size() == 1) sent_.swap(waiting_);
+  if (for_ever) together_ = std::max<std::size_t>(1, together_ / 2);
+  std::move(waiting_.begin(), waiting_.end(), std::back_inserter(sent_));
+  waiting_.swap(sent_);
+  sent_.clear();
+  ports_.timers->after(later(refusals_++), [this, alive = alive_] {
+    if (*alive) flush();
+  });
+}
+
+cib::Op Runner::to_change(const std::deque<Finished>& results) const {
+  pugi::xml_document change;
+  pugi::xml_node status = change.append_child("status");
+  pugi::xml_node state = status.append_child("node_state");
+  state.append_attribute("id") = id_.c_str();
+  state.append_attribute("uname") = name_.c_str();
+  std::map<std::string, std::string> counts;
+  const pugi::xml_node known = effects_.attributes();
+  const pugi::xml_node histories =
+      node_state(replica_.document(), self_.node).child("lrm").child("lrm_resources");
+  for (const Finished& f : results) {
+    const std::vector<Entry> entries = history_.entries(f.op);
+    const pugi::xml_node resource = append_history(state, id_, f.op.resource, f.op.kind, entries);
+    const pugi::xml_node present =
+        histories.find_child_by_attribute("lrm_resource", "id", f.op.resource.c_str());
+    blank_stale_restart_digests(resource, present);
+    const std::int64_t lock = std::max(lock_of(resource), lock_of(present));
+    // One without entries is out of date.
+    const std::int64_t after = entries.empty() ? lock : lock_after(f.op, lock);
+    if (after != lock) set_lock(resource, after);
+    if (!f.failure) continue;
+    const std::string name = "fail-count-" + f.failure->suffix;
+    auto [count, fresh] = counts.try_emplace(name);
+    if (fresh) {
+      count->second = find_pair(known, name).attribute("value").value();
+    }
+    count->second = count_up(count->second, f.failure->fatal);
+    append_attribute(state, id_, name, count->second);
+    append_attribute(state, id_, "last-failure-" + f.failure->suffix, std::to_string(f.op.changed));
+  }
+  cib::Op op;
+  op.kind = cib::Op::Kind::kModify;
+  op.section = "status";
+  op.xml = cib::to_xml(status);
+  op.allow_create = true;
+  op.user = "hacluster";
+  op.client = clients::kResult;
+  op.origin = name_;
+  op.when = ports_.clock->wall();
+  return op;
+}
+
+}  // namespace systole::controller

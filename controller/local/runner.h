@@ -1,0 +1,155 @@
+// Runner: this node's hands. It performs what action messages ask of this node, through the executor or, for
+// fencing devices, the fencer; keeps this node's history; and gets results into the document.
+//
+// Results that wait together go as one change; one change is under way at a time, and is submitted again
+// until it is applied. The same action asked for again while it is under way (a new DC, a new plan) is not
+// run twice: its result answers the newer request. Notifications are all run. A start or promotion that still
+// waits for its turn when the opposite is asked for is not run at all.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "base/log.h"
+#include "base/ports.h"
+#include "cib/replica/replica.h"
+#include "controller/local/reload_rules.h"
+#include "controller/local/started.h"
+#include "controller/messages.pb.h"
+#include "controller/records/results.h"
+#include "lrmd/executor.h"
+#include "stonith/fencer.h"
+
+namespace systole::controller {
+
+class Runner {
+ public:
+  struct Effects {
+    std::function<void(cib::Op, cib::Replica::Done)> submit;
+    // The result of an action that leaves no history.
+    std::function<void(const wire::ActionResult&)> unrecorded;
+    // An action cannot begin yet.
+    std::function<void(const wire::Waiting&)> waiting;
+    // This node's <transient_attributes>, with the fail counts so far.
+    std::function<pugi::xml_node()> attributes;
+  };
+  // `started`: the folder of started.h.
+  Runner(Ports ports, Logger log, const std::string& started, NodeLife self, std::string name,
+         const cib::Replica& replica, lrmd::Executor& executor, stonith::Fencer& fencer, Effects effects);
+  ~Runner();
+  Runner(const Runner&) = delete;
+  Runner& operator=(const Runner&) = delete;
+
+  // The DC's wall clock says `now`. It judges by that clock whether a failure has expired, so results are
+  // stamped with it, however wrong it is or this node's own.
+  void heard_of_dc(WallTime now);
+  // From ordered messages; `key` is the action's transition key, `now` Unix seconds at the DC.
+  void perform(wire::Action action, const std::string& key, std::int64_t now);
+  void cancel(const wire::Action& action);
+  // The resource is forgotten here: history, recurring operations, what is queued. Not if the DC asks for it
+  // without what this node has just found out, or is finding out.
+  void erase(const std::string& resource);
+  // Its failures are forgotten, for `cleanup`: the whole history, so that it is probed anew.
+  void cleanup(const std::string& resource);
+  // Its failures have been erased from the document: what fails still says so again.
+  void failures_erased(const std::string& resource);
+
+  // What an earlier life of this daemon started and the configuration no longer has is looked for here: no DC
+  // asks for it. If it runs, history says so, and it is an orphan like others. For each new configuration.
+  void look_for_leftovers();
+
+  const LocalHistory& history() const { return history_; }
+  bool ran_nothing() const { return history_.empty() && started_.empty(); }
+  bool anything_active() const { return !started_.empty() || !doubtful_.empty(); }  // Or possibly active.
+  // No operation is under way and no result waits.
+  bool quiet() const;
+  // Whether a stop is under way, and within its timeout.
+  bool stopping() const;
+  // Stops everything that may be active here but `kept`, without the DC; `done` when each stop has ended, or
+  // at the deadline, whatever still runs then. `at_once`: nothing waits for anything else.
+  void stop_all(Duration deadline, bool at_once, const std::set<std::string>& kept,
+                std::function<void()> done);
+
+ private:
+  struct InFlight {
+    wire::Action action;
+    std::string key;           // Of the newest request for it.
+    std::uint64_t number = 0;  // In their order.
+    int call_id = 0;           // The executor's; 0: it is a device's.
+    bool was_active = false;   // The resource may have been active here when this was asked for.
+  };
+  using InFlightPtr = std::shared_ptr<InFlight>;
+  // A device's recurring monitor.
+  struct Watched {
+    wire::Action action;
+    std::string key;
+    Timers::Id timer = 0;
+    int call_id = 0;
+    int last_rc = -1;
+    bool reported = false;
+    std::int64_t changed = 0;
+  };
+  struct Finished {
+    Recorded op;
+    std::optional<Failure> failure;
+    std::optional<wire::Action> needs_rules;  // Not sent until the agent's metadata is known.
+  };
+  using OpId = std::tuple<std::string, std::string, std::uint32_t>;  // Resource, task, interval.
+
+  static OpId id_of(const wire::Action& a) { return {a.resource(), a.task(), a.interval_ms()}; }
+  void withdraw(const std::string& resource, const std::string& task);
+  void tell_wait(const std::string& key, Duration most);
+  Milliseconds missing_time(const wire::Action& action) const;
+  void run(const wire::Action& action, const std::string& key);
+  void run_device(const InFlightPtr& job);
+  void start_recurring(const wire::Action& action, const std::string& key);
+  void watch_device(const OpId& id);
+  void device_watched(const OpId& id, int call_id, int rc, const std::string& reason, Time asked);
+  void cancel_recurring(const std::string& resource);
+  void break_off(const std::string& resource);
+  bool has_news(const std::string& resource) const;
+  void ended(const InFlightPtr& job, const lrmd::OpResult& result);
+  bool may_be_active(const std::string& resource) const;
+  lrmd::OpResult without_agent(const InFlight& job, lrmd::OpResult result);
+  void answer(const lrmd::OpResult& result);
+  void finish(const wire::Action& action, Recorded op, bool executed = true);
+  std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
+  void note_activity(const wire::Action& action, const Recorded& op);
+  void stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done);
+  void add_restart_records();
+  void post_flush();
+  void flush();
+  void flushed(const Result<cib::Applied>& applied);
+  cib::Op to_change(const std::deque<Finished>& results) const;
+
+  Ports ports_;
+  Logger log_;
+  NodeLife self_;
+  std::string name_, id_;
+  const cib::Replica& replica_;
+  lrmd::Executor& executor_;
+  stonith::Fencer& fencer_;
+  Effects effects_;
+  LocalHistory history_;
+  std::optional<std::pair<Time, WallTime>> dc_said_;  // When heard, and what the DC's clock showed.
+  std::uint64_t asked_ = 0;
+  std::map<OpId, InFlightPtr> in_flight_;            // Not recurring.
+  std::map<std::string, std::set<OpId>> recurring_;  // Of the executor, by resource.
+  std::map<OpId, Watched> watched_;
+  Started started_;
+  ReloadRules reload_rules_;
+  std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
+  std::deque<Finished> waiting_, sent_;
+  bool flush_posted_ = false;
+  unsigned refusals_ = 0;
+  static constexpr std::size_t kTogether = 256;
+  std::size_t together_ = kTogether;  // Results in one change; fewer while it is refused.
+  int device_calls_ = 0;
+  std::shared_ptr<bool> alive_;
+};
+
+}  // namespace systole::controller

@@ -1,0 +1,123 @@
+#include "controller/local/started.h"
+
+#include <algorithm>
+
+#include "base/mutation.h"
+#include "controller/local/started_format.h"
+#include "controller/records/digest.h"
+
+namespace systole::controller {
+namespace {
+
+bool is_kept(const wire::Action& action) { return action.agent_class() != "stonith"; }
+
+bool acts_on_what_runs(const wire::Action& action) {
+  const std::string& task = action.task();
+  return task == "stop" || task == "demote" || task == "migrate_to" ||
+         (task == "monitor" && action.interval_ms() == 0);
+}
+
+std::map<std::string, std::string> parameters(const wire::Action& action) {
+  return {action.parameters().begin(), action.parameters().end()};
+}
+
+}  // namespace
+
+Started::Started(Files& files, std::string folder, Logger log)
+    : files_(files), folder_(std::move(folder)), log_(std::move(log)) {
+  load();
+}
+
+void Started::load() {
+  const auto names = files_.list(folder_);
+  if (!names) {  // Not found: nothing was started since this host's boot.
+    if (names.error().code != Errc::kNotFound)
+      log_.warning("what an earlier life of this daemon started here is not known: {}",
+                   names.error().message);
+    return;
+  }
+  for (const std::string& name : *names) {
+    const std::string file = folder_ + "/" + name;
+    const auto content = files_.read(file);
+    wire::Started kept;
+    if (!content || !kept.ParseFromArray(content->data(), static_cast<int>(content->size())) ||
+        kept.action().resource().empty()) {
+      log_.warning("{} does not say what was started here, and is not heeded: {}", file,
+                   content ? "it is damaged" : content.error().message);
+      continue;
+    }
+    last_ = std::max(last_, kept.number());
+    entries_[kept.action().resource()] = {kept.number(), kept.action()};
+    unseen_.insert(kept.action().resource());
+  }
+}
+
+// A resource's name is an XML id, which has no slash; a document that nothing has checked might.
+std::string Started::path(const std::string& resource) const {
+  std::string name = resource;
+  std::replace(name.begin(), name.end(), '/', '%');
+  return folder_ + "/" + name + ".started";
+}
+
+void Started::store(const Entry& entry) {
+  wire::Started kept;
+  kept.set_format(kStartedFormat.newest);
+  kept.set_number(entry.number);
+  *kept.mutable_action() = entry.action;
+  auto done = files_.make_directory(folder_, 0700);
+  if (done)
+    done = files_.write_atomic(path(entry.action.resource()), as_bytes(kept.SerializeAsString()), 0600);
+  if (!done)
+    log_.warning("a later life of this daemon would not know how {} was started: {}", entry.action.resource(),
+                 done.error().message);
+}
+
+void Started::remember(const wire::Action& action) {
+  Entry& entry = entries_[action.resource()];
+  entry = {++last_, action};
+  if (is_kept(action)) store(entry);
+}
+
+void Started::forget(const std::string& resource) {
+  unseen_.erase(resource);
+  const auto found = entries_.find(resource);
+  if (found == entries_.end()) return;
+  if (const auto removed = files_.remove(path(resource)); !removed)
+    log_.warning("a later life of this daemon would look for {} here: {}", resource, removed.error().message);
+  entries_.erase(found);
+}
+
+std::vector<std::string> Started::resources() const {
+  std::vector<std::pair<std::uint64_t, std::string>> numbered;
+  for (const auto& [resource, entry] : entries_) numbered.emplace_back(entry.number, resource);
+  std::sort(numbered.begin(), numbered.end());
+  std::vector<std::string> names;
+  names.reserve(numbered.size());
+  for (auto& [number, resource] : numbered) names.push_back(std::move(resource));
+  return names;
+}
+
+const wire::Action* Started::find(const std::string& resource) const {
+  const auto found = entries_.find(resource);
+  return found == entries_.end() ? nullptr : &found->second.action;
+}
+
+bool Started::differs(const wire::Action& action) const {
+  const wire::Action* started = find(action.resource());
+  return started != nullptr &&
+         (started->agent_class() != action.agent_class() || started->provider() != action.provider() ||
+          started->type() != action.type() || parameters(*started) != parameters(action));
+}
+
+wire::Action Started::fitted(wire::Action action) const {
+  if (!acts_on_what_runs(action) || !differs(action) || mutation("stopped-as-configured")) return action;
+  const wire::Action& started = *find(action.resource());
+  action.set_agent_class(started.agent_class());
+  action.set_provider(started.provider());
+  action.set_type(started.type());
+  *action.mutable_parameters() = started.parameters();
+  action.set_digest(operation_digest(parameters(started)));
+  return action;
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,154 @@
+#include "controller/records/cleanup.h"
+
+#include <algorithm>
+
+#include "cib/document/path.h"
+#include "controller/messages.pb.h"
+#include "controller/records/configured.h"
+#include "controller/records/node_states.h"
+#include "controller/records/results.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr std::string_view kOr = " | ";
+
+pugi::xml_node find_by_id(pugi::xml_node in, const std::string& id) {
+  if (id == in.attribute("id").value()) return in;
+  for (const pugi::xml_node child : in.children()) {
+    if (const pugi::xml_node found = find_by_id(child, id)) return found;
+  }
+  return {};
+}
+
+// What is asked for, in terms of histories.
+class Scope {
+ public:
+  Scope(const cib::Document& document, const wire::Cleanup& what)
+      : what_(what), configured_(find_by_id(document.section("resources"), what.resource())) {}
+  bool node(pugi::xml_node state) const {
+    return what_.node().empty() || what_.node() == state.attribute("uname").value();
+  }
+  bool resource(const std::string& id) const {
+    // What is no longer configured may have a history too.
+    return what_.resource().empty() || what_.resource() == id || what_.resource() == without_instance(id) ||
+           configured_.has(id);
+  }
+  // Whether a history has a failure of the kind asked for.
+  bool failed(pugi::xml_node resource) const {
+    if (!what_.failures_only()) return true;
+    const std::string id = std::string(resource.attribute("id").value()) + "_last_failure_0";
+    const pugi::xml_node failure = resource.find_child_by_attribute("lrm_rsc_op", "id", id.c_str());
+    if (!failure || what_.operation().empty()) return static_cast<bool>(failure);
+    return what_.operation() == failure.attribute("operation").value() &&
+           std::to_string(what_.interval_ms()) == failure.attribute("interval").value();
+  }
+  // R, where this is "fail-count-R#start_0" or "last-failure-…" of what is asked for.
+  std::optional<std::string> counted(std::string_view name) const {
+    for (const std::string_view prefix : {"fail-count-", "last-failure-"}) {
+      if (!name.starts_with(prefix)) continue;
+      const std::string_view rest = name.substr(prefix.size());
+      const std::size_t mark = rest.rfind('#');
+      std::string id(rest.substr(0, mark));
+      const bool any = what_.operation().empty() || mark == std::string_view::npos;
+      if (resource(id) &&
+          (any || rest.substr(mark + 1) == fmt::format("{}_{}", what_.operation(), what_.interval_ms())))
+        return id;
+      return {};
+    }
+    return {};
+  }
+
+ private:
+  const wire::Cleanup& what_;
+  ConfiguredResources configured_;
+};
+
+// A history or a counter that goes.
+struct Erased {
+  std::string node, resource, path;
+};
+
+std::vector<Erased> erased(const cib::Document& document, const wire::Cleanup& what) {
+  const Scope scope(document, what);
+  std::vector<Erased> all;
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    if (!scope.node(state)) continue;
+    const std::string node = state.attribute("uname").value();
+    const std::string base = fmt::format("/cib/status/node_state[@id='{}']", state.attribute("id").value());
+    for (const pugi::xml_node resource : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
+      const std::string id = resource.attribute("id").value();
+      if (!scope.resource(id) || !scope.failed(resource)) continue;
+      all.push_back({node, id, fmt::format("{}/lrm/lrm_resources/lrm_resource[@id='{}']", base, id)});
+    }
+    for (const pugi::xml_node set : state.child("transient_attributes").children("instance_attributes")) {
+      for (const pugi::xml_node pair : set.children("nvpair")) {
+        const auto resource = scope.counted(pair.attribute("name").value());
+        if (!resource) continue;
+        all.push_back({node, *resource,
+                       fmt::format("{}/transient_attributes/instance_attributes/nvpair[@id='{}']", base,
+                                   pair.attribute("id").value())});
+      }
+    }
+  }
+  return all;
+}
+
+}  // namespace
+
+std::optional<cib::Op> cleanup_op(const cib::Document& document, const wire::Cleanup& what) {
+  std::string paths;
+  for (const Erased& e : erased(document, what)) paths.append(paths.empty() ? "" : kOr).append(e.path);
+  if (paths.empty()) return {};
+  cib::Op op;
+  op.kind = cib::Op::Kind::kDeleteAll;
+  op.xpath = std::move(paths);
+  op.user = "hacluster";
+  op.client = clients::kCleanup;
+  return op;
+}
+
+// Members refuse an XPath that is too long, and all alike, so it is the sender that keeps it short: then it
+// does not matter which version they have. One message for each node, or for each resource where a node has
+// too many.
+std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wire::Cleanup& what) {
+  constexpr std::size_t kMost = cib::kMaxPath / 2;  // More may have failed until the message arrives.
+  std::size_t whole = 0;
+  std::map<std::string, std::size_t> nodes, resources;
+  for (const Erased& e : erased(document, what)) {
+    const std::size_t length = kOr.size() + e.path.size();
+    whole += length;
+    nodes[e.node] += length;
+    resources[e.resource] += length;
+  }
+  if (whole <= kMost) return {what};
+  const bool by_node =
+      what.node().empty() && std::ranges::all_of(nodes, [](const auto& n) { return n.second <= kMost; });
+  std::vector<wire::Cleanup> parts;
+  for (const auto& [name, length] : by_node ? nodes : resources) {
+    wire::Cleanup& part = parts.emplace_back(what);
+    by_node ? part.set_node(name) : part.set_resource(name);
+  }
+  return parts;
+}
+
+std::map<std::string, bool> erased_histories(std::string_view patch, NodeId node) {
+  constexpr std::string_view kHistory = "/lrm_resource[@id='";
+  const std::string here = fmt::format("/cib/status/node_state[@id='{}']/", raw(node));
+  std::map<std::string, bool> resources;
+  pugi::xml_document diff;
+  diff.load_buffer(patch.data(), patch.size());
+  for (const pugi::xml_node change : diff.child("diff").children("change")) {
+    const std::string_view path = change.attribute("path").value();
+    const std::size_t at = path.find(kHistory);
+    if (std::string_view(change.attribute("operation").value()) != "delete" || !path.starts_with(here) ||
+        at == std::string_view::npos)
+      continue;
+    const std::string_view rest = path.substr(at + kHistory.size());
+    const std::size_t end = rest.find('\'');
+    resources[std::string(rest.substr(0, end))] |= rest.substr(end) == "']";
+  }
+  return resources;
+}
+
+}  // namespace systole::controller

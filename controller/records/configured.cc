@@ -1,0 +1,38 @@
+#include "controller/records/configured.h"
+
+#include <algorithm>
+
+namespace systole::controller {
+namespace {
+
+bool is_number(std::string_view text) {
+  return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
+}
+
+// "ip-10.0.0.1", "podman-0", or of the connection to what is inside only "0".
+bool is_part(std::string_view name) {
+  if (name.starts_with("ip-")) return true;
+  for (const std::string_view agent : {"docker-", "podman-", "rkt-"})
+    if (name.starts_with(agent)) return is_number(name.substr(agent.size()));
+  return is_number(name);
+}
+
+}  // namespace
+
+std::string_view without_instance(std::string_view id) { return id.substr(0, id.rfind(':')); }
+
+ConfiguredResources::ConfiguredResources(pugi::xml_node element) {
+  for (const pugi::xpath_node& found : element.select_nodes("descendant-or-self::primitive"))
+    primitives_.insert(found.node().attribute("id").value());
+  for (const pugi::xpath_node& found : element.select_nodes("descendant-or-self::bundle"))
+    bundles_.push_back(std::string(found.node().attribute("id").value()) + "-");
+}
+
+bool ConfiguredResources::has(std::string_view history) const {
+  return primitives_.contains(history) || primitives_.contains(without_instance(history)) ||
+         std::ranges::any_of(bundles_, [&](const std::string& prefix) {
+           return history.starts_with(prefix) && is_part(history.substr(prefix.size()));
+         });
+}
+
+}  // namespace systole::controller

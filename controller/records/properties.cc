@@ -1,0 +1,40 @@
+#include "controller/records/properties.h"
+
+#include <charconv>
+
+#include "cib/document/values.h"
+
+namespace systole::controller {
+
+std::optional<std::string> property(const cib::Document& document, std::string_view name, LocalTime now) {
+  const pengine::ClusterProperties properties(document.root(), now);
+  const auto value = properties.configured(name);
+  return value ? std::optional<std::string>(*value) : std::nullopt;
+}
+
+bool property_is(const cib::Document& document, std::string_view name, bool otherwise, LocalTime now) {
+  return cib::parse_boolean(property(document, name, now).value_or("")).value_or(otherwise);
+}
+
+std::optional<Milliseconds> parse_interval(std::string_view text) { return cib::parse_duration(text); }
+
+std::optional<std::int64_t> parse_number(std::string_view text) {
+  std::int64_t n = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
+  if (error != std::errc() || end != text.data() + text.size()) return {};
+  return n;
+}
+
+pugi::xml_node node_state(const cib::Document& document, NodeId id) {
+  const std::string wanted = std::to_string(raw(id));
+  return document.section("status").find_child_by_attribute("node_state", "id", wanted.c_str());
+}
+
+pugi::xml_node node_state(const cib::Document& document, std::string_view name) {
+  for (const pugi::xml_node node : document.section("status").children("node_state")) {
+    if (name == node.attribute("uname").value()) return node;
+  }
+  return {};
+}
+
+}  // namespace systole::controller
