@@ -9,7 +9,7 @@
 #include "base/result.h"
 #include "membership/config/config.h"
 #include "qdevice/certificates.h"
-#include "qdevice/disk.h"
+#include "qdevice/disk/disk.h"
 
 namespace systole::daemon {
 

@@ -40,9 +40,9 @@
 #include "membership/node/ring_thread.h"
 #include "membership/totem/life.h"
 #include "qdevice/device_ring.h"
-#include "qdevice/disk_device.h"
-#include "qdevice/net_device.h"
-#include "qdevice/tcp_connection.h"
+#include "qdevice/disk/disk_device.h"
+#include "qdevice/net/net_device.h"
+#include "qdevice/net/tcp_connection.h"
 
 namespace systole::daemon {
 namespace {

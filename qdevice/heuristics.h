@@ -12,7 +12,7 @@
 
 #include "base/ports.h"
 #include "membership/config/config.h"
-#include "qdevice/ballot.h"
+#include "qdevice/votes/ballot.h"
 
 namespace systole::qdevice {
 

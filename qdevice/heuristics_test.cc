@@ -3,7 +3,7 @@
 
 #include <gmock/gmock.h>
 
-#include "qdevice/test_loop.h"
+#include "qdevice/testing/test_loop.h"
 
 namespace systole::qdevice {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "base/result.h"
-#include "qdevice/arbiter.h"
+#include "qdevice/votes/arbiter.h"
 
 namespace systole::qdevice {
 

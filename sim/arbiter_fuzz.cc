@@ -5,7 +5,7 @@
 // it counts the vote, 6 or counts it no more. Other values: by their remainder.
 #include "base/check.h"
 #include "membership/codec.h"
-#include "qdevice/net_device.h"
+#include "qdevice/net/net_device.h"
 #include "sim/fuzz_bench.h"
 #include "sim/world.h"
 

@@ -1,8 +1,8 @@
 // The arbitrator of a simulated cluster: production's Clusters on a host of its own, and the nodes'
 // connections to it. Of systole-qnetd the sockets alone are not here.
-#include "qdevice/clusters.h"
-#include "qdevice/net_device.h"
+#include "qdevice/net/net_device.h"
 #include "qdevice/qdevice.pb.h"
+#include "qdevice/qnetd/clusters.h"
 #include "sim/quorum_device.h"
 #include "sim/stream.h"
 

@@ -1,7 +1,7 @@
 // The quorum disk of a simulated cluster: sectors that all nodes share, and each node's way to them, which
 // may be slow, hang, fail, and leave a slot half written. What a node reads may have changed while it read.
 #include "membership/wire.h"
-#include "qdevice/disk_device.h"
+#include "qdevice/disk/disk_device.h"
 #include "sim/quorum_device.h"
 
 namespace systole::sim {

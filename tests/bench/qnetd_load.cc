@@ -18,9 +18,9 @@
 #include <iostream>
 
 #include "base/os/asio_runtime.h"
-#include "qdevice/net_device.h"
+#include "qdevice/net/net_device.h"
+#include "qdevice/net/tcp_connection.h"
 #include "qdevice/qdevice.pb.h"
-#include "qdevice/tcp_connection.h"
 
 namespace {
 

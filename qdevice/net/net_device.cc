@@ -1,0 +1,252 @@
+#include "qdevice/net/net_device.h"
+
+#include "base/text.h"
+#include "qdevice/qdevice.pb.h"
+
+namespace systole::qdevice {
+using membership::DeviceOptions;
+
+namespace {
+constexpr Milliseconds kRetry{1000}, kRetryAtOnce{50};
+// While a view waits for its word, members go by the last one, which had the vote, and another side may
+// have it already. So they ask more often, and do not wait for who is silent: this long, for so many beats.
+constexpr Milliseconds kWaitingPace{250}, kSilence{1500};
+constexpr std::size_t kUnanswered = 4;
+constexpr unsigned kChangesOfAView = 16;  // Bits of Settings::changed that count them.
+
+Greeting greeting_of(const membership::ClusterConfig& config, NodeLife self) {
+  const DeviceOptions& d = config.quorum.device;
+  Greeting g{config.totem.cluster_name, self, {}};
+  g.settings.lease = d.timeout;
+  g.settings.breakup = breakup_of(config);
+  g.settings.config_version = config.totem.config_version;
+  g.settings.rules = {d.algorithm, d.tie_breaker, d.tie_breaker_node, d.keep_active, {}};
+  for (const auto& node : config.nodes) g.settings.rules.nodes.push_back(node.id);
+  return g;
+}
+}  // namespace
+
+NetDevice::NetDevice(Ports ports, Logger log, const membership::ClusterConfig& config, NodeLife self,
+                     std::unique_ptr<Connection> connection)
+    : ports_(ports),
+      log_(std::move(log)),
+      options_(config.quorum.device),
+      greeting_(greeting_of(config, self)),
+      connection_(std::move(connection)),
+      keeper_(options_.timeout),
+      heuristics_(*ports.processes, *ports.timers, options_.heuristics) {}
+
+NetDevice::~NetDevice() {
+  for (const Timers::Id id : {connect_timer_, beat_timer_, lease_timer_, examination_timer_})
+    ports_.timers->cancel(id);
+}
+
+void NetDevice::start(Say say) {
+  say_ = std::move(say);
+  dial();
+  if (!has_heuristics()) return;
+  heuristics_.start(options_.heuristics.mode == DeviceOptions::Heuristics::Mode::kOn, [this] {
+    log_.notice("the quorum device's heuristics {}", heuristics_.summary());
+    if (examined_ == view_.id) report();
+  });
+}
+
+bool NetDevice::has_heuristics() const {
+  return options_.heuristics.mode != DeviceOptions::Heuristics::Mode::kOff;
+}
+
+void NetDevice::view(const membership::View& view, const membership::Quorum&) {
+  view_ = view;
+  after_ = rival_ = 0;
+  keeper_.view(now(), view.id);
+  examine();
+  flush();
+  beat();
+}
+
+// The arbitrator hears of the new nodelist by a new greeting. What it voted holds meanwhile. All members make
+// a change in the same view, and views in which one can be made have growing sequences.
+void NetDevice::configure(const membership::ClusterConfig& config) {
+  const Settings before = std::exchange(greeting_, greeting_of(config, greeting_.life)).settings;
+  greeting_.settings.changed = before.changed;
+  if (greeting_.settings.rules.nodes != before.rules.nodes)
+    greeting_.settings.changed = std::max(before.changed + 1, view_.id.sequence << kChangesOfAView);
+  if (greeted_) hang_up();
+  ports_.timers->cancel(connect_timer_);
+  dial();
+}
+
+void NetDevice::counted(const membership::Quorum& quorum) {
+  keeper_.counted(quorum.device_casts);
+  flush();
+}
+
+void NetDevice::dial() {
+  connect_timer_ = ports_.timers->after(options_.connect_timeout, [this] { failed("it does not answer"); });
+  Connection::Handler handler;
+  handler.opened = [this] {
+    wire::ToArbiter hello;
+    write(greeting_, *hello.mutable_hello());
+    connection_->send(hello);
+  };
+  handler.received = [this](const std::string& frame) { received(frame); };
+  handler.closed = [this](const std::string& why) { failed(why); };
+  connection_->open(std::move(handler));
+}
+
+std::string NetDevice::unreached() const {
+  const bool lacks_tls = options_.tls != DeviceOptions::Tls::kOff && !connection_->encrypted();
+  return fmt::format("the quorum device at {}:{} is not reached: {}{}", options_.host, options_.port,
+                     last_problem_,
+                     lacks_tls ? ". This node has no certificates for it: copy them here, then run  crm "
+                                 "cluster reload"
+                               : "");
+}
+
+std::string NetDevice::problem() const {
+  if (!greeted_ && !last_problem_.empty()) return unreached();
+  if (!has_heuristics() || heuristics_.result() != Heuristics::kFailed) return {};
+  return "the quorum device's heuristics fail here: " + heuristics_.failing();
+}
+
+void NetDevice::failed(const std::string& why) {
+  if (std::exchange(last_problem_, why) != why) log_.warning("{}", unreached());
+  // A connection that breaks once costs no vote: the next one is there before it lapses.
+  const bool lasted = greeted_ && now() - welcomed_ >= kRetry;
+  hang_up();
+  connect_timer_ = ports_.timers->after(
+      lasted ? kRetryAtOnce : std::min<Milliseconds>(kRetry, options_.timeout / 4), [this] { dial(); });
+}
+
+void NetDevice::hang_up() {
+  connection_->close();
+  greeted_ = false;
+  beats_.clear();
+  ports_.timers->cancel(beat_timer_);
+  ports_.timers->cancel(connect_timer_);
+  keeper_.disconnected(now());
+  flush();
+}
+
+void NetDevice::received(const std::string& frame) {
+  wire::FromArbiter message;
+  if (!message.ParseFromString(frame)) return failed("what it sends is no message of this protocol");
+  switch (message.body_case()) {
+    case wire::FromArbiter::kWelcome:
+      return welcomed();
+    case wire::FromArbiter::kRefused:
+      keeper_.refused(now());
+      return failed(fmt::format("it refuses this node: {}", beginning(message.refused(), 200)));
+    case wire::FromArbiter::kVote:
+      return voted(message.vote());
+    case wire::FromArbiter::kBeat: {
+      const auto sent = beats_.find(message.beat().number());
+      if (sent == beats_.end()) return;
+      answered_ = now();
+      keeper_.answered(now(), sent->second);
+      beats_.erase(beats_.begin(), std::next(sent));
+      break;
+    }
+    default:
+      return;
+  }
+  flush();
+}
+
+void NetDevice::welcomed() {
+  if (std::exchange(greeted_, true)) return;
+  ports_.timers->cancel(connect_timer_);
+  last_problem_.clear();
+  log_.notice("the quorum device at {}:{} is reached{}", options_.host, options_.port,
+              connection_->encrypted() ? "" : ", without TLS");
+  answered_ = welcomed_ = now();
+  keeper_.connected(now());
+  flush();
+  if (has_heuristics() && examined_ == view_.id) heuristics_.refresh();
+  beat();
+}
+
+void NetDevice::voted(const wire::Vote& vote) {
+  const RingId ring = read(vote.ring());
+  if (vote.after() == 0) {
+    if (vote.casts() && ring == view_.id) rival_ = vote.rival();
+    keeper_.vote(now(), ring, vote.casts());
+    flush();
+  } else if (ring == view_.id) {
+    after_ = vote.after();
+    say_(ring, {.after = after_});
+  }
+}
+
+void NetDevice::beat() {
+  if (!greeted_) return;
+  if (answered_ + options_.timeout < now()) return failed("nothing was heard of it for its timeout");
+  wire::ToArbiter message;
+  message.mutable_beat()->set_number(next_beat_);
+  beats_[next_beat_++] = now();
+  connection_->send(message);
+  if (after_ > 0) say_(view_.id, {.after = after_});  // It has not come about yet: a full disk, perhaps.
+  if (beats_.size() >= kUnanswered && beats_.begin()->second + kSilence < now()) {
+    keeper_.unheard(now());
+    flush();
+  }
+  ports_.timers->cancel(beat_timer_);
+  const Milliseconds pace = options_.timeout / 10;
+  beat_timer_ =
+      ports_.timers->after(keeper_.waits() ? std::min(pace, kWaitingPace) : pace, [this] { beat(); });
+}
+
+// Heuristics first, where there are some; then the arbitrator hears of the new view. It does not wait for
+// what hangs: it may be the last one's vote that keeps this node's services running.
+void NetDevice::examine() {
+  if (!has_heuristics()) {
+    examined_ = view_.id;
+    return;
+  }
+  heuristics_.refresh([this] { examined(); });
+  ports_.timers->cancel(examination_timer_);
+  examination_timer_ = ports_.timers->after(options_.heuristics.sync_timeout, [this] { examined(); });
+}
+
+void NetDevice::examined() {
+  if (std::exchange(examined_, view_.id) == view_.id) return;
+  ports_.timers->cancel(std::exchange(examination_timer_, 0));
+  report();
+}
+
+void NetDevice::report() {
+  if (!greeted_ || view_.members.empty()) return;
+  Report r{greeting_.life.node, view_.id, {}, heuristics_.result(), keeper_.counts()};
+  for (const NodeLife& life : view_.members) r.members.push_back(life.node);
+  wire::ToArbiter message;
+  write(r, *message.mutable_report());
+  connection_->send(message);
+  keeper_.reported(now());
+}
+
+void NetDevice::flush() {
+  const VoteKeeper::Out out = keeper_.take();
+  if (out.say && say_) {
+    const auto holds = std::chrono::duration_cast<Milliseconds>(out.until - now());
+    say_(out.ring, {.casts = *out.say,
+                    .refuses = out.refuses,
+                    .holds = *out.say ? std::max(holds, Milliseconds(1)) : Milliseconds(0),
+                    .rival = *out.say ? rival_ : 0});
+  }
+  if (out.confirm && greeted_) {
+    wire::ToArbiter message;
+    write(*out.confirm, *message.mutable_released());
+    connection_->send(message);
+  }
+  if (out.report && examined_ == view_.id) report();
+  ports_.timers->cancel(lease_timer_);
+  lease_timer_ = 0;
+  if (const auto at = keeper_.deadline()) {
+    lease_timer_ = ports_.timers->after(*at - now(), [this] {
+      keeper_.advance(now());
+      flush();
+    });
+  }
+}
+
+}  // namespace systole::qdevice
