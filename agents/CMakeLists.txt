@@ -2,10 +2,8 @@
 set(agents_dir ${CMAKE_BINARY_DIR}/resource.d)
 
 component(agents
-  SOURCES address.cc address_plan.cc announce.cc frames.cc ip_agent.cc ip_metadata.cc netlink.cc ocf.cc packet.cc
-  TESTS address_plan_test.cc frames_test.cc ip_agent_test.cc scripts_test.cc
-  DIRECTORIES shared_address)
-program(agent_IPaddr2 SOURCES ip_main.cc USES agents)
+  DIRECTORIES . ipaddr shared_address)
+program(agent_IPaddr2 SOURCES ipaddr/ip_main.cc USES agents)
 set_target_properties(agent_IPaddr2 PROPERTIES OUTPUT_NAME IPaddr2 RUNTIME_OUTPUT_DIRECTORY ${agents_dir}/systole)
 if(TARGET agents_test)
   add_dependencies(agents_test agent_IPaddr2)

@@ -7,8 +7,8 @@
 #include <cstring>
 #include <sstream>
 
+#include "agents/ipaddr/netlink.h"
 #include "agents/lvs/agent.h"
-#include "agents/netlink.h"
 #include "balancer/ipvs/ledger.h"
 #include "balancer/ipvs/machine.h"
 

@@ -1,7 +1,7 @@
 // ShareFilter: this node's share of an address that several nodes serve, as the kernel has it. It runs `nft`.
 #pragma once
 
-#include "agents/address_plan.h"
+#include "agents/ipaddr/address_plan.h"
 #include "agents/shared_address/share_rules.h"
 #include "base/os/fd.h"
 

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "agents/address.h"
+#include "agents/ipaddr/address.h"
 
 namespace systole::agents {
 

@@ -2,7 +2,7 @@
 #include <cstdio>
 #include <string>
 
-#include "agents/ip_agent.h"
+#include "agents/ipaddr/ip_agent.h"
 
 int main(int argc, char** argv) {
   using systole::agents::Ocf;

@@ -1,4 +1,4 @@
-#include "agents/packet.h"
+#include "agents/ipaddr/packet.h"
 
 #include <arpa/inet.h>
 #include <linux/if_ether.h>

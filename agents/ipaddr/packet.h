@@ -1,8 +1,8 @@
 // PacketSocket: raw frames on one link (packet(7)).
 #pragma once
 
-#include "agents/address_plan.h"
-#include "agents/frames.h"
+#include "agents/ipaddr/address_plan.h"
+#include "agents/ipaddr/frames.h"
 
 namespace systole::agents {
 

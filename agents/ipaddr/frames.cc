@@ -1,4 +1,4 @@
-#include "agents/frames.h"
+#include "agents/ipaddr/frames.h"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 // Announces an address that came to a link, so that neighbours and switches send there at once.
 #pragma once
 
-#include "agents/address_plan.h"
+#include "agents/ipaddr/address_plan.h"
 
 namespace systole::agents {
 

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "agents/address_plan.h"
+#include "agents/ipaddr/address_plan.h"
 
 namespace systole::agents {
 

@@ -1,4 +1,4 @@
-#include "agents/address_plan.h"
+#include "agents/ipaddr/address_plan.h"
 
 #include <gtest/gtest.h>
 

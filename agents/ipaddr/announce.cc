@@ -1,4 +1,4 @@
-#include "agents/announce.h"
+#include "agents/ipaddr/announce.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -7,8 +7,8 @@
 #include <chrono>
 #include <thread>
 
-#include "agents/netlink.h"
-#include "agents/packet.h"
+#include "agents/ipaddr/netlink.h"
+#include "agents/ipaddr/packet.h"
 
 namespace systole::agents {
 namespace {

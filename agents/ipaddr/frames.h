@@ -5,7 +5,7 @@
 #include <optional>
 #include <vector>
 
-#include "agents/address.h"
+#include "agents/ipaddr/address.h"
 #include "base/bytes.h"
 
 namespace systole::agents {

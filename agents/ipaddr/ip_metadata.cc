@@ -1,6 +1,6 @@
 // The address agent's metadata: parameters with the names and defaults of ocf:heartbeat:IPaddr2 and IPaddr,
 // so that configurations move over as they are.
-#include "agents/ip_agent.h"
+#include "agents/ipaddr/ip_agent.h"
 
 namespace systole::agents {
 namespace {

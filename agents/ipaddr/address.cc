@@ -1,4 +1,4 @@
-#include "agents/address.h"
+#include "agents/ipaddr/address.h"
 
 #include <arpa/inet.h>
 

@@ -13,8 +13,8 @@
 #include <cstdlib>
 #include <thread>
 
-#include "agents/netlink.h"
-#include "agents/packet.h"
+#include "agents/ipaddr/netlink.h"
+#include "agents/ipaddr/packet.h"
 #include "places.h"
 
 namespace systole::agents {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "agents/address.h"
+#include "agents/ipaddr/address.h"
 
 namespace systole::agents {
 

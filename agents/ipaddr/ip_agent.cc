@@ -1,4 +1,4 @@
-#include "agents/ip_agent.h"
+#include "agents/ipaddr/ip_agent.h"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -11,9 +11,9 @@
 #include <cstdio>
 #include <thread>
 
-#include "agents/announce.h"
-#include "agents/netlink.h"
-#include "agents/packet.h"
+#include "agents/ipaddr/announce.h"
+#include "agents/ipaddr/netlink.h"
+#include "agents/ipaddr/packet.h"
 #include "agents/shared_address/share_filter.h"
 
 namespace systole::agents {

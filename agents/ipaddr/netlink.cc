@@ -1,4 +1,4 @@
-#include "agents/netlink.h"
+#include "agents/ipaddr/netlink.h"
 
 #include <linux/if.h>
 #include <linux/rtnetlink.h>
