@@ -5,17 +5,10 @@ if(NOT TARGET ipc OR NOT TARGET cib OR NOT TARGET pengine)
   return()
 endif()
 
-compile_apart(ring_view_test.cc status_test.cc tools_test.cc)
+compile_apart(status/ring_view_test.cc status/status_test.cc tools_test.cc)
 component(cli
-  SOURCES attrd_updater.cc attributes.cc cibadmin.cc cluster_view.cc context.cc cfgtool.cc cmap.cc cmapctl.cc corosync_tools.cc crm_attribute.cc crm_diff.cc
-          crm_error.cc crm_mon.cc crm_mon_screen.cc crm_node.cc crm_resource.cc crm_shadow.cc crm_simulate.cc crm_ticket.cc
-          crm_verify.cc document_session.cc exit_codes.cc health.cc history_view.cc host.cc live_session.cc local_agents.cc
-          nvpairs.cc options.cc output.cc plan.cc quorumtool.cc resource_agents.cc resource_operate.cc
-          resource_parameters.cc resource_place.cc resource_query.cc resource_run.cc resource_tree.cc
-          resources_text.cc ring.cc ring_view.cc screen.cc session.cc simulation_tree.cc small_tools.cc status.cc status_text.cc
-          status_tree.cc status_words.cc stonith_admin.cc stopping.cc tools.cc
-  TESTS corosync_tools_test.cc crm_simulate_test.cc options_test.cc output_test.cc ring_view_test.cc session_test.cc status_test.cc tools_test.cc
-  DIRECTORIES fencing findings
+  DIRECTORIES . session status fencing findings pacemaker corosync
+  WITHOUT main.cc
   USES ipc pengine cib lrmd_agents base
   LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)

@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-#include "cli/context.h"
+#include "cli/session/context.h"
 
 namespace systole::cli {
 

@@ -1,7 +1,7 @@
 // The tools on documents: output and exit codes as their clients need them.
 #include <gtest/gtest.h>
 
-#include "cli/tools_test_support.h"
+#include "cli/testing/tools_test_support.h"
 
 namespace systole::cli {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/xml.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -8,7 +8,7 @@
 #include "cli/crm/configure_commands.h"
 #include "cli/crm/select.h"
 #include "cli/crm/xml.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

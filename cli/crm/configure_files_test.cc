@@ -10,7 +10,7 @@
 #include "cib/ops/ops.h"
 #include "cli/crm/select.h"
 #include "cli/crm/xml.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -1,7 +1,7 @@
 #include "cli/crm/explain.h"
 
-#include "cli/host.h"
-#include "cli/output.h"
+#include "cli/session/host.h"
+#include "cli/session/output.h"
 #include "pengine/crm_simulate.h"
 #include "pengine/explain_text.h"
 

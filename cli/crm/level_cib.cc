@@ -4,7 +4,7 @@
 #include "cib/ops/ops.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -2,11 +2,11 @@
 #include "cli/crm/bootstrap/commands.h"
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/shell.h"
-#include "cli/health.h"
-#include "cli/host.h"
-#include "cli/options.h"
-#include "cli/output.h"
-#include "cli/ring_view.h"
+#include "cli/findings/health.h"
+#include "cli/session/host.h"
+#include "cli/session/options.h"
+#include "cli/session/output.h"
+#include "cli/status/ring_view.h"
 
 namespace systole::crm {
 namespace {

@@ -2,7 +2,6 @@
 #include <algorithm>
 
 #include "cib/document/values.h"
-#include "cli/cluster_view.h"
 #include "cli/crm/attribute_commands.h"
 #include "cli/crm/attributes.h"
 #include "cli/crm/move.h"
@@ -10,9 +9,10 @@
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
 #include "cli/crm/xml.h"
-#include "cli/document_session.h"
 #include "cli/fencing/secrets.h"
-#include "cli/status.h"
+#include "cli/session/document_session.h"
+#include "cli/status/cluster_view.h"
+#include "cli/status/status.h"
 
 namespace systole::crm {
 namespace {

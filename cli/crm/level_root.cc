@@ -5,7 +5,7 @@
 #include "cli/crm/explain.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/whatif.h"
-#include "cli/status.h"
+#include "cli/status/status.h"
 
 namespace systole::crm {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "cli/crm/shell.h"
 #include "cli/crm/terminal.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

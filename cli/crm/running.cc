@@ -4,10 +4,10 @@
 #include <charconv>
 
 #include "cib/document/values.h"
-#include "cli/cluster_view.h"
 #include "cli/crm/attributes.h"
 #include "cli/crm/configuration.h"
 #include "cli/crm/xml.h"
+#include "cli/status/cluster_view.h"
 
 namespace systole::crm {
 namespace {

@@ -12,10 +12,10 @@
 #include <vector>
 
 #include "cib/document.h"
-#include "cli/context.h"
 #include "cli/crm/agents.h"
 #include "cli/crm/command.h"
 #include "cli/crm/configuration.h"
+#include "cli/session/context.h"
 
 namespace systole::crm {
 

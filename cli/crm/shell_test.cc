@@ -3,7 +3,7 @@
 #include "cli/crm/move.h"
 #include "cli/crm/select.h"
 #include "cli/crm/shell_test_support.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -12,7 +12,7 @@
 #include "cib/document.h"
 #include "cli/crm/main.h"
 #include "cli/crm/shell.h"
-#include "cli/document_session.h"
+#include "cli/session/document_session.h"
 
 namespace systole::crm {
 

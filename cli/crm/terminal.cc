@@ -13,7 +13,7 @@
 #include <cstring>
 #include <cwchar>
 
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 extern char** environ;
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::cli {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <pugixml.hpp>
 
-#include "cli/health.h"
+#include "cli/findings/health.h"
 
 namespace systole::cli {
 

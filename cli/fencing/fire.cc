@@ -6,8 +6,8 @@
 
 #include "cli/fencing/events.h"
 #include "cli/fencing/requests.h"
-#include "cli/host.h"
-#include "cli/output.h"
+#include "cli/session/host.h"
+#include "cli/session/output.h"
 
 namespace systole::cli {
 namespace {

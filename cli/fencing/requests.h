@@ -1,7 +1,7 @@
 // Requests about fencing that only a running cluster answers.
 #pragma once
 
-#include "cli/session.h"
+#include "cli/session/session.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::cli {

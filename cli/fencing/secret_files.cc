@@ -15,8 +15,8 @@
 #include <openssl/md5.h>
 
 #include "base/os/fd.h"
-#include "cli/host.h"
-#include "cli/output.h"
+#include "cli/session/host.h"
+#include "cli/session/output.h"
 #include "lrmd/secrets/secret.h"
 
 namespace systole::cli {

@@ -1,10 +1,10 @@
 #include "cli/fencing/secrets.h"
 
-#include "cli/document_session.h"
 #include "cli/fencing/requests.h"
-#include "cli/nvpairs.h"
-#include "cli/output.h"
-#include "cli/resource_tree.h"
+#include "cli/session/document_session.h"
+#include "cli/session/nvpairs.h"
+#include "cli/session/output.h"
+#include "cli/session/resource_tree.h"
 #include "lrmd/secrets/secret.h"
 
 namespace systole::cli {

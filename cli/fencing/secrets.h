@@ -4,8 +4,8 @@
 
 #include <functional>
 
-#include "cli/context.h"
 #include "cli/fencing/secret_files.h"
+#include "cli/session/context.h"
 
 namespace systole::cli {
 

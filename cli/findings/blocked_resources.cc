@@ -1,6 +1,6 @@
 #include "cli/findings/blocked_resources.h"
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 #include "pengine/analysis/stop_failures.h"
 
 namespace systole::cli {

@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "cli/health.h"
+#include "cli/findings/health.h"
 
 namespace systole::cli {
 

@@ -1,6 +1,6 @@
 #include "cli/findings/dropped_changes.h"
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::cli {
 

@@ -4,7 +4,7 @@
 
 #include <set>
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::cli {
 namespace {

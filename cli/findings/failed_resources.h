@@ -1,8 +1,8 @@
 // For `crm cluster health`: resources that should run, have failed, and run nowhere.
 #pragma once
 
-#include "cli/cluster_view.h"
-#include "cli/health.h"
+#include "cli/findings/health.h"
+#include "cli/status/cluster_view.h"
 
 namespace systole::cli {
 

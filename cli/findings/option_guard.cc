@@ -1,8 +1,8 @@
 #include "cli/findings/option_guard.h"
 
 #include "cib/document/check.h"
-#include "cli/document_session.h"
-#include "cli/output.h"
+#include "cli/session/document_session.h"
+#include "cli/session/output.h"
 
 namespace systole::cli {
 

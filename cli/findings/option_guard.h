@@ -4,7 +4,7 @@
 #include <string>
 
 #include "cib/document/options.h"
-#include "cli/context.h"
+#include "cli/session/context.h"
 
 namespace systole::cli {
 

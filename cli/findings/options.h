@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cib/document.h"
-#include "cli/health.h"
+#include "cli/findings/health.h"
 
 namespace systole::cli {
 

@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 #include "pengine/analysis/watchdogs.h"
 #include "pengine/fencing_paths.h"
 

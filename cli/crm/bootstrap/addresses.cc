@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -3,8 +3,8 @@
 #include <span>
 
 #include "cli/crm/bootstrap/bootstrap.h"
-#include "cli/options.h"
-#include "cli/output.h"
+#include "cli/session/options.h"
+#include "cli/session/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "cli/crm/bootstrap/addresses.h"
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

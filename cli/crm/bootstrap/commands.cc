@@ -11,7 +11,7 @@
 #include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/bootstrap/ssh.h"
 #include "cli/crm/shell.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -11,8 +11,8 @@
 #include "cli/crm/bootstrap/network.h"
 #include "cli/crm/bootstrap/state_directory.h"
 #include "cli/crm/bootstrap/systemctl.h"
-#include "cli/document_session.h"
-#include "cli/host.h"
+#include "cli/session/document_session.h"
+#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -11,7 +11,7 @@
 #include <memory>
 #include <sstream>
 
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

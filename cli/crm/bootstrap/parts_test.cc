@@ -9,7 +9,7 @@
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/bootstrap/undo_log.h"
 #include "cli/crm/bootstrap/wire.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

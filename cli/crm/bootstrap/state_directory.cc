@@ -5,7 +5,7 @@
 #include <cstring>
 #include <vector>
 
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

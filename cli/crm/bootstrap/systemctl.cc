@@ -1,7 +1,7 @@
 #include "cli/crm/bootstrap/systemctl.h"
 
-#include "cli/host.h"
-#include "cli/output.h"
+#include "cli/session/host.h"
+#include "cli/session/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -6,7 +6,7 @@
 #include "cli/crm/merge.h"
 #include "cli/crm/move.h"
 #include "cli/crm/xml.h"
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::crm {
 namespace {

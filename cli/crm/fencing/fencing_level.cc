@@ -6,8 +6,8 @@
 #include "cli/fencing/events.h"
 #include "cli/fencing/fire.h"
 #include "cli/fencing/requests.h"
-#include "cli/options.h"
-#include "cli/output.h"
+#include "cli/session/options.h"
+#include "cli/session/output.h"
 
 namespace systole::crm {
 namespace {

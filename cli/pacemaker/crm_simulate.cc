@@ -1,0 +1,243 @@
+// crm_simulate: what the cluster would do, with the live configuration or a saved one, after changes of your
+// choice. The engine is pengine's; here are its options and files.
+#include "pengine/crm_simulate.h"
+
+#include <algorithm>
+#include <ctime>
+#include <filesystem>
+
+#include "base/os/heap.h"
+#include "cib/document/saved.h"
+#include "cli/session/host.h"
+#include "cli/session/options.h"
+#include "cli/session/output.h"
+#include "cli/status/simulation_tree.h"
+#include "cli/tools.h"
+#include "pengine/model.h"
+#include "pengine/rules.h"
+#include "pengine/simulation_lines.h"
+
+namespace systole::cli {
+namespace {
+
+using T = Option::Takes;
+
+Manual crm_simulate_manual() {
+  return {
+      "show what the cluster would do",
+      "(-L | -x FILE | -p) [options]",
+      {{"Configuration",
+        {{"live-check", 'L', T::kNothing, "", "The running cluster's"},
+         {"xml-file", 'x', T::kValue, "FILE", "A file's (\"-\": standard input)"},
+         {"xml-pipe", 'p', T::kNothing, "", "Standard input"},
+         {"xml-text", 0, T::kValue, "XML", "The argument"}}},
+       {"What to do",
+        {{"run", 'R', T::kNothing, "", "Decide what would be done"},
+         {"simulate", 'S', T::kNothing, "", "Do it on paper and show what comes of it"},
+         {"in-place", 'X', T::kNothing, "", "As --simulate, and keep the result in the file"},
+         {"explain", 0, T::kValue, "RESOURCE",
+          "Say why a resource is where it is, and what would change that"},
+         {"explain-actions", 0, T::kNothing, "", "Say why each action is to be done, and what it waits for"},
+         {"strict", 0, T::kNothing, "",
+          "Plan as a cluster of Systole does, not Pacemaker's (with -L: always)"}}},
+       {"Suppose that",
+        {{"node-up", 'u', T::kValue, "NODE", "a node comes online"},
+         {"node-down", 'd', T::kValue, "NODE", "a node leaves"},
+         {"node-fail", 'f', T::kValue, "NODE", "a node fails"},
+         {"op-inject", 'i', T::kValue, "RSC_TASK_INTERVAL@NODE=RC", "an operation has had this result"},
+         {"op-fail", 'F', T::kValue, "RSC_TASK_INTERVAL@NODE=RC", "an operation will have this result"},
+         {"set-datetime", 't', T::kValue, "DATETIME", "it is this time (ISO 8601, or seconds since 1970)"},
+         {"quorum", 'q', T::kValue, "yes|no", "there is quorum, or not"},
+         {"watchdog", 'w', T::kValue, "yes|no", "there is an active watchdog, or not"},
+         {"ticket-grant", 'g', T::kValue, "TICKET", "a ticket is granted"},
+         {"ticket-revoke", 'r', T::kValue, "TICKET", "a ticket is revoked"},
+         {"ticket-standby", 'b', T::kValue, "TICKET", "a ticket is in standby"},
+         {"ticket-activate", 'e', T::kValue, "TICKET", "a ticket is active"}}},
+       {"Show and save",
+        {{"show-attrs", 'A', T::kNothing, "", "Attributes of nodes"},
+         {"show-failcounts", 'c', T::kNothing, "", "Fail counts of resources"},
+         {"show-scores", 's', T::kNothing, "", "Scores"},
+         {"show-utilization", 'U', T::kNothing, "", "Utilization"},
+         {"save-graph", 'G', T::kValue, "FILE", "The transition graph as XML"},
+         {"save-dotfile", 'D', T::kValue, "FILE", "The transition graph for Graphviz"},
+         {"save-input", 'I', T::kValue, "FILE", "The configuration as scheduled"},
+         {"save-output", 'O', T::kValue, "FILE", "The configuration afterwards"},
+         {"all-actions", 'a', T::kNothing, "", "With --save-dotfile: also actions that need not be done"},
+         {"pending", 'j', T::kNothing, "", "Accepted: always shown"},
+         {"text-fancy", 0, T::kNothing, "", "Accepted: text always has headings"},
+         {"profile", 'P', T::kValue, "FOLDER", "Schedule every XML file in it, and say how long each took"},
+         {"repeat", 'N', T::kValue, "TIMES", "With --profile: each so often"}}},
+       output_options()},
+      "  crm_simulate -Ls                       scores now\n"
+      "  crm_simulate -LS --node-fail node1     what if node1 fails?\n"
+      "  crm_simulate -x pe-input.xml -S\n"};
+}
+
+// A year has four digits; more are seconds since 1970.
+std::optional<WallTime> moment_of(const std::string& text, WallTime now) {
+  const bool digits = text.find_first_not_of("0123456789") == std::string::npos;
+  if (digits && text.size() > 4 && text.size() < 15) return WallTime(Seconds(std::stoll(text)));
+  const auto seconds = pengine::engine::parse_date(text, local_time(now).utc_offset);
+  return seconds ? std::optional(WallTime(Seconds(*seconds))) : std::nullopt;
+}
+
+// Of a status, nothing but what crm_simulate does not show unless it is asked to.
+StatusOptions more_sections(const Parsed& parsed) {
+  StatusOptions options;
+  options.header = options.nodes = options.resources = options.failures = false;
+  options.fence_history = 0;
+  options.detail = true;
+  options.attributes = parsed.has("show-attrs");
+  options.failcounts = options.failures = parsed.has("show-failcounts");
+  return options;
+}
+
+// Sections as items of a list, with a line between them.
+std::string indented(const std::string& sections) {
+  std::string out;
+  std::size_t begin = 0;
+  while (begin < sections.size()) {
+    const std::size_t end = std::min(sections.find('\n', begin), sections.size());
+    const std::string line = sections.substr(begin, end - begin);
+    begin = end + 1;
+    const bool no_items = begin >= sections.size() || sections[begin] != ' ';
+    if (line.empty() || (no_items && line.starts_with("Node Attributes"))) continue;
+    out += line.front() == ' ' ? "  " + line + "\n" : "\n  * " + line + "\n";
+  }
+  return out;
+}
+
+Result<pengine::SimulationRequest> request_of(const Context& context, const Parsed& parsed) {
+  pengine::SimulationRequest request;
+  request.clock = context.now();
+  request.zone = local_time;
+  if (parsed.has("set-datetime")) {
+    request.now = moment_of(parsed.value("set-datetime"), context.now());
+    if (!request.now)
+      return fail(Errc::kInvalidArgument, "--set-datetime={}: this is no date and time (ISO 8601)",
+                  parsed.value("set-datetime"));
+  }
+  request.run = parsed.has("run");
+  request.execute = parsed.has("simulate") || parsed.has("in-place");
+  request.show_scores = parsed.has("show-scores");
+  request.show_utilization = parsed.has("show-utilization");
+  request.save_graph = parsed.has("save-graph") || parsed.has("save-dotfile");
+  request.quiet = parsed.has("quiet");
+  request.strict = parsed.has("strict") || parsed.has("live-check");
+  request.explain = parsed.values("explain");
+  request.explain_actions = parsed.has("explain-actions");
+  request.nodes_up = parsed.values("node-up");
+  request.nodes_down = parsed.values("node-down");
+  request.nodes_failed = parsed.values("node-fail");
+  request.inject = parsed.values("op-inject");
+  request.fail = parsed.values("op-fail");
+  if (parsed.has("quorum")) request.quorum = parsed.value("quorum");
+  if (parsed.has("watchdog")) request.watchdog = parsed.value("watchdog");
+  if (parsed.has("show-attrs") || parsed.has("show-failcounts"))
+    request.more = [show = more_sections(parsed), now = context.now()](const cib::Document& document) {
+      return indented(render_status({&document, {}, {}, now}, show));
+    };
+  request.tickets_granted = parsed.values("ticket-grant");
+  request.tickets_revoked = parsed.values("ticket-revoke");
+  request.tickets_standby = parsed.values("ticket-standby");
+  request.tickets_activated = parsed.values("ticket-activate");
+  return request;
+}
+
+// Renders what was asked for and nothing else: it may be as large as the document.
+template <class Render>
+Result<void> save(const Parsed& parsed, const char* key, Render render) {
+  if (!parsed.has(key)) return {};
+  return write_file(parsed.value(key), render(), 0644);
+}
+
+Result<void> save_all(const Parsed& parsed, const pengine::SimulationReport& r) {
+  const auto output = [&] { return r.after().serialize(true); };
+  return save(parsed, "save-graph", [&] { return r.made.plan.graph.to_xml(0); })
+      .and_then([&] {
+        return save(parsed, "save-dotfile", [&] { return dot_text(r.made, parsed.has("all-actions")); });
+      })
+      .and_then([&] { return save(parsed, "save-input", [&] { return r.input.serialize(true); }); })
+      .and_then([&] { return save(parsed, "save-output", output); })
+      .and_then([&] { return parsed.has("in-place") ? save(parsed, "xml-file", output) : Result<void>(); });
+}
+
+// From the text, which is not kept.
+Result<cib::Document> document_of(Context& context, const Parsed& parsed) {
+  auto xml = input_document(context, parsed);
+  if (!xml) return fail(xml.error());
+  return cib::parse_saved(std::move(*xml));
+}
+
+bool as_xml(const Parsed& parsed) { return parsed.value("output-as") == "xml"; }
+
+// Processor time.
+double seconds_for(const cib::Document& document, WallTime clock, int times) {
+  pengine::Options options;
+  options.now = pengine::execution_date(document).value_or(clock);
+  const std::clock_t begun = std::clock();
+  for (int i = 0; i < times; ++i) (void)pengine::schedule(document, options);
+  return static_cast<double>(std::clock() - begun) / CLOCKS_PER_SEC;
+}
+
+// Every XML file of a folder, by name.
+int profile(Context& context, const Parsed& parsed) {
+  const std::filesystem::path folder = parsed.value("profile");
+  std::error_code error;
+  std::vector<std::filesystem::path> files;
+  for (std::filesystem::directory_iterator at(folder, error), end; !error && at != end; at.increment(error))
+    if (at->path().extension() == ".xml") files.push_back(at->path());
+  if (error)
+    return report(context, Error{Errc::kNotFound, fmt::format("{}: {}", folder.string(), error.message())});
+  std::sort(files.begin(), files.end());
+  const int times = std::max(1, std::atoi(parsed.value("repeat").c_str()));
+  std::string text = "Timings:\n";
+  XmlResult xml(context);
+  pugi::xml_node timings = add(xml.root(), "timings");
+  for (const auto& file : files) {
+    const auto document = read_file(file.string(), cib::kMaxSavedDocument).and_then([](std::string content) {
+      return cib::parse_saved(std::move(content));
+    });
+    if (!document) {
+      report(context, document.error());
+      continue;
+    }
+    const double seconds = seconds_for(*document, context.now(), times);
+    text += fmt::format("  * Testing {} ... {:.2f} secs\n", printable(file.string()), seconds);
+    pugi::xml_node timing = add(timings, "timing");
+    set(timing, "file", file.string());
+    set(timing, "duration", fmt::format("{:.6f}", seconds));
+  }
+  context.console->out(as_xml(parsed) ? xml.finish(0) : text);
+  return 0;
+}
+
+}  // namespace
+
+int run_crm_simulate(Context& context) {
+  prepare_heap(std::size_t{1} << 30);
+  Parsed parsed;
+  if (const auto done = begin(context, crm_simulate_manual(), parsed)) return *done;
+  if (const std::string format = parsed.value("output-as", "text"); format != "text" && format != "xml")
+    return report(context, {Errc::kInvalidArgument,
+                            fmt::format("there is no output format \"{}\": use text or xml", format)});
+  if (parsed.has("profile")) return profile(context, parsed);
+  const auto request = request_of(context, parsed);
+  if (!request) return report(context, request.error());
+  auto document = document_of(context, parsed);
+  if (!document) return report(context, document.error());
+  XmlResult xml(context);
+  // Never taken apart: the process ends, and its memory with it. (Nor is the list, by which leak checkers
+  // find it.)
+  static auto& kept = *new std::vector<Result<pengine::SimulationReport>*>;
+  kept.push_back(new auto(
+      as_xml(parsed) ? add_simulation(xml.root(), std::move(*document), *request, more_sections(parsed))
+                     : pengine::run_simulation(std::move(*document), *request)));
+  const auto& simulated = *kept.back();
+  if (!simulated) return report(context, simulated.error(), as_xml(parsed));
+  context.console->out(as_xml(parsed) ? xml.finish(0) : simulated->text);
+  const auto saved = save_all(parsed, *simulated);
+  return saved ? 0 : report(context, saved.error());
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,15 @@
+// A simulation as Pacemaker's XML.
+#pragma once
+
+#include <pugixml.hpp>
+
+#include "cli/status/status.h"
+#include "pengine/crm_simulate.h"
+
+namespace systole::cli {
+
+// Adds <cluster_status> and all that follows from it to `root`. `show` says what of a status, as for text.
+Result<pengine::SimulationReport> add_simulation(pugi::xml_node root, cib::Document document,
+                                                 pengine::SimulationRequest request, StatusOptions show);
+
+}  // namespace systole::cli

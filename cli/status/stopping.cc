@@ -1,0 +1,35 @@
+#include "cli/status/stopping.h"
+
+#include <algorithm>
+
+#include "cli/session/output.h"
+
+namespace systole::cli {
+namespace {
+
+// A resource on the node and what it is at; empty: it is not waited for.
+std::string held_by(const ResourceView& r, const std::string& node) {
+  if (!r.active() || std::ranges::find(r.nodes, node) == r.nodes.end()) return "";
+  if (r.blocked || r.failed)
+    return fmt::format("{0} (it failed: mend it, then run  crm resource cleanup {0})", printable(r.id));
+  if (!r.managed) return "";
+  return printable(r.id) + (r.pending.empty() ? "" : fmt::format(" ({})", r.pending));
+}
+
+}  // namespace
+
+std::string still_stopping(const ClusterView& view, const std::string& node) {
+  std::string running;
+  for (const ResourceView& resource : view.resources) {
+    for (const ResourceView* primitive : primitives_of(resource)) {
+      const std::string held = held_by(*primitive, node);
+      if (!held.empty()) running += (running.empty() ? "" : ", ") + held;
+    }
+  }
+  if (!running.empty()) return fmt::format("{} is stopping and waits for what runs there: {}", node, running);
+  if (view.dc.empty()) return fmt::format("{} is stopping, and there is no DC that lets it go", node);
+  return fmt::format("{} is stopping; nothing runs there any more, and the DC {} has not let it go yet", node,
+                     view.dc);
+}
+
+}  // namespace systole::cli
