@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "cli/crm/words.h"
+#include "cli/crm/language/words.h"
 
 namespace systole::crm {
 

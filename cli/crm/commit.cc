@@ -5,9 +5,9 @@
 #include "cib/document/nearest.h"
 #include "cib/ops/ops.h"
 #include "cib/schema/schema.h"
-#include "cli/crm/attributes.h"
-#include "cli/crm/merge.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/edit/merge.h"
+#include "cli/crm/language/attributes.h"
+#include "cli/crm/language/xml.h"
 #include "pengine/verify.h"
 
 namespace systole::crm {

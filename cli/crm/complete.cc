@@ -2,10 +2,10 @@
 // has.
 #include <algorithm>
 
-#include "cli/crm/cursor.h"
+#include "cli/crm/language/cursor.h"
+#include "cli/crm/language/xml.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
-#include "cli/crm/xml.h"
 #include "cli/session/host.h"
 
 namespace systole::crm {

@@ -6,10 +6,10 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "cli/crm/attribute_commands.h"
-#include "cli/crm/format.h"
-#include "cli/crm/merge.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/commands/attribute_commands.h"
+#include "cli/crm/edit/merge.h"
+#include "cli/crm/language/format.h"
+#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

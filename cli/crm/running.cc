@@ -4,9 +4,9 @@
 #include <charconv>
 
 #include "cib/document/values.h"
-#include "cli/crm/attributes.h"
-#include "cli/crm/configuration.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/edit/configuration.h"
+#include "cli/crm/language/attributes.h"
+#include "cli/crm/language/xml.h"
 #include "cli/status/cluster_view.h"
 
 namespace systole::crm {

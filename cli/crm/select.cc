@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "cli/crm/format.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/language/format.h"
+#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

@@ -1,8 +1,8 @@
 #include "cli/crm/shell.h"
 
 #include "cli/crm/commit.h"
-#include "cli/crm/cursor.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/language/cursor.h"
+#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "cib/document.h"
-#include "cli/crm/agents.h"
 #include "cli/crm/command.h"
-#include "cli/crm/configuration.h"
+#include "cli/crm/edit/agents.h"
+#include "cli/crm/edit/configuration.h"
 #include "cli/session/context.h"
 
 namespace systole::crm {

@@ -1,8 +1,8 @@
 // The shell as people use it: lines in, text and a changed CIB out.
-#include "cli/crm/merge.h"
-#include "cli/crm/move.h"
+#include "cli/crm/commands/move.h"
+#include "cli/crm/edit/merge.h"
 #include "cli/crm/select.h"
-#include "cli/crm/shell_test_support.h"
+#include "cli/crm/testing/shell_test_support.h"
 #include "cli/session/host.h"
 
 namespace systole::crm {

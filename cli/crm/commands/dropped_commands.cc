@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "cli/crm/commands/move.h"
 #include "cli/crm/commit.h"
-#include "cli/crm/merge.h"
-#include "cli/crm/move.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/edit/merge.h"
+#include "cli/crm/language/xml.h"
 #include "cli/session/output.h"
 
 namespace systole::crm {

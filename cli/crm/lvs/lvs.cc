@@ -4,8 +4,8 @@
 #include <sstream>
 
 #include "balancer/config/load.h"
-#include "cli/crm/attribute_commands.h"
-#include "cli/crm/xml.h"
+#include "cli/crm/commands/attribute_commands.h"
+#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

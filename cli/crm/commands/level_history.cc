@@ -1,0 +1,137 @@
+// The history level: the versions of the configuration that the cluster's journal keeps.
+#include <algorithm>
+#include <charconv>
+
+#include "cib/journal/notes.h"
+#include "cli/crm/commands/dropped_commands.h"
+#include "cli/crm/commands/move.h"
+#include "cli/crm/shell.h"
+
+namespace systole::crm {
+namespace {
+
+constexpr unsigned kMost = 10'000;  // Entries that the daemon lists.
+
+std::string log_line(const cli::JournalVersion& version) {
+  const std::string when =
+      version.when == 0 ? "(time not recorded) " : utc_text(WallTime(Seconds(version.when)));
+  return fmt::format("{:<12} {} {}{}{}\n", version.version, when, version.author,
+                     version.note.empty() ? "" : "  ", version.note);
+}
+
+// The merge that skipped `wanted`, if there is one.
+std::optional<cib::HistoryGap> gap_with(const std::vector<cli::JournalVersion>& versions,
+                                        const std::string& wanted) {
+  const auto version = cib::parse_version(wanted);
+  for (const auto& entry : versions) {
+    auto gap = cib::gap_in_note(entry.note);
+    if (version && gap && gap->first <= *version && *version <= gap->last) return gap;
+  }
+  return std::nullopt;
+}
+
+bool show_entry(Shell& shell, cli::Session& session, const cli::JournalVersion& version) {
+  const auto patch = version.patch.empty() ? session.history_difference(version.entry) : version.patch;
+  if (!patch) return shell.error(patch.error());
+  shell.out(patch->empty() ? "(no change of the configuration)\n" : *patch + '\n');
+  return true;
+}
+
+bool run_log(Shell& shell, const Invocation& call) {
+  unsigned most = 20;
+  if (call.args.size() > 1) return shell.usage(call);
+  if (!call.args.empty()) {
+    const std::string& text = call.args[0];
+    if (std::from_chars(text.data(), text.data() + text.size(), most).ec != std::errc{} || most == 0)
+      return shell.usage(call);
+  }
+  auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  auto versions = (*session)->history(std::min(most, kMost));
+  if (!versions) return shell.error(versions.error());
+  for (const auto& version : *versions) shell.out(log_line(version));
+  return true;
+}
+
+bool run_diff(Shell& shell, const Invocation& call) {
+  if (call.args.size() != 1) return shell.usage(call);
+  auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  const std::string& wanted = call.args[0];
+  const auto is_wanted = [&](const cli::JournalVersion& version) { return version.version == wanted; };
+  auto versions = (*session)->history(kMost / 10);
+  if (versions && std::ranges::none_of(*versions, is_wanted)) versions = (*session)->history(kMost);
+  if (!versions) return shell.error(versions.error());
+  // After a merge several entries may have one number.
+  const auto matches = std::ranges::count_if(*versions, is_wanted);
+  bool shown = true;
+  for (const auto& version : *versions) {
+    if (!is_wanted(version)) continue;
+    if (matches > 1 || version.patch.empty()) shell.out("# " + log_line(version));
+    shown = show_entry(shell, **session, version) && shown;
+  }
+  const auto gap = gap_with(*versions, wanted);
+  const bool has_patch =
+      std::ranges::any_of(*versions, [&](const auto& v) { return is_wanted(v) && !v.patch.empty(); });
+  if (gap && has_patch)
+    shell.warn(
+        fmt::format("Another partition also had a version {}; see the history on {}", wanted, gap->holders));
+  if (matches > 0) return shown;
+  if (gap)
+    return shell.error(
+        fmt::format("Version {} was made while this node was away; see `crm history diff {}` on {}", wanted,
+                    wanted, gap->holders));
+  if (versions->size() == kMost)
+    return shell.error(
+        fmt::format("Version {} is not among the newest {} entries of the journal", wanted, kMost));
+  return shell.error(fmt::format("version {} is not in the journal; `history log` lists them", wanted));
+}
+
+constexpr Command kCommands[] = {
+    {.name = "log",
+     .usage = "[<how many>]",
+     .brief = "versions of the configuration: who, when",
+     .help = "Newest first.",
+     .run = run_log,
+     .other_names = "latest,show"},
+    {.name = "diff",
+     .usage = "<version>",
+     .brief = "what a version changed",
+     .help =
+         "After a merge several entries may have the same version; all are shown. A CIB that gave way is\n"
+         "shown as its difference from the one that replaced it.\n"
+         "  diff 0.12.0",
+     .run = run_diff},
+    {.name = "dropped",
+     .usage = "[<id>|<version> ...]",
+     .brief = "changes that were lost when partitions merged",
+     .help = "Lists them. With arguments, also shows those changes as patches.",
+     .run = run_dropped},
+    {.name = "reapply",
+     .usage = "[<id>|<version> ...]",
+     .brief = "apply dropped changes again",
+     .help =
+         "Applies all dropped changes, or those given, in one commit. A change that conflicts with a newer\n"
+         "one is reported and stays in the list; the newer one is never overwritten.",
+     .run = run_reapply},
+    {.name = "dismiss",
+     .usage = "[<id>|<version> ...]",
+     .brief = "discard dropped changes",
+     .help =
+         "Removes all dropped changes, or those given, from the list on every node without applying them.",
+     .run = run_dismiss},
+};
+
+constexpr Level kLevel = {.name = "history",
+                          .brief = "who changed the configuration, and when",
+                          .help =
+                              "Each node keeps the configuration changes it took part in, with author, time "
+                              "and patch. For changes\n"
+                              "made while it was away, `log` names the nodes that have them.",
+                          .commands = kCommands};
+
+}  // namespace
+
+const Level& history_level() { return kLevel; }
+
+}  // namespace systole::crm
