@@ -2,7 +2,7 @@
 #include <algorithm>
 
 #include "controller/records/properties.h"
-#include "sim/faults.h"
+#include "sim/faults/faults.h"
 
 namespace systole::sim {
 

@@ -1,6 +1,6 @@
 // What administrators change of the ring while it runs: the cluster's key, and timers in corosync.conf.
 #include "membership/crypto/seal.h"
-#include "sim/faults.h"
+#include "sim/faults/faults.h"
 
 namespace systole::sim {
 

@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "sim/jobs.h"
-#include "sim/ring_scenario.h"
+#include "sim/ring/ring_scenario.h"
 
 namespace systole::sim {
 namespace {

@@ -10,7 +10,7 @@
 
 namespace systole::sim {
 
-// Whole clusters, or rings alone (sim/ring_scenario.h).
+// Whole clusters, or rings alone (sim/ring/ring_scenario.h).
 enum class Arena { kCluster, kRing };
 
 // What one seed gave.

@@ -2,10 +2,10 @@
 #include <gtest/gtest.h>
 
 #include "sim/campaign.h"
-#include "sim/checkers.h"
-#include "sim/faults.h"
+#include "sim/checks/checkers.h"
+#include "sim/faults/faults.h"
+#include "sim/faults/scenarios.h"
 #include "sim/jobs.h"
-#include "sim/scenarios.h"
 #include "sim/shrink.h"
 
 namespace systole::sim {

@@ -1,8 +1,8 @@
 // Whole clusters of two nodes with a quorum device: who may go on, and as what.
 #include <gtest/gtest.h>
 
-#include "sim/cluster.h"
-#include "sim/ring_cluster.h"
+#include "sim/cluster/cluster.h"
+#include "sim/ring/ring_cluster.h"
 
 namespace systole::sim {
 namespace {

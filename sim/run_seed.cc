@@ -1,7 +1,7 @@
 #include "sim/run_seed.h"
 
-#include "sim/checkers.h"
-#include "sim/faults.h"
+#include "sim/checks/checkers.h"
+#include "sim/faults/faults.h"
 
 namespace systole::sim {
 namespace {

@@ -5,10 +5,10 @@
 
 #include "base/command_line.h"
 #include "sim/campaign.h"
-#include "sim/checkers.h"
-#include "sim/faults.h"
+#include "sim/checks/checkers.h"
+#include "sim/faults/faults.h"
+#include "sim/faults/scenarios.h"
 #include "sim/mutations.h"
-#include "sim/scenarios.h"
 #include "sim/shrink.h"
 
 namespace {

@@ -9,7 +9,7 @@
 
 #include "membership/config/config.h"
 #include "sim/fencing/wiring.h"
-#include "sim/world.h"
+#include "sim/world/world.h"
 
 namespace systole::sim {
 

@@ -58,7 +58,7 @@ class RingNode : public Membership, private RingOutput {
   NodeLife self() const { return self_; }
 
  private:
-  friend struct InternalLiar;  // sim/internal_fuzz.cc
+  friend struct InternalLiar;  // sim/testing/internal_fuzz.cc
   explicit RingNode(Parts parts);
   void received(NodeLife from, ByteView frame);
   void refused(NodeId peer, bool everywhere);

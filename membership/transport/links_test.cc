@@ -1,4 +1,4 @@
-// The links' parts, each by itself; together they are tested in sim/ring_links_test.cc.
+// The links' parts, each by itself; together they are tested in sim/ring/ring_links_test.cc.
 #include <gtest/gtest.h>
 
 #include "membership/crypto/replay_window.h"

@@ -1,7 +1,7 @@
 // L13: a node is not fenced again and again for the same stop failure.
 #include <algorithm>
 
-#include "sim/checkers.h"
+#include "sim/checks/checkers.h"
 
 namespace systole::sim {
 namespace {

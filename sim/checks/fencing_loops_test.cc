@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "pengine/analysis/stop_failures.h"
-#include "sim/checkers.h"
+#include "sim/checks/checkers.h"
 
 namespace systole::sim {
 namespace {

@@ -3,7 +3,7 @@
 #include <optional>
 
 #include "controller/bus.h"
-#include "sim/checkers.h"
+#include "sim/checks/checkers.h"
 #include "stonith/messages.h"
 
 namespace systole::sim {

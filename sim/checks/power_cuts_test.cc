@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "controller/bus.h"
-#include "sim/checkers.h"
+#include "sim/checks/checkers.h"
 #include "stonith/messages.h"
 
 namespace systole::sim {

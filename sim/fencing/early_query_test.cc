@@ -1,7 +1,7 @@
 // The early power query in whole simulated clusters with default timers (a token of 3650 ms).
 #include <gtest/gtest.h>
 
-#include "sim/checkers.h"
+#include "sim/checks/checkers.h"
 
 namespace systole::sim {
 namespace {

@@ -1,5 +1,5 @@
 // Faults of power: a host that is switched off, and devices that are slow or misread the power state.
-#include "sim/faults.h"
+#include "sim/faults/faults.h"
 
 namespace systole::sim {
 namespace {

@@ -4,7 +4,7 @@
 #include <map>
 #include <string>
 
-#include "sim/world.h"
+#include "sim/world/world.h"
 
 namespace systole::sim {
 

@@ -1,0 +1,175 @@
+// S3, S4 and S15: who shoots whom, and whether a shot that counts has hit.
+#include <algorithm>
+#include <deque>
+#include <optional>
+
+#include "sim/checks/checkers.h"
+
+namespace systole::sim {
+namespace {
+
+using Event = ClusterWorld::Event;
+using Kind = Event::Kind;
+using Machine = Cluster::Machine;
+
+// stonith/guard.h promises so many in 10 s, from order to order; a device may be asked up to a second later.
+constexpr Duration kWindow = Seconds(9);
+constexpr Duration kAttempts =
+    Seconds(130);  // Between two at one node: two operations' timeouts, and a margin.
+constexpr Duration kBadMost =
+    Seconds(200);  // The longest that a bad device's deed may come after the request.
+
+class Fencing : public Checker {
+ public:
+  using Checker::Checker;
+
+  void on_boot(Machine& m) override {
+    born_[m.life] = bench_.world().now();
+    aimed_[m.name].clear();
+  }
+  void on_view(Machine& m, const membership::View& view) override {
+    views_[m.name].emplace_back(bench_.world().now(), view.members.size());
+  }
+  void happened(const Event& event) override {
+    if (event.kind == Kind::kPowerOff) power_lost(event);
+    if (event.kind == Kind::kAgentEnds && event.action == "stop" && event.code != 0)
+      stop_failed_.insert(bench_.cluster.machine(event.node).life);
+    if (event.kind == Kind::kAgentEnds && event.code != 7 &&
+        std::ranges::count(bench_.workload.ticketed, event.resource) > 0)
+      ticketed_.insert(bench_.cluster.machine(event.node).life);
+    if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") shoots(event);
+  }
+  void on_change(Machine& m, const cib::Change&) override {
+    if (bench_.workload.ticket_loss != "fence") return;
+    const bool revoked = !ticket_granted(m.node->cib().document());
+    if (std::exchange(revoked_[m.id], revoked) || revoked) without_ticket_ = bench_.world().now();
+  }
+  // S3: the life that was meant began before the target's power was last off.
+  void on_fencing(Machine&, const stonith::Outcome& outcome) override {
+    const stonith::Request& request = outcome.request;
+    if (!outcome.succeeded || request.action == "on" || outcome.device.empty()) return;
+    const auto born = born_.find(request.life);
+    const auto off = off_.find(request.target);
+    const bool hit = off != off_.end() && (born == born_.end() || off->second >= born->second);
+    if (!hit) {
+      bench_.violated(
+          "S3 true fencing",
+          fmt::format("the fencing of {} counts as done by {}, but it never lost its power in that life",
+                      request.target, outcome.device));
+    }
+  }
+
+ private:
+  void power_lost(const Event& event) {
+    off_[event.node] = bench_.world().now();
+    if (bench_.workload.nodes != 2 || event.by == event.node) return;
+    // The shooter was shot by this node, and had fired before. (A device that acts late may do that to
+    // anybody.)
+    const auto fired = fired_.find({event.by, event.node});
+    const bool badly = bad_ && bench_.world().now() - *bad_ < kBadMost;
+    if (fired != fired_.end() && off_by_[event.by] == event.node && fired->second <= off_[event.by] &&
+        !badly) {
+      bench_.violated("S4 who may fence", fmt::format("{} and {} shot each other", event.node, event.by));
+    }
+    off_by_[event.node] = event.by;
+  }
+  // Whatever becomes of the shots.
+  void storm(const Event& event, const Machine& m) {
+    if (event.node == event.by) return;  // That harms nobody else.
+    const Time now = bench_.world().now();
+    auto& aimed = aimed_[event.by];
+    const auto [shot, fresh] = aimed.try_emplace(event.node, now, now);
+    // Another attempt at the same node is no new shot.
+    if (!fresh && now - std::exchange(shot->second.second, now) < kAttempts) return;
+    // Nor is one that was ordered by a majority, and goes on without it.
+    const bool majority = bench_.majority(m);
+    const auto ordered = by_majority_.find(event.node);
+    const bool minority = !majority && (ordered == by_majority_.end() || now - ordered->second >= kAttempts);
+    if (majority) by_majority_[event.node] = now;
+    shot->second = {minority ? now : now - kWindow, now};
+    if (!minority) return;
+    const auto recent = std::count_if(aimed.begin(), aimed.end(),
+                                      [&](const auto& s) { return now - s.second.first < kWindow; });
+    if (static_cast<std::size_t>(recent) > may_shoot(event.by)) {
+      bench_.violated("S15 fencing storm",
+                      fmt::format("{}, one of a minority of {}, shoots {} nodes within 10 s", event.by,
+                                  m.view.members.size(), recent));
+    }
+  }
+  // As many as its view has members. A shot that was ordered in a view goes on when that shrinks.
+  std::size_t may_shoot(const std::string& name) {
+    auto& views = views_[name];
+    while (views.size() > 1 && bench_.world().now() - views[1].first > kWindow) views.pop_front();
+    std::size_t most = 1;
+    for (const auto& [since, members] : views) most = std::max(most, members);
+    return most;
+  }
+  void shoots(const Event& event) {
+    const Machine* m = shooter_of(event.by);
+    if (m == nullptr || m->view.members.empty()) return;
+    fired_[{event.by, event.node}] = bench_.world().now();
+    for (const auto& [name, faults] : bench_.real().devices) {
+      if (faults.late + faults.hangs + faults.fails + faults.lies + faults.mute > 0)
+        bad_ = bench_.world().now();
+    }
+    storm(event, *m);
+    const bool sees = std::any_of(m->view.members.begin(), m->view.members.end(), [&](const NodeLife& l) {
+      const Machine* other = bench_.cluster.machine(l.node);
+      return other != nullptr && other->name == event.node;
+    });
+    harmless(event, *m);
+    if (m->quorum.two_node && !m->seen_all && event.by != event.node)
+      bench_.violated("S4 who may fence", fmt::format("{} shoots {}, which it has not seen since it started",
+                                                      event.by, event.node));
+    if (!bench_.quorate(*m) && !sees) {
+      // It may shoot whom nobody quorate holds: what it must not shoot is a member of a quorate view.
+      const Machine& target = bench_.cluster.machine(event.node);
+      const bool holds =
+          target.member() && !target.quorum.two_node && bench_.quorate(target) && !target.host->paused();
+      if (holds)
+        bench_.violated("S4 who may fence",
+                        fmt::format("{}, without quorum, shoots {}, which has quorum", event.by, event.node));
+    }
+  }
+  // A majority may have to shoot many at once; but of its own members only those that could not stop
+  // something, or run what a lost ticket's policy "fence" is for.
+  void harmless(const Event& event, const Machine& m) {
+    const bool majority = bench_.majority(m);
+    if (!majority || event.by == event.node) return;
+    // Most nodes can be without quorum, and this policy then has them all fenced.
+    if (!m.quorum.quorate && bench_.workload.no_quorum_policy == "suicide") return;
+    // As it is in that view: it may have come back a moment ago.
+    const NodeId target = bench_.cluster.machine(event.node).id;
+    const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
+    if (seen == m.view.members.end() || stop_failed_.contains(*seen)) return;
+    const bool lost_ticket = without_ticket_ && bench_.world().now() - *without_ticket_ < kAttempts;
+    if (lost_ticket && ticketed_.contains(*seen)) return;
+    bench_.violated("S15 fencing storm",
+                    fmt::format("{}, one of a majority, shoots {}, a member that has failed to stop nothing",
+                                event.by, event.node));
+  }
+  const Machine* shooter_of(const std::string& name) {
+    for (const auto& m : bench_.cluster.machines()) {
+      if (m->name == name) return m->alive() ? m.get() : nullptr;
+    }
+    return nullptr;
+  }
+  std::map<NodeLife, Time> born_;
+  std::set<NodeLife> stop_failed_;
+  std::set<NodeLife> ticketed_;         // They had something that needs the ticket.
+  std::map<NodeId, bool> revoked_;      // The ticket, by each node's document.
+  std::optional<Time> without_ticket_;  // When a document last changed that says so, or said so until then.
+  std::map<std::string, Time> off_;
+  std::map<std::pair<std::string, std::string>, Time> fired_;  // (by, at)
+  std::map<std::string, std::string> off_by_;
+  std::optional<Time> bad_;  // When a device that may act late or lie was last asked.
+  std::map<std::string, std::map<std::string, std::pair<Time, Time>>> aimed_;  // By, at: first and last.
+  std::map<std::string, std::deque<std::pair<Time, std::size_t>>> views_;  // Since when, of how many members.
+  std::map<std::string, Time> by_majority_;                                // At whom a majority last shot.
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> check_fencing(Bench& bench) { return std::make_unique<Fencing>(bench); }
+
+}  // namespace systole::sim

@@ -1,0 +1,193 @@
+// S5: who may tell a node what to do. Each action that an agent is asked must have been ordered in this life,
+// by the DC of the view in which the order was delivered, and an order is good for one run; an activation's
+// token is greater than all before it. S18: what a DC may order in maintenance mode. S10: what it may order
+// while something else is known to be down.
+#include <algorithm>
+#include <deque>
+
+#include "controller/bus.h"
+#include "controller/messages.pb.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+#include "sim/checks/checkers.h"
+
+namespace systole::sim {
+namespace {
+
+using Event = ClusterWorld::Event;
+using Kind = Event::Kind;
+using Machine = Cluster::Machine;
+
+class Orders : public Checker {
+ public:
+  using Checker::Checker;
+
+  void on_boot(Machine& m) override { allowed_[m.id].clear(); }
+  // What a failure had told is forgotten with it (failure-timeout), until the next monitor.
+  void on_change(Machine&, const cib::Change& change) override {
+    if (change.op != nullptr && change.op->client == controller::clients::kCleanup) down_.clear();
+  }
+  void on_message(Machine& m, NodeId sender, ByteView bytes) override {
+    controller::wire::Message message;
+    if (!has_actions(bytes, message)) return;
+    const auto& batch = message.actions();
+    const RingId made_in{batch.view_sequence(), NodeId{batch.view_representative()}};
+    if (m.view.members.empty() || made_in != m.view.id || sender != m.view.members.front().node) return;
+    if (!m.node->cib().synced()) return;
+    for (const auto& action : batch.actions()) {
+      if (NodeId{action.node()} != m.id) continue;
+      allow(allowed_[m.id], action, made_in);
+      if (action.task() == "stop" || action.task() == "demote")
+        bench_.told_to_stop[{m.name, action.resource()}] = bench_.world().now();
+      if (action.task() == "start" || action.task() == "migrate_from") may_come_up({action.resource()}, m);
+      if (action.task() == "promote") may_come_up({action.resource(), true}, m);
+    }
+  }
+  void on_send(Machine& m, ByteView bytes) override {
+    controller::wire::Message message;
+    if (!has_actions(bytes, message)) return;
+    if (!controller::property_is(m.node->cib().document(), "maintenance-mode", false)) return;
+    for (const auto& action : message.actions().actions()) {
+      const std::string& task = action.task();
+      if (!changes_state(task) || bench_.workload.service(action.resource()) == nullptr) continue;
+      bench_.violated("S18 maintenance",
+                      fmt::format("{} orders {} of {} in maintenance mode", m.name, task, action.resource()));
+    }
+  }
+  // A host whose services nobody else may know to be gone has been confirmed down.
+  void on_fencing(Machine& m, const stonith::Outcome& outcome) override {
+    if (!outcome.succeeded || outcome.request.action == "on") return;
+    if (outcome.request.life == m.life) counts_as_down_.insert(m.life);
+    for (const auto& service : bench_.workload.services) known_down(service.id, outcome.request.target);
+  }
+  void happened(const Event& event) override {
+    if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code == 7)
+      known_down(event.resource, event.node);
+    if (event.kind == Kind::kStarted || (event.kind == Kind::kAgentEnds && event.code != 7))
+      down_.erase(event.resource);
+    if (event.kind == Kind::kStarted) last_on_[event.resource] = event.node;
+    const bool ends = event.kind == Kind::kAgentEnds;
+    if ((!ends && event.kind != Kind::kAgentRuns) || event.action == "monitor" || event.action == "notify")
+      return;
+    Machine& m = bench_.cluster.machine(event.node);
+    Allowed& allowed = allowed_[m.id][{event.resource, event.action}];
+    if (ends) {
+      if (allowed.runs.empty()) allowed.latest.clear();
+      return;
+    }
+    if (!allowed.runs.empty()) {
+      const RingId ordered_in = allowed.runs.front();
+      allowed.runs.pop_front();
+      forget_older(allowed_[m.id], event.resource, ordered_in);
+    } else if (event.action != "stop" || !stops_by_itself(m)) {
+      bench_.violated("S5 stale orders",
+                      fmt::format("{} of {} runs on {} {}", event.action, event.resource, event.node,
+                                  allowed.ever ? "once more than it was ordered"
+                                               : "whom no DC of its view has told to in this life"));
+    }
+    if (event.action != "start" || event.token == 0) return;
+    std::uint64_t& last = tokens_[event.resource];
+    const auto* service = bench_.workload.service(event.resource);
+    if (service != nullptr && service->single() && event.token <= last) {
+      bench_.violated("S5 stale orders", fmt::format("{} starts on {} with activation token {}, after {}",
+                                                     event.resource, event.node, event.token, last));
+    }
+    last = std::max(last, event.token);
+  }
+
+ private:
+  // What a node was told to do with a resource.
+  struct Allowed {
+    std::deque<RingId> runs;  // Not begun yet: for each the view of the DC that ordered it last.
+    // Digest of the last one, until that has ended: the same again adds no run, unless the resource's state
+    // is to change otherwise in between.
+    std::string latest;
+    std::uint64_t number = 0;  // Of the last one that added a run, in their order.
+    bool ever = false;
+  };
+  using Task = std::pair<std::string, std::string>;  // (resource, task)
+
+  // Who leaves without a DC, or learns that it counts as down, stops what it has.
+  bool stops_by_itself(const Machine& m) const {
+    return m.node->status().shutting_down || counts_as_down_.contains(m.life);
+  }
+  // Actions of a resource come one after the other, those of earlier views first: what has not had its turn
+  // by now never may.
+  static void forget_older(std::map<Task, Allowed>& allowed, const std::string& resource, RingId view) {
+    const auto is_older = [&](RingId run) { return run.sequence < view.sequence; };
+    for (auto& [task, a] : allowed)
+      if (task.first == resource && std::erase_if(a.runs, is_older) > 0 && a.runs.empty()) a.latest.clear();
+  }
+  // Its opposite has been ordered.
+  static void withdraw(Allowed& a) {
+    if (a.runs.empty()) return;
+    a.runs.pop_back();
+    a.latest.clear();
+  }
+  static bool changes_state(const std::string& task) {
+    return task == "start" || task == "stop" || task == "promote" || task == "demote" ||
+           task == "migrate_to" || task == "migrate_from";
+  }
+  void allow(std::map<Task, Allowed>& allowed, const controller::wire::Action& action, RingId view) {
+    if (action.kind() == controller::wire::Action::DELETE)
+      std::erase_if(allowed, [&](const auto& entry) { return entry.first.first == action.resource(); });
+    if (action.kind() != controller::wire::Action::RUN || action.interval_ms() > 0) return;
+    if (action.task() == "stop" || action.task() == "demote")
+      withdraw(allowed[{action.resource(), "promote"}]);
+    if (action.task() == "stop") withdraw(allowed[{action.resource(), "start"}]);
+    Allowed& a = allowed[{action.resource(), action.task()}];
+    a.ever = true;
+    const auto is_later = [&](const auto& other) {
+      return other.first.first == action.resource() && changes_state(other.first.second) &&
+             !other.second.latest.empty() && other.second.number > a.number;
+    };
+    if (!a.latest.empty() && a.latest == action.digest() && std::ranges::none_of(allowed, is_later)) {
+      if (!a.runs.empty()) a.runs.back() = view;
+      return;
+    }
+    a.number = ++asked_;
+    a.latest = action.digest();
+    a.runs.push_back(view);
+  }
+  static bool has_actions(ByteView bytes, controller::wire::Message& message) {
+    return !bytes.empty() && bytes[0] == static_cast<std::uint8_t>(controller::Channel::kController) &&
+           message.ParseFromArray(bytes.data() + 1, static_cast<int>(bytes.size() - 1)) &&
+           message.has_actions();
+  }
+  void known_down(const std::string& resource, const std::string& node) {
+    const auto* service = bench_.workload.service(resource);
+    if (service == nullptr || !service->single()) return;  // Another instance may be believed to run.
+    const auto last = last_on_.find(resource);
+    if (last != last_on_.end() && last->second == node && bench_.real().where(resource).empty())
+      down_.try_emplace(resource, bench_.world().now());
+  }
+  // The services' checker sees what agents stopped. What died is another matter: a plan that began before may
+  // go on.
+  void may_come_up(const Workload::Up& up, const Machine& m) {
+    const auto is_down = [&](const Workload::Up& first) {
+      const auto down = down_.find(first.service);
+      return down != down_.end() && bench_.world().now() - down->second >= kPlanMost;
+    };
+    for (const auto& order : bench_.workload.rules.orders) {
+      if (order.then != up || !std::ranges::all_of(order.first, is_down)) continue;
+      bench_.violated("S10 order",
+                      fmt::format("{} is ordered to {} on {} while {} is known to be down", up.service,
+                                  up.promoted ? "be promoted" : "start", m.name, order.first[0].service));
+    }
+  }
+
+  static constexpr Seconds kPlanMost{30};
+  std::map<std::string, std::string> last_on_;  // Where it was last started.
+  std::map<std::string, Time>
+      down_;  // Since when a monitor or a fencing has said so, and nothing started it.
+  std::map<NodeId, std::map<Task, Allowed>> allowed_;
+  std::set<NodeLife> counts_as_down_;
+  std::map<std::string, std::uint64_t> tokens_;
+  std::uint64_t asked_ = 0;
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> check_orders(Bench& bench) { return std::make_unique<Orders>(bench); }
+
+}  // namespace systole::sim

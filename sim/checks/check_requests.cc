@@ -1,0 +1,101 @@
+// L4: what becomes of a request to fence. Whoever asks hears of an outcome; what failed is for the scheduler
+// to ask for again. S18: a majority in maintenance mode asks for none.
+#include "controller/bus.h"
+#include "controller/records/properties.h"
+#include "sim/checks/checkers.h"
+#include "stonith/messages.h"
+
+namespace systole::sim {
+namespace {
+
+using Machine = Cluster::Machine;
+
+class Requests : public Checker {
+ public:
+  explicit Requests(Bench& bench) : Checker(bench) { look(); }
+
+  void on_boot(Machine& m) override { forget(m); }
+  void on_end(Machine& m) override { forget(m); }
+  void on_send(Machine& m, ByteView bytes) override {
+    if (bytes.empty() || bytes[0] != static_cast<std::uint8_t>(controller::Channel::kFencer)) return;
+    const auto message = stonith::decode(bytes.subspan(1));
+    const auto* order = message ? std::get_if<stonith::Order>(&*message) : nullptr;
+    if (order == nullptr) return;
+    const stonith::Request& request = order->request;
+    const Time now = bench_.world().now();
+    const Duration step = request.timeout + std::max(request.delay, Milliseconds::zero()) + kMargin;
+    // Each member tries each device, which has its timeout for the action and for two readings. One of two
+    // nodes may wait for four such turns first.
+    const unsigned turns = bench_.workload.nodes == 2 ? 6 : bench_.workload.nodes;
+    const auto [open, fresh] =
+        open_[m.id].try_emplace(request.target, Open{step, now, now + step * 3 * kMostDevices * turns});
+    open->second.due = std::max(open->second.due, now + step);
+    if (fresh && request.action != "on") judge(m, request);
+  }
+  void on_fencing(Machine& m, const stonith::Outcome& outcome) override {
+    open_[m.id].erase(outcome.request.target);
+  }
+  void happened(const ClusterWorld::Event& event) override {
+    if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
+    for (auto& [asker, requests] : open_) {
+      const auto open = requests.find(event.node);
+      if (open != requests.end())
+        open->second.due = std::max(open->second.due, bench_.world().now() + open->second.step);
+    }
+  }
+  void on_change(Machine& m, const cib::Change& change) override {
+    if (!change.configuration) return;
+    if (!controller::property_is(m.node->cib().document(), "maintenance-mode", false))
+      maintained_.erase(m.id);
+    else
+      maintained_.try_emplace(m.id, bench_.world().now());
+  }
+
+ private:
+  void forget(const Machine& m) {
+    open_.erase(m.id);
+    maintained_.erase(m.id);
+  }
+  // What was asked for before may have waited for a tie-break or a delay; a minority's also for the storm
+  // brake.
+  void judge(const Machine& m, const stonith::Request& request) {
+    const auto since = maintained_.find(m.id);
+    const bool majority = bench_.majority(m);
+    if (!majority || since == maintained_.end() || bench_.world().now() - since->second < kMargin) return;
+    bench_.violated("S18 maintenance",
+                    fmt::format("{} asks for the fencing of {} in maintenance mode", m.name, request.target));
+  }
+  // Who is asleep, or has no ring that takes messages (with a full disk it joins none), hears of it later.
+  void look() {
+    const Time now = bench_.world().now();
+    bench_.world().after(Seconds(5), [this] { look(); });
+    for (const auto& m : bench_.cluster.machines()) {
+      for (auto& [target, open] : open_[m->id]) {
+        const bool cut_off = m->host->paused() || m->disk.faults.full || !bench_.world().whole();
+        if (!m->alive() || cut_off) {
+          open.due = std::max(open.due, now + kMargin);
+          open.latest = std::max(open.latest, now + kMargin);
+        }
+        if (now > std::min(open.due, open.latest))
+          bench_.violated("L4 fencing ends",
+                          fmt::format("{} has not heard what became of the fencing of {}", m->name, target));
+      }
+    }
+  }
+
+  static constexpr Seconds kMargin{15};
+  static constexpr int kMostDevices = 2;  // Of one node.
+  struct Open {
+    Duration step;  // The longest between two signs of progress: an order, or an agent that is run.
+    Time due;       // Of the next one, or the outcome.
+    Time latest;    // Of the outcome.
+  };
+  std::map<NodeId, std::map<std::string, Open>> open_;  // By who asked, and target.
+  std::map<NodeId, Time> maintained_;                   // Since when, as the node knows it.
+};
+
+}  // namespace
+
+std::unique_ptr<Checker> check_requests(Bench& bench) { return std::make_unique<Requests>(bench); }
+
+}  // namespace systole::sim

@@ -1,0 +1,239 @@
+// What may go wrong, by name, and how often it is drawn. The Injector (faults.cc, admin.cc) brings it about.
+#include <algorithm>
+#include <utility>
+
+#include "sim/faults/faults.h"
+
+namespace systole::sim {
+namespace {
+
+constexpr FaultKind kKinds[] = {
+    {"crash-host", 6, "a host loses its power for 2 to 40 s", &Injector::crash_host},
+    {"crash-daemon", 5, "kill -9 of a daemon; it is back in 50 ms to 20 s", &Injector::crash_daemon},
+    {"crash-at", 8, "a host or daemon dies after its next 1 to 400 events: at any point where code waits",
+     &Injector::crash_at},
+    {"crash-in-sync", 3, "a host or daemon dies while its disk writes: the write is torn",
+     &Injector::crash_in_sync},
+    {"die-young", 2, "a daemon starts and dies in the midst of joining, up to five times in a row",
+     &Injector::die_young},
+    {"blackout", 1, "all hosts lose their power at once", &Injector::blackout},
+    {"dc-loss", 4, "the DC dies, or sleeps, within 300 ms of its next actions", &Injector::dc_loss},
+    {"back-while-fenced", 2, "a node comes back in the moment when it is fenced",
+     &Injector::back_while_fenced},
+    {"shooter-sleeps", 1,
+     "who shot a node sleeps while it reads back that it is off, and says so when that has long been back",
+     &Injector::shooter_sleeps},
+    {"back-before-told", 1,
+     "somebody switches a node on again that was shot, before the device's program says that it was off",
+     &Injector::back_before_told},
+    {"pause", 3, "a host sleeps for less than the token", &Injector::pause},
+    {"pause-long", 4, "a host sleeps for 1 to 90 s, longer than the token", &Injector::pause_long},
+    {"main-loop-hangs", 3, "a daemon's main loop hangs for 0.5 to 40 s, and its ring goes on",
+     &Injector::main_loop_hangs},
+    {"partition", 5, "the network falls into two or three parts", &Injector::partition},
+    {"one-way", 3, "one node no longer hears another", &Injector::one_way},
+    {"partial", 3, "two nodes do not hear each other, and all others do", &Injector::partial},
+    {"isolate", 3, "a node is cut off from all others", &Injector::isolate},
+    {"unplug", 3, "one link of a node fails", &Injector::unplug},
+    {"flap", 2, "a node's links fail and return, again and again", &Injector::flap},
+    {"heal", 9, "all cuts are mended", &Injector::heal},
+    {"loss", 3, "datagrams are lost, doubled, reordered and corrupted", &Injector::loss},
+    {"spikes", 2, "datagrams are late by up to 3 s", &Injector::spikes},
+    {"freeze", 1, "the whole network stands still for 5 to 90 s", &Injector::freeze},
+    {"network-good", 4, "no datagram is lost, late or corrupted", &Injector::network_good},
+    {"disk-fails", 2, "a disk's syncs fail or take up to 2 s", &Injector::disk_fails},
+    {"disk-full", 2, "a disk is full", &Injector::disk_full},
+    {"disk-lies", 1, "a disk says that it has written what the next power loss will take",
+     &Injector::disk_lies},
+    {"disk-good", 4, "all disks work", &Injector::disk_good},
+    {"agents-bad", 3, "starts, stops, promotions and monitors fail, services die", &Injector::agents_bad},
+    {"agents-hang", 1, "agents hang, before or after they did what they were asked", &Injector::agents_hang},
+    {"agents-lie", 1, "agents say that a start succeeded, or that all is well, when it is not so",
+     &Injector::agents_lie},
+    {"agents-good", 5, "agents do what they say", &Injector::agents_good},
+    {"service-dies", 3, "a service dies by itself", &Injector::service_dies},
+    {"fencing-bad", 2, "fencing devices fail, hang, or answer 90 s late", &Injector::fencing_bad},
+    {"fencing-lies", 2, "fencing devices claim a success that they did not bring about, or deny one",
+     &Injector::fencing_lies},
+    {"power-off", 0, "somebody switches a host off for 2 to 40 s, and its devices read it as off",
+     &Injector::power_off},
+    {"fencing-slow", 0, "fencing devices cut power up to 58 s after the order, within their timeout",
+     &Injector::fencing_slow},
+    {"status-wrong", 0, "fencing devices read running hosts as off, always or at times",
+     &Injector::status_wrong},
+    {"fencing-good", 4, "fencing devices work", &Injector::fencing_good},
+    {"minority", 0,
+     "two nodes are cut off from the others, who can fence only one of them: it comes back to the other, "
+     "which is put into standby, and is fenced after all",
+     &Injector::minority},
+    {"mended", 0, "disks, agents, fencing devices and the network's datagrams are all right again; cuts stay",
+     &Injector::mended},
+    {"stops-fail", 0, "most stops fail, and some starts and monitors", &Injector::stops_fail},
+    {"broken-class", 0, "a resource of a class that cannot be run is added", &Injector::broken_class},
+    {"broken-exec", 0, "a resource is added whose agent cannot be executed", &Injector::broken_exec},
+    {"broken-stop", 0,
+     "a resource is added whose start and stop, and perhaps its probe, fail for 2 to 3 minutes",
+     &Injector::broken_stop},
+    {"clock-jump", 2, "a wall clock jumps by up to an hour", &Injector::clock_jumps},
+    {"shutdown", 3, "a node is stopped in good order and started again", &Injector::shutdown},
+    {"rolling-restart", 1, "all nodes are stopped and started in turn", &Injector::rolling_restart},
+    {"foreign-features", 1, "the document comes from another crm_feature_set", &Injector::foreign_features},
+    {"change-version", 2, "a node is stopped, gets the newer or the older version, and is started",
+     &Injector::change_version},
+    {"upgrade-next", 0, "the next node that has the older version is stopped, upgraded and started",
+     &Injector::upgrade_next},
+    {"attack", 3, "an outsider replays datagrams, alters them, and sends garbage", &Injector::attack},
+    {"admin-mark", 12, "an administrator changes the configuration and waits for the acknowledgement",
+     &Injector::admin_mark},
+    {"admin-unmark", 3, "an administrator deletes what was acknowledged", &Injector::admin_unmark},
+    {"admin-standby", 3, "a node goes to standby, or comes back", &Injector::admin_standby},
+    {"admin-maintenance", 1, "maintenance mode, on for 20 to 60 s", &Injector::admin_maintenance},
+    {"admin-move", 3, "a resource is moved, or the move is cleared", &Injector::admin_move},
+    {"admin-role", 3, "a resource's target-role is Stopped for a while", &Injector::admin_role},
+    {"admin-resource", 3, "a resource is added, or deleted, perhaps while it runs",
+     &Injector::admin_resource},
+    {"admin-parameter", 3, "a resource's address changes, perhaps while it runs", &Injector::admin_parameter},
+    {"admin-cleanup", 3, "history and fail counts of a resource, or all, are erased",
+     &Injector::admin_cleanup},
+    {"admin-ticket", 2, "a ticket is revoked or granted", &Injector::admin_ticket},
+    {"admin-options", 2, "stickiness, batch limits and other options change", &Injector::admin_options},
+    {"rotate-key", 3, "an administrator has the cluster's key changed while the ring runs",
+     &Injector::rotate_key},
+    {"add-node", 0, "an administrator adds a node to the running cluster", &Injector::add_node},
+    {"reload-timers", 3, "corosync.conf with another token timeout is read by the running ring",
+     &Injector::reload_timers},
+    {"device-dies", 5,
+     "the arbitrator dies and is back in 50 ms to 60 s, having forgotten everything; the quorum disk fails",
+     &Injector::device_dies, true},
+    {"device-cut", 5, "some nodes do not reach the quorum device", &Injector::device_cut, true},
+    {"device-alone", 4, "a node is cut off from all others, and perhaps from the quorum device",
+     &Injector::device_alone, true},
+    {"device-late", 5, "the arbitrator sleeps, or the quorum disk is slow, for up to three timeouts",
+     &Injector::device_late, true},
+    {"device-breaks", 4, "connections to the arbitrator break; writes to the quorum disk fail and tear",
+     &Injector::device_breaks, true},
+    {"device-good", 8, "the quorum device works, and all reach it", &Injector::device_good, true},
+    {"heuristics-fail", 3, "the quorum device's heuristics fail on a node, always or at times",
+     &Injector::heuristics_fail, true},
+    {"heuristics-hang", 3, "likewise they hang", &Injector::heuristics_hang, true},
+};
+
+}  // namespace
+
+std::span<const FaultKind> fault_kinds() { return kKinds; }
+
+const FaultKind& fault_kind(const std::string& name) {
+  const auto found =
+      std::find_if(std::begin(kKinds), std::end(kKinds), [&](const FaultKind& k) { return name == k.name; });
+  check(found != std::end(kKinds), name.c_str());
+  return *found;
+}
+
+void draw_faults(SeededRandom& random, Workload& w, Profile profile) {
+  const auto weight = [&](const FaultKind& kind) {
+    return kind.of_device && w.device_votes == 0 ? 0 : kind.weight;
+  };
+  unsigned total = 0;
+  for (const FaultKind& kind : kKinds) total += weight(kind);
+  const std::uint64_t count = 4 + random.below(24);
+  Duration when = Seconds(random.chance(0.5) ? 3 : 10);
+  for (std::uint64_t i = 0; i < count; ++i) {
+    Duration gap = random.between(Milliseconds(5), Seconds(random.chance(0.5) ? 2 : 15));
+    if (profile != Profile::kDense && profile != Profile::kLong && random.chance(0.1))
+      gap = random.between(Seconds(20), Seconds(300));
+    if (profile == Profile::kLong && random.chance(0.7)) {
+      // A fault every few minutes, not one that makes others for hours.
+      w.faults.push_back({"mended", when + Seconds(59), random.next()});
+      gap = random.between(Seconds(60), Seconds(1200));
+    }
+    when += gap;
+    std::uint64_t pick = random.below(total);
+    for (const FaultKind& kind : kKinds) {
+      if (pick < weight(kind)) {
+        w.faults.push_back({kind.name, when, random.next()});
+        break;
+      }
+      pick -= weight(kind);
+    }
+  }
+  w.faults_end = when + Seconds(5);
+}
+
+// allow_downscale wants fewer expected votes than there are, and so that all have met before anything fails:
+// rings alone draw it (ring_scenario.cc).
+void draw_quorum(SeededRandom& random, membership::QuorumOptions& q) {
+  q.last_man_standing = random.chance(0.6);
+  q.last_man_standing_window = Milliseconds(500 + static_cast<std::int64_t>(random.below(10000)));
+  q.wait_for_all = q.last_man_standing || random.chance(0.3);
+  q.auto_tie_breaker = !q.last_man_standing || random.chance(0.5);
+  if (random.chance(0.5)) q.tie_breaker = membership::QuorumOptions::TieBreaker::kHighest;
+}
+
+// `nodes`: of them the last one is new. One with attributes would have to be given them.
+void draw_newcomer(SeededRandom& random, Workload& w, unsigned nodes) {
+  const auto plain = [](unsigned id) { return fmt::format(R"(<node id="{0}" uname="n{0}"></node>)", id); };
+  if (w.cib.find(plain(1)) == std::string::npos) return;
+  for (int i = 0; i < 3; ++i)
+    w.faults.push_back({"add-node", random.between({}, w.faults_end), random.next()});
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+  w.newcomer = nodes >= 4;
+  if (w.newcomer) w.cib.erase(w.cib.find(plain(nodes)), plain(nodes).size());
+}
+
+// From a random stream of its own, so that it changes no other fault of the seed.
+void draw_broken_resource(SeededRandom& random, Workload& w) {
+  const char* kind = random.chance(0.5) ? "broken-stop" : random.chance(0.5) ? "broken-class" : "broken-exec";
+  w.faults.push_back({kind, random.between({}, w.faults_end), random.next()});
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
+// Likewise.
+void draw_power_faults(SeededRandom& random, Workload& w) {
+  const std::pair<const char*, double> kinds[] = {
+      {"power-off", 0.3}, {"power-off", 0.3}, {"fencing-slow", 0.2}, {"status-wrong", 0.1}};
+  for (const auto& [kind, often] : kinds) {
+    if (random.chance(often)) w.faults.push_back({kind, random.between({}, w.faults_end), random.next()});
+  }
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
+Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
+  Workload w = draw_cluster(seed, 0, drop);
+  // What happens to fewer nodes is what happened to all of them.
+  const unsigned nodes = std::exchange(w.nodes, w.node_parts);
+  SeededRandom outside(seed ^ 0x646576696365ULL);
+  if (w.nodes >= 2 && w.nodes <= 8 && (outside.chance(0.25) || profile == Profile::kDevice)) {
+    const std::uint64_t seconds = outside.chance(0.5) ? 10 : 1 + outside.below(9);
+    draw_device(outside, w, Milliseconds(1000 * seconds));
+  }
+  const bool hunted = profile == Profile::kElections;
+  SeededRandom votes(seed ^ 0x766f746573ULL);
+  if (w.device_votes == 0 && w.nodes >= 3 && w.nodes <= 8 && (votes.chance(0.1) || hunted))
+    draw_quorum(votes, w.quorum);
+  if (nodes < 3) w.quorum = {};
+  SeededRandom random(seed ^ 0x6661756c7473ULL);
+  draw_faults(random, w, profile);
+  SeededRandom growth(seed ^ 0x67726f777468ULL);
+  if (w.device_votes == 0 && w.nodes >= 4 && w.nodes <= 9 && growth.chance(hunted ? 0.5 : 0.1))
+    draw_newcomer(growth, w, nodes);
+  SeededRandom broken(seed ^ 0x62726f6b656eULL);
+  if (broken.chance(0.1)) draw_broken_resource(broken, w);
+  SeededRandom power(seed ^ 0x706f776572ULL);
+  draw_power_faults(power, w);
+  SeededRandom versions(seed ^ 0x76657273696f6eULL);
+  if (versions.chance(0.25)) w.older = versions.next();
+  w.nodes = nodes;
+  if (w.device_votes > 0) w.device_votes = votes_of(w.device, nodes);
+  w.fault_parts = w.faults.size();
+  std::vector<Fault> kept;
+  for (std::size_t i = 0; i < w.faults.size(); ++i) {
+    const bool possible = w.device_votes > 0 || !fault_kind(w.faults[i].kind).of_device;
+    if (possible && !drop.faults.contains(i)) kept.push_back(w.faults[i]);
+  }
+  w.faults = std::move(kept);
+  if (!drop.faults.empty())
+    w.faults_end = w.faults.empty() ? Duration(Seconds(30)) : w.faults.back().when + Seconds(5);
+  return w;
+}
+
+}  // namespace systole::sim

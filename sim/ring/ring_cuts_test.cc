@@ -1,0 +1,64 @@
+// Rings whose networks are cut. Where two nodes do not hear each other while another one dies, all others
+// stay together with one of them; and when all is whole again, so is the ring: both after few views.
+#include <gtest/gtest.h>
+
+#include "sim/ring/ring_cluster.h"
+
+namespace systole::sim {
+namespace {
+
+#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+constexpr std::uint64_t kSeeds = 4;
+#else
+constexpr std::uint64_t kSeeds = 50;
+#endif
+
+class RingCuts : public ::testing::TestWithParam<std::uint64_t> {
+ protected:
+  void SetUp() override {
+    for (std::size_t i = 0; i < nodes; ++i) ASSERT_TRUE(cluster.start(i));
+    ASSERT_TRUE(cluster.run_until([&] { return cluster.agreed(); }, Seconds(3))) << cluster.describe();
+  }
+
+  World world{GetParam()};
+  SeededRandom random{GetParam()};
+  const std::size_t nodes = 4 + random.below(17);
+  RingCluster cluster{world, nodes, RingCluster::make_config(nodes), Logger()};
+};
+
+TEST_P(RingCuts, OneOfTwoThatDoNotHearEachOtherStaysWithAllOthers) {
+  std::vector<std::size_t> order(nodes);  // One, the other, who dies, and a witness.
+  for (std::size_t i = 0; i < nodes; ++i) order[i] = i;
+  for (std::size_t i = 0; i < 4; ++i) std::swap(order[i], order[i + random.below(nodes - i)]);
+  cluster.cut(order[0], order[1]);
+  if (random.chance(0.7)) cluster.cut(order[1], order[0]);
+  world.run_for(random.chance(0.5) ? Seconds(10) : random.between(Duration{}, Seconds(1)));
+  world.network.loss = random.chance(0.3) ? 0.05 : 0;
+  const std::uint64_t before = cluster.view(order[3])->id.sequence;
+  random.chance(0.5) ? cluster.kill(order[2]) : cluster.power_off(order[2]);
+
+  const auto settled = [&] { return cluster.view(order[3])->members.size() == nodes - 2; };
+  EXPECT_TRUE(cluster.run_until(settled, Seconds(3))) << cluster.describe();
+  world.run_for(Seconds(3));
+  EXPECT_TRUE(settled()) << cluster.describe();
+  EXPECT_LE(cluster.view(order[3])->id.sequence - before, 16U);
+}
+
+TEST_P(RingCuts, AreOneRingAgainSoonAfterTheNetworkIs) {
+  // Into a few parts, or each node alone.
+  const std::size_t parts = random.chance(0.5) ? nodes : 2 + random.below(3);
+  std::vector<std::vector<std::size_t>> groups(parts);
+  for (std::size_t i = 0; i < nodes; ++i) groups[parts == nodes ? i : random.below(parts)].push_back(i);
+  cluster.partition(groups);
+  world.run_for(Seconds(8));
+  std::uint64_t before = 0;
+  for (std::size_t i = 0; i < nodes; ++i) before = std::max(before, cluster.view(i)->id.sequence);
+  world.heal();
+  EXPECT_TRUE(cluster.run_until([&] { return cluster.agreed(); }, Milliseconds(500))) << cluster.describe();
+  EXPECT_LE(cluster.view(0)->id.sequence - before, 5U);
+}
+
+INSTANTIATE_TEST_SUITE_P(Seeds, RingCuts, ::testing::Range<std::uint64_t>(1, kSeeds + 1));
+
+}  // namespace
+}  // namespace systole::sim
