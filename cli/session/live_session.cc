@@ -3,8 +3,8 @@
 #include <cstdio>
 #include <optional>
 
-#include "cib/document/op_target.h"
 #include "cib/document/path_cost.h"
+#include "cib/ops/op_target.h"
 #include "cli/session/document_session.h"
 #include "cli/session/host.h"
 #include "cli/session/local_agents.h"

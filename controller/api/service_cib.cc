@@ -1,6 +1,6 @@
 // The local API's requests about the document.
-#include "cib/document/op_target.h"
 #include "cib/ops/admission.h"
+#include "cib/ops/op_target.h"
 #include "controller/api/service_state.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
