@@ -42,7 +42,7 @@ add_custom_target(suites)
 
 # What has no hot path is optimised less, which takes a third less time: tests, programs' main functions, and these.
 set(seldom_run agents balancer_config balancer_director balancer_ipvs cli crm_language crm_shell daemon_parts
-               fence_plugins lvs_agents qdevice stonith)
+               fence_plugins importers lvs_agents qdevice stonith)
 function(optimise_less target)
   if(CMAKE_CXX_FLAGS MATCHES "-O2")
     target_compile_options(${target} PRIVATE -O1)

@@ -3,7 +3,7 @@
 
 Without a name it runs the default parts, as CI does. docs/testing.md describes each part.
   default parts   layout fmt lint models sim unit system readme asan-core
-  further parts   servers fencing lvs asan tsan deadlines
+  further parts   servers fencing lvs clients migration asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
 
@@ -20,7 +20,7 @@ from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "system", "readme", "asan-core"]
-NAMED = ["servers", "fencing", "lvs", "asan", "tsan", "deadlines"]
+NAMED = ["servers", "fencing", "lvs", "clients", "migration", "asan", "tsan", "deadlines"]
 SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -128,7 +128,7 @@ def is_simulated(suite: str) -> bool:
 def plan_parts(parts: list[str]) -> Plan:
     plan = Plan()
     plan.sources(parts)
-    for part in ("system", "servers", "fencing", "lvs"):
+    for part in ("system", "servers", "fencing", "lvs", "clients", "migration"):
         if part in parts:
             plan.real(part, scripts_in(part))
     if "readme" in parts and "servers" not in parts:  # One scenario of that part.
