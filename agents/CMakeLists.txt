@@ -15,4 +15,4 @@ foreach(type Dummy Stateful ping)
   endforeach()
 endforeach()
 
-subdirectories(fence lvs)
+subdirectories(alerts fence lvs)

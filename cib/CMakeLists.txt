@@ -2,7 +2,7 @@
 set_source_files_properties(journal/journal_restore.cc journal/sqlite_journal.cc journal/sqlite_store.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 compile_apart(document_test.cc ops/ops_test.cc)
 component(cib
-  DIRECTORIES . document schema ops journal replica
+  DIRECTORIES . document schema ops acl journal replica
   USES base
   LINKS PkgConfig::PUGIXML SQLite::SQLite3 OpenSSL::Crypto Threads::Threads)
 microbench(cib_bench SOURCES testing/cib_bench.cc USES cib)

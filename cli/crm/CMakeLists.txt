@@ -12,6 +12,9 @@ endif()
 file(GLOB levels ${CMAKE_CURRENT_SOURCE_DIR}/commands/level_*.cc)
 set_source_files_properties(${levels} commands/move.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 component(crm_shell
-  DIRECTORIES . bootstrap commands fencing lvs
+  DIRECTORIES . bootstrap commands fencing lvs levels import takeover
   USES crm_language cli balancer_config pengine cib membership base
   LINKS PkgConfig::LIBEDIT)
+if(TARGET importers)
+  target_link_libraries(crm_shell PUBLIC importers)
+endif()
