@@ -91,7 +91,10 @@ Node::State::State(Parts p)
                 if (const auto sent = send(message); !sent)
                   log.warning("the DC does not hear what an action waits for: {}", sent.error().message);
               },
-              [this] { return attributes(); }}),
+              [this] { return attributes(); },
+              [this](const Recorded& op) {
+                for (const auto& observer : operation_observers) observer(op);
+              }}),
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),
       clocks(log),

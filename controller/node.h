@@ -27,6 +27,8 @@
 namespace systole::controller {
 
 class Dampener;
+struct InputNote;
+struct Recorded;
 
 // Runs schedule() somewhere: on a worker thread in production, after a drawn delay in sim. `done` comes on
 // the main loop. Only the newest request matters: an older one may be answered or dropped.
@@ -41,6 +43,8 @@ class SchedulerPort {
                               const std::function<void(pengine::Plan)>&, const std::function<void()>&) {
     return false;
   }
+  // The plan that has just come is carried out: its input is worth saving (inputs/input_note.h).
+  virtual void save_input(const InputNote&) {}
 };
 
 struct NodeStatus {
@@ -118,6 +122,7 @@ class Node {
   void on_change(std::function<void(const cib::Change&)> observer);
   void on_view(std::function<void(const membership::View&)> observer);
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);
+  void on_operation(std::function<void(const Recorded&)> observer);  // Finished on this node.
   // For the local API: a message to the receiver of every member, in total order. Old daemons ignore it.
   Result<void> share(const std::string& message);
   void on_shared(std::function<void(NodeId sender, ByteView message)> receiver);

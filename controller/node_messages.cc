@@ -164,6 +164,9 @@ Result<void> Node::share(const std::string& message) {
 void Node::on_shared(std::function<void(NodeId, ByteView)> receiver) {
   state_->shared_receiver = std::move(receiver);
 }
+void Node::on_operation(std::function<void(const Recorded&)> observer) {
+  state_->operation_observers.push_back(std::move(observer));
+}
 NodeLife Node::self() const { return state_->parts.self; }
 const Paths& Node::paths() const { return state_->parts.paths; }
 const stonith::Fallback* Node::fallback() const { return &state_->watchdog; }

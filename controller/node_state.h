@@ -112,6 +112,7 @@ struct Node::State {
   std::vector<std::function<void(const cib::Change&)>> change_observers;
   std::vector<std::function<void(const membership::View&)>> view_observers;
   std::vector<std::function<void(const stonith::Outcome&)>> fencing_observers;
+  std::vector<std::function<void(const Recorded&)>> operation_observers;
   std::function<void(NodeId, ByteView)> shared_receiver;
 };
 

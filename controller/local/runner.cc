@@ -343,6 +343,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   } else if (op.interval_ms == 0) {
     log_.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
   }
+  if (effects_.finished) effects_.finished(op);
   auto failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
   waiting_.push_back({std::move(op), std::move(failure), std::move(needs_rules)});
   post_flush();

@@ -36,6 +36,8 @@ class Runner {
     std::function<void(const wire::Waiting&)> waiting;
     // This node's <transient_attributes>, with the fail counts so far.
     std::function<pugi::xml_node()> attributes;
+    // An operation has a result that history keeps. May be empty.
+    std::function<void(const Recorded&)> finished = {};
   };
   // `started`: the folder of started.h.
   Runner(Ports ports, Logger log, const std::string& started, NodeLife self, std::string name,
