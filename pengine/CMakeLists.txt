@@ -1,5 +1,5 @@
 # The scheduler, and what people read about its decisions and about the cluster's state.
-compile_apart(explain_test.cc migration_test.cc bad_input_test.cc)
+compile_apart(explain_changes.cc explain_test.cc migration_test.cc bad_input_test.cc)
 component(pengine
   SOURCES action_flags.cc actions.cc assign.cc bundle.cc clone.cc cluster_status.cc colocated_scores.cc colocation.cc colocation_apply.cc config_changes.cc constraints.cc
           crm_simulate.cc definitions.cc dot.cc explain.cc explain_actions.cc explain_changes.cc explain_text.cc
