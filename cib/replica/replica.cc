@@ -4,6 +4,7 @@
 
 #include "base/mutation.h"
 #include "cib/ops/admission.h"
+#include "cib/ops/formats.h"
 #include "cib/replica/replica_state.h"
 
 namespace systole::cib {
@@ -44,6 +45,9 @@ Replica::State::~State() {
 }
 
 void Replica::State::submit(Op op, Done done) {
+  auto resolved = with_formats_resolved(document, std::move(op));
+  if (!resolved) return done(fail(std::move(resolved.error())));
+  op = std::move(*resolved);
   if (auto ok = admit(document, op); !ok) return done(fail(std::move(ok.error())));
   if (op.kind == Op::Kind::kQuery) return done(cib::apply(document, op));
   if (pending.size() >= kMaxPending)

@@ -2,6 +2,7 @@
 #include <array>
 
 #include "cib/ops/ops.h"
+#include "cib/schema/upgrade.h"
 #include "cli/session/host.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
@@ -140,6 +141,12 @@ const Command* chosen(const Parsed& parsed) {
   return command;
 }
 
+std::vector<std::string> upgrade_notes(Session& session) {
+  const auto document = session.document();
+  const auto after = document ? cib::upgraded(*document) : std::nullopt;
+  return after ? after->notes : std::vector<std::string>();
+}
+
 std::string schema_of(Session& session) {
   cib::Op op;
   op.no_children = true;
@@ -201,8 +208,11 @@ int run_cibadmin(Context& context) {
   auto session = context.session();
   if (!session) return report(context, session.error());
   const std::string schema = op.kind == cib::Op::Kind::kUpgrade ? schema_of(**session) : "";
+  const auto notes =
+      op.kind == cib::Op::Kind::kUpgrade ? upgrade_notes(**session) : std::vector<std::string>();
   const auto answer = (*session)->cib(op, parsed.has("dry-run"));
   if (!answer) return refused(context, op, *command, answer.error());
+  for (const std::string& note : notes) context.console->err(printable(note) + "\n");
   if (op.kind == cib::Op::Kind::kUpgrade && schema_of(**session) == schema) {
     context.console->out(fmt::format("Nothing to upgrade: the schema is already the newest ({})\n", schema));
   }

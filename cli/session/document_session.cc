@@ -4,6 +4,7 @@
 #include <cstring>
 
 #include "cib/document/agent_limits.h"
+#include "cib/ops/formats.h"
 #include "cli/session/host.h"
 #include "cli/session/local_agents.h"
 
@@ -114,8 +115,10 @@ Result<std::string> DocumentSession::cib(cib::Op op, bool dry_run) {
     if (!answer) return fail(answer.error());
     return answer->answer;
   }
+  const auto resolved = cib::with_formats_resolved(**document, std::move(op));
+  if (!resolved) return fail(resolved.error());
   cib::Document changed = (*document)->clone();
-  auto applied = cib::apply(changed, op);
+  auto applied = cib::apply(changed, *resolved);
   if (!applied) return fail(applied.error());
   if (applied->changed_configuration)
     if (auto passable = cib::refuse_new_unpassable(**document, changed); !passable)

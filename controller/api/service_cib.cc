@@ -1,5 +1,6 @@
 // The local API's requests about the document.
 #include "cib/ops/admission.h"
+#include "cib/ops/formats.h"
 #include "cib/ops/op_target.h"
 #include "controller/api/service_state.h"
 #include "controller/records/node_states.h"
@@ -75,8 +76,10 @@ void Service::State::cib(const ipc::CibRequest& body, const std::string& user, c
   if (body.dry_run()) {
     if (auto ok = cib::admit(node.cib().document(), op); !ok) return answer(fail(std::move(ok.error())));
     op.keep_status = true;
+    const auto resolved = cib::with_formats_resolved(node.cib().document(), std::move(op));
+    if (!resolved) return answer(fail(resolved.error()));
     cib::Document copy = node.cib().document().clone();
-    return answer(cib::apply(copy, op));
+    return answer(cib::apply(copy, *resolved));
   }
   if (op.kind == cib::Op::Kind::kQuery) return node.cib().submit(std::move(op), answer);
   reply.arm();
