@@ -206,9 +206,13 @@ Result<Ran> run_program(const std::vector<std::string>& argv, const std::vector<
     const auto left = to_ms(end - std::chrono::steady_clock::now());
     pollfd polled[2] = {{out_open ? out_read.get() : -1, POLLIN, 0},
                         {err_open ? err_read.get() : -1, POLLIN, 0}};
-    const int ready = left <= 0 ? 0 : ::poll(polled, 2, static_cast<int>(left));
+    // A daemon that the program started may keep the pipes open, so the program's end counts too.
+    siginfo_t ended{};
+    ::waitid(P_PID, static_cast<id_t>(*pid), &ended, WEXITED | WNOHANG | WNOWAIT);
+    const int ready = left <= 0 ? 0 : ::poll(polled, 2, ended.si_pid != 0 ? 0 : 50);
     if (ready < 0 && errno == EINTR) continue;
-    if (ready <= 0) {
+    if (ready == 0 && ended.si_pid != 0) break;
+    if (ready < 0 || left <= 0) {
       timed_out = true;
       break;
     }
