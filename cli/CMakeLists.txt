@@ -36,7 +36,7 @@ if(inside)
 endif()
 set(names attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-quorumtool crm crm_attribute crm_diff
     crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_shadow crm_simulate crm_standby crm_ticket crm_verify
-    crmadmin iso8601 pacemakerd stonith_admin systole-ring)
+    crmadmin iso8601 pacemakerd stonith_admin systole-agent systole-ring)
 foreach(name ${names})
   add_custom_command(TARGET systole POST_BUILD
     COMMAND ${CMAKE_COMMAND} -E create_symlink systole ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${name})

@@ -27,6 +27,7 @@ constexpr ToolEntry kTools[] = {
     {"iso8601", run_iso8601, "dates and durations"},
     {"pacemakerd", run_pacemakerd, "version and features"},
     {"stonith_admin", run_stonith_admin, "fencing"},
+    {"systole-agent", run_agent, "write and test resource agents"},
     {"systole-ring", run_ring, "the ring: members, token, links"},
 };
 

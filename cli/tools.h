@@ -8,6 +8,7 @@
 
 namespace systole::cli {
 
+int run_agent(Context& context);
 int run_attrd_updater(Context& context);
 int run_cibsecret(Context& context);
 int run_cibadmin(Context& context);

@@ -1,0 +1,131 @@
+// `systole agent` on real scripts: the skeleton passes, and each way of breaking it is named.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "cli/session/host.h"
+#include "cli/testing/tools_test_support.h"
+
+namespace systole::cli {
+namespace {
+
+using ::testing::HasSubstr;
+
+class AgentTool : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    directory_ = ::testing::TempDir() + "agent-tool-XXXXXX";
+    ASSERT_NE(::mkdtemp(directory_.data()), nullptr);
+    path_ = directory_ + "/shop";
+    bench_.environment["HA_RSCTMP"] = directory_;
+    ASSERT_EQ(bench_.run({"systole-agent", "new", path_}).code, 0);
+    script_ = *read_file(path_);
+  }
+  void TearDown() override {
+    EXPECT_TRUE(write_file(path_, script_, 0755));
+    EXPECT_TRUE(
+        run_program({path_, "stop"},
+                    {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESOURCE_INSTANCE=agent-test"}, "",
+                    Seconds(60)));
+    std::filesystem::remove_all(directory_);
+  }
+
+  Outcome test(std::vector<std::string> options = {}) {
+    options.insert(options.begin(), {"systole-agent", "test", path_});
+    return bench_.run(options);
+  }
+
+  void edit(const std::string& from, const std::string& to) {
+    std::string script = *read_file(path_);
+    ASSERT_THAT(script, HasSubstr(from));
+    ASSERT_TRUE(write_file(path_, script.replace(script.find(from), from.size(), to), 0755));
+  }
+
+  void expect_caught(const std::string& check) {
+    const Outcome outcome = test();
+    EXPECT_EQ(outcome.code, 1);
+    EXPECT_THAT(outcome.out, HasSubstr("FAILED   " + check));
+  }
+
+  Bench bench_{"<cib/>"};
+  std::string directory_, path_, script_;
+};
+
+TEST_F(AgentTool, ANewAgentPassesAndIsLeftStopped) {
+  const Outcome outcome = test();
+  EXPECT_EQ(outcome.code, 0) << outcome.out;
+  EXPECT_THAT(outcome.out, HasSubstr(" 0 failed, 0 with a warning, 0 skipped"));
+  EXPECT_FALSE(file_exists(directory_ + "/shop-agent-test.pid"));
+}
+
+TEST_F(AgentTool, NewOverwritesNothingAndRefusesOddNames) {
+  EXPECT_THAT(bench_.run({"systole-agent", "new", path_}).err, HasSubstr("already exists"));
+  EXPECT_EQ(bench_.run({"systole-agent", "new", directory_ + "/a$(b)"}).code, 64);
+}
+
+TEST_F(AgentTool, AMistypedParameterIsRefused) {
+  const Outcome outcome = test({"-o", "progam=/bin/true"});
+  EXPECT_EQ(outcome.code, 64);
+  EXPECT_THAT(outcome.err, HasSubstr("did you mean program?"));
+}
+
+TEST_F(AgentTool, JsonHasEachVerdictAndTheExitReason) {
+  const Outcome outcome = test({"--output-as=json", "-o", "program=/no/such"});
+  EXPECT_EQ(outcome.code, 1);
+  EXPECT_THAT(outcome.out, HasSubstr(R"("result": "failed")"));
+  EXPECT_THAT(outcome.out, HasSubstr("/no/such is not installed"));
+}
+
+TEST_F(AgentTool, CatchesBrokenXml) {
+  edit("</parameters>", "");
+  expect_caught("the metadata is well-formed XML");
+}
+
+TEST_F(AgentTool, CatchesAMissingAction) {
+  edit(R"(<action name="stop" timeout="20s"/>)", "");
+  expect_caught("the actions are declared correctly");
+}
+
+TEST_F(AgentTool, CatchesAProbeThatFailsAndThenStartsNothing) {
+  edit("is_running || return $OCF_NOT_RUNNING", "is_running || return 1");
+  edit("start) start ;;", "start) touch \"$HA_RSCTMP/started\" ;;");
+  expect_caught("a probe reports a stopped resource");
+  EXPECT_FALSE(file_exists(directory_ + "/started"));
+}
+
+TEST_F(AgentTool, CatchesAStopThatIsNotIdempotent) {
+  edit("stop) stop ;;", "stop) is_running && stop ;;");
+  expect_caught("a second stop succeeds");
+}
+
+TEST_F(AgentTool, CatchesAStartThatIsNotIdempotent) {
+  edit("start) start ;;", "start) ! is_running && start ;;");
+  expect_caught("a second start succeeds");
+}
+
+TEST_F(AgentTool, CatchesAStopThatStopsNothing) {
+  edit("stop) stop ;;", "stop) ;;");
+  expect_caught("monitor reports a stopped resource after stop");
+}
+
+TEST_F(AgentTool, CatchesAStartThatHangs) {
+  edit(R"(name="start" timeout="20s")", R"(name="start" timeout="100ms")");
+  edit("start) start ;;", "start) sleep 600 ;;");
+  expect_caught("start succeeds\n           start was killed after its timeout");
+}
+
+TEST_F(AgentTool, CatchesAMonitorThatHidesThePromotedRole) {
+  edit("<actions>",
+       R"(<actions><action name="promote" timeout="20s"/><action name="demote" timeout="20s"/>)");
+  edit("start) start ;;", "start | promote | demote) start ;;");
+  expect_caught("monitor reports the promoted role");
+}
+
+TEST_F(AgentTool, ADaemonThatKeepsTheAgentsOutputOpenIsNoTimeout) {
+  edit("</dev/null >/dev/null 2>&1 &", "&");
+  EXPECT_EQ(test().code, 0);
+}
+
+}  // namespace
+}  // namespace systole::cli
