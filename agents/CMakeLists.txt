@@ -9,7 +9,7 @@ if(TARGET agents_test)
   add_dependencies(agents_test agent_IPaddr2)
 endif()
 
-foreach(type Dummy Stateful ping)
+foreach(type Dummy HealthCPU Stateful SysInfo attribute ping)
   foreach(provider pacemaker systole)
     configure_file(scripts/${type} ${agents_dir}/${provider}/${type} COPYONLY)
   endforeach()
