@@ -73,6 +73,12 @@ Duration patience(const pengine::Action& action, const pengine::Graph& graph) {
          Milliseconds(action_number(action, "CRM_meta_start_delay", 0)) + graph.cluster_delay;
 }
 
+bool starts_late(const wire::Action& action) {
+  constexpr Milliseconds kLongestAwaitedDelay = Seconds(10);
+  return action.kind() == wire::Action::RUN && action.interval_ms() > 0 &&
+         Milliseconds(action.start_delay_ms()) > kLongestAwaitedDelay;
+}
+
 stonith::Request fencing_request(const pengine::Action& action, const NodeLife& life,
                                  const pengine::Graph& graph, const std::string& origin) {
   stonith::Request request;

@@ -37,4 +37,8 @@ Recorded pending(const wire::Action& action, const std::string& key, std::int64_
 lrmd::Operation to_operation(const wire::Action& action, const std::string& key);
 Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result);
 
+// A recurring operation with a long start delay, as interval-origin gives it. It counts as successful until
+// its first run: a transition that waited for that would keep the DC from reacting to anything else.
+bool starts_late(const wire::Action& action);
+
 }  // namespace systole::controller

@@ -310,7 +310,8 @@ void Node::State::restore_attributes(const std::vector<std::string>& told) {
     for (const pugi::xml_node pair : set.children("nvpair")) {
       const std::string attribute = pair.attribute("name").value(), value = pair.attribute("value").value();
       if (attribute_value(replica.document(), name, attribute, false) != value)
-        append_attribute(state, id, attribute, value, is_private_pair(pair));
+        append_attribute(state, id, attribute, value, is_private_pair(pair),
+                         node_state(replica.document(), parts.self.node).child("transient_attributes"));
     }
   }
   const std::string gone = deleted_meanwhile(told);

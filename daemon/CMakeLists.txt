@@ -1,11 +1,13 @@
 component(daemon_parts
-  SOURCES agent_environment.cc config_reader.cc folders.cc host.cc identity.cc last_word.cc privileges.cc
-          service_notifier.cc startup.cc worker_scheduler.cc
+  SOURCES agent_environment.cc config_reader.cc folders.cc heap_trimmer.cc host.cc identity.cc last_word.cc privileges.cc
+          node_services.cc service_notifier.cc startup.cc worker_scheduler.cc
   TESTS agent_environment_test.cc config_reader_test.cc folders_test.cc identity_test.cc last_word_test.cc privileges_test.cc
         service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
-  DIRECTORIES watchdog
+  DIRECTORIES alerts archive watchdog
   USES qdevice controller ipc stonith lrmd pengine cib membership base)
 
 # systoled wires the modules to real ports, and does nothing else.
 program(systoled SOURCES systoled_main.cc USES daemon_parts membership_corosync)
-add_dependencies(systoled systole-execd systole-unit)
+program(systole-alert SOURCES alerts/alert_main.cc)
+target_link_options(systole-alert PRIVATE -Wl,--as-needed)
+add_dependencies(systoled systole-alert systole-execd systole-unit)

@@ -9,6 +9,8 @@
 #include <cstring>
 #include <memory>
 
+#include "controller/inputs/input_archive.h"
+
 namespace systole::daemon {
 namespace {
 
@@ -27,7 +29,8 @@ std::vector<Folder> folders(const Paths& paths) {
           {paths.run, 0750, false},  // Agents have theirs in it.
           {paths.started(), 0700, true, O_NOFOLLOW},
           {paths.cib, 0750, false},
-          {paths.pengine, 0750, false}};
+          {paths.pengine, 0750, false},
+          {controller::InputArchive::index_directory(paths.pengine), 0700, true, O_NOFOLLOW}};
 }
 
 // By descriptor, never by name, and nothing with a second name: whoever could write here before must not have

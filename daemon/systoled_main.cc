@@ -22,9 +22,11 @@
 #include "daemon/agent_environment.h"
 #include "daemon/config_reader.h"
 #include "daemon/folders.h"
+#include "daemon/heap_trimmer.h"
 #include "daemon/host.h"
 #include "daemon/identity.h"
 #include "daemon/last_word.h"
+#include "daemon/node_services.h"
 #include "daemon/privileges.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
@@ -111,6 +113,7 @@ class Daemon {
   qdevice::TcpConnection* arbitrator_ = nullptr;      // The device's connection, if it is an arbitrator.
   std::unique_ptr<qdevice::DeviceRing> device_ring_;  // The ring with it.
   std::unique_ptr<cib::SqliteJournal> journal_;
+  std::unique_ptr<NodeServices> services_;
   std::unique_ptr<WorkerScheduler> scheduler_;
   std::unique_ptr<ConfigReader> config_reader_;
   NodeLife self_;
@@ -134,7 +137,7 @@ Result<void> Daemon::start() {
   for (const std::string& warning : setup_.config.warnings) log_.warning("{}: {}", paths_.conf, warning);
   log_.notice("node {} (id {}) of cluster {}, incarnation {}", setup_.name, raw(setup_.self),
               setup_.config.totem.cluster_name, raw(self_.incarnation));
-  return node_->start();
+  return node_->start().map([this] { services_->started(*node_); });
 }
 
 Result<void> Daemon::start_ring() {
@@ -205,7 +208,6 @@ void Daemon::read_certificates(const membership::ClusterConfig& config) {
 
 void Daemon::start_node() {
   journal_ = std::make_unique<cib::SqliteJournal>(paths_.journal(), runtime_.timers(), log_.named("cib"));
-  scheduler_ = std::make_unique<WorkerScheduler>(runtime_.timers());
   config_reader_ = std::make_unique<ConfigReader>(
       runtime_.timers(), [paths = paths_, self = self_.node] { return reload_config(paths, self); });
   controller::Node::Parts parts;
@@ -215,6 +217,9 @@ void Daemon::start_node() {
   parts.ports.network = &runtime_.network();
   parts.ports.files = files_.get();
   parts.ports.processes = processes_.get();
+  services_ = std::make_unique<NodeServices>(parts.ports, log_, paths_, setup_.name);
+  scheduler_ = std::make_unique<WorkerScheduler>(runtime_.timers(),
+                                                 std::bind_front(&Archiver::save, &services_->archiver()));
   parts.log = log_;
   parts.paths = paths_;
   parts.config = setup_.config;
@@ -254,22 +259,27 @@ void Daemon::start_node() {
     };
   }
   parts.stopped = [this] {
-    service_->stopped();
-    // A turn later, so that who asked still gets the answer.
-    runtime_.timers().post([this] { runtime_.stop(); });
+    services_->finish([this] {
+      service_->stopped();
+      // A turn later, so that who asked still gets the answer.
+      runtime_.timers().post([this] { runtime_.stop(); });
+    });
   };
   const Ports ports = parts.ports;
   node_ = std::make_unique<controller::Node>(std::move(parts));
   node_->executor().inherit([this] { return agent_environment_.current(); });
+  services_->observe(*node_, [this] { return agent_environment_.current(); });
   service_ = std::make_unique<controller::Service>(
       ports, log_.named("ipc"), *node_,
-      [this](std::uint64_t to, const ipc::Response& response) { server_->send(to, response); });
+      [this](std::uint64_t to, const ipc::Response& response) { server_->send(to, response); },
+      services_->for_api());
 }
 
 Result<void> Daemon::start_api() {
   ipc::Server::Handler handler;
   handler.request = [this](ipc::Server::Connection from, const ipc::Peer& peer, ipc::Request request) {
-    if (service_) service_->request(from, {peer.user, peer.unrestricted}, std::move(request));
+    const controller::Service::Caller caller = caller_of(peer, request.user());
+    if (service_) service_->request(from, caller, std::move(request));
   };
   handler.closed = [this](ipc::Server::Connection connection) {
     if (service_) service_->closed(connection);
@@ -323,6 +333,7 @@ int Daemon::run() {
   watch_signals();
   // From the event loop: the local API answers by then.
   if (notifier_.enabled()) runtime_.timers().post([this] { keep_systemd_informed(); });
+  const HeapTrimmer trimmer(runtime_.timers(), *files_);
   runtime_.run();
   signals_.reset();
   service_.reset();

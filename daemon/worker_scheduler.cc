@@ -27,27 +27,48 @@ struct WorkerScheduler::Shared {
     for (const std::string& patch : job.patches)
       if (!follower.follow(patch)) return std::move(job.refused);
     pengine::Options options;
-    options.now = local_time(job.now);
+    options.now = planned_at = local_time(job.now);
     auto plan = std::make_shared<pengine::Plan>(follower.plan(options));
     return [done = std::move(job.done), plan] { done(std::move(*plan)); };
   }
 
+  // On the worker, before the next job changes the document. `lock` is held at the call and at the return.
+  void save_last_input(std::unique_lock<std::mutex>& lock) {
+    controller::InputNote taken = *std::exchange(note, std::nullopt);
+    const cib::Version version = follower.document().version();
+    if (taken.transition == 0 &&
+        (version == saved || changed.wait_for(lock, Seconds(1), [this] { return ended || next; })))
+      return;
+    saved = version;
+    lock.unlock();
+    save(controller::prepare_input(std::move(taken), follower.document(), planned_at));
+    lock.lock();
+  }
+
   Timers& timers;
-  controller::Follower follower;  // The worker's alone.
+  std::function<void(controller::PreparedInput)> save;
+  controller::Follower follower;  // The worker's alone, as are the next two.
+  LocalTime planned_at;
+  std::optional<cib::Version> saved;
   std::mutex mutex;
   std::condition_variable changed;
   std::optional<Job> next;
+  std::optional<controller::InputNote> note;  // Of the last plan.
   bool ended = false;
   std::thread thread;
 };
 
-WorkerScheduler::WorkerScheduler(Timers& timers) : shared_(std::make_shared<Shared>(timers)) {
+WorkerScheduler::WorkerScheduler(Timers& timers, std::function<void(controller::PreparedInput)> save)
+    : shared_(std::make_shared<Shared>(timers)) {
+  shared_->save = std::move(save);
   shared_->thread = std::thread([shared = shared_.get()] {
     pthread_setname_np(pthread_self(), "scheduler");
     std::unique_lock lock(shared->mutex);
     for (;;) {
-      shared->changed.wait(lock, [shared] { return shared->ended || shared->next; });
+      shared->changed.wait(lock, [shared] { return shared->ended || shared->next || shared->note; });
+      if (shared->note) shared->save_last_input(lock);
       if (shared->ended) return;
+      if (!shared->next) continue;
       Shared::Job job = std::move(*shared->next);
       shared->next.reset();
       lock.unlock();
@@ -87,6 +108,13 @@ bool WorkerScheduler::schedule_after(const std::vector<std::string>& patches, Wa
   next->refused = refused;
   shared_->changed.notify_one();
   return true;
+}
+
+void WorkerScheduler::save_input(const controller::InputNote& note) {
+  if (!shared_->save) return;
+  const std::lock_guard lock(shared_->mutex);
+  shared_->note = note;
+  shared_->changed.notify_one();
 }
 
 }  // namespace systole::daemon

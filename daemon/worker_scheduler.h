@@ -3,6 +3,7 @@
 
 #include <memory>
 
+#include "controller/inputs/input_note.h"
 #include "controller/node.h"
 
 namespace systole::daemon {
@@ -10,7 +11,8 @@ namespace systole::daemon {
 class WorkerScheduler : public controller::SchedulerPort {
  public:
   // `timers`: of the main loop, on which `done` is called. Its post() is the only thing used from the worker.
-  explicit WorkerScheduler(Timers& timers);
+  // `save` is called on the worker; empty: no inputs are saved.
+  explicit WorkerScheduler(Timers& timers, std::function<void(controller::PreparedInput)> save = {});
   ~WorkerScheduler() override;  // Waits for a plan under way; its `done` is not called.
   WorkerScheduler(const WorkerScheduler&) = delete;
   WorkerScheduler& operator=(const WorkerScheduler&) = delete;
@@ -20,6 +22,8 @@ class WorkerScheduler : public controller::SchedulerPort {
   bool schedule_after(const std::vector<std::string>& patches, WallTime now,
                       const std::function<void(pengine::Plan)>& done,
                       const std::function<void()>& refused) override;
+  // An input without actions is saved only if it is new and no other run follows within a second.
+  void save_input(const controller::InputNote& note) override;
 
  private:
   struct Shared;

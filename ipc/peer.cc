@@ -5,10 +5,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <memory>
+#include <set>
 
 namespace systole::ipc {
 namespace {
@@ -42,7 +44,48 @@ std::optional<gid_t> find_group(const char* name) {
   return {};
 }
 
+// The groups with one of these ids, and those that list `member`.
+std::vector<std::string> group_names(const std::set<gid_t>& ids, const std::string& member) {
+  std::vector<std::string> names;
+  std::set<gid_t> unnamed = ids;
+  const File file(std::fopen("/etc/group", "re"), &std::fclose);
+  std::vector<char> buffer(1U << 16);
+  while (file) {
+    group entry{};
+    group* result = nullptr;
+    const int error = ::fgetgrent_r(file.get(), &entry, buffer.data(), buffer.size(), &result);
+    if (error == ERANGE) {  // The same line is read again.
+      buffer.resize(buffer.size() * 2);
+      continue;
+    }
+    if (error != 0) break;
+    bool belongs = ids.contains(entry.gr_gid);
+    for (char** name = entry.gr_mem; *name != nullptr; ++name) belongs = belongs || member == *name;
+    if (belongs) names.emplace_back(entry.gr_name);
+    unnamed.erase(entry.gr_gid);
+  }
+  for (const gid_t id : unnamed) names.push_back(fmt::format("gid {}", id));
+  return names;
+}
+
+Peer with_group_names(Peer peer) {
+  if (peer.unrestricted) return peer;
+  std::set<gid_t> ids(peer.groups.begin(), peer.groups.end());
+  ids.insert(peer.gid);
+  peer.group_names = group_names(ids, peer.user);
+  return peer;
+}
+
 }  // namespace
+
+std::vector<std::string> groups_of(const std::string& user) {
+  std::set<gid_t> primary;
+  each_account([&](const passwd& p) {
+    if (user == p.pw_name) primary.insert(p.pw_gid);
+    return !primary.empty();
+  });
+  return group_names(primary, user);
+}
 
 Access::Access() : own_(::geteuid()), haclient_(find_group("haclient")) {
   each_account([this](const passwd& p) {
@@ -71,6 +114,8 @@ Result<Peer> Access::peer_of(int socket) {
   if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &credentials, &size) != 0) {
     return fail(Errc::kIo, "cannot tell who connects to the local API: {}", std::strerror(errno));
   }
+  // ACLs go by name, and the id may belong to another account by now.
+  if (credentials.uid != own_) names_.erase(credentials.uid);
   Peer peer{credentials.uid, credentials.gid, credentials.pid, {}, name_of(credentials.uid)};
   peer.unrestricted = peer.uid == 0 || peer.uid == own_ || peer.uid == hacluster_;
 #ifdef SO_PEERGROUPS
@@ -79,14 +124,14 @@ Result<Peer> Access::peer_of(int socket) {
     size = static_cast<socklen_t>(peer.groups.size() * sizeof(gid_t));
     if (::getsockopt(socket, SOL_SOCKET, SO_PEERGROUPS, peer.groups.data(), &size) == 0) {
       peer.groups.resize(size / sizeof(gid_t));
-      return peer;
+      return with_group_names(std::move(peer));
     }
     if (errno != ERANGE || peer.groups.size() >= kGroups) break;
     peer.groups.resize(peer.groups.size() * 4);
   }
   peer.groups.clear();
 #endif
-  return peer;
+  return with_group_names(std::move(peer));
 }
 
 bool Access::allowed(const Peer& peer) const {

@@ -19,7 +19,12 @@ struct Peer {
   std::vector<gid_t> groups;  // Supplementary.
   std::string user;           // Name, or "uid N" where /etc/passwd knows none.
   bool unrestricted = false;  // Root, hacluster or the daemon's own user: ACLs are for the others.
+  // Of `gid` and `groups`; "gid N" where /etc/group knows none. Empty for an unrestricted peer.
+  std::vector<std::string> group_names = {};
 };
+
+// The names of the groups that /etc/passwd and /etc/group give this user.
+std::vector<std::string> groups_of(const std::string& user);
 
 // Root, hacluster, members of haclient and the daemon's own user may connect; others may not.
 // Accounts are taken from /etc/passwd and /etc/group alone: a directory service that does not answer must not

@@ -25,7 +25,6 @@ constexpr Option missing(Option option, std::string_view harmless = {}) {
   return option;
 }
 
-constexpr std::string_view kNoInputFiles = "scheduler inputs are not saved";
 constexpr std::string_view kNoRemotes = "remote and guest nodes never come online";
 constexpr std::string_view kFixedJoin = "a joining node has 20 s to report its resources";
 constexpr std::string_view kOneAttempt = "the action is tried once";
@@ -37,6 +36,9 @@ constexpr Option kClusterOptions[] = {
     {"cluster-name", kText, "", "Name of the cluster; taken from corosync.conf if not set"},
     {"cluster-recheck-interval", kDuration, "15min", "Longest time between two scheduler runs; 0: no limit"},
     {"concurrent-fencing", kBoolean, "true", "Whether several nodes may be fenced at once"},
+    {"dc-deadtime", kDuration, "20s",
+     "How long a node that starts without quorum waits before it acts as DC"},
+    {"enable-acl", kBoolean, "false", "Whether ACLs restrict users other than root and hacluster"},
     {"enable-startup-probes", kBoolean, "true", "Whether resources are probed on a node that joins"},
     {"fence-reaction", kChoice, "stop",
      "What a node does on learning of its own fencing: stop its resources and leave, or reboot at once",
@@ -56,6 +58,11 @@ constexpr Option kClusterOptions[] = {
              {"node-health-strategy", kChoice, "none", "How the nodes' #health attributes affect placement",
               "none migrate-on-red only-green progressive custom"}),
     {"node-health-yellow", kScore, "0", "Score of a yellow health attribute (progressive, custom)"},
+    {"pe-error-series-max", kInteger, "-1",
+     "Scheduler inputs with errors that each node keeps; -1: no limit"},
+    {"pe-input-series-max", kInteger, "4000", "Other scheduler inputs that each node keeps; -1: no limit"},
+    {"pe-warn-series-max", kInteger, "5000",
+     "Inputs with warnings or fencing that each node keeps; -1: no limit"},
     {"placement-strategy", kChoice, "default", "How utilization affects placement",
      "default utilization balanced minimal"},
     {"priority-fencing-delay", kDuration, "0", "Delay before the node with the highest priority is fenced"},
@@ -89,6 +96,9 @@ constexpr Option kClusterOptions[] = {
             "stop-removed-resources", "stop_orphan_resources"),
     formerly("symmetric_cluster", {"symmetric-cluster", kBoolean, "true",
                                    "Whether a resource may run on a node that no constraint names"}),
+    formerly("crmd-transition-delay",
+             {"transition-delay", kDuration, "0s",
+              "How long the DC waits after a change before it plans, also after a failure"}),
 
     recorded("cluster-infrastructure", "The membership layer"),
     recorded("dc-version", "Version of the DC"),
@@ -100,14 +110,9 @@ constexpr Option kClusterOptions[] = {
     recorded("last-lrm-refresh", "Time of the last cleanup, written by some tools"),
 
     missing({"cluster-ipc-limit", kCount, "500", "the limit for slow clients is fixed"}),
-    missing({"dc-deadtime", kDuration, "20s", "a node without quorum waits 20 s before it acts as DC"},
-            "20s"),
     missing({"default-action-timeout", kDuration, "", "set timeout in op_defaults"}),
     missing({"default-resource-stickiness", kScore, "", "set resource-stickiness in rsc_defaults"}, "0"),
     missing({"election-timeout", kDuration, "2min", "the DC is the member with the lowest node id"}),
-    missing({"enable-acl", kBoolean, "false",
-             "ACLs are not evaluated, and every user but root and hacluster is denied access"},
-            "false"),
     missing({"expected-quorum-votes", kCount, "", "votes are configured in corosync.conf"}),
     missing({"fence-remote-without-quorum", kBoolean, "false", kNoRemotes}, "false"),
     missing({"is-managed-default", kBoolean, "", "set is-managed in rsc_defaults"}, "true"),
@@ -117,12 +122,6 @@ constexpr Option kClusterOptions[] = {
         formerly("crmd-integration-timeout", {"join-integration-timeout", kDuration, "3min", kFixedJoin})),
     missing({"load-threshold", kText, "80%", "actions are not throttled by load; set node-action-limit"}),
     missing({"node-pending-timeout", kDuration, "0", kFixedJoin}, "0"),
-    missing({"pe-error-series-max", kInteger, "-1", kNoInputFiles}, "0"),
-    missing({"pe-input-series-max", kInteger, "4000", kNoInputFiles}, "0"),
-    missing({"pe-warn-series-max", kInteger, "5000", kNoInputFiles}, "0"),
-    missing(formerly("crmd-transition-delay",
-                     {"transition-delay", kDuration, "0s", "the cluster reacts to each change at once"}),
-            "0"),
 };
 
 constexpr Option kResourceOptions[] = {
@@ -226,6 +225,12 @@ constexpr Option kNodeOptions[] = {
     missing({"resource-discovery-enabled", kBoolean, "true", "cluster nodes are always probed"}, "true"),
 };
 
+constexpr Option kAlertOptions[] = {
+    {"enabled", kBoolean, "true", "Whether the agent is called"},
+    {"timeout", kTimeout, "30s", "Time after which the agent is killed"},
+    {"timestamp-format", kText, "%H:%M:%S.%06N", "Format of CRM_alert_timestamp, as for date(1)"},
+};
+
 }  // namespace
 }  // namespace option_table
 
@@ -239,6 +244,8 @@ std::span<const Option> options_of(OptionScope scope) {
       return option_table::kOperationOptions;
     case OptionScope::kFencing:
       return option_table::kFencingOptions;
+    case OptionScope::kAlert:
+      return option_table::kAlertOptions;
     case OptionScope::kNode:
       break;
   }

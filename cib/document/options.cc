@@ -148,6 +148,8 @@ std::string_view scope_noun(OptionScope scope) {
       return "operation attribute";
     case OptionScope::kFencing:
       return "fencing parameter";
+    case OptionScope::kAlert:
+      return "alert meta attribute";
     case OptionScope::kNode:
       break;
   }

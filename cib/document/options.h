@@ -19,6 +19,7 @@ enum class OptionScope : std::uint8_t {
   kOperation,  // An operation's attributes and meta attributes, and op_defaults.
   kFencing,    // The parameters of a fencing device that the cluster reads itself.
   kNode,       // The node attributes that the cluster reads itself.
+  kAlert,      // The meta attributes of an alert or its recipient.
 };
 
 enum class OptionType : std::uint8_t {

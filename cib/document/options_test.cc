@@ -14,11 +14,9 @@ namespace systole::cib {
 namespace {
 
 constexpr std::pair<OptionScope, const char*> kOptionSections[] = {
-    {OptionScope::kCluster, "Cluster properties"},
-    {OptionScope::kResource, "Resource meta attributes"},
-    {OptionScope::kOperation, "Operation attributes"},
-    {OptionScope::kFencing, "Fencing device parameters"},
-    {OptionScope::kNode, "Node attributes"}};
+    {OptionScope::kCluster, "Cluster properties"},     {OptionScope::kResource, "Resource meta attributes"},
+    {OptionScope::kOperation, "Operation attributes"}, {OptionScope::kFencing, "Fencing device parameters"},
+    {OptionScope::kNode, "Node attributes"},           {OptionScope::kAlert, "Alert meta attributes"}};
 
 TEST(OptionTable, NamesAreUniqueAndDefaultsAreValid) {
   for (const auto& [scope, title] : kOptionSections) {
@@ -71,10 +69,11 @@ std::string option_section(OptionScope scope, const char* title) {
           option.default_value, option.description);
     }
   }
-  return fmt::format(
-      "\n## {}\n\n| Name and aliases | Value | Default | Meaning |\n|---|---|---|---|\n{}"
-      "\nNot implemented:\n\n| Name and aliases | Instead | No warning for |\n|---|---|---|\n{}",
-      title, implemented, missing);
+  if (!missing.empty())
+    missing.insert(0,
+                   "\nNot implemented:\n\n| Name and aliases | Instead | No warning for |\n|---|---|---|\n");
+  return fmt::format("\n## {}\n\n| Name and aliases | Value | Default | Meaning |\n|---|---|---|---|\n{}{}",
+                     title, implemented, missing);
 }
 
 TEST(OptionTable, TheReferencePageIsCurrent) {

@@ -3,7 +3,6 @@
 #include "controller/api/service_state.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/dc.h"
-#include "controller/records/properties.h"
 
 namespace systole::controller {
 namespace {
@@ -57,7 +56,12 @@ void Service::State::tell(Wanted wanted, Fill fill) {
     for (const Subscriber& s : list) {
       if (!(s.*wanted)) continue;
       event.set_id(s.id);
+      const EventRights rights = restricts(s.caller) ? s.rights : EventRights{true, true, true};
+      if (!(wanted == &Subscriber::fencing ? rights.fencing : rights.changes)) continue;
+      std::string withheld;
+      if (!rights.patches) withheld.swap(*event.mutable_text());
       send(connection, event);
+      if (!rights.patches) withheld.swap(*event.mutable_text());
     }
   }
 }
@@ -76,6 +80,9 @@ void Service::State::observe() {
   node.on_change([weak](const cib::Change& change) {
     const auto self = weak.lock();
     if (!self) return;
+    if (change.configuration || change.op == nullptr)
+      for (auto& entry : self->subscribers)
+        for (Subscriber& subscriber : entry.second) self->update_event_rights(subscriber);
     self->tell(&Subscriber::cib, [&change](Response& event) {
       event.set_text(std::string(change.patch));
       event.add_items(change.configuration ? "configuration" : "status");
@@ -110,8 +117,10 @@ void Service::State::observe() {
 
 // --- Service ----------------------------------------------------------------------------------------------
 
-Service::Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const Response&)> send)
+Service::Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const Response&)> send,
+                 Host host)
     : state_(std::make_shared<State>(ports, std::move(log), node, std::move(send))) {
+  state_->host = std::move(host);
   state_->observe();
 }
 Service::~Service() {
@@ -120,44 +129,46 @@ Service::~Service() {
 }
 
 void Service::request(Connection from, const Caller& caller, Request request) {
-  State& s = *state_;
-  const std::string& user = caller.user;
   const State::Reply reply(state_, from, request);
-  if (!caller.unrestricted && property_is(s.node.cib().document(), "enable-acl", false, s.node.local_now()))
-    return reply(
-        fail(Errc::kDenied,
-             "enable-acl is on, and this version does not know yet what ACLs allow {}: only root and "
-             "hacluster are let in. Set enable-acl=false to let all members of haclient do everything",
-             user));
+  if (caller.unrestricted) return state_->dispatch(from, caller, request, reply);
+  state_->admit(from, caller, request, reply);
+}
+
+void Service::State::dispatch(Connection from, const Caller& caller, const Request& request,
+                              const Reply& reply) {
+  const std::string& user = caller.user;
   switch (request.body_case()) {
     case Request::kCib:
-      return s.cib(request.cib(), user, request.client(), reply);
+      return cib(request.cib(), caller, request.client(), reply);
     case Request::kStatus:
-      return s.status(request.status(), reply);
+      return status(request.status(), reply);
     case Request::kAttribute:
-      return s.attribute(request.attribute(), reply);
+      return attribute(request.attribute(), reply);
     case Request::kAgent:
-      return s.agent(request.agent(), reply);
+      return agent(request.agent(), reply);
     case Request::kFence:
-      return s.fence(request.fence(), user, reply);
+      return fence(request.fence(), user, reply);
     case Request::kControl:
-      return s.control(request.control(), user, reply);
+      return control(request.control(), user, reply);
     case Request::kCleanup:
-      return s.cleanup(request.cleanup(), reply);
+      return cleanup(request.cleanup(), reply);
     case Request::kHistory:
-      return s.history(request.history(), reply);
+      return history(request.history(), reply);
     case Request::kSubscribe: {
       const ipc::SubscribeRequest& body = request.subscribe();
-      auto& list = s.subscribers[from];
+      auto& list = subscribers[from];
       if (list.size() >= 16)
         return reply(fail(Errc::kUnavailable, "this connection has 16 subscriptions already"));
-      list.push_back({request.id(), body.cib(), body.view(), body.fencing()});
+      list.push_back({request.id(), body.cib(), body.view(), body.fencing(), caller, {}});
+      update_event_rights(list.back());
       return reply(Result<void>());
     }
     case Request::kDropped:
-      return s.dropped(request.dropped(), reply);
+      return dropped(request.dropped(), reply);
     case Request::kSecret:
-      return s.secret(request.secret(), caller, reply);
+      return secret(request.secret(), caller, reply);
+    case Request::kInput:
+      return inputs(request.input(), reply);
     case Request::BODY_NOT_SET:
       break;
   }

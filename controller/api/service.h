@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "base/log.h"
 #include "base/ports.h"
@@ -14,6 +15,7 @@
 namespace systole::ipc {
 class Request;  // ipc/systole.pb.h
 class Response;
+class InputRequest;
 }  // namespace systole::ipc
 
 namespace systole::controller {
@@ -21,13 +23,20 @@ namespace systole::controller {
 class Service {
  public:
   using Connection = std::uint64_t;
+  // What the daemon has beside the node. Either may be empty.
+  struct Host {
+    std::function<void(const ipc::InputRequest&, std::function<void(const ipc::Response&)>)> inputs;
+    std::function<std::vector<std::string>()> warnings;
+  };
   // `send` may be called inside request() and later.
-  Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send);
+  Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send,
+          Host host = {});
   ~Service();  // Requests under way are answered no more.
 
   struct Caller {
-    std::string user;           // As the kernel names the peer.
-    bool unrestricted = false;  // By ACLs. The others get nothing while `enable-acl` is on.
+    std::string user;           // As the kernel names the peer, or for whom an unrestricted peer acts.
+    bool unrestricted = false;  // By ACLs. The others get what those allow while `enable-acl` is on.
+    std::vector<std::string> groups = {};
   };
   // Every request is answered once: with what was asked, an error, or
   // kTimeout after its time.

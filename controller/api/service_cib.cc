@@ -1,8 +1,10 @@
 // The local API's requests about the document.
+#include "cib/acl/operations.h"
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
 #include "cib/ops/op_target.h"
 #include "controller/api/service_state.h"
+#include "controller/inputs/exported_xml.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "lrmd/invocation.h"
@@ -60,28 +62,48 @@ cib::Op to_op(cib::Op::Kind kind, const ipc::CibRequest& body, const std::string
 
 }  // namespace
 
-void Service::State::cib(const ipc::CibRequest& body, const std::string& user, const std::string& client,
+Result<std::string> Service::State::query(const Caller& caller, const cib::Op& op) {
+  if (restricts(caller)) {
+    auto answer = cib::acl::query(node.cib().document(), permissions(caller), op);
+    return answer ? answer : refusal(caller, answer.error());
+  }
+  Result<std::string> answer;
+  node.cib().submit(op, [&answer](Result<cib::Applied> applied) {
+    answer = applied ? Result<std::string>(std::move(applied->answer)) : fail(applied.error());
+  });
+  return answer;
+}
+
+Result<void> Service::State::try_change(const Caller& caller, cib::Op op) const {
+  const cib::Document& document = node.cib().document();
+  if (restricts(caller)) {
+    const auto patch = cib::acl::authorize(document, permissions(caller), op);
+    return patch ? Result<void>() : refusal(caller, patch.error());
+  }
+  if (auto ok = cib::admit(document, op); !ok) return ok;
+  op.keep_status = true;
+  const auto resolved = cib::with_formats_resolved(document, std::move(op));
+  if (!resolved) return fail(resolved.error());
+  cib::Document copy = document.clone();
+  return cib::apply(copy, *resolved).map([](const cib::Applied&) {});
+}
+
+void Service::State::cib(const ipc::CibRequest& body, const Caller& caller, const std::string& client,
                          const Reply& reply) {
+  const std::string& user = caller.user;
   const auto kind = to_kind(body.kind());
   if (!kind) return reply(fail(Errc::kUnsupported, "this daemon does not know this request about the CIB"));
   cib::Op op = to_op(*kind, body, user, client);
   op.when = ports.clock->wall();
   op.origin = node.name();
-  const auto answer = [reply](const Result<cib::Applied>& applied) {
-    if (!applied) return reply(fail(applied.error()));
+  if (op.kind == cib::Op::Kind::kQuery) {
+    auto answer = query(caller, op);
+    if (!answer) return reply(fail(answer.error()));
     Response response;
-    response.set_text(applied->answer);
-    reply(std::move(response));
-  };
-  if (body.dry_run()) {
-    if (auto ok = cib::admit(node.cib().document(), op); !ok) return answer(fail(std::move(ok.error())));
-    op.keep_status = true;
-    const auto resolved = cib::with_formats_resolved(node.cib().document(), std::move(op));
-    if (!resolved) return answer(fail(resolved.error()));
-    cib::Document copy = node.cib().document().clone();
-    return answer(cib::apply(copy, *resolved));
+    response.set_text(with_ordered_root(std::move(*answer)));
+    return reply(std::move(response));
   }
-  if (op.kind == cib::Op::Kind::kQuery) return node.cib().submit(std::move(op), answer);
+  if (body.dry_run()) return reply(try_change(caller, std::move(op)));
   reply.arm();
   // A request that changed nothing may rest on an earlier change that is just as provisional.
   const bool of_status = cib::is_for_status(op);
@@ -92,10 +114,10 @@ void Service::State::cib(const ipc::CibRequest& body, const std::string& user, c
     if (self->over) return reply(Result<void>());
     reply(self->accepted(applied->changed_configuration || (!applied->changed_status && !of_status), author));
   };
-  if (of_status) return node.cib().submit(std::move(op), changed);
-  gate.pass(reply.timeout() / 2, [this, op = std::move(op), changed]() mutable {
+  if (of_status) return submit_checked(caller, std::move(op), changed);
+  gate.pass(reply.timeout() / 2, [this, caller, op = std::move(op), changed]() mutable {
     op.when = ports.clock->wall();
-    node.cib().submit(std::move(op), changed);
+    submit_checked(caller, std::move(op), changed);
   });
 }
 

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "controller/access/request_rights.h"
 #include "controller/api/service.h"
 #include "controller/api/startup_gate.h"
 #include "controller/fencing/history_keeper.h"
@@ -29,7 +30,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   class Reply {
    public:
     Reply(std::shared_ptr<State> service, Connection to, const Request& request)
-        : shared_(std::make_shared<Shared>(Shared{std::move(service), to, request.id(), 0, false})) {
+        : shared_(std::make_shared<Shared>(Shared{std::move(service), to, request.id(), 0, false, {}})) {
       const std::uint32_t asked = request.timeout_ms() == 0 ? kDefaultTimeoutMs : request.timeout_ms();
       timeout_ = Milliseconds(std::min(asked, kTimeoutMostMs));
     }
@@ -42,11 +43,14 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
       });
     }
     Milliseconds timeout() const { return timeout_; }
+    // `filter` edits the answer before it is sent.
+    void filter_with(std::function<void(Response&)> filter) const { shared_->filter = std::move(filter); }
     void operator()(Response response) const {
       Shared& s = *shared_;
       if (std::exchange(s.answered, true)) return;
       s.service->ports.timers->cancel(s.timer);
       if (s.service->over) return;
+      if (s.filter) s.filter(response);
       response.set_id(s.id);
       s.service->send(s.to, response);
     }
@@ -74,6 +78,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
       std::uint64_t id;
       Timers::Id timer;
       bool answered;
+      std::function<void(Response&)> filter;
     };
     std::shared_ptr<Shared> shared_;
     Milliseconds timeout_{};
@@ -82,10 +87,23 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   struct Subscriber {
     std::uint64_t id = 0;  // Of the request.
     bool cib = false, view = false, fencing = false;
+    Caller caller;
+    EventRights rights;  // They count while ACLs restrict the caller.
   };
 
-  void cib(const ipc::CibRequest& body, const std::string& user, const std::string& client,
-           const Reply& reply);
+  bool restricts(const Caller& caller) const;
+  cib::acl::Permissions permissions(const Caller& caller) const;
+  tl::unexpected<Error> refusal(const Caller& caller, const Error& error) const;  // Words and logs a kDenied.
+  void admit(Connection from, const Caller& caller, const Request& request, const Reply& reply);
+  void when_synced(Time latest, const Reply& reply, std::function<void()> then);
+  void judge(Connection from, const Caller& caller, const Request& request, const Reply& reply);
+  void submit_checked(const Caller& caller, cib::Op op, const cib::Replica::Done& done, int attempt = 1);
+  void update_event_rights(Subscriber& subscriber) const;
+
+  void dispatch(Connection from, const Caller& caller, const Request& request, const Reply& reply);
+  void cib(const ipc::CibRequest& body, const Caller& caller, const std::string& client, const Reply& reply);
+  Result<std::string> query(const Caller& caller, const cib::Op& op);
+  Result<void> try_change(const Caller& caller, cib::Op op) const;
   // The answer to a successful change; `configuration`: it was one of the configuration.
   Response accepted(bool configuration, const std::string& author) const;
   void status(const ipc::StatusRequest& body, const Reply& reply);
@@ -107,6 +125,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void history(const ipc::HistoryRequest& body, const Reply& reply);
   void history_entry(std::int64_t entry, const Reply& reply);
   void dropped(const ipc::DroppedRequest& body, const Reply& reply);
+  void inputs(const ipc::InputRequest& body, const Reply& reply);
+  void share_inputs(const ipc::InputRequest& body, const MemberPoll::Respond& respond);
   void observe();
   void count_joins(const membership::View& view);
   template <typename Wanted, typename Fill>
@@ -116,6 +136,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   Logger log;
   Node& node;
   std::function<void(Connection, const Response&)> send;
+  Host host;
   StartupGate gate;
   MemberPoll poll;
   HistoryKeeper fence_history;

@@ -53,6 +53,9 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
   out.set_shutting_down(now.shutting_down);
   const membership::RingStatus ring = node.membership().status();
   out.set_ring_state(ring_state(ring.state));
+  out.set_enforces_acls(true);
+  if (host.warnings)
+    for (const std::string& warning : host.warnings()) out.add_warnings(warning);
   if (!body.ring()) return reply(std::move(response));
   add_ring(out, ring);
   for (const auto& [name, ahead] : now.clocks_ahead) (*out.mutable_clock_ahead_ms())[name] = to_ms(ahead);

@@ -33,10 +33,11 @@ inline std::optional<NodeId> dc_of(const membership::View& view) {
 struct Seen {
   Time started{};
   std::optional<Time> quorate_since;  // First quorate view of this life.
+  Duration deadtime = kDcDeadtime;    // The property dc-deadtime.
 };
 
 // When this node may act as DC: at once after having had quorum, else at the returned moment.
-inline Time may_act_at(const Seen& seen) { return seen.quorate_since.value_or(seen.started + kDcDeadtime); }
+inline Time may_act_at(const Seen& seen) { return seen.quorate_since.value_or(seen.started + seen.deadtime); }
 
 // Whether no other part of the cluster can have quorum meanwhile: half of the votes is enough where a tie
 // breaker or a device decides whose. The lone half of two_node may act, but its documents carry no more

@@ -4,6 +4,7 @@
 #include "base/mutation.h"
 #include "controller/actions.h"
 #include "controller/dc/cluster_properties.h"
+#include "controller/inputs/input_note.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
@@ -145,6 +146,7 @@ void Engine::on_quorum(const membership::Quorum& quorum) {
 
 void Engine::try_to_act() {
   if (acting_ || !synced_ || dc_of(view_) != self_.node) return;
+  seen_.deadtime = duration_property("dc-deadtime");
   const Time when = may_act_at(seen_);
   if (ports_.clock->now() < when) return wake_at(when);
   acting_ = true;
@@ -247,7 +249,12 @@ void Engine::on_change(const cib::Change& change) {
     patches_.reset();
   else if (patches_)
     patches_->emplace_back(change.patch);
-  if (!acting_) return;
+  if (!acting_) {
+    // dc-deadtime may be shorter now. On a later turn: nothing is submitted from within a change.
+    if (change.configuration && wake_ != 0 && duration_property("dc-deadtime") < seen_.deadtime)
+      wake_at(ports_.clock->now());
+    return;
+  }
   stop_failures_.on_change(change);
   const std::string_view client = change.op == nullptr ? std::string_view() : change.op->client;
   if (change.configuration) {
@@ -272,11 +279,21 @@ void Engine::recheck(const char* why) {
 }
 
 void Engine::due(bool status, std::string why) {
-  if (!due_) why_ = why;
+  if (!due_) {
+    why_ = why;
+    const Milliseconds delay = duration_property("transition-delay");
+    delayed_until_ = delay > Milliseconds::zero() ? ports_.clock->now() + delay : Time{};
+  }
   due_ = true;
   due_by_status_ = due_by_status_ || status;
   if (transition_) transition_->abort(Transition::kAbortAll, std::move(why));
   poke();
+}
+
+Milliseconds Engine::duration_property(std::string_view name) const {
+  constexpr Milliseconds kLongest = std::chrono::hours(24 * 365);
+  return std::min(
+      kLongest, pengine::ClusterProperties(replica_.document().root(), effects_.local_now()).duration(name));
 }
 
 void Engine::poke() {
@@ -315,8 +332,9 @@ void Engine::evaluate() {
 }
 
 Time Engine::may_plan_at() const {
-  if (due_by_status_ || !idle_plan_at_) return not_before_;
-  return std::max(not_before_, *idle_plan_at_ + kPace);
+  const Time earliest = std::max(not_before_, delayed_until_);
+  if (due_by_status_ || !idle_plan_at_) return earliest;
+  return std::max(earliest, *idle_plan_at_ + kPace);
 }
 
 // Whether it is too early to plan: members have not said yet what runs on them, or nodes that nobody has seen
@@ -414,6 +432,8 @@ void Engine::begin(pengine::Plan plan) {
     }
   }
   for (const pengine::Decision& decision : plan.decisions) log_.notice("{}", decision.text);
+  scheduler_.save_input(note_of(plan, plan.graph.actions.empty() ? 0 : transition_id_ + 1, why_,
+                                replica_.document(), effects_.local_now()));
   set_recheck(plan.graph);
   if (plan.graph.actions.empty()) {
     idle_plan_at_ = ports_.clock->now();

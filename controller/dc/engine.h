@@ -75,6 +75,7 @@ class Engine {
 
   // `status`: no plan that was made before may be used.
   void due(bool status, std::string why);
+  Milliseconds duration_property(std::string_view name) const;
   void poke();
   void evaluate();
   bool hold();
@@ -144,6 +145,7 @@ class Engine {
   unsigned futile_ = 0;  // Transitions in a row that failed as soon as they began.
   Time begun_{};
   Time not_before_{};                 // Of the next scheduler run, while changes pour in.
+  Time delayed_until_{};              // By transition-delay.
   std::optional<Time> idle_plan_at_;  // When the last plan came that asks for nothing.
   Timers::Id wake_ = 0, recheck_ = 0;
   Time wake_time_{};

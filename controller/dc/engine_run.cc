@@ -95,9 +95,10 @@ void Engine::dispatch(int index, wire::ActionBatch& batch) {
     return;
   }
   const std::uint64_t token = action.task == "start" ? next_activation() : 0;
-  *batch.add_actions() = to_wire(action, *target, transition_->graph(), token);
+  const wire::Action& sent = *batch.add_actions() = to_wire(action, *target, transition_->graph(), token);
   log_.info("{} on {}", action.key, action.node);
-  if (action_attribute(action, "CRM_meta_op_no_wait") == "true") {
+  // An older daemon answers a late start only when it has run.
+  if (action_attribute(action, "CRM_meta_op_no_wait") == "true" || starts_late(sent)) {
     transition_->confirm(index, true);
     return;
   }
@@ -257,8 +258,10 @@ void Engine::confirm(int index, bool succeeded) {
     ports_.timers->cancel(timer->second);
     patience_.erase(timer);
   }
-  if (!succeeded && transition_->aborted())
-    log_.warning("transition {}: {}", transition_->id(), transition_->abort_reason());
+  if (!succeeded && transition_->aborted()) {
+    const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
+    log_.warning("transition {}: {} on {} failed", transition_->id(), action.key, action.node);
+  }
   run();
 }
 

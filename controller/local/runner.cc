@@ -147,21 +147,38 @@ void Runner::start_recurring(const wire::Action& action, const std::string& key)
   if (is_device(action)) {
     ports_.timers->cancel(watched_[id].timer);
     watched_[id] = {action, key, 0, ++device_calls_, -1, false, 0};
-    return watch_device(id);
+    if (action.start_delay_ms() == 0) return watch_device(id);
+    watched_[id].timer =
+        ports_.timers->after(Milliseconds(action.start_delay_ms()), [this, id] { watch_device(id); });
+    return record_late_start(action, key, device_calls_);
   }
   recurring_[action.resource()].insert(id);
-  executor_.execute(to_operation(action, key), [this, action](const lrmd::OpResult& result) {
-    // It was asked for when the resource was thought to be here, and came after that had been found wrong: no
-    // failure, but the DC waits for an answer.
-    const bool stray = result.rc == lrmd::ocf::kNotRunning &&
-                       action.expected_rc() != lrmd::ocf::kNotRunning &&
-                       !started_.contains(action.resource());
-    if (stray) {
-      cancel(action);
-      return answer(result);
-    }
-    finish(action, to_recorded(action, result), result.executed);
-  });
+  const int call_id =
+      executor_.execute(to_operation(action, key), [this, action](const lrmd::OpResult& result) {
+        // It was asked for when the resource was thought to be here, and came after that had been found
+        // wrong: no failure, but the DC waits for an answer.
+        const bool stray = result.rc == lrmd::ocf::kNotRunning &&
+                           action.expected_rc() != lrmd::ocf::kNotRunning &&
+                           !started_.contains(action.resource());
+        if (stray) {
+          cancel(action);
+          return answer(result);
+        }
+        finish(action, to_recorded(action, result), result.executed);
+      });
+  record_late_start(action, key, call_id);
+}
+
+// Without an entry in the history each plan would ask for it again, and restart its delay.
+void Runner::record_late_start(const wire::Action& action, const std::string& key, int call_id) {
+  if (!starts_late(action)) return;
+  Recorded op = pending(action, key, at_dc(epoch_seconds(ports_.clock->wall())));
+  op.call_id = call_id;
+  op.rc = action.expected_rc();
+  op.status = static_cast<int>(lrmd::OpStatus::kDone);
+  history_.record(op);
+  waiting_.push_back({std::move(op), {}, {}});
+  post_flush();
 }
 
 void Runner::watch_device(const OpId& id) {

@@ -109,6 +109,7 @@ class Runner {
   void run(const wire::Action& action, const std::string& key);
   void run_device(const InFlightPtr& job);
   void start_recurring(const wire::Action& action, const std::string& key);
+  void record_late_start(const wire::Action& action, const std::string& key, int call_id);
   void watch_device(const OpId& id);
   void device_watched(const OpId& id, int call_id, int rc, const std::string& reason, Time asked);
   void cancel_recurring(const std::string& resource);

@@ -61,9 +61,9 @@ cib::Op setting(const cib::Document& document, const std::string& node, const st
     const pugi::xml_node known = find_pair(holder(document, node, true), name);
     pugi::xml_node set = entry.append_child("instance_attributes");
     set.append_attribute("id") = known ? known.parent().attribute("id").value() : ("nodes-" + id).c_str();
+    const std::string nvpair_id = pair_id(holder(document, node, true), set, name);
     pugi::xml_node pair = set.append_child("nvpair");
-    pair.append_attribute("id") =
-        known ? known.attribute("id").value() : ("nodes-" + id + "-" + id_part(name)).c_str();
+    pair.append_attribute("id") = nvpair_id.c_str();
     pair.append_attribute("name") = name.c_str();
     pair.append_attribute("value") = value.c_str();
   } else {
@@ -72,7 +72,8 @@ cib::Op setting(const cib::Document& document, const std::string& node, const st
     state.append_attribute("id") = id.c_str();
     state.append_attribute("uname") = node.c_str();
     const pugi::xml_node known = find_pair(holder(document, node, false), name);
-    append_attribute(state, id, name, value, known ? is_private_pair(known) : is_private);
+    append_attribute(state, id, name, value, known ? is_private_pair(known) : is_private,
+                     holder(document, node, false));
   }
   op.xml = cib::to_xml(change.first_child());
   return op;

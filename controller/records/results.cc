@@ -266,15 +266,30 @@ pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node
 }
 
 void append_attribute(pugi::xml_node node_state, const std::string& node_id, const std::string& name,
-                      const std::string& value, bool is_private) {
+                      const std::string& value, bool is_private, pugi::xml_node present) {
   const std::string id = (is_private ? std::string(cib::kPrivateSet) : "status-") + node_id;
   pugi::xml_node attributes = child_with_id(node_state, "transient_attributes", node_id);
   pugi::xml_node set = child_with_id(attributes, "instance_attributes", id);
-  pugi::xml_node pair = child_with_id(set, "nvpair", id + "-" + id_part(name));
+  pugi::xml_node pair = child_with_id(set, "nvpair", pair_id(present, set, name));
   for (const auto& [key, text] : {std::pair("name", &name), std::pair("value", &value)}) {
     if (!pair.attribute(key)) pair.append_attribute(key);
     pair.attribute(key) = text->c_str();
   }
+}
+
+std::string pair_id(pugi::xml_node present, pugi::xml_node set, const std::string& name) {
+  const char* const set_id = set.attribute("id").value();
+  const pugi::xml_node sets[] = {present.find_child_by_attribute("instance_attributes", "id", set_id), set};
+  for (const pugi::xml_node in : sets)
+    if (const pugi::xml_node known = in.find_child_by_attribute("nvpair", "name", name.c_str()))
+      return known.attribute("id").value();
+  const std::string plain = fmt::format("{}-{}", set_id, id_part(name));
+  std::string id = plain;
+  const auto has_id = [&](pugi::xml_node in) {
+    return !in.find_child_by_attribute("nvpair", "id", id.c_str()).empty();
+  };
+  for (int number = 2; std::ranges::any_of(sets, has_id); ++number) id = fmt::format("{}-{}", plain, number);
+  return id;
 }
 
 std::string id_part(std::string_view name) {

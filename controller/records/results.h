@@ -129,7 +129,10 @@ void set_lock(pugi::xml_node lrm_resource, std::int64_t since);
 std::int64_t lock_of(pugi::xml_node lrm_resource);
 // Likewise <transient_attributes id><instance_attributes id="status-ID"><nvpair …>, or cib::kPrivateSet.
 void append_attribute(pugi::xml_node node_state, const std::string& node_id, const std::string& name,
-                      const std::string& value, bool is_private = false);
+                      const std::string& value, bool is_private = false, pugi::xml_node present = {});
+// The id for the attribute `name` in `set`, which will be merged into `present`, a <node> or
+// <transient_attributes> of the CIB: the one that it has, or else one that no other attribute has.
+std::string pair_id(pugi::xml_node present, pugi::xml_node set, const std::string& name);
 // A name as part of an XML id: what may not stand there becomes ".".
 std::string id_part(std::string_view name);
 

@@ -1,0 +1,245 @@
+#include "controller/access/request_rights.h"
+
+#include <algorithm>
+
+#include "cib/acl/operations.h"
+#include "cib/acl/rights.h"
+#include "controller/records/attributes.h"
+#include "controller/records/properties.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::controller {
+namespace {
+
+pugi::xml_node configured_resource(const cib::Document& document, const std::string& id) {
+  return document.section("resources").find_node([&](pugi::xml_node element) {
+    return !id.empty() && id == element.attribute("id").value();
+  });
+}
+
+class RequestRules {
+ public:
+  explicit RequestRules(const AccessContext& context)
+      : context_(context), document_(context.document), rights_(context.permissions, context.document) {}
+
+  Result<void> check(const ipc::Request& request) const {
+    if (!rights_.may_read_something())
+      return fail(Errc::kDenied, "may not use the cluster: no ACL role grants this user any access");
+    switch (request.body_case()) {
+      case ipc::Request::kCib:
+      case ipc::Request::kStatus:
+      case ipc::Request::kSubscribe:
+        return {};
+      case ipc::Request::kAgent:
+        return request.agent().kind() <= ipc::AgentRequest::METADATA ? Result<void>() : unclassified();
+      case ipc::Request::kAttribute:
+        return attribute(request.attribute());
+      case ipc::Request::kFence:
+        return fence(request.fence());
+      case ipc::Request::kControl:
+        return control(request.control());
+      case ipc::Request::kCleanup:
+        return cleanup(request.cleanup().resource(), request.cleanup().node());
+      case ipc::Request::kHistory:
+        if (request.history().entry() != 0) return reads_past("see past changes");
+        return need(rights_.of(document_.root()).read, "list past changes", "read access to /cib");
+      case ipc::Request::kDropped:
+        if (request.dropped().close().empty()) return reads_past("see dropped changes");
+        return administers("dismiss dropped changes").and_then([this] { return reads_past("see them"); });
+      case ipc::Request::kInput:
+        return reads_past("read saved scheduler inputs");
+      default:
+        return unclassified();
+    }
+  }
+
+ private:
+  static Result<void> unclassified() {
+    return fail(Errc::kDenied, "may not make this request: only root and hacluster may");
+  }
+
+  static Result<void> need(bool allowed, std::string_view action, std::string_view requirement) {
+    if (allowed) return {};
+    return fail(Errc::kDenied, "may not {}: that needs {}", action, requirement);
+  }
+
+  // A denial that selects nothing today may select something in an old version.
+  Result<void> reads_past(std::string_view action) const {
+    return need(rights_.may_always_read(document_.root()), action,
+                "read access to /cib and no deny permission");
+  }
+
+  Result<void> administers(std::string_view action) const {
+    return need(rights_.may_write_all(document_.root()), action, "write access to the whole CIB");
+  }
+
+  // The whole status section stands for all nodes, and for one that has no entry.
+  bool controls(const std::string& node) const {
+    const pugi::xml_node state = node.empty() ? pugi::xml_node() : node_state(document_, node);
+    return rights_.may_write_all(state ? state : document_.section("status"));
+  }
+
+  Result<void> need_control(const std::string& node, std::string_view action) const {
+    return need(controls(node), action,
+                node.empty() ? "write access to the status section" : "write access to its node_state");
+  }
+
+  const std::string& or_local(const std::string& node) const {
+    return node.empty() ? context_.local_node : node;
+  }
+
+  // Judged as a change even if the value is the present one: a dampened request overrides a waiting value.
+  Result<void> writes_attribute(const ipc::AttributeRequest& body, const std::string& node) const {
+    const auto present = attribute_value(document_, node, body.name(), body.permanent());
+    std::string value = body.kind() == ipc::AttributeRequest::SET ? body.value() : std::string();
+    if (counted(present.value_or(""), value) == present.value_or("")) value = present ? "" : "0";
+    const auto op = attribute_op(document_, context_.config, node, body.name(), value, body.permanent(),
+                                 body.is_private());
+    if (!op) return fail(op.error());
+    const auto allowed = cib::acl::authorize(document_, context_.permissions, *op);
+    if (allowed) return {};
+    if (allowed.error().code != Errc::kDenied) return fail(allowed.error());
+    return fail(Errc::kDenied, "may not change the attribute {} of node {}", body.name(), node);
+  }
+
+  // A delay belongs to the attribute on all nodes.
+  Result<void> attribute(const ipc::AttributeRequest& body) const {
+    using Kind = ipc::AttributeRequest;
+    if (body.kind() == Kind::QUERY || body.kind() == Kind::WAITING)
+      return {};  // Answered from what is readable.
+    if (body.kind() != Kind::SET && body.kind() != Kind::DELETE && body.kind() != Kind::SET_DAMPENING)
+      return unclassified();
+    if (body.kind() == Kind::SET_DAMPENING || body.dampen_ms() > 0) {
+      for (const membership::ConfiguredNode& node : context_.config.nodes)
+        if (auto ok = writes_attribute(body, node.name); !ok) return ok;
+    }
+    return writes_attribute(body, or_local(body.node()));
+  }
+
+  Result<void> fence(const ipc::FenceRequest& body) const {
+    switch (body.kind()) {
+      case ipc::FenceRequest::FENCE:
+      case ipc::FenceRequest::CONFIRM:
+        return need_control(body.target(), "fence node " + body.target());
+      case ipc::FenceRequest::CLEAN_HISTORY:
+        return need_control(body.target(), "erase the fencing history");
+      case ipc::FenceRequest::HISTORY:
+        return need(rights_.of(document_.section("status")).read, "see the fencing history",
+                    "read access to the status section");
+      case ipc::FenceRequest::DEVICES:
+        return {};
+      case ipc::FenceRequest::CHECK:
+      case ipc::FenceRequest::QUERY:
+        return administers("query fencing devices");  // Their answers may quote any parameter.
+      default:
+        return unclassified();
+    }
+  }
+
+  Result<void> control(const ipc::ControlRequest& body) const {
+    switch (body.kind()) {
+      case ipc::ControlRequest::WAIT_IDLE:
+      case ipc::ControlRequest::CHECK_FILES:
+        return {};
+      case ipc::ControlRequest::RECHECK:
+        return need(std::ranges::count(context_.permissions, cib::acl::Permission::Kind::kWrite,
+                                       &cib::acl::Permission::kind) > 0,
+                    "run the scheduler", "a write permission");
+      case ipc::ControlRequest::REPROBE:
+        return cleanup("", body.node());
+      case ipc::ControlRequest::SHUTDOWN:
+        return need_control(or_local(body.node()), "shut down node " + or_local(body.node()));
+      case ipc::ControlRequest::SET_EXPECTED_VOTES:
+      case ipc::ControlRequest::CANCEL_WAIT_FOR_ALL:
+      case ipc::ControlRequest::RELOAD:
+      case ipc::ControlRequest::ROTATE_KEY:
+        return administers("change quorum or membership settings");
+      default:
+        return unclassified();
+    }
+  }
+
+  Result<void> cleanup(const std::string& resource, const std::string& node) const {
+    if (resource.empty()) return need_control(node, "clean up all resources");
+    return need(rights_.of(configured_resource(document_, resource)).write || controls(node),
+                "clean up resource " + resource, "write access to the resource or to the status section");
+  }
+
+  const AccessContext& context_;
+  const cib::Document& document_;
+  cib::acl::Rights rights_;
+};
+
+// A value that waits for its dampening has no element yet, so no permission can select it.
+void hide_attributes(const AccessContext& context, const ipc::AttributeRequest& body,
+                     ipc::Response& response) {
+  if (cib::acl::Rights(context.permissions, context.document).may_always_read(context.document.root()))
+    return;
+  response.Clear();
+  if (body.kind() != ipc::AttributeRequest::QUERY) return;
+  const std::string& on = body.node().empty() ? context.local_node : body.node();
+  const cib::Document part = cib::acl::readable_part(context.permissions, context.document);
+  for (const auto& [node, value] : attribute_values(part, body.name(), body.permanent())) {
+    if (on == "*" || on == node) response.add_items(fmt::format("{}={}", node, value));
+    if (on == node) response.set_text(value);
+  }
+  if (!response.items().empty()) return;
+  response.set_error(static_cast<int>(Errc::kNotFound) + 1);
+  response.set_message(fmt::format("No attribute {} that this user may read is set", body.name()));
+}
+
+}  // namespace
+
+bool only_reads(const ipc::Request& request) {
+  switch (request.body_case()) {
+    case ipc::Request::kCib:
+      return request.cib().kind() == ipc::CibRequest::QUERY;
+    case ipc::Request::kAttribute:
+      return request.attribute().kind() == ipc::AttributeRequest::QUERY ||
+             request.attribute().kind() == ipc::AttributeRequest::WAITING;
+    case ipc::Request::kFence:
+      return request.fence().kind() == ipc::FenceRequest::HISTORY ||
+             request.fence().kind() == ipc::FenceRequest::DEVICES;
+    case ipc::Request::kDropped:
+      return request.dropped().close().empty();
+    case ipc::Request::kStatus:
+    case ipc::Request::kAgent:
+    case ipc::Request::kSubscribe:
+    case ipc::Request::kHistory:
+    case ipc::Request::kInput:
+      return true;
+    default:
+      return false;
+  }
+}
+
+Result<void> check_request(const AccessContext& context, const ipc::Request& request) {
+  return RequestRules(context).check(request);
+}
+
+void hide_unreadable(const AccessContext& context, const ipc::Request& request, ipc::Response& response) {
+  if (request.has_attribute() && only_reads(request))
+    return hide_attributes(context, request.attribute(), response);
+  const bool lists_devices = request.has_fence() && request.fence().kind() == ipc::FenceRequest::DEVICES;
+  if (!lists_devices && response.journal().empty() && response.status().warnings().empty()) return;
+  const cib::acl::Rights rights(context.permissions, context.document);
+  if (lists_devices) {
+    const auto hidden = [&](const std::string& id) {
+      return !rights.of(configured_resource(context.document, id)).read;
+    };
+    auto& devices = *response.mutable_items();
+    devices.erase(std::remove_if(devices.begin(), devices.end(), hidden), devices.end());
+  }
+  if (rights.may_always_read(context.document.root())) return;
+  for (ipc::JournalVersion& version : *response.mutable_journal()) version.clear_patch();
+  if (response.has_status()) response.mutable_status()->clear_warnings();
+}
+
+EventRights event_rights(const cib::Document& document, const cib::acl::Permissions& permissions) {
+  const cib::acl::Rights rights(permissions, document);
+  return {.changes = rights.may_read_something(),
+          .patches = rights.may_always_read(document.root()),
+          .fencing = rights.of(document.section("status")).read};
+}
+
+}  // namespace systole::controller

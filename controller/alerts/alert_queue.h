@@ -1,0 +1,62 @@
+// AlertQueue: runs alert agents. Each recipient of each alert has a queue of its own, so none delays another.
+//
+// A recipient's calls start in order: each when the one before has ended or has run for kHeadStart. So a
+// quick agent sees events in their order, and a call that hangs holds up the next only briefly.
+#pragma once
+
+#include <deque>
+#include <memory>
+
+#include "base/log.h"
+#include "base/ports.h"
+#include "controller/alerts/alert_calls.h"
+
+namespace systole::controller {
+
+class AlertQueue {
+ public:
+  static constexpr Seconds kHeadStart{1};
+  static constexpr std::size_t kMostRunning = 8, kMostWaiting = 4096;  // For each recipient.
+
+  // `environment` gives what every agent inherits.
+  using Environment = std::function<std::map<std::string, std::string>()>;
+  AlertQueue(Timers& timers, Processes& processes, Logger log, Environment environment);
+  ~AlertQueue();
+  AlertQueue(const AlertQueue&) = delete;
+  AlertQueue& operator=(const AlertQueue&) = delete;
+
+  void add(AlertCall call);  // If too many wait, the oldest is dropped.
+  // Drops the waiting calls and the failures of recipients that `configured` denies.
+  void retain(const std::function<bool(const std::string& alert, const std::string& recipient)>& configured);
+  bool busy() const;                          // A call has started within kHeadStart.
+  std::vector<std::string> failures() const;  // Of the recipients whose last call failed.
+
+ private:
+  using Key = std::pair<std::string, std::string>;  // AlertCall::alert and recipient.
+  struct Running {
+    Processes::Id process = 0;
+    Timers::Id head_start = 0, deadline = 0;
+    bool timed_out = false;
+  };
+  struct Lane {
+    std::deque<AlertCall> waiting;
+    std::map<std::uint64_t, Running> running;
+    std::size_t dropped = 0;
+    std::string failure;
+    bool held() const;
+  };
+
+  void advance(const Key& key);
+  void start(const Key& key, Lane& lane);
+  void finished(const AlertCall& call, std::uint64_t number, const ProcessResult& result);
+
+  Timers& timers_;
+  Processes& processes_;
+  Logger log_;
+  Environment environment_;
+  std::map<Key, Lane> lanes_;  // A lane stays while one of its calls runs.
+  std::uint64_t started_ = 0;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace systole::controller

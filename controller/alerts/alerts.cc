@@ -1,0 +1,97 @@
+#include "controller/alerts/alerts.h"
+
+#include "controller/dc/dc.h"
+#include "controller/records/attributes.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr Seconds kDrainMost{3};
+constexpr Milliseconds kDrainPoll{10};
+
+}  // namespace
+
+Alerts::Alerts(Ports ports, Logger log, Node& node, AlertQueue::Environment environment)
+    : ports_(ports),
+      node_(node),
+      queue_(*ports.timers, *ports.processes, std::move(log), std::move(environment)) {
+  node.on_view([this](const membership::View& view) { on_view(view); });
+  node.on_change([this](const cib::Change& change) { on_change(change); });
+  node.on_fencing([this](const stonith::Outcome& outcome) { raise(fencing_event(outcome)); });
+  node.on_operation([this](const Recorded& op) {
+    if (node_.cib().document().section("alerts") && is_worth_an_alert(op)) raise(resource_event(op));
+  });
+}
+
+void Alerts::raise(const AlertEvent& event) {
+  for (AlertCall& call : alert_calls(node_.cib().document(), event, node_.local_now(), ++sequence_))
+    queue_.add(std::move(call));
+}
+
+// A node that has restarted between two views is lost, and then a member.
+void Alerts::on_view(const membership::View& view) {
+  std::map<NodeLife, std::string> present;
+  for (const NodeLife& member : view.members) {
+    const auto* configured = node_.config().find(member.node);
+    present[member] = configured != nullptr ? configured->name : fmt::format("node{}", raw(member.node));
+  }
+  for (const auto& [member, name] : members_)
+    if (!present.contains(member)) raise(node_event(name, member.node, false));
+  for (const auto& [member, name] : present)
+    if (!members_.contains(member)) raise(node_event(name, member.node, true));
+  members_ = std::move(present);
+}
+
+void Alerts::on_change(const cib::Change& change) {
+  if (change.configuration) forget_removed();
+  if (!selects_attributes(node_.cib().document())) return attributes_.reset();
+  // What differs in a CIB that is taken over whole was reported where it changed.
+  compare_attributes(change.op != nullptr && dc_of(node_.view()) == node_.self().node);
+}
+
+void Alerts::compare_attributes(bool report) {
+  Attributes present;
+  for (const bool permanent : {true, false}) {
+    const pugi::xml_node section = node_.cib().document().section(permanent ? "nodes" : "status");
+    for (const pugi::xml_node node : section.children(permanent ? "node" : "node_state")) {
+      const pugi::xml_node holder = permanent ? node : node.child("transient_attributes");
+      for (const pugi::xml_node set : holder.children("instance_attributes"))
+        for (const pugi::xml_node pair : set.children("nvpair"))
+          if (!is_private_pair(pair))
+            present.try_emplace({node.attribute("uname").value(), pair.attribute("name").value(), permanent},
+                                pair.attribute("value").value());
+    }
+  }
+  const std::optional<Attributes> before = std::exchange(attributes_, std::move(present));
+  if (!report || !before) return;
+  for (const auto& [key, value] : *before)
+    if (!attributes_->contains(key)) raise(attribute_event(std::get<0>(key), std::get<1>(key), ""));
+  for (const auto& [key, value] : *attributes_)
+    if (const auto old = before->find(key); old == before->end() || old->second != value)
+      raise(attribute_event(std::get<0>(key), std::get<1>(key), value));
+}
+
+void Alerts::forget_removed() {
+  const pugi::xml_node alerts = node_.cib().document().section("alerts");
+  queue_.retain([alerts](const std::string& alert, const std::string& recipient) {
+    const pugi::xml_node element = alerts.find_child_by_attribute("alert", "id", alert.c_str());
+    if (recipient.empty()) return element && !element.child("recipient");
+    return !element.find_child_by_attribute("recipient", "id", recipient.c_str()).empty();
+  });
+}
+
+std::vector<std::string> Alerts::failures() {
+  forget_removed();
+  return queue_.failures();
+}
+
+void Alerts::drain(std::function<void()> done) {
+  drain_until(ports_.clock->now() + kDrainMost, std::move(done));
+}
+
+void Alerts::drain_until(Time latest, std::function<void()> done) {
+  if (!queue_.busy() || ports_.clock->now() >= latest) return done();
+  ports_.timers->after(kDrainPoll, [this, latest, done = std::move(done)] { drain_until(latest, done); });
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,32 @@
+// CibExport: DIRECTORY/cib.xml, a copy of the configuration for backups and for Pacemaker's tools. The
+// journal is the CIB's storage; this file is never loaded. Calls block on the disk; one thread at a time.
+//
+// A cib.xml that is Pacemaker's, or newer than the journal, may be the only copy of a configuration. It stays
+// in place until this cluster has a resource, and is then kept under another name.
+#pragma once
+
+#include "base/log.h"
+#include "base/ports.h"
+#include "cib/document.h"
+
+namespace systole::controller {
+
+class CibExport {
+ public:
+  CibExport(Files& files, Logger log, const std::string& directory);
+
+  // Looks at the file that is there. `loaded` is the version that the journal had.
+  void start(const cib::Version& loaded);
+  // `xml` is from configuration_xml(). Errors: those of Files.
+  Result<void> write(std::string_view xml, bool has_resources);
+
+ private:
+  Result<void> keep(std::string_view suffix);
+
+  Files& files_;
+  Logger log_;
+  std::string path_;
+  bool newer_than_journal_ = false;
+};
+
+}  // namespace systole::controller

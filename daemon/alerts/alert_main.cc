@@ -1,0 +1,97 @@
+// systole-alert UID GID PROGRAM [ARGUMENT...]: gives up root and executes an alert agent. Standard input has
+// the agent's environment, each NAME=VALUE ended by a zero byte. See unprivileged_processes.h.
+#include <grp.h>
+#include <pwd.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <charconv>
+#include <cstdio>
+#include <cstdlib>
+#include <cstring>
+#include <string>
+#include <vector>
+
+namespace {
+
+constexpr int kCannotRun = 127;
+constexpr int kNice = 5;  // Resource agents come first.
+constexpr uid_t kNobody = 65534;
+
+[[noreturn]] void give_up(const char* what) {
+  std::fprintf(stderr, "%s: %s\n", what, std::strerror(errno));
+  std::_Exit(kCannotRun);
+}
+
+bool parse_id(const char* text, unsigned& id) {
+  const char* const end = text + std::strlen(text);
+  const auto parsed = std::from_chars(text, end, id);
+  return parsed.ec == std::errc() && parsed.ptr == end;
+}
+
+// False: the ids do not exist in this user namespace.
+bool become(uid_t uid, gid_t gid) {
+  if (::setresgid(gid, gid, gid) != 0) {
+    if (errno == EINVAL) return false;
+    give_up("cannot change the group");
+  }
+  const passwd* account = ::getpwuid(uid);
+  // A user namespace may forbid setgroups() altogether.
+  if ((account == nullptr || ::initgroups(account->pw_name, gid) != 0) && ::setgroups(0, nullptr) != 0 &&
+      errno != EPERM)
+    give_up("cannot change the supplementary groups");
+  if (::setresuid(uid, uid, uid) != 0) give_up("cannot change the user");
+  return true;
+}
+
+void drop_root(uid_t uid, gid_t gid) {
+  if (uid != 0) {
+    if (!become(uid, gid)) give_up("cannot change the group");
+    return;
+  }
+  // The daemon itself is root. In a namespace of one user there is nobody else to become.
+  const passwd* account = ::getpwnam("hacluster");
+  if (account == nullptr || !become(account->pw_uid, account->pw_gid)) become(kNobody, kNobody);
+}
+
+// The account's variables replace those that the daemon inherited from root.
+std::vector<std::string> read_environment() {
+  std::vector<std::string> variables(1);
+  for (int c = std::getchar(); c != EOF; c = std::getchar()) {
+    if (c == '\0')
+      variables.emplace_back();
+    else
+      variables.back() += static_cast<char>(c);
+  }
+  variables.pop_back();
+  const passwd* account = ::getpwuid(::geteuid());
+  if (account == nullptr) return variables;
+  for (const auto& [name, value] : {std::pair("HOME=", account->pw_dir), std::pair("USER=", account->pw_name),
+                                    std::pair("LOGNAME=", account->pw_name)}) {
+    std::erase_if(variables,
+                  [prefix = name](const std::string& variable) { return variable.starts_with(prefix); });
+    variables.push_back(std::string(name) + value);
+  }
+  return variables;
+}
+
+}  // namespace
+
+int main(int argc, char** argv) {
+  unsigned uid = 0, gid = 0;
+  if (argc < 4 || !parse_id(argv[1], uid) || !parse_id(argv[2], gid)) {
+    std::fputs("Usage: systole-alert UID GID PROGRAM [ARGUMENT...]\nsystoled runs alert agents with it.\n",
+               stderr);
+    return 64;
+  }
+  if (::geteuid() == 0) drop_root(uid, gid);
+  ::setpriority(PRIO_PROCESS, 0, kNice);
+  std::vector<std::string> variables = read_environment();
+  std::vector<char*> environment;
+  environment.reserve(variables.size() + 1);
+  for (std::string& variable : variables) environment.push_back(variable.data());
+  environment.push_back(nullptr);
+  ::execve(argv[3], argv + 3, environment.data());
+  give_up("it cannot be executed by the cluster's user");
+}

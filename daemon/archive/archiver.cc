@@ -1,0 +1,127 @@
+#include "daemon/archive/archiver.h"
+
+#include <pthread.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "controller/inputs/exported_xml.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::daemon {
+namespace {
+
+constexpr std::size_t kMostQueuedBytes = 64U << 20, kMostQueuedTasks = 256;
+constexpr Seconds kExportDelay{1}, kFinishWithin{2};
+constexpr int kArchiverNice = 10;
+constexpr const char* kInputSubject = "a scheduler input";
+constexpr const char* kExportSubject = "cib.xml";
+
+tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk does not keep up"); }
+
+}  // namespace
+
+Archiver::Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node)
+    : timers_(timers),
+      log_(std::move(log)),
+      inputs_(files, paths.pengine, std::move(node)),
+      export_(files, log_, paths.cib),
+      thread_([this] { work(); }) {}
+
+Archiver::~Archiver() {
+  {
+    const std::lock_guard lock(mutex_);
+    end_by_ = Time::clock::now() + kFinishWithin;
+  }
+  changed_.notify_one();
+  thread_.join();
+}
+
+bool Archiver::enqueue(Task task) {
+  const std::lock_guard lock(mutex_);
+  if (queued_bytes_ > kMostQueuedBytes || queue_.size() >= kMostQueuedTasks) return false;
+  queued_bytes_ += task.bytes;
+  queue_.push_back(std::move(task));
+  changed_.notify_one();
+  return true;
+}
+
+void Archiver::work() {
+  pthread_setname_np(pthread_self(), "archiver");
+  ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kArchiverNice);
+  for (;;) {
+    std::unique_lock lock(mutex_);
+    changed_.wait(lock, [this] { return end_by_ || !queue_.empty(); });
+    if (end_by_ && (queue_.empty() || Time::clock::now() > *end_by_)) return;
+    const Task task = std::move(queue_.front());
+    queue_.pop_front();
+    queued_bytes_ -= task.bytes;
+    lock.unlock();
+    task.run();
+  }
+}
+
+// A failure is logged when it begins, not each time.
+void Archiver::report(const std::string& subject, const Result<void>& result) {
+  const std::lock_guard lock(mutex_);
+  if (result) {
+    failures_.erase(subject);
+    return;
+  }
+  const std::string message = fmt::format("Could not save {}: {}", subject, result.error().message);
+  if (failures_.insert_or_assign(subject, message).second) log_.warning("{}", message);
+}
+
+std::vector<std::string> Archiver::warnings() const {
+  const std::lock_guard lock(mutex_);
+  std::vector<std::string> messages;
+  messages.reserve(failures_.size());
+  for (const auto& entry : failures_) messages.push_back(entry.second);
+  return messages;
+}
+
+void Archiver::save(controller::PreparedInput input) {
+  const std::size_t bytes = input.xml.size();
+  auto run = [this, saved = std::move(input)] {
+    report(kInputSubject, inputs_.save(saved).map([&](const std::string& path) {
+      if (!path.empty() && saved.note.transition != 0)
+        log_.info("Saved the input of transition {} as {}", saved.note.transition, path);
+    }));
+  };
+  if (!enqueue({std::move(run), bytes})) report(kInputSubject, queue_full());
+}
+
+void Archiver::answer(const ipc::InputRequest& request, std::function<void(const ipc::Response&)> done) {
+  const auto respond = [done = std::move(done)](const Result<ipc::Response>& result) {
+    ipc::Response response = result.value_or(ipc::Response());
+    if (!result) {
+      response.set_error(static_cast<int>(result.error().code) + 1);
+      response.set_message(result.error().message);
+    }
+    return [done, response] { done(response); };
+  };
+  if (!enqueue({[this, request, respond] { timers_.post(respond(inputs_.answer(request))); }}))
+    respond(queue_full())();
+}
+
+void Archiver::start_export(const cib::Version& loaded) {
+  enqueue({[this, loaded] { export_.start(loaded); }});
+}
+
+void Archiver::export_soon(const cib::Document& document) {
+  if (std::exchange(unexported_, &document) == nullptr)
+    timers_.after(kExportDelay, [this] { flush_export(); });
+}
+
+void Archiver::flush_export() {
+  const cib::Document* document = std::exchange(unexported_, nullptr);
+  if (document == nullptr) return;
+  std::string xml = controller::configuration_xml(*document);
+  const std::size_t bytes = xml.size();
+  auto run = [this, text = std::move(xml),
+              has_resources = !document->section("resources").first_child().empty()] {
+    report(kExportSubject, export_.write(text, has_resources));
+  };
+  if (!enqueue({std::move(run), bytes})) export_soon(*document);
+}
+
+}  // namespace systole::daemon

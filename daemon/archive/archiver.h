@@ -1,0 +1,60 @@
+// Archiver: writes scheduler inputs and cib.xml, and searches the inputs, on a thread of low priority.
+// Neither the main loop nor the scheduler waits for it; if the disk falls behind, inputs are dropped.
+#pragma once
+
+#include <condition_variable>
+#include <deque>
+#include <map>
+#include <mutex>
+#include <thread>
+
+#include "base/paths.h"
+#include "controller/inputs/cib_export.h"
+#include "controller/inputs/input_archive.h"
+
+namespace systole::daemon {
+
+class Archiver {
+ public:
+  // `timers` are the main loop's. `files` is used from the archiver's thread.
+  Archiver(Timers& timers, Files& files, Logger log, const Paths& paths, std::string node);
+  ~Archiver();  // Finishes what is queued, for at most 2 s after the task under way.
+  Archiver(const Archiver&) = delete;
+  Archiver& operator=(const Archiver&) = delete;
+
+  void save(controller::PreparedInput input);  // From any thread.
+  std::vector<std::string> warnings() const;   // What failed when it was last tried.
+
+  // On the main loop, where `done` is called too.
+  void answer(const ipc::InputRequest& request, std::function<void(const ipc::Response&)> done);
+  void start_export(const cib::Version& loaded);
+  // Exports `document`, which must outlive the main loop, after a second: changes come in bursts.
+  void export_soon(const cib::Document& document);
+  void flush_export();  // Without that wait.
+
+ private:
+  struct Task {
+    std::function<void()> run;
+    std::size_t bytes = 0;
+  };
+
+  bool enqueue(Task task);  // False: the queue is full.
+  void work();
+  void report(const std::string& subject, const Result<void>& result);
+
+  Timers& timers_;
+  Logger log_;
+  controller::InputArchive inputs_;
+  controller::CibExport export_;
+  const cib::Document* unexported_ = nullptr;
+
+  mutable std::mutex mutex_;  // For the rest.
+  std::condition_variable changed_;
+  std::deque<Task> queue_;
+  std::size_t queued_bytes_ = 0;
+  std::map<std::string, std::string> failures_;  // By subject.
+  std::optional<Time> end_by_;
+  std::thread thread_;
+};
+
+}  // namespace systole::daemon

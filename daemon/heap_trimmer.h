@@ -1,0 +1,29 @@
+// HeapTrimmer: returns freed memory to the kernel. The C library does so only for the top of a heap, so one
+// large CIB or one slow subscriber would otherwise enlarge the daemon for good.
+#pragma once
+
+#include <cstdint>
+
+#include "base/ports.h"
+
+namespace systole::daemon {
+
+class HeapTrimmer {
+ public:
+  HeapTrimmer(Timers& timers, Files& files);
+  ~HeapTrimmer();
+  HeapTrimmer(const HeapTrimmer&) = delete;
+  HeapTrimmer& operator=(const HeapTrimmer&) = delete;
+
+ private:
+  void check();
+  std::int64_t status_bytes(std::string_view field) const;  // Of /proc/self/status; 0: unknown.
+  std::int64_t overhead() const;                            // Resident bytes that are not allocated.
+
+  Timers& timers_;
+  Files& files_;
+  Timers::Id timer_ = 0;
+  std::int64_t least_overhead_ = 0;  // Since the last trim.
+};
+
+}  // namespace systole::daemon

@@ -1,0 +1,50 @@
+#include "daemon/node_services.h"
+
+#include "lrmd/invocation.h"
+
+namespace systole::daemon {
+
+NodeServices::NodeServices(Ports ports, Logger log, const Paths& paths, const std::string& node_name)
+    : ports_(ports),
+      log_(std::move(log)),
+      paths_(paths),
+      archiver_(*ports.timers, *ports.files, log_.named("archive"), paths, node_name),
+      unprivileged_(*ports.processes, paths) {
+  ports_.processes = &unprivileged_;
+}
+
+void NodeServices::observe(controller::Node& node, std::function<lrmd::Environment()> inherited) {
+  alerts_.emplace(ports_, log_.named("alerts"), node,
+                  [this, own = std::move(inherited)] { return lrmd::common_environment(paths_, own()); });
+  node.on_change([this, &node](const cib::Change& change) {
+    if (change.configuration) archiver_.export_soon(node.cib().document());
+  });
+}
+
+controller::Service::Host NodeServices::for_api() {
+  return {.inputs = std::bind_front(&Archiver::answer, &archiver_), .warnings = [this] {
+            std::vector<std::string> warnings = alerts_->failures();
+            for (const std::string& warning : archiver_.warnings()) warnings.push_back(warning);
+            return warnings;
+          }};
+}
+
+void NodeServices::started(controller::Node& node) {
+  archiver_.start_export(node.cib().version());
+  archiver_.export_soon(node.cib().document());
+}
+
+void NodeServices::finish(std::function<void()> done) {
+  archiver_.flush_export();
+  alerts_->drain(std::move(done));
+}
+
+controller::Service::Caller caller_of(const ipc::Peer& peer, const std::string& acting_as) {
+  constexpr std::size_t kLongestUserName = 256;
+  if (!peer.unrestricted || acting_as.empty() || acting_as == peer.user)
+    return {peer.user, peer.unrestricted, peer.group_names};
+  return {lrmd::printable(acting_as, kLongestUserName), acting_as == "root" || acting_as == "hacluster",
+          ipc::groups_of(acting_as)};
+}
+
+}  // namespace systole::daemon

@@ -1,0 +1,39 @@
+// NodeServices: what the daemon runs beside its Node and the simulator does not: alerts, saved scheduler
+// inputs and cib.xml. They observe the node and never hold it up.
+#pragma once
+
+#include <optional>
+
+#include "controller/alerts/alerts.h"
+#include "controller/api/service.h"
+#include "daemon/alerts/unprivileged_processes.h"
+#include "daemon/archive/archiver.h"
+#include "ipc/peer.h"
+
+namespace systole::daemon {
+
+class NodeServices {
+ public:
+  // Must outlive the node and its scheduler.
+  NodeServices(Ports ports, Logger log, const Paths& paths, const std::string& node_name);
+
+  Archiver& archiver() { return archiver_; }
+  // Before Node::start(). `inherited` gives the daemon's environment as agents get it.
+  void observe(controller::Node& node, std::function<lrmd::Environment()> inherited);
+  controller::Service::Host for_api();
+  void started(controller::Node& node);     // After Node::start().
+  void finish(std::function<void()> done);  // The node has left the cluster.
+
+ private:
+  Ports ports_;
+  Logger log_;
+  Paths paths_;
+  Archiver archiver_;
+  UnprivilegedProcesses unprivileged_;
+  std::optional<controller::Alerts> alerts_;
+};
+
+// The peer, or the user `acting_as` if that is given and the peer is unrestricted.
+controller::Service::Caller caller_of(const ipc::Peer& peer, const std::string& acting_as);
+
+}  // namespace systole::daemon
