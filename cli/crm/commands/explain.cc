@@ -1,5 +1,7 @@
 #include "cli/crm/commands/explain.h"
 
+#include "cib/document/saved.h"
+#include "cli/crm/commands/explain_past.h"
 #include "cli/session/host.h"
 #include "cli/session/output.h"
 #include "pengine/crm_simulate.h"
@@ -36,8 +38,9 @@ Result<DocumentChoice> take_document_options(Words& words) {
 Result<cib::Document> chosen_document(Shell& shell, const DocumentChoice& choice) {
   if (choice.file.empty())
     return shell.session().and_then([](cli::Session* session) { return session->document(); });
-  auto text = choice.file == "-" ? shell.context().console->input() : cli::read_file(choice.file);
-  return text.and_then([](const std::string& xml) { return cib::Document::parse(xml); });
+  auto text = choice.file == "-" ? shell.context().console->input()
+                                 : cli::read_file(choice.file, cib::kMaxSavedDocument);
+  return text.and_then([](const std::string& xml) { return cib::parse_saved(xml); });
 }
 
 LocalTime moment(Shell& shell, const DocumentChoice& choice, const cib::Document& document) {
@@ -52,17 +55,38 @@ void show(Shell& shell, const DocumentChoice& choice, const std::string& text, p
 
 namespace {
 
-bool explain_transition(Shell& shell, const DocumentChoice& choice, const cib::Document& document,
-                        LocalTime now) {
-  pengine::Options options;
-  options.now = now;
-  options.reasons = true;
-  const auto actions = pengine::explain_actions(document, pengine::schedule(document, options));
+// `words`: none, a resource, or a resource and a node. `source` is added to XML and JSON.
+bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& words,
+                      const cib::Document& document, LocalTime now, pugi::xml_node source = {}) {
   pugi::xml_document tree;
-  pengine::actions_tree(actions, tree.append_child("transition"));
-  show(shell, choice, actions.empty() ? "The cluster has nothing to do.\n" : pengine::actions_text(actions),
-       tree.first_child());
+  std::string text;
+  if (words.empty()) {
+    pengine::Options options;
+    options.now = now;
+    options.reasons = true;
+    const auto actions = pengine::explain_actions(document, pengine::schedule(document, options));
+    pengine::actions_tree(actions, tree.append_child("transition"));
+    text = actions.empty() ? "The cluster has nothing to do.\n" : pengine::actions_text(actions);
+  } else {
+    pengine::ExplainOptions options;
+    if (words.size() == 2) options.node = words[1];
+    const auto explanation = pengine::explain(document, now, words[0], options);
+    if (!explanation) return shell.error(explanation.error());
+    pengine::explanation_tree(*explanation, tree);
+    text = pengine::explanation_text(*explanation);
+  }
+  if (source) tree.first_child().prepend_copy(source);
+  show(shell, choice, text, tree.first_child());
   return true;
+}
+
+bool explain_past(Shell& shell, const DocumentChoice& choice, const Words& words, WallTime at) {
+  if (!choice.file.empty())
+    return shell.error("--at chooses a saved input and -x names one: give only one of them");
+  const auto input = past_input(shell, words.empty() ? "" : words[0], at);
+  if (!input) return shell.error(input.error());
+  if (choice.format == "text") shell.out(cli::printable_lines(input->heading));
+  return explain_document(shell, choice, words, input->document, input->at, input->tree.first_child());
 }
 
 }  // namespace
@@ -71,20 +95,14 @@ bool run_explain(Shell& shell, const Invocation& call) {
   Words words = call.args;
   const auto choice = take_document_options(words);
   if (!choice) return shell.error(choice.error());
+  const auto at = take_time_option(words, shell.context().now());
+  if (!at) return shell.error(at.error());
   std::erase(words, "on");
   if (words.size() > 2) return shell.usage(call);
+  if (*at) return explain_past(shell, *choice, words, **at);
   const auto document = chosen_document(shell, *choice);
   if (!document) return shell.error(document.error());
-  pengine::ExplainOptions options;
-  if (words.size() == 2) options.node = words[1];
-  const auto now = moment(shell, *choice, *document);
-  if (words.empty()) return explain_transition(shell, *choice, *document, now);
-  const auto explanation = pengine::explain(*document, now, words[0], options);
-  if (!explanation) return shell.error(explanation.error());
-  pugi::xml_document tree;
-  pengine::explanation_tree(*explanation, tree);
-  show(shell, *choice, pengine::explanation_text(*explanation), tree.first_child());
-  return true;
+  return explain_document(shell, *choice, words, *document, moment(shell, *choice, *document));
 }
 
 }  // namespace systole::crm

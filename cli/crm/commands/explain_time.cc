@@ -1,0 +1,111 @@
+#include "cli/crm/commands/explain_time.h"
+
+#include <charconv>
+#include <optional>
+
+#include "cib/document/values.h"
+
+namespace systole::crm {
+namespace {
+
+using Day = std::chrono::sys_days;
+
+class TimeText {
+ public:
+  explicit TimeText(std::string_view text) : rest_(text) {}
+
+  bool done() const { return rest_.empty(); }
+  bool take(std::string_view word) {
+    if (!rest_.starts_with(word)) return false;
+    rest_.remove_prefix(word.size());
+    return true;
+  }
+
+  std::optional<Day> day(Day today) {
+    if (take("today")) return today;
+    if (take("yesterday")) return today - std::chrono::days(1);
+    const auto year = number(4, 2200), month = take("-") ? number(2, 12) : std::nullopt;
+    const auto of_month = take("-") ? number(2, 31) : std::nullopt;
+    if (!year || !month || !of_month || *year < 1970) return {};
+    const auto date = std::chrono::year(*year) / *month / *of_month;
+    return date.ok() ? std::optional(Day(date)) : std::nullopt;
+  }
+
+  // Since midnight; a minute without seconds ends at 59.
+  std::optional<Seconds> time_of_day() {
+    const auto hours = number(2, 23), minutes = take(":") ? number(2, 59) : std::nullopt;
+    const auto seconds = take(":") ? number(2, 59) : 59;
+    if (!hours || !minutes || !seconds) return {};
+    return Seconds(*hours * 3600 + *minutes * 60 + *seconds);
+  }
+
+  std::optional<Seconds> utc_offset() {
+    take(" ");
+    if (take("Z") || take("UTC")) return Seconds(0);
+    const int sign = take("+") ? 1 : take("-") ? -1 : 0;
+    const auto hours = number(2, 14);
+    take(":");
+    const auto minutes = done() ? 0 : number(2, 59);
+    if (sign == 0 || !hours || !minutes) return {};
+    return Seconds(sign * (*hours * 3600 + *minutes * 60));
+  }
+
+ private:
+  std::optional<int> number(std::size_t digits, int most) {
+    const std::string_view field = rest_.substr(0, digits);
+    int value = 0;
+    const auto parsed = std::from_chars(field.data(), field.data() + field.size(), value);
+    if (parsed.ec != std::errc() || value < 0 || value > most) return {};
+    rest_.remove_prefix(static_cast<std::size_t>(parsed.ptr - field.data()));
+    return value;
+  }
+
+  std::string_view rest_;
+};
+
+std::optional<WallTime> unix_time(std::string_view text) {
+  constexpr std::size_t kShortestBare = 9;
+  if (!text.starts_with('@') && text.size() < kShortestBare) return {};
+  if (text.starts_with('@')) text.remove_prefix(1);
+  std::uint32_t seconds = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), seconds);
+  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return {};
+  return WallTime(Seconds(seconds));
+}
+
+std::optional<WallTime> calendar_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime)) {
+  const Day today = std::chrono::floor<std::chrono::days>(now + zone(now).utc_offset);
+  const bool has_day = text.find(':') > 2;
+  TimeText reader(text);
+  const auto day = has_day ? reader.day(today) : today;
+  if (!day || (has_day && !reader.done() && !reader.take(" ") && !reader.take("T"))) return {};
+  const auto time = reader.done() ? Seconds(86399) : reader.time_of_day();
+  const bool local = reader.done();
+  const auto offset = local ? std::nullopt : reader.utc_offset();
+  if (!time || !(local || offset) || !reader.done()) return {};
+  // The offset is that of the moment meant, which summer time may have changed since.
+  const auto on = [&](Day date) {
+    const WallTime shown = date + *time;
+    return shown - (offset ? *offset : zone(shown - zone(shown).utc_offset).utc_offset);
+  };
+  return has_day || on(*day) < now + Seconds(60) ? on(*day) : on(*day - std::chrono::days(1));
+}
+
+}  // namespace
+
+Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime)) {
+  if (text == "now") return now;
+  if (text.ends_with(" ago")) {
+    const auto age = cib::parse_duration(text.substr(0, text.size() - 4));
+    if (age && age->count() < to_ms(now.time_since_epoch())) return now - *age;
+  }
+  auto second = unix_time(text);
+  if (!second) second = calendar_time(text, now, zone);
+  if (second) return *second + Milliseconds(999);
+  return fail(
+      Errc::kInvalidArgument,
+      "--at: \"{}\" is not a time. Examples: 02:14, \"yesterday 23:10\", \"2026-03-01 02:14:30\", \"2h ago\"",
+      text);
+}
+
+}  // namespace systole::crm
