@@ -13,6 +13,11 @@ constexpr const char* kGreen = "\x1b[32m";
 constexpr const char* kYellow = "\x1b[33m";
 constexpr const char* kPlain = "\x1b[0m";
 
+// crm_mon begins as Pacemaker's does, for programs that parse it. Our own shell has no reason to.
+bool names_pacemakerd(const StatusData& data) {
+  return data.input->info && data.options->request != "crm status";
+}
+
 class Text {
  public:
   explicit Text(const StatusData& data)
@@ -53,7 +58,7 @@ class Text {
   }
 
   void summary() {
-    if (data_.input->info) {
+    if (names_pacemakerd(data_)) {
       text_ += fmt::format("Status of pacemakerd: 'Pacemaker is running' (last updated {})\n",
                            iso_text(epoch_seconds(data_.input->now)));
     }
@@ -370,7 +375,7 @@ std::string status_text(const StatusData& data) { return Text(data).render(); }
 
 std::string status_simple(const StatusData& data) {
   std::string text;
-  if (data.input->info) {
+  if (names_pacemakerd(data)) {
     text = fmt::format("Status of pacemakerd: 'Pacemaker is running' (last updated {})\n",
                        iso_text(epoch_seconds(data.input->now)));
   }
