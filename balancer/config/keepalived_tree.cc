@@ -133,9 +133,10 @@ class TreeBuilder {
   void add_conditional(std::string_view line, const std::string& place, std::size_t depth) {
     const std::size_t end = std::min(line.find_first_of(" \t"), line.size());
     const bool negated = line.starts_with("@^");
-    const std::string_view id = line.substr(0, end).substr(negated ? 2 : 1);
-    if ((substitute(id).value_or(std::string(id)) == instance_) != negated)
-      add_line(line.substr(end), place, depth + 1);
+    const std::string_view written = line.substr(0, end).substr(negated ? 2 : 1);
+    const std::string id = substitute(written).value_or(std::string(written));
+    tree_.conditions.emplace(id, place);
+    if ((id == instance_) != negated) add_line(line.substr(end), place, depth + 1);
   }
 
   void add_loop(std::string_view line, const std::string& place, std::size_t depth) {

@@ -2,6 +2,7 @@
 // knows no other keywords. Source: keepalived.conf(5).
 #pragma once
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -20,6 +21,7 @@ struct StatementTree {
   Statement root;
   std::vector<std::string> warnings;
   std::vector<std::string> files;
+  std::map<std::string, std::string> conditions;  // The ids of @ID and @^ID, each with its first place.
 };
 
 // `text` is the content of `path`. Fails with kInvalidConfig.

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <numeric>
 
+#include "base/pasted_text.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -21,19 +22,6 @@ std::size_t edit_distance(std::string_view from, std::string_view to) {
     }
   }
   return row.back();
-}
-
-std::string without_encoding(std::string_view text) {
-  if (text.starts_with("\xef\xbb\xbf")) return std::string(text.substr(3));
-  const bool little_endian = text.starts_with("\xff\xfe");
-  if (!little_endian && !text.starts_with("\xfe\xff")) return std::string(text);
-  std::string ascii;
-  for (std::size_t i = 2; i + 1 < text.size(); i += 2) {
-    const char low = text[little_endian ? i : i + 1];
-    const char high = text[little_endian ? i + 1 : i];
-    ascii += high == 0 && static_cast<unsigned char>(low) < 0x80 ? low : '?';
-  }
-  return ascii;
 }
 
 const char* family_name(Family family) { return family == Family::kIpv4 ? "IPv4" : "IPv6"; }
@@ -75,7 +63,7 @@ std::vector<std::string> split(std::string_view text, std::string_view separator
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
-  const std::string plain = without_encoding(text);
+  const std::string plain = with_plain_blanks(without_byte_order_mark(text));
   const char line_end = plain.find('\n') == std::string::npos ? '\r' : '\n';
   std::vector<std::string> lines;
   for (std::size_t start = 0; start < plain.size();) {

@@ -45,7 +45,7 @@ std::string lower_case(std::string_view text);
 std::string shown(std::string_view text);
 // The non-empty pieces between any of `separators`.
 std::vector<std::string> split(std::string_view text, std::string_view separators = " \t\r\n");
-// Without a byte order mark and line ends. UTF-16 is converted, with '?' for what is not ASCII.
+// Without a byte order mark and line ends, and with plain blanks (base/pasted_text.h).
 std::vector<std::string> lines_of(std::string_view text);
 // A command line's words. Quotes and backslashes work as in a shell; nothing is expanded.
 std::vector<std::string> command_words(std::string_view text);
