@@ -1,0 +1,152 @@
+#include "cli/crm/import/import_level.h"
+
+#include <filesystem>
+
+#include "base/os/asio_runtime.h"
+#include "cli/crm/shell.h"
+#include "cli/session/output.h"
+#include "importers/import.h"
+
+namespace systole::crm {
+namespace {
+
+using importers::Report;
+
+struct ImportOptions {
+  importers::Request request;
+  std::string corosync_conf;
+  bool json = false;
+};
+
+Result<void> set_import_option(ImportOptions& options, const std::string& name, const std::string& value) {
+  if (name == "--corosync-conf") {
+    options.corosync_conf = value;
+  } else if (name == "--output-as" && (value == "text" || value == "json")) {
+    options.json = value == "json";
+  } else if (name == "--output-as") {
+    return fail(Errc::kInvalidArgument, "--output-as is text or json");
+  } else {
+    auto nodes = importers::parse_nodes(value);
+    if (!nodes) return fail(nodes.error());
+    options.request.nodes = std::move(*nodes);
+  }
+  return {};
+}
+
+Result<ImportOptions> read_import_options(const Words& words) {
+  ImportOptions options;
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (!words[i].starts_with('-')) {
+      options.request.files.push_back(words[i]);
+      continue;
+    }
+    const std::size_t equals = words[i].find('=');
+    const std::string name = words[i].substr(0, equals);
+    if (name != "--nodes" && name != "--corosync-conf" && name != "--output-as")
+      return fail(Errc::kInvalidArgument, "Unknown option {}; use --nodes, --corosync-conf or --output-as",
+                  name);
+    const std::string value = equals != std::string::npos ? words[i].substr(equals + 1)
+                              : i + 1 < words.size()      ? words[++i]
+                                                          : "";
+    if (value.empty()) return fail(Errc::kInvalidArgument, "{} needs a value", name);
+    if (auto set = set_import_option(options, name, value); !set) return fail(set.error());
+  }
+  std::error_code ignored;
+  options.request.directory = std::filesystem::current_path(ignored).string();
+  return options;
+}
+
+Result<void> write_corosync_conf(const std::string& path, const std::string& text, bool force) {
+  if (text.empty())
+    return fail(Errc::kInvalidArgument, "--corosync-conf needs the nodes' names; add --nodes");
+  const auto files = posix_files();
+  std::error_code ignored;
+  if (std::filesystem::exists(path, ignored) && !std::filesystem::is_regular_file(path, ignored))
+    return fail(Errc::kInvalidArgument, "{} is not a regular file; name another", path);
+  if (const auto old = files->read(path); old && !old->empty() && as_text(*old) != text && !force)
+    return fail(Errc::kExists, "{} exists; name another file, or replace it with `crm --force import ...`",
+                path);
+  return files->write_atomic(std::filesystem::absolute(path, ignored).string(), as_bytes(text), 0644);
+}
+
+std::string import_json(const importers::Imported& imported) {
+  Words reports;
+  for (const Report& report : imported.reports) {
+    reports.push_back(fmt::format(R"({{"kind": "{}", "place": {}, "message": {}}})",
+                                  report.kind == Report::Kind::kWarning ? "warning" : "note",
+                                  cli::json_string(report.place), cli::json_string(report.message)));
+  }
+  return fmt::format("{{\"configuration\": {},\n \"corosync_conf\": {},\n \"reports\": [{}]}}\n",
+                     cli::json_string(imported.configuration), cli::json_string(imported.corosync_conf),
+                     join(reports, ",\n  "));
+}
+
+// Standard output is the configuration alone, so that it can be redirected.
+void print_import(Shell& shell, const importers::Imported& imported) {
+  for (const Report& report : imported.reports) {
+    shell.context().console->err(fmt::format("{}: {}: {}\n",
+                                             report.kind == Report::Kind::kWarning ? "WARNING" : "INFO",
+                                             report.place, report.message));
+  }
+  shell.out(imported.configuration);
+}
+
+template <importers::Format kFormat>
+bool run_import(Shell& shell, const Invocation& call) {
+  auto options = read_import_options(call.args);
+  if (!options) return shell.error(options.error());
+  if (options->request.files.empty()) return shell.usage(call);
+  options->request.format = kFormat;
+  const auto imported = importers::import_files(options->request, balancer::real_system());
+  if (!imported) return shell.error(imported.error());
+  if (!options->corosync_conf.empty()) {
+    const auto written =
+        write_corosync_conf(options->corosync_conf, imported->corosync_conf, shell.options().force);
+    if (!written) return shell.error(written.error());
+  }
+  options->json ? shell.out(import_json(*imported)) : print_import(shell, *imported);
+  return true;
+}
+
+constexpr std::string_view kImportUsage =
+    "<file>... [--nodes <name>[=<address>[+<address>]],...] [--corosync-conf <file>] [--output-as=text|json]";
+
+constexpr Command kImportCommands[] = {
+    {.name = "keepalived",
+     .usage = kImportUsage,
+     .brief = "translate keepalived.conf",
+     .help = "Prints VRRP instances as groups, and virtual servers as a cloned director. keepalived.conf "
+             "names no\n"
+             "nodes: name them with --nodes, and give one file for each node in the same order.\n"
+             "  import keepalived lb1.conf lb2.conf --nodes lb1,lb2 --corosync-conf corosync.conf",
+     .run = run_import<importers::Format::kKeepalived>,
+     .args = {Arg::kFile}},
+    {.name = "heartbeat",
+     .usage = kImportUsage,
+     .brief = "translate ha.cf, haresources and authkeys",
+     .help = "Prints each line of haresources as a group, with the ping nodes and fencing devices of ha.cf.\n"
+             "  import heartbeat /etc/ha.d/ha.cf /etc/ha.d/haresources --corosync-conf corosync.conf",
+     .run = run_import<importers::Format::kHeartbeat>,
+     .args = {Arg::kFile}},
+    {.name = "cman",
+     .usage = kImportUsage,
+     .brief = "translate the cluster.conf of cman and rgmanager",
+     .help = "Prints each service as a group, with its failover domain and the nodes' fence methods.\n"
+             "  import cman /etc/cluster/cluster.conf --corosync-conf corosync.conf",
+     .run = run_import<importers::Format::kCman>,
+     .args = {Arg::kFile}},
+};
+
+}  // namespace
+
+const Level& import_level() {
+  static constexpr Level kImportLevel{
+      "import", "the configuration of another cluster manager",
+      "keepalived, heartbeat and cman only read files and need no cluster. They print text for\n"
+      "`crm configure load update`, and report by file and line what they do not translate.\n"
+      "--corosync-conf writes the membership and quorum settings to a file.",
+      kImportCommands};
+  return kImportLevel;
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,197 @@
+#include "importers/cman/services.h"
+
+#include "importers/cman/resource_tree.h"
+
+namespace systole::importers {
+namespace {
+
+constexpr int kDomainStep = 100;
+constexpr int kNoFailbackStickiness = 100'000;
+constexpr unsigned kFailureMemory = 600;  // Seconds for which a node is avoided after a relocation.
+
+struct FailoverDomain {
+  std::map<std::string, std::int64_t> scores;  // By node.
+  bool restricted = false, fails_back = true;
+};
+
+struct Service {
+  Element element;
+  std::string key, id;  // The key is what `depend` names: "service:NAME".
+  FlatTree tree;
+};
+
+class ServiceWriter {
+ public:
+  ServiceWriter(ClusterFile& file, Element manager)
+      : file_(file),
+        translation_(file.translation()),
+        crm_(translation_.crm()),
+        manager_(manager),
+        trees_(file, manager) {}
+
+  void translate() {
+    for (const Element domain : file_.listed(manager_, "failoverdomains", "failoverdomain"))
+      domains_.emplace(file_.required(domain, "name"), read_domain(domain));
+    for (const char* type : {"service", "resourcegroup", "vm"}) {
+      for (const Element element : file_.children(manager_, type)) read_service(element);
+    }
+    for (Service& service : services_) at(file_.place(service.element), [&] { write(service); });
+    for (const Service& service : services_) relate(service);
+    trees_.report_unused();
+  }
+
+ private:
+  // The lowest priority gets the highest score. Without `ordered` all members get the same.
+  FailoverDomain read_domain(Element element) {
+    FailoverDomain domain{{}, file_.flag(element, "restricted"), !file_.flag(element, "nofailback")};
+    const bool ordered = file_.flag(element, "ordered");
+    std::set<std::int64_t> priorities;
+    for (const Element member : file_.children(element, "failoverdomainnode")) {
+      const std::string name = file_.required(member, "name");
+      const unsigned priority = file_.number(member, "priority", 1);
+      if (const Node* node = find_node(translation_.nodes(), name)) {
+        priorities.insert(domain.scores[node->name] = ordered ? priority : 1);
+      } else {
+        translation_.warn(file_.place(member), "{} is not a node of the cluster and is left out",
+                          shown(name));
+      }
+    }
+    for (auto& [node, score] : domain.scores)
+      score = kDomainStep * std::distance(priorities.find(score), priorities.end());
+    return domain;
+  }
+
+  void read_service(Element element) {
+    const std::string name = file_.required(element, "name");
+    const bool machine = std::string_view(element.name()) == "vm";
+    Service service{element, (machine ? "vm:" : "service:") + name, "", trees_.flatten(element)};
+    if (service.tree.members.empty()) {
+      translation_.warn(file_.place(element), "the service {} has no resources and is left out", shown(name));
+      return file_.skip(element);
+    }
+    if (!machine || service.tree.members.size() > 1) service.id = crm_.reserve_id(name, "service");
+    for (const TreeMember& member : service.tree.members) ++uses_[member.definition];
+    services_.push_back(std::move(service));
+  }
+
+  const FailoverDomain* domain_of(const Service& service) {
+    const std::string name = file_.text(service.element, "domain");
+    if (const auto found = domains_.find(name); found != domains_.end()) return &found->second;
+    if (!name.empty())
+      translation_.warn(file_.place(service.element), "there is no failover domain {}; any node will do",
+                        shown(name));
+    return nullptr;
+  }
+
+  void read_recovery(Service& service, Pairs& meta) {
+    const std::string policy = file_.text(service.element, "recovery", "restart");
+    if (!is_one_of(policy, "restart relocate disable restart-disable"))
+      refuse("recovery is {}; use restart, relocate, disable or restart-disable", shown(policy));
+    const unsigned restarts = file_.number(service.element, "max_restarts", 0);
+    const std::string expiry = file_.text(service.element, "restart_expire_time", "0");
+    if (policy == "disable") {
+      for (TreeMember& member : service.tree.members) member.primitive.monitor.set("on-fail", "stop");
+    } else if (policy == "relocate" || restarts > 0) {
+      meta.set("migration-threshold", std::to_string(policy == "relocate" ? 1 : restarts + 1));
+      meta.set("failure-timeout", expiry == "0" ? fmt::format("{}s", kFailureMemory) : expiry);
+    }
+    if (policy == "restart-disable")
+      translation_.warn(file_.place(service.element),
+                        "a service that cannot be restarted is relocated, not disabled");
+  }
+
+  void write(Service& service) {
+    const FailoverDomain* domain = domain_of(service);
+    // Among equal nodes a service stays where it is.
+    Pairs meta{{"resource-stickiness",
+                std::to_string(domain != nullptr && !domain->fails_back ? kNoFailbackStickiness : 1)}};
+    if (!file_.flag(service.element, "autostart", true) || !service.tree.complete)
+      meta.set("target-role", "Stopped");
+    read_recovery(service, meta);
+    if (service.id.empty()) {
+      TreeMember& machine = service.tree.members[0];
+      for (const auto& [name, value] : meta.all()) machine.primitive.meta.set(name, value);
+      service.id = crm_.add_primitive(machine.name, machine.primitive);
+    } else {
+      write_group(service, meta);
+    }
+    if (domain != nullptr) place(service.id, *domain);
+  }
+
+  // A mount that several services share becomes a clone: a copy in each group would be active twice.
+  void write_group(const Service& service, const Pairs& meta) {
+    std::vector<std::string> members;
+    for (const TreeMember& member : service.tree.members) {
+      const auto add = [&] {
+        return at(file_.place(member.definition),
+                  [&] { return crm_.add_primitive(member.name, member.primitive); });
+      };
+      if (uses_[member.definition] == 1 || !is_one_of(member.definition.name(), "clusterfs netfs")) {
+        members.push_back(add());
+        continue;
+      }
+      std::string& clone = shared_mounts_[member.definition];
+      if (clone.empty()) clone = crm_.add_clone(add(), {{"interleave", "true"}});
+      crm_.colocate("inf", service.id, clone);
+      crm_.order("Mandatory", clone, service.id);
+    }
+    if (members.empty())
+      members.push_back(crm_.add_primitive(service.id + "-holder", {"ocf:pacemaker:Dummy", {}}));
+    crm_.add_group(service.id, members, meta);
+  }
+
+  void place(const std::string& id, const FailoverDomain& domain) {
+    std::vector<std::string> outside;
+    for (const auto& [node, score] : domain.scores) {
+      crm_.prefer(id, node, score);
+      outside.push_back("#uname ne " + node);
+    }
+    if (!domain.restricted) return;
+    if (outside.empty()) outside.emplace_back("defined #uname");
+    crm_.add_rule(id, "restricted", fmt::format("-inf: {}", fmt::join(outside, " and ")));
+  }
+
+  void relate(const Service& service) {
+    const auto is_exclusive = [&](const Service& one) { return file_.flag(one.element, "exclusive"); };
+    if (is_exclusive(service)) {
+      for (const Service& other : services_) {
+        if (&other != &service && (&other < &service || !is_exclusive(other)))
+          crm_.colocate("-inf", service.id, other.id);
+      }
+    }
+    const std::string needed = file_.text(service.element, "depend");
+    const bool soft = file_.text(service.element, "depend_mode") == "soft";
+    if (needed.empty()) return;
+    const auto first = std::ranges::find(
+        services_, needed.find(':') == std::string::npos ? "service:" + needed : needed, &Service::key);
+    if (first == services_.end() || &*first == &service)
+      return translation_.warn(file_.place(service.element),
+                               "depend names no other service and is not imported");
+    crm_.order("Mandatory", first->id, service.id, soft ? "symmetrical=false" : "");
+  }
+
+  ClusterFile& file_;
+  Translation& translation_;
+  CrmText& crm_;
+  Element manager_;
+  ResourceTrees trees_;
+  std::map<std::string, FailoverDomain> domains_;
+  std::vector<Service> services_;
+  std::map<Element, unsigned> uses_;
+  std::map<Element, std::string> shared_mounts_;
+};
+
+}  // namespace
+
+void translate_services(ClusterFile& file) {
+  const Element manager = file.child(file.root(), "rm");
+  if (file.flag(manager, "disabled")) {
+    file.translation().warn(
+        file.place(manager),
+        "rgmanager is disabled; if Pacemaker runs the services, use `crm import pacemaker`");
+    return file.skip(manager);
+  }
+  ServiceWriter(file, manager).translate();
+}
+
+}  // namespace systole::importers

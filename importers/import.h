@@ -1,0 +1,54 @@
+// Translates another cluster manager's files into crm text and a corosync.conf. It only reads files.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "balancer/config/system.h"
+#include "base/result.h"
+
+namespace systole::importers {
+
+enum class Format { kKeepalived, kHeartbeat, kCman };
+
+struct Node {
+  std::string name;
+  std::vector<std::string> addresses;  // One for each link. None: the name is resolved.
+  unsigned id = 0;                     // 0: the next free one.
+  unsigned votes = 1;
+};
+
+// "n1,n2" or "n1=192.0.2.1+198.51.100.1,n2=...". Error: kInvalidArgument.
+Result<std::vector<Node>> parse_nodes(std::string_view text);
+
+struct Request {
+  Format format = Format::kKeepalived;
+  std::vector<std::string> files;
+  std::vector<Node> nodes;  // Of --nodes.
+  std::string directory;    // The working directory, for the paths that are written into resources.
+};
+
+// Something in the files that the result does not express in the same way.
+struct Report {
+  enum class Kind {
+    kWarning,  // The behaviour differs, or the administrator has to act.
+    kNote,     // Nothing to do: Systole does not need the setting.
+  };
+  Kind kind = Kind::kWarning;
+  std::string place;  // "FILE:LINE", or "FILE".
+  std::string message;
+
+  auto operator<=>(const Report&) const = default;
+};
+
+struct Imported {
+  std::string configuration;  // For `crm configure load update`.
+  std::string corosync_conf;  // Empty if no nodes are known.
+  std::vector<Report> reports;
+};
+
+// Error: kInvalidConfig with file and line, for a file that cannot be read or has a syntax error.
+Result<Imported> import_files(const Request& request, const balancer::System& system);
+
+}  // namespace systole::importers

@@ -1,0 +1,187 @@
+#include "importers/import.h"
+
+#include <gmock/gmock.h>
+
+#include "balancer/config/memory_system.h"
+
+namespace systole::importers {
+namespace {
+
+using testing::AllOf;
+using testing::HasSubstr;
+using testing::Not;
+
+class Import : public testing::Test {
+ protected:
+  using File = std::pair<std::string, std::string>;
+
+  // The configuration with one line for each statement, or the error. Sets `reports` and `conf`.
+  std::string run(Format format, const std::vector<File>& files, const std::string& nodes = "") {
+    Request request{format, {}, nodes.empty() ? std::vector<Node>() : parse_nodes(nodes).value(), "/etc"};
+    for (const auto& [name, content] : files) {
+      system.files[name] = content;
+      request.files.push_back(name);
+    }
+    const auto imported = import_files(request, system);
+    if (!imported) return "error: " + imported.error().message;
+    reports.clear();
+    for (const Report& report : imported->reports) reports += report.place + ": " + report.message + "\n";
+    conf = imported->corosync_conf;
+    std::erase(conf, '\t');
+    std::string text = imported->configuration;
+    for (std::size_t at = 0; (at = text.find("\\\n    ")) != std::string::npos;) text.erase(at, 6);
+    return text;
+  }
+  std::string keepalived(const std::string& text, const std::string& nodes = "a,b") {
+    return run(Format::kKeepalived, {{"k", text}}, nodes);
+  }
+  std::string heartbeat(const std::string& settings, const std::string& resources) {
+    return run(Format::kHeartbeat, {{"ha.cf", "node a b\n" + settings}, {"haresources", resources}});
+  }
+  std::string cman(const std::string& manager) {
+    return run(Format::kCman,
+               {{"c",
+                 "<cluster name='x'><clusternodes><clusternode name='a'/><clusternode name='b' "
+                 "nodeid='1'/><clusternode name='c'/></clusternodes>\n<rm>" +
+                     manager + "</rm></cluster>"}});
+  }
+  static std::string instance(const std::string& name, const std::string& address, const std::string& more) {
+    return "vrrp_instance " + name + " {\ninterface eth0\nvirtual_ipaddress {\n" + address + "\n}\n" + more +
+           "\n}\n";
+  }
+
+  balancer::MemorySystem system;
+  std::string reports, conf;
+};
+
+TEST_F(Import, NodeListsAreChecked) {
+  EXPECT_EQ(parse_nodes("a=192.0.2.1+2001:db8::1, b").value()[0].addresses.size(), 2U);
+  for (const char* wrong : {"", "a,A", "a=", "a;b", "a=x/y", "-a"}) EXPECT_FALSE(parse_nodes(wrong)) << wrong;
+}
+
+TEST_F(Import, EachNodesFileGivesItsPriorityAndAddress) {
+  const std::string text =
+      run(Format::kKeepalived,
+          {{"1", instance("A", "192.0.2.9", "priority 90\nunicast_src_ip 192.0.2.1") +
+                     instance("B", "192.0.2.8", "")},
+           {"2", instance("other", "192.0.2.9/24", "priority 150\nnopreempt\nunicast_src_ip 192.0.2.2")}},
+          "a,b");
+  EXPECT_THAT(
+      text, AllOf(HasSubstr("A 90: a\n"), HasSubstr("A 150: b\n"), HasSubstr("B rule -inf: #uname eq b\n"),
+                  HasSubstr("group A ip-192.0.2.9 meta resource-stickiness=10000"), Not(HasSubstr("other"))));
+  EXPECT_THAT(reports, HasSubstr("2:1: \"ip-192.0.2.9\" differs from 1:1"));
+  EXPECT_THAT(
+      conf, AllOf(HasSubstr("name: b\nring0_addr: 192.0.2.2\n"), HasSubstr("two_node: 1\nwait_for_all: 0")));
+}
+
+TEST_F(Import, ConditionalLinesAreReadForEachHost) {
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9", "@east priority 10\n@west priority 20"), ""),
+              AllOf(HasSubstr("A 10: east\n"), HasSubstr("A 20: west\n")));
+  keepalived(instance("A", "192.0.2.9", "@east priority 10"));
+  EXPECT_THAT(reports, HasSubstr("k:6: \"east\" is not among the nodes"));
+}
+
+TEST_F(Import, NopreemptNeedsStateBackup) {
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9", "state MASTER\nnopreempt")),
+              HasSubstr("resource-stickiness=0"));
+  EXPECT_THAT(reports, HasSubstr("k:7: nopreempt has no effect"));
+}
+
+TEST_F(Import, TrackersBecomeRules) {
+  const std::string text = keepalived(
+      "vrrp_script s {\nscript \"/bin/check http://h/?a=1&b=$2\"\n}\nvrrp_track_process p {\nprocess "
+      "a.b\nweight "
+      "-7\n}\ntrack_file f {\nfile /run/f\n}\n" +
+      instance("A", "192.0.2.9",
+               "track_script {\ns\nnone\n}\ntrack_process {\np\n}\ntrack_file {\nf weight 3\n}"));
+  EXPECT_THAT(text, AllOf(HasSubstr(R"(script='/bin/check '"'"'http://h/?a=1&b=$2'"'"'' )"),
+                          HasSubstr("rule -inf: not_defined track-s or track-s eq 0\n"),
+                          HasSubstr("rule 7: track-p eq 1\n"), HasSubstr("file=/run/f weight=3"),
+                          HasSubstr("rule track-f: defined track-f\n")));
+  EXPECT_THAT(reports, HasSubstr("\"none\" is not defined"));
+}
+
+TEST_F(Import, WhatHasNoEquivalentIsReportedByLine) {
+  keepalived(instance("A", "192.0.2.9 scope link",
+                      "use_vmac\nvirtual_routes {\nblackhole 198.51.100.0/24\n}\npriorty 3") +
+             "static_routes {\n}\n");
+  EXPECT_THAT(reports, AllOf(HasSubstr("k:4: scope"), HasSubstr("k:6: use_vmac"),
+                             HasSubstr("k:8: a route with blackhole"), HasSubstr("did you mean priority?"),
+                             HasSubstr("k:12: static_routes")));
+  heartbeat("serial /dev/ttyS0\ndeadtme 3\nrespawn root /opt/x", "");
+  EXPECT_THAT(reports, AllOf(HasSubstr("ha.cf:2: serial"), HasSubstr("did you mean deadtime?"),
+                             HasSubstr("ha.cf:4: \"x\"")));
+  EXPECT_THAT(cman("<service name='s' nfslock='1'><ip address='192.0.2.9'/>\n<ASEHAagent "
+                   "name='y'/></service>\n<events/>"),
+              HasSubstr("target-role=Stopped"));
+  EXPECT_THAT(reports, AllOf(HasSubstr("c:2: nfslock of <service>"), HasSubstr("c:3: <ASEHAagent>"),
+                             HasSubstr("c:4: <events>")));
+}
+
+TEST_F(Import, ErrorsNameFileAndLine) {
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9", "priority high")), HasSubstr("error: k:6: "));
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9", "notify \"/bin/x\\nproperty a=b\"")),
+              HasSubstr("control character"));
+  EXPECT_THAT(keepalived("node a b\n"), HasSubstr("is this a keepalived.conf?"));
+  EXPECT_THAT(heartbeat("deadtime soon", ""), HasSubstr("error: ha.cf:2: "));
+  EXPECT_THAT(heartbeat("", "\na IPaddr::192.0.2.300"), HasSubstr("error: haresources:2: "));
+  EXPECT_THAT(cman("\n<service>"), HasSubstr("error: c:3: this is not valid XML"));
+}
+
+TEST_F(Import, HeartbeatScriptsKeepTheirArguments) {
+  system.files["resource.d/mine"] = "#!/bin/sh";
+  EXPECT_THAT(
+      heartbeat(
+          "",
+          "\xef\xbb\xbf"
+          "A\xc2\xa0IPv6addr::2001:db8::9/64/eth1 mine tool::x'y::$z meta 192.0.2.9/255.255.255.128\r\n"),
+      AllOf(HasSubstr("ip=2001:db8::9 cidr_netmask=64 nic=eth1"), HasSubstr("mine heartbeat:mine "),
+            HasSubstr("heartbeat:tool params 1=\"x'y\" 2='$z'"), HasSubstr("meta-2 service:meta"),
+            HasSubstr("cidr_netmask=25"), HasSubstr(" 100: a\n")));
+}
+
+TEST_F(Import, HeartbeatDevicesAndPingGroups) {
+  system.files["/etc/ha.d/pdu"] = "# address user password\n192.0.2.5 u p\n";
+  EXPECT_THAT(
+      heartbeat("stonith baytech /etc/ha.d/pdu\nstonith_host A ssh a b\nping_group g 192.0.2.1 192.0.2.2\n"
+                "respawn hacluster /usr/lib/heartbeat/ipfail\ndeadtime 1500ms\nudpport 694",
+                "a 192.0.2.9"),
+      AllOf(HasSubstr("ipaddr=192.0.2.5 login=u password=p"), HasSubstr("hostlist=\"a b\""),
+            HasSubstr("fence-ssh rule -inf: #uname ne a\n"), HasSubstr("ping-g-score number:gt 0"),
+            Not(HasSubstr("stonith-enabled"))));
+  EXPECT_THAT(
+      conf, AllOf(HasSubstr("token: 1500\n"), HasSubstr("mcastport: 694\n"), Not(HasSubstr("wait_for_all"))));
+}
+
+TEST_F(Import, ALongSecretStaysTheKeyAndIsNeverShown) {
+  const std::string text =
+      run(Format::kHeartbeat, {{"one", "node a\n"}, {"two", "auth 2\n1 crc\n2 sha1 0123456789abcdefg\n"}});
+  EXPECT_THAT(conf, HasSubstr("keyfile: /etc/two\n"));
+  EXPECT_THAT(text + conf + reports, Not(HasSubstr("0123456789")));
+}
+
+TEST_F(Import, CmanDomainsRecoveryAndDependencies) {
+  const std::string text = cman(
+      "<failoverdomains><failoverdomain name='d' ordered='1' restricted='1'><failoverdomainnode name='A' "
+      "priority='10'/>"
+      "<failoverdomainnode name='b' priority='9'/></failoverdomain></failoverdomains>"
+      "<resources><netfs name='m' host='h' export='/e' mountpoint='/m'/></resources>"
+      "<service name='1 x' domain='d' max_restarts='2' restart_expire_time='60'><netfs ref='m'/><ip "
+      "address='192.0.2.9'>"
+      "<action name='status' interval='5'/></ip></service>"
+      "<service name='y' exclusive='1' depend='service:1 x'><netfs ref='m'/><ip "
+      "address='192.0.2.8'/></service>"
+      "<vm name='guest' path='/vms'/>");
+  EXPECT_THAT(
+      text,
+      AllOf(HasSubstr("service-1-x 100: a\n"), HasSubstr("service-1-x 200: b\n"),
+            HasSubstr("-inf: #uname ne a and #uname ne b\n"), HasSubstr("op monitor interval=5s"),
+            HasSubstr("migration-threshold=3 failure-timeout=60"), HasSubstr("Mandatory: m-clone y\n"),
+            HasSubstr("-inf: y guest\n"), HasSubstr("Mandatory: service-1-x y\n"),
+            HasSubstr("config=/vms/guest.xml"), HasSubstr("stonith:meatware params hostlist=\"a b c\"")));
+  EXPECT_THAT(conf, AllOf(HasSubstr("nodeid: 2\nname: a\n"), HasSubstr("nodeid: 1\nname: b\n"),
+                          HasSubstr("nodeid: 3\nname: c\n")));
+}
+
+}  // namespace
+}  // namespace systole::importers

@@ -1,0 +1,95 @@
+#include "importers/keepalived/addresses.h"
+
+namespace systole::importers {
+namespace {
+
+using balancer::argument;
+
+void set_label(Translation& translation, const Statement& entry, const std::string& label,
+               Pairs& parameters) {
+  const std::string prefix = parameters.get("nic") + ":";
+  if (label.starts_with(prefix)) return parameters.set("iflabel", label.substr(prefix.size()));
+  if (label == parameters.get("nic")) return;
+  parameters.set("iflabel", label.substr(label.find(':') + 1));
+  translation.warn(entry.place, "the label {} becomes {}", shown(label),
+                   shown(prefix + parameters.get("iflabel")));
+}
+
+// An address may have a dotted netmask.
+std::optional<balancer::Network> network_of(const std::string& text) {
+  const std::size_t slash = text.find('/');
+  const auto mask =
+      slash == std::string::npos ? std::nullopt : balancer::parse_address(text.substr(slash + 1));
+  const auto prefix = mask ? balancer::prefix_of(*mask) : std::nullopt;
+  return balancer::parse_network(prefix ? fmt::format("{}/{}", text.substr(0, slash), *prefix) : text);
+}
+
+}  // namespace
+
+std::optional<NamedPrimitive> address_resource(Translation& translation, const Statement& entry,
+                                               const std::string& interface) {
+  const auto network = network_of(entry.words[0]);
+  if (!network) {
+    translation.warn(entry.place, "{} is not an IP address and is not imported", shown(entry.words[0]));
+    return std::nullopt;
+  }
+  const std::string ip = to_string(network->address);
+  Pairs parameters{{"ip", ip}, {"cidr_netmask", std::to_string(network->prefix)}, {"nic", interface}};
+  std::string label;
+  for (std::size_t i = 1; i < entry.words.size(); ++i) {
+    const std::string& word = entry.words[i];
+    if (word == "dev") {
+      parameters.set("nic", argument(entry, ++i));
+    } else if (word == "label") {
+      label = argument(entry, ++i);
+    } else if (word == "brd" || word == "broadcast") {
+      parameters.set("broadcast", argument(entry, ++i));
+    } else if (word == "preferred_lft") {
+      parameters.set(word, argument(entry, ++i));
+    } else if (word == "noprefixroute" || word == "-nodad") {
+      parameters.set(word == "-nodad" ? "nodad" : word, "true");
+    } else if (word == "scope" || word == "peer") {
+      if (argument(entry, ++i) != "global")
+        translation.warn(entry.place, "{} {} is not imported", word, shown(entry.words[i]));
+    } else if (word != "no_track") {
+      translation.warn(entry.place, "the address option {} is not imported", shown(word));
+    }
+  }
+  if (!label.empty()) set_label(translation, entry, label, parameters);
+  parameters.set("check_link_status", "false");  // A tracker does that, and knows when the link is back.
+  Primitive primitive("ocf:systole:IPaddr2", parameters);
+  // A start fails while another host holds the address, and has to be tried again.
+  primitive.meta.set("failure-timeout", "10s");
+  return NamedPrimitive{"ip-" + ip, entry.place, primitive};
+}
+
+std::optional<NamedPrimitive> route_resource(Translation& translation, const Statement& entry) {
+  const std::map<std::string, std::string> names{{"to", "destination"}, {"via", "gateway"}, {"gw", "gateway"},
+                                                 {"dev", "device"},     {"oif", "device"},  {"src", "source"},
+                                                 {"table", "table"}};
+  Pairs parameters{{"destination", "default"}};
+  bool ipv6 = false;
+  for (std::size_t i = 0; i < entry.words.size(); ++i) {
+    const std::string& word = entry.words[i];
+    ipv6 |= word == "inet6" || word == "default6" || word.find(':') != std::string::npos;
+    if (names.contains(word)) {
+      if (is_one_of(argument(entry, i + 1), "inet inet6")) ++i;
+      parameters.set(names.at(word), argument(entry, ++i));
+      ipv6 |= word != "dev" && entry.words[i].find(':') != std::string::npos;
+    } else if (balancer::parse_network(word)) {
+      parameters.set("destination", word);
+    } else if (is_one_of(word, "blackhole unreachable prohibit throw local nat nexthop or encap")) {
+      translation.warn(entry.place, "a route with {} has no agent and is not imported", word);
+      return std::nullopt;
+    } else if (!is_one_of(word, "default default6 inet inet6 unicast no_track add append prepend")) {
+      const bool has_value = word != "onlink" && i + 1 < entry.words.size();
+      translation.warn(entry.place, "the route is imported without {}",
+                       shown(has_value ? word + " " + entry.words[++i] : word));
+    }
+  }
+  parameters.set("family", ipv6 ? "ip6" : "ip4");
+  return NamedPrimitive{"route-" + parameters.get("destination"), entry.place,
+                        Primitive("ocf:heartbeat:Route", parameters)};
+}
+
+}  // namespace systole::importers

@@ -1,0 +1,270 @@
+#include "importers/keepalived/vrrp.h"
+
+#include "importers/keepalived/addresses.h"
+#include "importers/keepalived/scripts.h"
+
+namespace systole::importers {
+namespace {
+
+constexpr std::string_view kProtocolSettings =
+    "virtual_router_id version authentication mcast_src_ip mcast_dst_ip unicast_peer unicast_ttl "
+    "track_src_ip "
+    "check_unicast_src unicast_fault_no_peer old_unicast_checksum down_timer_adverts lower_prio_no_advert "
+    "higher_prio_send_advert skip_check_adv_addr strict_mode kernel_rx_buf_size native_ipv6 debug accept "
+    "linkbeat_use_polling garp_lower_prio_delay garp_lower_prio_repeat notify_master_rx_lower_pri";
+
+constexpr std::pair<std::string_view, std::string_view> kUnsupportedInRouter[] = {
+    {"use_vmac use_vmac_addr vmac_xmit_base use_ipvlan",
+     "the address gets the interface's own hardware address, which is announced at each move"},
+    {"virtual_rules", "put the routing rules into each host's network configuration"},
+    {"preempt_delay", "the addresses return to the preferred node at once"},
+    {"no_accept", "the holder accepts packets for its addresses"},
+    {"track_bfd", "Systole does not speak BFD; ocf:pacemaker:ping can follow a neighbour"},
+    {"garp_master_delay garp_master_repeat garp_master_refresh garp_master_refresh_repeat garp_extra_if",
+     "see the parameters arp_count, arp_interval and arp_count_refresh of IPaddr2"},
+    {"promote_secondaries", "set the interface's sysctl of that name"},
+    {"vrf notify_deleted notify_priority_changes", "there is no equivalent"},
+};
+
+constexpr std::pair<std::string_view, std::string_view> kUnsupportedAtTop[] = {
+    {"static_ipaddress static_routes static_rules track_group",
+     "what does not move belongs in each host's network configuration"},
+    {"bfd_instance", "Systole does not speak BFD"},
+    {"net_namespace net_namespace_ipvs namespace_with_ipsets",
+     "the resources use the host's network namespace"},
+    {"garp_group linkbeat_interfaces linkbeat_use_polling interface_up_down_delays",
+     "there is no equivalent"},
+};
+
+// Of global_defs. The director reads these from the file itself.
+constexpr std::string_view kDirectorGlobals =
+    "lvs_sync_daemon lvs_timeouts smtp_alert_checker checker_log_all_failures rs_init_notifies";
+constexpr std::string_view kUnsupportedGlobals =
+    "startup_script shutdown_script notify_fifo notify_fifo_script vrrp_notify_fifo vrrp_notify_fifo_script "
+    "lvs_notify_fifo lvs_notify_fifo_script lvs_flush lvs_flush_on_stop enable_script_security enable_dbus "
+    "enable_traps enable_snmp_vrrp enable_snmp_checker enable_snmp_rfc enable_snmp_rfcv2 enable_snmp_rfcv3 "
+    "enable_snmp_keepalived nftables_ipvs no_email_faults";
+
+class VrrpReader {
+ public:
+  VrrpReader(Translation& translation, const Statement& root)
+      : translation_(translation), root_(root), scripts_(translation, read_globals()) {}
+
+  VrrpConfig read() {
+    for (const Statement* tracker : root_.all("vrrp_script vrrp_track_process track_file vrrp_track_file"))
+      at(tracker->place, [&] { scripts_.define(*tracker); });
+    for (const Statement* instance : root_.all("vrrp_instance"))
+      at(instance->place, [&] { config_.routers.push_back(read_instance(*instance)); });
+    for (const Statement* group : root_.all("vrrp_sync_group"))
+      at(group->place, [&] { merge_sync_group(*group); });
+    scripts_.report_unused();
+    report_unsupported(root_, kUnsupportedAtTop);
+    for (const Statement* setting : root_.all("instance use_pid_dir child_wait_time include_check"))
+      translation_.note(setting->place, "{} is not needed: it concerns keepalived's process",
+                        setting->words[0]);
+    root_.all("virtual_server virtual_server_group SSL");
+    report_unknown(translation_, root_);
+    return std::move(config_);
+  }
+
+ private:
+  // Returns the statement script_user.
+  const Statement* read_globals() {
+    const Statement* user = nullptr;
+    for (const Statement* globals : root_.all("global_defs")) {
+      for (const Statement& setting : globals->block) {
+        if (setting.words[0] == "script_user") {
+          user = &setting;
+        } else {
+          at(setting.place, [&] { read_global(setting); });
+        }
+      }
+    }
+    return user;
+  }
+
+  void read_global(const Statement& setting) {
+    const std::string& keyword = setting.words[0];
+    if (keyword == "notification_email") {
+      auto& recipients = config_.mail_recipients;
+      recipients.insert(recipients.end(), setting.words.begin() + 1, setting.words.end());
+      for (const Statement& line : setting.block)
+        recipients.insert(recipients.end(), line.words.begin(), line.words.end());
+    } else if (keyword == "notification_email_from") {
+      config_.mail_settings.set("email_sender", text_in(&setting));
+    } else if (keyword == "smtp_server") {
+      const std::string& host = balancer::argument(setting);
+      const std::string port = setting.words.size() > 2 ? ":" + setting.words[2] : "";
+      config_.mail_settings.set("email_server",
+                                (host.find(':') == std::string::npos ? host : "[" + host + "]") + port);
+    } else if (is_one_of(keyword, "smtp_connect_timeout smtp_helo_name")) {
+      translation_.note(setting.place, "{} holds only for the director's mail", keyword);
+    } else if (keyword == "smtp_alert" || keyword == "smtp_alert_vrrp") {
+      mails_ = flag_in(&setting);
+    } else if (keyword == "default_interface") {
+      default_interface_ = text_in(&setting);
+    } else if (is_one_of(keyword, kUnsupportedGlobals)) {
+      translation_.warn(setting.place, "{} is not imported: there is no equivalent", keyword);
+    } else if (!is_one_of(keyword, kDirectorGlobals)) {
+      translation_.note(setting.place, "{} is left out: it concerns VRRP or keepalived's processes",
+                        shown(keyword));
+    }
+  }
+
+  void report_unsupported(Block& block,
+                          std::span<const std::pair<std::string_view, std::string_view>> table) {
+    for (const auto& [keywords, reason] : table) {
+      for (const Statement* found : block.all(keywords))
+        translation_.warn(found->place, "{} is not imported: {}", found->words[0], reason);
+    }
+  }
+
+  Router read_instance(const Statement& statement) {
+    Block block(statement);
+    Router router{balancer::argument(statement), statement.place};
+    router.master = lower_case(text_in(block.last("state"))) == "master";
+    router.priority =
+        balancer::number_in<std::int64_t>(block.last("priority"), router.master ? 255 : 100, 0, 255);
+    read_preemption(block, router);
+    read_members(block, router);
+    router.mails = flag_in(block.last("smtp_alert"), mails_);
+    if (auto notifier = scripts_.notifier_of(block, "INSTANCE", router.priority))
+      router.notifiers.push_back(std::move(*notifier));
+    config_.advert_interval =
+        std::max(config_.advert_interval, timer_in(block.last("advert_int"), Seconds(1)));
+    config_.source_address = text_in(block.last("unicast_src_ip"), config_.source_address);
+    config_.sync_interface = text_in(block.last("lvs_sync_daemon_interface"), config_.sync_interface);
+    for (const Statement* setting : block.all(kProtocolSettings))
+      translation_.note(setting->place, "{} is not needed: the cluster's ring replaces VRRP",
+                        setting->words[0]);
+    report_unsupported(block, kUnsupportedInRouter);
+    report_unknown(translation_, block);
+    return router;
+  }
+
+  void read_preemption(Block& block, Router& router) {
+    const Statement* setting = block.last("nopreempt preempt");
+    if (setting == nullptr || setting->words[0] == "preempt") return;
+    router.preempts = router.master;
+    if (router.master) {
+      translation_.warn(setting->place,
+                        "nopreempt has no effect with state MASTER, so the addresses return; to keep them "
+                        "where they are, write state BACKUP");
+    }
+  }
+
+  void read_members(Block& block, Router& router) {
+    const std::string interface = text_in(block.last("interface"));
+    const bool tracks_primary = block.last("dont_track_primary") == nullptr;
+    std::set<std::string> links;
+    if (tracks_primary && !interface.empty()) links.insert(interface);
+    const auto add = [&](const Statement& entry, std::optional<NamedPrimitive> member) {
+      if (!member) return;
+      const Pairs& parameters = member->primitive.params;
+      const std::string link = parameters.get("nic") + parameters.get("device");
+      if (!link.empty() && link != interface && std::ranges::count(entry.words, "no_track") == 0)
+        links.insert(link);
+      router.members.push_back(std::move(*member));
+    };
+    for (const Statement* list : block.all("virtual_ipaddress virtual_ipaddress_excluded")) {
+      if (list->words.size() > 1)
+        translation_.warn(list->place, "{} is not imported; write it between braces", shown(list->words[1]));
+      const std::string& device = interface.empty() ? default_interface_ : interface;
+      for (const Statement& entry : list->block)
+        at(entry.place, [&] { add(entry, address_resource(translation_, entry, device)); });
+    }
+    for (const Statement* list : block.all("virtual_routes")) {
+      for (const Statement& entry : list->block)
+        at(entry.place, [&] { add(entry, route_resource(translation_, entry)); });
+    }
+    router.trackers = scripts_.trackers_of(block);
+    for (const std::string& link : links)
+      router.trackers.push_back(Scripts::link_tracker(link, router.place));
+  }
+
+  // Takes the instances that a sync group lists out of the configuration.
+  std::vector<Router> take_instances(Block& group) {
+    std::vector<Router> instances;
+    for (const Statement* list : group.all("group")) {
+      for (const Statement& line : list->block) {
+        for (const std::string& name : line.words) {
+          const auto found = std::ranges::find(config_.routers, name, &Router::name);
+          if (found == config_.routers.end()) {
+            translation_.warn(line.place, "there is no vrrp_instance {} outside other groups", shown(name));
+            continue;
+          }
+          instances.push_back(std::move(*found));
+          config_.routers.erase(found);
+        }
+      }
+    }
+    return instances;
+  }
+
+  void merge_sync_group(const Statement& statement) {
+    Block block(statement);
+    Router router{balancer::argument(statement), statement.place};
+    const std::vector<Router> instances = take_instances(block);
+    if (instances.empty())
+      return translation_.warn(statement.place, "the group is empty and is not imported");
+    router.master = instances[0].master;
+    router.priority = instances[0].priority;
+    router.mails = flag_in(block.last("smtp_alert"), mails_);
+    router.trackers = scripts_.trackers_of(block);
+    const bool keeps_weights = block.last("sync_group_tracking_weight global_tracking") != nullptr;
+    for (const Router& instance : instances)
+      merge_instance(instance, keeps_weights || instances.size() == 1, router);
+    if (auto notifier = scripts_.notifier_of(block, "GROUP", 0))
+      router.notifiers.push_back(std::move(*notifier));
+    report_unsupported(block, kUnsupportedInRouter);
+    report_unknown(translation_, block);
+    config_.routers.push_back(std::move(router));
+  }
+
+  void merge_instance(const Router& instance, bool keeps_weights, Router& group) {
+    if (instance.priority != group.priority)
+      translation_.note(instance.place, "the sync group has the priority of its first instance, {}",
+                        group.priority);
+    group.preempts &= instance.preempts;
+    group.mails |= instance.mails;
+    group.members.insert(group.members.end(), instance.members.begin(), instance.members.end());
+    group.notifiers.insert(group.notifiers.end(), instance.notifiers.begin(), instance.notifiers.end());
+    for (const Tracker& tracker : instance.trackers) {
+      if (tracker.weight == 0 || keeps_weights) {
+        group.trackers.push_back(tracker);
+        continue;
+      }
+      translation_.warn(
+          instance.place,
+          "{} is left out, because keepalived ignores a tracker with a weight on an instance of "
+          "a sync group; track it in the vrrp_sync_group",
+          shown(tracker.resource.name));
+    }
+  }
+
+  Translation& translation_;
+  Block root_;
+  VrrpConfig config_;
+  bool mails_ = false;
+  std::string default_interface_ = "eth0";
+  Scripts scripts_;  // Last: it is made from the globals, which set the members above.
+};
+
+}  // namespace
+
+void report_warning(Translation& translation, const std::string& warning) {
+  const std::size_t end = warning.find(": ");
+  translation.warn(warning.substr(0, end), "{}", end == std::string::npos ? "" : warning.substr(end + 2));
+}
+
+void report_unknown(Translation& translation, const Block& block) {
+  std::vector<std::string> warnings;
+  block.warn_of_rest(warnings);
+  for (const std::string& warning : warnings) report_warning(translation, warning);
+}
+
+VrrpConfig read_vrrp(Translation& translation, const Statement& root) {
+  return VrrpReader(translation, root).read();
+}
+
+}  // namespace systole::importers

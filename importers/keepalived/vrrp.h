@@ -1,0 +1,49 @@
+// The VRRP part of one node's keepalived.conf.
+#pragma once
+
+#include "balancer/config/keepalived_block.h"
+#include "importers/translation.h"
+
+namespace systole::importers {
+
+using balancer::Block;
+using balancer::Statement;
+
+struct NamedPrimitive {
+  std::string name, place;
+  Primitive primitive;
+};
+
+// A script, process, file or interface that a router follows.
+struct Tracker {
+  NamedPrimitive resource;
+  std::int64_t weight = 0;  // 0: a failure takes the node out. Otherwise a success adds |weight|.
+  bool reverse = false;
+  bool passes_at_first = false;  // Until its first result.
+};
+
+// What moves as one: an instance, or the instances of a sync group.
+struct Router {
+  std::string name, place;
+  bool master = false, preempts = true, mails = false;
+  std::int64_t priority = 100;
+  std::vector<NamedPrimitive> members;  // Addresses and routes.
+  std::vector<Tracker> trackers;
+  std::vector<NamedPrimitive> notifiers;
+};
+
+struct VrrpConfig {
+  std::vector<Router> routers;
+  Pairs mail_settings;
+  std::vector<std::string> mail_recipients;
+  std::string source_address, sync_interface;
+  Milliseconds advert_interval{};  // The longest.
+};
+
+VrrpConfig read_vrrp(Translation& translation, const Statement& root);
+// Reports each keyword of the block that nobody asked for.
+void report_unknown(Translation& translation, const Block& block);
+// Reports a warning of balancer/config, which starts with its place.
+void report_warning(Translation& translation, const std::string& warning);
+
+}  // namespace systole::importers

@@ -1,0 +1,70 @@
+#include "importers/translation.h"
+
+#include <charconv>
+#include <filesystem>
+
+namespace systole::importers {
+namespace {
+
+std::pair<std::string_view, unsigned> file_and_line(std::string_view place) {
+  const std::size_t colon = place.rfind(':');
+  if (colon == std::string_view::npos || !balancer::is_number(place.substr(colon + 1))) return {place, 0};
+  unsigned line = 0;
+  std::from_chars(place.data() + colon + 1, place.data() + place.size(), line);
+  return {place.substr(0, colon), line};
+}
+
+}  // namespace
+
+std::string Translation::read(const std::string& path) const {
+  auto text = system_.read_file(path);
+  if (!text) refuse("{}", text.error().message);
+  return std::move(*text);
+}
+
+std::string Translation::absolute(const std::string& path) const {
+  return (std::filesystem::path(request_.directory) / path).lexically_normal().string();
+}
+
+void Translation::set_nodes(std::vector<Node> found) {
+  const bool listed = !found.empty();
+  for (const Node& given : request_.nodes) {
+    if (const Node* known = find_node(found, given.name)) {
+      if (!given.addresses.empty())
+        found[static_cast<std::size_t>(known - found.data())].addresses = given.addresses;
+      continue;
+    }
+    if (listed) warn(request_.files[0], "{} is not a node in this file; it is added", given.name);
+    found.push_back(given);
+  }
+  for (const Node& node : found) crm_.add_node(node.name);
+  membership_.nodes = std::move(found);
+}
+
+void Translation::report(Report item) { reports_.insert(std::move(item)); }
+
+Imported Translation::finish() {
+  std::vector<Report> reports(reports_.begin(), reports_.end());
+  std::ranges::stable_sort(reports, {}, [](const Report& item) { return file_and_line(item.place); });
+  return {crm_.text(), nodes().empty() ? "" : corosync_conf(membership_), std::move(reports)};
+}
+
+bool is_host_name(std::string_view text) {
+  return !text.empty() && text.size() <= 255 && text[0] != '-' && std::ranges::all_of(text, is_id_character);
+}
+
+const Node* find_node(const std::vector<Node>& nodes, std::string_view name) {
+  const auto found =
+      std::ranges::find(nodes, lower_case(name), [](const Node& node) { return lower_case(node.name); });
+  return found == nodes.end() ? nullptr : &*found;
+}
+
+bool is_one_of(std::string_view word, std::string_view space_separated) {
+  return std::ranges::count(split(space_separated), word) > 0;
+}
+
+std::string directory_of(const std::string& path) { return path.substr(0, path.rfind('/') + 1); }
+
+std::string base_name(const std::string& path) { return path.substr(path.rfind('/') + 1); }
+
+}  // namespace systole::importers

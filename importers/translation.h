@@ -1,0 +1,63 @@
+// One import in progress: its input, the two texts that it writes, and its reports. Readers of all formats
+// throw balancer::Refusal for a syntax error; import_files() turns that into an Error.
+#pragma once
+
+#include <algorithm>
+#include <set>
+
+#include "balancer/config/values.h"
+#include "importers/import.h"
+#include "importers/output/corosync_conf.h"
+#include "importers/output/crm_text.h"
+
+namespace systole::importers {
+
+using balancer::at;
+using balancer::lower_case;
+using balancer::refuse;
+using balancer::shown;
+using balancer::split;
+
+class Translation {
+ public:
+  Translation(const Request& request, const balancer::System& system) : request_(request), system_(system) {}
+
+  const Request& request() const { return request_; }
+  const balancer::System& system() const { return system_; }
+  CrmText& crm() { return crm_; }
+  Membership& membership() { return membership_; }
+  const std::vector<Node>& nodes() const { return membership_.nodes; }
+
+  std::string read(const std::string& path) const;
+  std::string absolute(const std::string& path) const;
+  // Sets the nodes that the files name. --nodes gives them addresses, or adds others.
+  void set_nodes(std::vector<Node> found);
+
+  template <typename... Args>
+  void warn(const std::string& place, fmt::format_string<Args...> format, Args&&... args) {
+    report({Report::Kind::kWarning, place, fmt::format(format, std::forward<Args>(args)...)});
+  }
+  template <typename... Args>
+  void note(const std::string& place, fmt::format_string<Args...> format, Args&&... args) {
+    report({Report::Kind::kNote, place, fmt::format(format, std::forward<Args>(args)...)});
+  }
+
+  Imported finish();
+
+ private:
+  void report(Report item);
+
+  const Request& request_;
+  const balancer::System& system_;
+  CrmText crm_;
+  Membership membership_;
+  std::set<Report> reports_;
+};
+
+bool is_host_name(std::string_view text);
+const Node* find_node(const std::vector<Node>& nodes, std::string_view name);  // In any letter case.
+bool is_one_of(std::string_view word, std::string_view space_separated);
+std::string directory_of(const std::string& path);  // With the final slash; empty if there is none.
+std::string base_name(const std::string& path);
+
+}  // namespace systole::importers
