@@ -6,6 +6,7 @@
 #include <set>
 
 #include "base/text.h"
+#include "cib/acl/permission.h"
 #include "cib/document/agent_limits.h"
 #include "cib/document/configuration_index.h"
 
@@ -189,15 +190,19 @@ class ConfigurationCheck {
   }
 
   void check_features() {
-    for (const pugi::xml_node alert : configuration_.child("alerts").children("alert")) {
-      add(alert.attribute("id").value(),
-          {ProblemKind::kNotImplemented, "alerts are not implemented: its program is never run"});
-    }
-    for (const pugi::xml_node entry : configuration_.child("acls").children()) {
-      if (entry.type() != pugi::node_element) continue;
-      add(entry.attribute("id").value(),
-          {ProblemKind::kNotImplemented, "ACLs are not implemented: it neither grants nor denies access"});
-    }
+    for (const pugi::xml_node alert : configuration_.child("alerts").children("alert")) check_alert(alert);
+    for (std::string& message : acl::defective_permissions(document_))
+      add("", {ProblemKind::kBadValue, std::move(message)});
+  }
+
+  void check_alert(pugi::xml_node alert) {
+    const std::string_view id = alert.attribute("id").value(), path = alert.attribute("path").value();
+    if (!path.starts_with('/'))
+      add(id,
+          {ProblemKind::kBadValue, fmt::format("the alert's path \"{}\" is not absolute", excerpt(path))});
+    check_sets(id, alert, "meta_attributes", OptionScope::kAlert);
+    for (const pugi::xml_node recipient : alert.children("recipient"))
+      check_sets(id, recipient, "meta_attributes", OptionScope::kAlert);
   }
 
   const Document& document_;

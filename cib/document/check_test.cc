@@ -98,8 +98,7 @@ TEST_F(ConfigCheck, FeaturesThatAreNotImplementedAreNamed) {
   EXPECT_THAT(
       messages(document),
       testing::ElementsAre(StartsWith("t: resource class upstart"), StartsWith("u: resource class upstart"),
-                           StartsWith("far: remote nodes"), StartsWith("b: a primitive in a bundle"),
-                           StartsWith("mail: alerts"), StartsWith("reader: ACLs")));
+                           StartsWith("far: remote nodes"), StartsWith("b: a primitive in a bundle")));
 }
 
 TEST_F(ConfigCheck, CloneOptionsBelongOnTheClone) {

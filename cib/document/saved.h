@@ -7,7 +7,7 @@ namespace systole::cib {
 
 inline constexpr std::size_t kMaxSavedDocument = 1U << 30;  // Bytes of XML text.
 
-// As Document::parse, up to kMaxSavedDocument.
+// As Document::parse, up to kMaxSavedDocument. The text may be compressed with bzip2.
 Result<Document> parse_saved(std::string xml);
 
 }  // namespace systole::cib
