@@ -2,6 +2,7 @@
 #include "cli/crm/bootstrap/commands.h"
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/shell.h"
+#include "cli/findings/daemon_warnings.h"
 #include "cli/findings/health.h"
 #include "cli/session/host.h"
 #include "cli/session/options.h"
@@ -105,7 +106,8 @@ bool run_health(Shell& shell, const Invocation& call) {
   const std::string& state = shell.context().paths.state;
   if (const auto space = cli::disk_space(state)) input.disk = {state, space->free, space->size};
   if (auto files = (*session)->check_files()) input.files = std::move(*files);
-  const auto findings = cli::check_health(input);
+  auto findings = cli::check_health(input);
+  for (auto& finding : cli::daemon_warning_findings(**session)) findings.push_back(std::move(finding));
   shell.out(cli::health_text(findings));
   const auto wrong = std::count_if(findings.begin(), findings.end(),
                                    [](const auto& f) { return f.grade == cli::Finding::Grade::kWrong; });

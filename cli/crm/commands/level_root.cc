@@ -106,7 +106,7 @@ constexpr Command kCommands[] = {
      .run = run_maintenance,
      .args = {Arg::kOnOff, Arg::kNone}},
     {.name = "explain",
-     .usage = "[<resource> [on <node>]] [-x <file>] [--output-as=text|json|xml]",
+     .usage = "[<resource> [on <node>]] [--at <time> | -x <file>] [--output-as=text|json|xml]",
      .brief = "why a resource is where it is, and what would change that",
      .help = "Names every constraint, score and failure that counts, node by node, what the cluster is about "
              "to do\n"
@@ -114,7 +114,9 @@ constexpr Command kCommands[] = {
              "  explain                           what the cluster is about to do, and what waits for what\n"
              "  explain WebIP                     of the cluster\n"
              "  explain WebIP on node2            only why (not) there\n"
-             "  explain WebIP -x pe-input.xml     of a saved configuration\n",
+             "  explain WebIP --at 02:14          why it last moved, started or stopped up to then\n"
+             "  explain WebIP -x pe-input-7.bz2   of a saved input or configuration\n"
+             "Times: 02:14, yesterday 23:10, 2026-03-01 02:14:30, 2h ago, now, @UNIXSECONDS\n",
      .run = run_explain,
      .args = {Arg::kResource, Arg::kNode}},
     {.name = "whatif",
