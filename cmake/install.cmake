@@ -79,6 +79,9 @@ foreach(provider pacemaker systole)
   install(PROGRAMS ${agent_scripts} DESTINATION lib/systole/agents/${provider} COMPONENT systole)
 endforeach()
 
+file(GLOB alert_agents ${PROJECT_SOURCE_DIR}/agents/alerts/alert_*)
+install(PROGRAMS ${alert_agents} DESTINATION share/systole/alerts COMPONENT systole)
+
 get_directory_property(tools DIRECTORY cli DEFINITION names)
 foreach(tool ${tools})
   install_step(systole install_link ${private_dir}/${tool} systole)
