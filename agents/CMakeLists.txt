@@ -15,4 +15,4 @@ foreach(type Dummy HealthCPU Stateful SysInfo attribute ping)
   endforeach()
 endforeach()
 
-subdirectories(alerts fence lvs)
+subdirectories(alerts fence lvs vrrp)

@@ -1,6 +1,7 @@
 #include "cli/crm/command.h"
 
 #include "cib/document/nearest.h"
+#include "cli/crm/import/import_level.h"
 #include "cli/crm/lvs/lvs.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
@@ -125,8 +126,8 @@ std::span<const Command> common_commands() { return kCommon; }
 
 std::span<const Level* const> levels() {
   static const Level* const kLevels[] = {
-      &configure_level(), &resource_level(), &node_level(),    &ra_level(),      &cib_level(),
-      &cluster_level(),   &options_level(),  &history_level(), &fencing_level(), &lvs_level()};
+      &configure_level(), &resource_level(), &node_level(),    &ra_level(),  &cib_level(),   &cluster_level(),
+      &options_level(),   &history_level(),  &fencing_level(), &lvs_level(), &import_level()};
   return kLevels;
 }
 
