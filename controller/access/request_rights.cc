@@ -92,7 +92,7 @@ class RequestRules {
   Result<void> writes_attribute(const ipc::AttributeRequest& body, const std::string& node) const {
     const auto present = attribute_value(document_, node, body.name(), body.permanent());
     std::string value = body.kind() == ipc::AttributeRequest::SET ? body.value() : std::string();
-    if (counted(present.value_or(""), value) == present.value_or("")) value = present ? "" : "0";
+    if (counted(present.value_or(""), value) == present.value_or("")) value.assign(present ? 0 : 1, '0');
     const auto op = attribute_op(document_, context_.config, node, body.name(), value, body.permanent(),
                                  body.is_private());
     if (!op) return fail(op.error());
