@@ -9,12 +9,22 @@ namespace {
 constexpr Seconds kDrainMost{3};
 constexpr Milliseconds kDrainPoll{10};
 
+std::map<NodeLife, std::string> member_names(const Node& node, const membership::View& view) {
+  std::map<NodeLife, std::string> names;
+  for (const NodeLife& member : view.members) {
+    const auto* configured = node.config().find(member.node);
+    names[member] = configured != nullptr ? configured->name : fmt::format("node{}", raw(member.node));
+  }
+  return names;
+}
+
 }  // namespace
 
 Alerts::Alerts(Ports ports, Logger log, Node& node, AlertQueue::Environment environment)
     : ports_(ports),
       node_(node),
-      queue_(*ports.timers, *ports.processes, std::move(log), std::move(environment)) {
+      queue_(*ports.timers, *ports.processes, std::move(log), std::move(environment)),
+      members_(member_names(node, node.view())) {
   node.on_view([this](const membership::View& view) { on_view(view); });
   node.on_change([this](const cib::Change& change) { on_change(change); });
   node.on_fencing([this](const stonith::Outcome& outcome) { raise(fencing_event(outcome)); });
@@ -30,11 +40,7 @@ void Alerts::raise(const AlertEvent& event) {
 
 // A node that has restarted between two views is lost, and then a member.
 void Alerts::on_view(const membership::View& view) {
-  std::map<NodeLife, std::string> present;
-  for (const NodeLife& member : view.members) {
-    const auto* configured = node_.config().find(member.node);
-    present[member] = configured != nullptr ? configured->name : fmt::format("node{}", raw(member.node));
-  }
+  std::map<NodeLife, std::string> present = member_names(node_, view);
   for (const auto& [member, name] : members_)
     if (!present.contains(member)) raise(node_event(name, member.node, false));
   for (const auto& [member, name] : present)

@@ -332,6 +332,7 @@ class Draft {
     return add(pengine::Action::Kind::kResource, task, id, node,
                {{"CRM_meta_interval", interval},
                 {"CRM_meta_op_target_rc", expected},
+                {"CRM_meta_start_delay", interval == "0" ? "0" : op.attribute("start-delay").as_string("0")},
                 {"CRM_meta_timeout", op.attribute("timeout").as_string("5000")}},
                std::move(inputs));
   }
