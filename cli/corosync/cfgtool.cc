@@ -113,7 +113,7 @@ void print_peers(Context& context, const ClusterInfo& info) {
 int print_addresses(Context& context, const ClusterInfo& info, const std::string& given) {
   const auto id = whole_number(given, 1, UINT32_MAX);
   const auto* node = id ? info.find(static_cast<std::uint32_t>(*id)) : nullptr;
-  if (node == nullptr) return corosync_error(context, "Could not get node address for nodeid " + given);
+  if (node == nullptr) return corosync_error(context, "No node has the id " + given);
   std::vector<std::string> addresses;
   for (const std::string& address : node->addresses) {
     if (!address.empty()) addresses.push_back(printable(address));
@@ -135,7 +135,7 @@ int kill_node(Context& context, Session& session, const std::string& given) {
   context.console->flush();
   if (node == nullptr || !node->member)
     return corosync_error(context,
-                          fmt::format("Could not kill node {} (error = CS_ERR_NOT_EXIST): {}", given,
+                          fmt::format("Node {} was not stopped: {} (CS_ERR_NOT_EXIST)", given,
                                       node == nullptr ? "there is none of this id" : "it is not a member"));
   const auto done = session.shutdown(node->name);
   return done ? 0 : corosync_error(context, done.error().message);

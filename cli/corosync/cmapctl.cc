@@ -149,7 +149,7 @@ int run_cmapctl(Context& context) {
   if (const auto done = begin_corosync(context, cmapctl_manual(), parsed)) return *done;
   const std::string name = parsed.value("map", "icmap");
   if (name != "icmap" && name != "default" && name != "stats")
-    return corosync_error(context, "invalid map name, must be 'default', 'icmap' or 'stats'");
+    return corosync_error(context, "-m takes default, icmap or stats");
   if (const auto refused = refuse(context, parsed)) return *refused;
   const bool keys = parsed.has("get"), tracked = parsed.has("track") || parsed.has("track-prefix");
   if ((keys || tracked) && parsed.operands.empty()) return corosync_error(context, "no key given");

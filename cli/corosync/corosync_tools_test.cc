@@ -219,7 +219,7 @@ TEST_F(CorosyncTools, CfgtoolShowsLinks) {
        "   LINK: 1 udp (10.1.0.1->10.1.0.2) enabled mtu: 1500\n\n",
        nullptr},
       {{"corosync-cfgtool", "-a", "10"}, 0, "10.0.0.10 10.1.0.10\n", nullptr},
-      {{"corosync-cfgtool", "-a", "9"}, 1, nullptr, "Could not get node address for nodeid 9"},
+      {{"corosync-cfgtool", "-a", "9"}, 1, nullptr, "No node has the id 9"},
       {{"corosync-cfgtool"}, 0, "--reload", nullptr},
       {{"corosync-cfgtool", "-b"}, 0, "--reload", nullptr},
       {{"corosync-cfgtool", "-h"}, 0, "--reload", nullptr},
@@ -270,7 +270,7 @@ TEST_F(CorosyncTools, CmapctlReadsKeys) {
       {{"corosync-cmapctl", "-g", "totem.transport"}, 1, nullptr, "NOT_EXIST"},  // Only what the file says.
       {{"corosync-cmapctl", "-g", "nope"}, 1, nullptr, "Can't get key nope. Error CS_ERR_NOT_EXIST"},
       {{"corosync-cmapctl", "-b", "nope"}, 1, nullptr, missing},
-      {{"corosync-cmapctl", "-m", "nope"}, 1, nullptr, "invalid map name"},
+      {{"corosync-cmapctl", "-m", "nope"}, 1, nullptr, "-m takes default, icmap or stats"},
       {{"corosync-cmapctl", "-g"}, 1, nullptr, "no key"},
       {{"corosync-cmapctl", "-m", "stats", "-g", "stats.knet.node2.link0.connected"},
        0,

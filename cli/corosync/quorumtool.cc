@@ -121,9 +121,7 @@ std::string status_text(const ClusterInfo& info, const Parsed& parsed, std::int6
 
 int set_expected(Context& context, Session& session, const std::string& text) {
   const auto votes = whole_number(text, 1, 0xFFFF);
-  if (!votes)
-    return corosync_error(context,
-                          "New expected votes value was not valid, try a positive number (1 to 65535)");
+  if (!votes) return corosync_error(context, "-e takes a number of votes from 1 to 65535");
   const auto done = session.set_expected_votes(static_cast<unsigned>(*votes));
   if (done) return 0;
   const bool refused = done.error().code == Errc::kInvalidArgument;
@@ -158,8 +156,7 @@ int run_quorumtool(Context& context) {
     return 0;
   }
   if (const std::string order = parsed.value("order", "a"); order != "a" && order != "n" && order != "i")
-    return corosync_error(context,
-                          "Invalid ordering option. valid orders are a(address), i(node ID) or n(name)");
+    return corosync_error(context, "-o takes a to sort by address, i by node id, or n by name");
   if (parsed.has("votes") || parsed.has("nodeid"))
     return corosync_error(context,
                           "a node's votes are not changed here: set its quorum_votes in corosync.conf on all "
