@@ -19,7 +19,7 @@ add_subdirectory(crm)
 set(archives)
 set(inside)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-  foreach(name protobuf-lite pugixml crypto ncursesw edit bsd md tinfo m)
+  foreach(name protobuf-lite pugixml bz2 crypto ncursesw edit bsd md tinfo m)
     find_library(archive_${name} lib${name}.a)
     if(archive_${name})
       list(APPEND archives ${archive_${name}})
@@ -35,8 +35,8 @@ if(inside)
            COMMAND sh -c "! ldd '$<TARGET_FILE:systole>' | grep -vE 'linux-vdso|libc\\.so|ld-linux'")
 endif()
 set(names attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-quorumtool crm crm_attribute crm_diff
-    crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_shadow crm_simulate crm_standby crm_ticket crm_verify
-    crmadmin iso8601 pacemakerd stonith_admin systole-agent systole-ring)
+    crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_rule crm_shadow crm_simulate crm_standby crm_ticket
+    crm_verify crmadmin iso8601 pacemakerd stonith_admin systole-agent systole-ring)
 foreach(name ${names})
   add_custom_command(TARGET systole POST_BUILD
     COMMAND ${CMAKE_COMMAND} -E create_symlink systole ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${name})

@@ -173,7 +173,7 @@ TEST_F(Tools, FailCountsAreSumsOverOperations) {
 
 TEST_F(Tools, CrmResourceAnswersQuestions) {
   check({
-      {{"crm_resource", "-W", "-r", "d1"}, 0, "resource d1 is running on: n1 \n", nullptr},
+      {{"crm_resource", "-W", "-r", "d1"}, 0, "resource d1 is running on: n1\n", nullptr},
       {{"crm_resource", "--locate", "-r", "d2"}, 0, "resource d2 is NOT running\n", nullptr},
       {{"crm_resource", "-W", "-r", "nosuch"}, 105, "", "Resource 'nosuch' not found"},
       {{"crm_resource", "-l"}, 0, "d1\ng1\nd2\n", nullptr},

@@ -1,6 +1,7 @@
 // attrd_updater and crm_failcount: transient attributes as agents set them, and fail counts.
 #include "cli/session/attributes.h"
 #include "cli/session/document_session.h"
+#include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
@@ -41,7 +42,7 @@ Manual updater_manual() {
 }
 
 int query_lines(Context& context, Session& session, const Parsed& parsed) {
-  std::string node = parsed.has("all") ? "*" : parsed.value("node");
+  std::string node = parsed.has("all") ? "*" : node_name(session, parsed.value("node"));
   if (node.empty()) {
     const auto local = default_node(context, session);
     if (!local) return report(context, local.error());
@@ -103,8 +104,8 @@ int run_attrd_updater(Context& context) {
     command.delay = *dampen;
     return run_attribute(context, command);
   }
-  const auto node =
-      parsed.has("node") ? Result<std::string>(parsed.value("node")) : default_node(context, **session);
+  const auto node = parsed.has("node") ? Result<std::string>(node_name(**session, parsed.value("node")))
+                                       : default_node(context, **session);
   if (!node) return report(context, node.error());
   const auto done =
       (*session)->set_attribute(*node, name, parsed.value(verb), *dampen, parsed.has("private"));
@@ -156,7 +157,7 @@ int run_crm_failcount(Context& context) {
   }
   auto session = context.session();
   if (!session) return report(context, session.error());
-  const std::string named = parsed.value("node", parsed.value("old-uname"));
+  const std::string named = node_name(**session, parsed.value("node", parsed.value("old-uname")));
   const auto node = named.empty() ? default_node(context, **session) : Result<std::string>(named);
   if (!node) return report(context, node.error());
   const auto interval = parse_interval(parsed.value("interval", "0"));

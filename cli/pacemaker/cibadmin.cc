@@ -3,7 +3,8 @@
 
 #include "cib/ops/ops.h"
 #include "cib/schema/upgrade.h"
-#include "cli/session/host.h"
+#include "cli/pacemaker/relax_ng.h"
+#include "cli/pacemaker/restore.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
@@ -53,6 +54,7 @@ Manual cibadmin_manual() {
          {"erase", 'E', T::kNothing, "", "Empty configuration and status (--force)"},
          {"bump", 'B', T::kNothing, "", "Raise the epoch"},
          {"empty", 'a', T::kMaybe, "SCHEMA", "Print an empty CIB"},
+         {"print-schema", 0, T::kNothing, "", "Print the CIB's grammar as RELAX NG"},
          {"md5-sum", '5', T::kNothing, "", "Print the digest of a CIB"},
          {"md5-sum-versioned", '6', T::kNothing, "", "The same, as nodes compare it"},
          {"features", '!', T::kNothing, "", "Print version and features", "cib-features"}}},
@@ -85,10 +87,8 @@ Manual cibadmin_manual() {
 }
 
 Result<std::string> read_input(Context& context, const Parsed& parsed) {
-  if (parsed.has("xml-text")) return parsed.value("xml-text");
-  const std::string file = parsed.value("xml-file");
-  if (parsed.has("xml-pipe") || file == "-") return context.console->input();
-  if (!file.empty()) return read_file(file);
+  if (parsed.has("xml-text") || parsed.has("xml-pipe") || !parsed.value("xml-file").empty())
+    return input_document(context, parsed);
   return fail(Errc::kInvalidArgument, "needs input: give --xml-text, --xml-file or --xml-pipe");
 }
 
@@ -170,6 +170,10 @@ int run_cibadmin(Context& context) {
     context.console->out(fmt::format("Pacemaker {} (Build: {}): {}\n", kPacemakerVersion, kBuild, kFeatures));
     return 0;
   }
+  if (parsed.has("print-schema")) {
+    context.console->out(relax_ng_schema());
+    return 0;
+  }
   if (parsed.has("empty")) {
     return print_empty(context, parsed.operands.empty() ? parsed.value("empty") : parsed.operands[0]);
   }
@@ -210,8 +214,12 @@ int run_cibadmin(Context& context) {
   const std::string schema = op.kind == cib::Op::Kind::kUpgrade ? schema_of(**session) : "";
   const auto notes =
       op.kind == cib::Op::Kind::kUpgrade ? upgrade_notes(**session) : std::vector<std::string>();
+  const auto warnings = fit_backup(**session, op);
+  if (!warnings) return refused(context, op, *command, warnings.error());
   const auto answer = (*session)->cib(op, parsed.has("dry-run"));
   if (!answer) return refused(context, op, *command, answer.error());
+  for (const std::string& warning : *warnings)
+    context.console->err(fmt::format("cibadmin: warning: {}\n", printable(warning)));
   for (const std::string& note : notes) context.console->err(printable(note) + "\n");
   if (op.kind == cib::Op::Kind::kUpgrade && schema_of(**session) == schema) {
     context.console->out(fmt::format("Nothing to upgrade: the schema is already the newest ({})\n", schema));

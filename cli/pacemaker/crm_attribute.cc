@@ -3,6 +3,7 @@
 #include "cli/session/attributes.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
+#include "cli/status/cluster_view.h"
 #include "cli/tools.h"
 
 namespace systole::cli {
@@ -70,9 +71,12 @@ std::string lifetime_scope(const Parsed& parsed, const std::string& otherwise) {
   return otherwise;
 }
 
-// Instances of anonymous clones share one score: "r:0" is r.
-std::string promotion_name(std::string resource) {
-  return "master-" + resource.substr(0, resource.find(':'));
+// Instances of an anonymous clone share one score: "r:0" is r. Those of a globally unique one have their own.
+std::string promotion_name(const Context& context, const std::string& resource) {
+  const std::size_t colon = resource.find(':');
+  const bool own_instance = resource == context.variable("OCF_RESOURCE_INSTANCE");
+  const bool anonymous = own_instance && !is_true(context.variable("OCF_RESKEY_CRM_meta_globally_unique"));
+  return "master-" + (anonymous ? resource.substr(0, colon) : resource);
 }
 
 // Runs the command, unless it sets an option to a bad value.
@@ -109,7 +113,7 @@ int run_crm_attribute(Context& context) {
     std::string resource = parsed.value("promotion");
     if (resource.empty()) resource = parsed.value("resource", context.variable("OCF_RESOURCE_INSTANCE"));
     if (resource.empty()) return attribute_usage(context, "--promotion needs a resource");
-    command.name = promotion_name(resource);
+    command.name = promotion_name(context, resource);
     command.scope = lifetime_scope(parsed, "status");
   }
   if (command.scope.empty()) {
@@ -161,7 +165,7 @@ int run_crm_master(Context& context) {
     return attribute_usage(context, "needs a resource: it is meant to be called by agents");
   AttributeCommand command;
   take_common(parsed, command);
-  command.name = promotion_name(resource);
+  command.name = promotion_name(context, resource);
   command.scope = lifetime_scope(parsed, "nodes");
   return run_guarded(context, parsed, command);
 }

@@ -1,6 +1,7 @@
 // crm_diff: the patch between two CIBs, and its application.
 #include "cib/ops/ops.h"
 #include "cli/session/host.h"
+#include "cli/session/input_text.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
@@ -30,10 +31,9 @@ Manual crm_diff_manual() {
 }
 
 Result<std::string> given(Context& context, const Parsed& parsed, const char* file, const char* text) {
-  if (parsed.has(text)) return parsed.value(text);
+  if (parsed.has(text)) return decode_xml(parsed.value(text));
   const std::string path = parsed.value(file);
-  if (path == "-") return context.console->input();
-  return read_file(path);
+  return (path == "-" ? context.console->input() : read_file(path)).and_then(decode_xml);
 }
 
 Result<cib::Document> document(const Result<std::string>& xml, const char* which) {

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "cli/session/host.h"
+#include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/status/status_words.h"
@@ -183,15 +184,15 @@ int keep_file(Context& context, Session& session, const StatusOptions& options, 
   if (parsed.has("daemonize") && ::daemon(1, 0) != 0)
     return report(context, {Errc::kIo, "cannot go into the background"});
   if (parsed.has("pid-file")) {
-    const auto written = write_file(parsed.value("pid-file"), std::to_string(::getpid()) + "\n", 0644);
+    const auto written = overwrite_file(parsed.value("pid-file"), std::to_string(::getpid()) + "\n", 0644);
     if (!written) return report(context, written.error());
   }
   for (;;) {
     const auto snapshot = take_snapshot(session);
-    const auto written = write_file(file,
-                                    snapshot ? render_status(snapshot->input(context.now()), options)
-                                             : no_status(context, snapshot.error(), options.format),
-                                    0644);
+    const auto written = overwrite_file(file,
+                                        snapshot ? render_status(snapshot->input(context.now()), options)
+                                                 : no_status(context, snapshot.error(), options.format),
+                                        0644);
     if (!written) return report(context, written.error());
     const auto changed = session.wait_change(interval);
     if (!changed) sleep_for(std::min<Duration>(interval, Seconds(1)));
@@ -235,6 +236,7 @@ int run_crm_mon(Context& context) {
   if (parsed.has("xml-file")) context.choice.file = parsed.value("xml-file");
   auto session = context.session();
   if (!session) return not_shown(context, session.error(), *format);
+  options.only_node = node_name(**session, options.only_node);
   if (keeps) return keep_file(context, **session, options, parsed, file, *interval);
   if (parsed.has("as-html")) {
     if (const auto redirected = context.console->redirect(file); !redirected)

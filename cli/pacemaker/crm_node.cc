@@ -3,6 +3,7 @@
 
 #include "cli/session/attributes.h"
 #include "cli/session/document_session.h"
+#include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/status/cluster_view.h"
@@ -118,7 +119,7 @@ int run_crm_node(Context& context) {
   auto session = context.session();
   if (!session) return report(context, session.error());
   if (command == "remove")
-    return remove_node(context, **session, parsed.value("remove"), parsed.has("force"));
+    return remove_node(context, **session, node_name(**session, parsed.value("remove")), parsed.has("force"));
   if (command == "name") {
     const auto name = default_node(context, **session);
     if (!name) return report(context, name.error());
@@ -234,7 +235,7 @@ int run_crmadmin(Context& context) {
   if (command == "dc_lookup") return print_dc(context, *info, parsed.has("quiet"), xml);
   std::string node = parsed.value("status");
   if (node.empty() && !parsed.operands.empty()) node = parsed.operands.front();
-  if (command == "status") return print_state(context, **session, *info, node, xml);
+  if (command == "status") return print_state(context, **session, *info, node_name(**session, node), xml);
   const std::string now = iso_text(epoch_seconds(context.now()));
   context.console->out(
       parsed.has("quiet")

@@ -4,6 +4,7 @@
 
 #include "cib/document/configuration_index.h"
 #include "cib/document/nearest.h"
+#include "cli/session/node_names.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
 
@@ -170,7 +171,7 @@ int run_crm_resource(Context& context) {
                     parsed,
                     **session,
                     parsed.value("resource"),
-                    parsed.value("node", parsed.value("old-node")),
+                    node_name(**session, parsed.value("node", parsed.value("old-node"))),
                     parsed.has("quiet"),
                     parsed.has("force"),
                     parsed.value("output-as") == "xml"};

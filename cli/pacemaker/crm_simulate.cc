@@ -9,6 +9,7 @@
 #include "base/os/heap.h"
 #include "cib/document/saved.h"
 #include "cli/session/host.h"
+#include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/status/simulation_tree.h"
@@ -144,11 +145,28 @@ Result<pengine::SimulationRequest> request_of(const Context& context, const Pars
   return request;
 }
 
+// Node names in the CIB's spelling, also those behind the @ of an operation.
+void spell_node_names(pengine::SimulationRequest& request, const cib::Document& document) {
+  const auto spelled = [nodes = document.section("nodes")](const std::string& name) -> std::string {
+    return find_node_entry(nodes, name).attribute("uname").as_string(name.c_str());
+  };
+  for (auto* names : {&request.nodes_up, &request.nodes_down, &request.nodes_failed})
+    for (std::string& name : *names) name = spelled(name);
+  for (auto* operations : {&request.inject, &request.fail}) {
+    for (std::string& operation : *operations) {
+      const std::size_t at = operation.find('@');
+      if (at == std::string::npos) continue;
+      const std::size_t length = operation.find('=', at) - at - 1;
+      operation.replace(at + 1, length, spelled(operation.substr(at + 1, length)));
+    }
+  }
+}
+
 // Renders what was asked for and nothing else: it may be as large as the document.
 template <class Render>
 Result<void> save(const Parsed& parsed, const char* key, Render render) {
   if (!parsed.has(key)) return {};
-  return write_file(parsed.value(key), render(), 0644);
+  return overwrite_file(parsed.value(key), render(), 0644);
 }
 
 Result<void> save_all(const Parsed& parsed, const pengine::SimulationReport& r) {
@@ -222,10 +240,11 @@ int run_crm_simulate(Context& context) {
     return report(context, {Errc::kInvalidArgument,
                             fmt::format("there is no output format \"{}\": use text or xml", format)});
   if (parsed.has("profile")) return profile(context, parsed);
-  const auto request = request_of(context, parsed);
+  auto request = request_of(context, parsed);
   if (!request) return report(context, request.error());
   auto document = document_of(context, parsed);
   if (!document) return report(context, document.error());
+  spell_node_names(*request, *document);
   XmlResult xml(context);
   // Never taken apart: the process ends, and its memory with it. (Nor is the list, by which leak checkers
   // find it.)

@@ -112,7 +112,7 @@ int run_crm_verify(Context& context) {
     return code == 102 ? 66 : code;
   }
   if (parsed.has("save-xml")) {
-    if (const auto saved = write_file(parsed.value("save-xml"), *xml); !saved)
+    if (const auto saved = overwrite_file(parsed.value("save-xml"), *xml); !saved)
       return report(context, saved.error(), xml_output);
   }
   const auto document = cib::Document::parse(*xml);

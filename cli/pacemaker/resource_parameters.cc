@@ -25,7 +25,7 @@ int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node 
   const PairPlace place = place_of(call, resource);
   for (const Found& found : effective_pairs(document, resource, place.set_tag.c_str())) {
     if (found.name != name) continue;
-    call.out(printable(found.value) + "\n");
+    call.out(value_line(*call.context.console, found.value));
     return 0;
   }
   call.err(fmt::format("Attribute '{}' not found for '{}'\n", printable(name), printable(call.resource)));

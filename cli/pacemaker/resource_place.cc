@@ -3,6 +3,7 @@
 
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/session/document_session.h"
+#include "cli/session/node_names.h"
 #include "cli/session/output.h"
 #include "cli/status/cluster_view.h"
 
@@ -29,15 +30,18 @@ Result<void> write_location(const ResourceCall& call, const std::string& id, con
       return fail(Errc::kInvalidArgument, "\"{}\" is not a duration: use for example PT1H", lifetime);
     pugi::xml_node rule = add(location, "rule"), where = add(rule, "expression"),
                    until = add(rule, "date_expression");
-    set(rule, "id", xml_id(kind + "-rule-" + resource));
+    const auto part = [&](const char* name) {  // A resource has one preference, but a ban for each node.
+      return xml_id(kind == "cli-ban" ? id + "-" + name : kind + "-" + name + "-" + resource);
+    };
+    set(rule, "id", part("rule"));
     set(rule, "score", score);
     set(rule, "boolean-op", "and");
-    set(where, "id", xml_id(kind + "-expr-" + resource));
+    set(where, "id", part("expr"));
     set(where, "attribute", "#uname");
     set(where, "operation", "eq");
     set(where, "value", node);
     set(where, "type", "string");
-    set(until, "id", xml_id(kind + "-lifetime-end-" + resource));
+    set(until, "id", part("lifetime-end"));
     set(until, "operation", "lt");
     set(until, "end", iso_text(epoch_seconds(call.context.now()) + length->count() / 1000));
   } else {
@@ -82,7 +86,7 @@ int ban(const ResourceCall& call, const std::string& resource, const std::string
     call.err(fmt::format(
         "WARNING: the constraint {0} keeps {1} from {2} on {3}\n"
         "\tuntil it is taken back with 'crm_resource --clear -r {1}'{4}.\n"
-        "\t{1} will not {2} on {3} even if {3} is the last node that is left.\n",
+        "\tThis holds even if {3} is the last node that is left.\n",
         printable(*id), printable(resource), call.parsed.has("promoted") ? "being promoted" : "running",
         printable(node), call.parsed.has("lifetime") ? " or expires" : ""));
   }
@@ -116,8 +120,6 @@ int move(const ResourceCall& call, const cib::Document& document, const std::str
     if (nodes.size() != 1) return active_often(call, nodes.size(), "leave");
     return ban(call, id, nodes.front());
   }
-  const bool known = document.section("nodes").find_child_by_attribute("node", "uname", call.node.c_str());
-  if (!known) return report(call.context, {Errc::kNotFound, fmt::format("node '{}' not found", call.node)});
   const bool there = nodes.size() == 1 && nodes.front() == call.node;
   if (there && !call.force) {
     call.err(fmt::format("crm_resource: {} is already active on {}\n", printable(call.resource),
@@ -158,7 +160,7 @@ int clear(const ResourceCall& call, const cib::Document& document, const std::st
     if ((!banned && !preferred) || (!id.empty() && id != location.attribute("rsc").value())) continue;
     std::string node = location.attribute("node").value();
     if (node.empty()) node = location.child("rule").child("expression").attribute("value").value();
-    if (!call.node.empty() && node != call.node) continue;
+    if (!call.node.empty() && !same_node_name(node, call.node)) continue;
     if (call.parsed.has("expired") && !expired(location, epoch_seconds(call.context.now()))) continue;
     ids.push_back(name);
   }
@@ -182,6 +184,9 @@ int resource_place(const ResourceCall& call, const std::string& command) {
   const pugi::xml_node resource = find_resource(*document, call.resource);
   if (!resource) return call.not_found();
   const std::string id = moved_id(resource);
+  if (command != "clear" && !call.node.empty() && !find_node_entry(document->section("nodes"), call.node) &&
+      view_cluster(*document, call.context.now()).node(call.node) == nullptr)
+    return report(call.context, {Errc::kNotFound, fmt::format("node '{}' not found", call.node)});
   if (command == "move") return move(call, *document, id);
   if (command == "ban") return ban_command(call, *document, id);
   return clear(call, *document, id);

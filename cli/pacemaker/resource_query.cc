@@ -79,9 +79,9 @@ int locate(const ResourceCall& call, const ResourceView& resource) {
   }
   std::string text;
   for (const auto& [node, role] : places) {
-    const char* promoted = role == Role::kPromoted ? "Promoted" : "";
+    const char* promoted = role == Role::kPromoted ? " Promoted" : "";
     text += call.quiet ? printable(node) + "\n"
-                       : fmt::format("resource {} is running on: {} {}\n", printable(call.resource),
+                       : fmt::format("resource {} is running on: {}{}\n", printable(call.resource),
                                      printable(node), promoted);
   }
   if (places.empty()) text = fmt::format("resource {} is NOT running\n", printable(call.resource));

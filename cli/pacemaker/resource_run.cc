@@ -45,6 +45,9 @@ std::vector<std::string> environment(const ResourceCall& call, const Agent& agen
 Result<Ran> run(const ResourceCall& call, const Agent& agent, const std::string& action) {
   const auto program = local_agent_program(call.context.paths, agent.agent_class, agent.provider, agent.type);
   if (!program) return fail(program.error());
+  if (agent.agent_class == "heartbeat")
+    return fail(Errc::kUnsupported,
+                "Heartbeat scripts are run only by the cluster; call {} with its arguments", *program);
   const std::string agent_class = local_class(call.context.paths, agent.agent_class, agent.type);
   const bool script = agent_class != "ocf", unit = agent_class == "systemd";
   // systemd's own timeouts are 90 s by default.

@@ -28,7 +28,7 @@ int run_pacemakerd(Context& context) {
     return done ? 0 : report(context, done.error());
   }
   if (!parsed.has("features")) {
-    context.console->err("pacemakerd: the daemon is systoled: start it with systemctl start pacemaker\n");
+    context.console->err("pacemakerd: the daemon is systoled: start it with systemctl start systole\n");
     return 64;
   }
   context.console->out(fmt::format("Pacemaker {} (Build: {})\n Supporting v3.16.1: {}\n", kPacemakerVersion,

@@ -3,6 +3,7 @@
 
 #include "cli/fencing/events.h"
 #include "cli/fencing/requests.h"
+#include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
@@ -115,7 +116,7 @@ Result<Milliseconds> time_option(const Parsed& parsed, const char* name, const c
 }
 
 Result<void> fence(Context& context, Session& session, const Parsed& parsed, const std::string& command) {
-  const std::string node = parsed.value(command);
+  const std::string node = node_name(session, parsed.value(command));
   const std::string action = command == "fence" ? "off" : command == "reboot" ? "reboot" : "on";
   const auto timeout = time_option(parsed, "timeout", "60");
   const auto tolerance = time_option(parsed, "tolerance", "0");
@@ -169,10 +170,12 @@ int run_stonith_admin(Context& context) {
   if (!opened) return output.failure(opened.error());
   Session& session = **opened;
   if (command == "list-registered" || command == "list")
-    return output.names(session.fence_devices(parsed.value("list")), "device", "fence device");
+    return output.names(session.fence_devices(node_name(session, parsed.value("list"))), "device",
+                        "fence device");
   if (command == "list-installed")
     return output.names(session.agent_types("stonith", ""), "device", "fence agent");
-  if (of_history) return history(output, session, parsed.value(command), parsed.has("cleanup"));
+  if (of_history)
+    return history(output, session, node_name(session, parsed.value(command)), parsed.has("cleanup"));
   if (command == "query") {
     return output.finish(time_option(parsed, "timeout", "60").and_then([&](Milliseconds timeout) {
       return query_device(session, parsed.value("query"), timeout);
@@ -180,7 +183,8 @@ int run_stonith_admin(Context& context) {
   }
   if (command == "metadata")
     return output.metadata(session.agent_metadata("stonith", "", parsed.value("agent")));
-  if (command == "confirm") return output.finish(session.confirm_off(parsed.value("confirm")));
+  if (command == "confirm")
+    return output.finish(session.confirm_off(node_name(session, parsed.value("confirm"))));
   return output.finish(fence(context, session, parsed, command));
 }
 

@@ -3,6 +3,7 @@
 #include <regex.h>
 
 #include "cli/session/document_session.h"
+#include "cli/session/node_names.h"
 #include "cli/session/nvpairs.h"
 #include "cli/session/output.h"
 
@@ -30,7 +31,7 @@ class Run {
       set(attribute, "scope", command_.scope);
       context_.console->out(result.finish(0));
     } else if (command_.quiet) {
-      context_.console->out(printable(value) + "\n");
+      context_.console->out(value_line(*context_.console, value));
     } else {
       context_.console->out(fmt::format("scope={}  name={} value={}\n", command_.scope,
                                         printable(command_.name), printable(value)));
@@ -144,7 +145,9 @@ Result<std::string> default_node(const Context& context, Session& session) {
 int run_attribute(Context& context, const AttributeCommand& command) {
   auto session = context.session();
   if (!session) return report(context, session.error(), command.xml);
-  return Run(context, command, **session).run();
+  AttributeCommand spelled = command;
+  spelled.node = node_name(**session, command.node);
+  return Run(context, spelled, **session).run();
 }
 
 }  // namespace systole::cli

@@ -3,10 +3,12 @@
 #include <charconv>
 #include <cstring>
 
+#include "cib/acl/operations.h"
 #include "cib/document/agent_limits.h"
 #include "cib/ops/formats.h"
 #include "cli/session/host.h"
 #include "cli/session/local_agents.h"
+#include "cli/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {
@@ -66,6 +68,14 @@ std::string xml_id(std::string_view text) {
   return id;
 }
 
+std::string unused_id(pugi::xml_node scope, std::string_view text) {
+  const std::string base = xml_id(text);
+  std::string id = base;
+  const auto has_id = [&id](pugi::xml_node element) { return id == element.attribute("id").value(); };
+  for (int suffix = 2; scope.find_node(has_id); ++suffix) id = fmt::format("{}-{}", base, suffix);
+  return id;
+}
+
 std::string counted_value(std::string_view current, std::string_view value) {
   long by = 0;
   if (value == "++" || value.ends_with("++"))
@@ -110,6 +120,18 @@ Result<std::string> DocumentSession::cib(cib::Op op, bool dry_run) {
   op.user = user_;
   op.client = client_;
   op.origin = host_name();
+  if (is_restricted(**document)) {
+    const auto permissions = cib::acl::permissions_of(**document, {user_, {}});
+    const auto denied = [this](const Error& error) {
+      return error.code == Errc::kDenied ? Error{error.code, fmt::format("User {} {}", user_, error.message)}
+                                         : error;
+    };
+    if (op.kind == cib::Op::Kind::kQuery)
+      return cib::acl::query(**document, permissions, op).map_error(denied);
+    auto allowed = cib::acl::authorize(**document, permissions, op);
+    if (!allowed) return fail(denied(allowed.error()));
+    op = std::move(*allowed);
+  }
   if (op.kind == cib::Op::Kind::kQuery) {
     auto answer = cib::apply(**document, op);
     if (!answer) return fail(answer.error());
@@ -133,7 +155,12 @@ Result<std::string> DocumentSession::cib(cib::Op op, bool dry_run) {
 Result<cib::Document> DocumentSession::document() {
   const auto document = loaded();
   if (!document) return fail(document.error());
-  return (*document)->clone();
+  if (!is_restricted(**document)) return (*document)->clone();
+  return cib({}, false).and_then([](const std::string& xml) { return cib::Document::parse(xml); });
+}
+
+bool DocumentSession::is_restricted(const cib::Document& whole) const {
+  return under_acls_ && user_ != "root" && user_ != "hacluster" && is_true(property(whole, "enable-acl"));
 }
 
 Result<ClusterInfo> DocumentSession::info(bool) { return needs_cluster("ask for the membership"); }
@@ -188,7 +215,14 @@ Result<void> DocumentSession::set_attribute(const std::string& given, const std:
   pugi::xml_node set = transient.append_child("instance_attributes");
   set.append_attribute("id") = ("status-" + *id).c_str();
   pugi::xml_node pair = set.append_child("nvpair");
-  pair.append_attribute("id") = xml_id("status-" + *id + "-" + name).c_str();
+  const pugi::xml_node known =
+      document_->section("status")
+          .find_child_by_attribute("node_state", "id", id->c_str())
+          .child("transient_attributes")
+          .find_child_by_attribute("instance_attributes", "id", set.attribute("id").value());
+  const std::string pair_id = attribute(known.find_child_by_attribute("nvpair", "name", name.c_str()), "id");
+  pair.append_attribute("id") =
+      (pair_id.empty() ? unused_id(known, "status-" + *id + "-" + name) : pair_id).c_str();
   pair.append_attribute("name") = name.c_str();
   pair.append_attribute("value") = counted.c_str();
   cib::Op op;

@@ -18,6 +18,10 @@ class DocumentSession : public Session {
   DocumentSession(Place place, std::string name, Storage storage, Paths paths, std::string client,
                   std::string user);
 
+  // For a user named by CIB_user, to try ACLs out. They are no protection: whoever reads a file has all of
+  // it.
+  void apply_acls() { under_acls_ = true; }
+
   Place place() const override { return place_; }
   std::string name() const override { return name_; }
   Result<std::string> cib(cib::Op op, bool dry_run) override;
@@ -54,6 +58,7 @@ class DocumentSession : public Session {
 
  private:
   Result<cib::Document*> loaded();
+  bool is_restricted(const cib::Document& whole) const;
   Result<void> erase(const std::string& xpath);
   tl::unexpected<Error> needs_cluster(const char* what) const;
   Result<std::string> node_id(const std::string& node);
@@ -63,6 +68,7 @@ class DocumentSession : public Session {
   Storage storage_;
   Paths paths_;
   std::string client_, user_;
+  bool under_acls_ = false;
   std::optional<cib::Document> document_;
 };
 
@@ -73,6 +79,8 @@ std::vector<AttributeValue> transient_attributes(const cib::Document& document, 
 std::string xpath_literal(std::string_view text);
 // `text` with what an XML id may not hold replaced by '.', as Pacemaker does.
 std::string xml_id(std::string_view text);
+// xml_id(`text`), with a number appended if an element below `scope` has that id: a#b and a:b are two names.
+std::string unused_id(pugi::xml_node scope, std::string_view text);
 // "++" and "+=N" counted on `current`; anything else as it is. Saturates at INFINITY (1,000,000).
 std::string counted_value(std::string_view current, std::string_view value);
 

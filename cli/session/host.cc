@@ -135,6 +135,26 @@ Result<void> write_file(const std::string& path, std::string_view content, unsig
   return {};
 }
 
+Result<void> overwrite_file(const std::string& path, std::string_view content, unsigned mode) {
+  const Fd file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOCTTY, mode));
+  struct stat status = {};
+  if (!file.open() || ::fstat(file.get(), &status) != 0) return failed("write", path);
+  const bool regular = S_ISREG(status.st_mode);
+  const auto size = static_cast<off_t>(content.size());
+  if (regular && size > 0 && ::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, size) != 0 &&
+      (errno == ENOSPC || errno == EDQUOT || errno == EFBIG))
+    return failed("write", path);
+  if (!write_all(file.get(), content)) return failed("write", path);
+  if (regular && (::ftruncate(file.get(), size) != 0 || ::fsync(file.get()) != 0))
+    return failed("write", path);
+  return {};
+}
+
+bool is_regular_file(const std::string& path) {
+  struct stat status = {};
+  return ::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode);
+}
+
 bool file_exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
 
 bool is_executable(const std::string& path) {

@@ -20,6 +20,10 @@ std::string user_name();  // Of the effective user; its number when it has no na
 Result<std::string> read_file(const std::string& path, std::size_t most = 64U << 20);
 // Old content or new, never a mixture. Error for pipes and devices.
 Result<void> write_file(const std::string& path, std::string_view content, unsigned mode = 0600);
+// For a file that the user names: written in place, so that its mode, its links and others' descriptors stay
+// good. `mode` is for a new file. A full disk leaves the old content. Pipes and devices are written too.
+Result<void> overwrite_file(const std::string& path, std::string_view content, unsigned mode = 0600);
+bool is_regular_file(const std::string& path);
 bool file_exists(const std::string& path);
 bool is_executable(const std::string& path);
 // Plain names in a folder, sorted; hidden ones left out. A missing folder is empty.

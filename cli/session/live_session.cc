@@ -2,11 +2,15 @@
 
 #include <cstdio>
 #include <optional>
+#include <set>
 
 #include "cib/document/path_cost.h"
+#include "cib/document/portable.h"
 #include "cib/ops/op_target.h"
+#include "cib/schema/schema.h"
 #include "cli/session/document_session.h"
 #include "cli/session/host.h"
+#include "cli/session/input_text.h"
 #include "cli/session/local_agents.h"
 #include "cli/status/cluster_view.h"
 #include "cli/status/stopping.h"
@@ -182,6 +186,11 @@ class LiveSession : public Session {
       if (!applied) return fail(applied.error());
       return std::move(applied->answer);
     }
+    if (auto good = check_text("XPath", op.xpath); !good) return fail(good.error());
+    auto decoded = decode_xml(std::move(op.xml));
+    if (!decoded) return decoded;
+    op.xml = std::move(*decoded);
+    if (op.kind == cib::Op::Kind::kReplace && op.section.empty()) keep_feature_set(op.xml);
     const bool configures = op.kind != cib::Op::Kind::kQuery && !dry_run && !cib::is_for_status(op);
     Request request;
     ipc::CibRequest& body = *request.mutable_cib();
@@ -199,6 +208,7 @@ class LiveSession : public Session {
     if (response->acceptance() == Response::WITHOUT_QUORUM ||
         (response->acceptance() == Response::UNREPORTED && configures && lacks_quorum()))
       warn_without_quorum();
+    cib::make_portable(*response->mutable_text());
     return std::move(*response->mutable_text());
   }
 
@@ -339,6 +349,8 @@ class LiveSession : public Session {
 
   Result<void> set_attribute(const std::string& node, const std::string& name, const std::string& value,
                              Milliseconds dampen, bool is_private) override {
+    for (const std::string& text : {node, name, value})
+      if (auto good = check_text("attribute", text); !good) return good;
     Request request;
     ipc::AttributeRequest& body = *request.mutable_attribute();
     body.set_kind(ipc::AttributeRequest::SET);
@@ -425,6 +437,7 @@ class LiveSession : public Session {
   }
   Result<std::vector<std::string>> agent_types(const std::string& agent_class,
                                                const std::string& provider) override {
+    if (agent_class == "ocf" && provider.empty()) return types_of_all_providers();
     auto list = agents(ipc::AgentRequest::TYPES, agent_class, provider, "");
     return list || !down(list.error()) ? list : local_types(paths_, agent_class, provider);
   }
@@ -442,6 +455,7 @@ class LiveSession : public Session {
       if (!connected) return fail(connected.error());
       events_.emplace(std::move(*connected));
       Request request;
+      request.set_user(user_);
       request.mutable_subscribe()->set_cib(true);
       request.mutable_subscribe()->set_view(true);
       request.mutable_subscribe()->set_fencing(true);
@@ -461,6 +475,35 @@ class LiveSession : public Session {
  private:
   static bool down(const Error& error) {
     return error.code == Errc::kUnavailable || error.code == Errc::kDenied;
+  }
+
+  // Undoes make_portable() in a CIB that comes back. The DC would otherwise do so, in one more version.
+  void keep_feature_set(std::string& xml) {
+    const auto given = cib::parse_xml(xml);
+    pugi::xml_attribute features =
+        given ? given->child("cib").attribute("crm_feature_set") : pugi::xml_attribute();
+    if (std::string_view(features.value()) != cib::kFeatureSet) return;
+    Request request;
+    request.mutable_cib()->set_kind(ipc::CibRequest::QUERY);
+    request.mutable_cib()->set_no_children(true);
+    const auto root = call(std::move(request)).and_then([](const Response& answer) {
+      return cib::parse_xml(answer.text());
+    });
+    if (!root) return;
+    features = root->child("cib").attribute("crm_feature_set").as_string(cib::kFeatureSet);
+    xml = cib::to_xml(given->document_element());
+  }
+
+  Result<std::vector<std::string>> types_of_all_providers() {
+    auto providers = agent_providers("ocf");
+    if (!providers) return providers;
+    std::set<std::string> all;
+    for (const std::string& provider : *providers) {
+      auto types = agent_types("ocf", provider);
+      if (!types) return types;
+      all.insert(types->begin(), types->end());
+    }
+    return std::vector<std::string>(all.begin(), all.end());
   }
 
   bool lacks_quorum() {
@@ -492,19 +535,23 @@ class LiveSession : public Session {
     std::fprintf(stderr, "%s: %s\n", client_name_.c_str(), why.c_str());
   }
 
-  // The daemon judges by who runs this program: what pcsd, as root, asks in the name of a user whom ACLs
-  // restrict must not be done with root's rights.
+  // An older daemon ignores Request.user and judges by who runs this program. What pcsd, as root, asks in the
+  // name of a user whom ACLs restrict must not be done with root's rights.
   Result<void> judge_user() {
     if (std::exchange(user_judged_, true) || user_.empty() || user_ == "root" || user_ == "hacluster")
       return {};
+    Request status;
+    status.mutable_status();
+    const auto daemon = call(std::move(status));
+    if (daemon && daemon->status().enforces_acls()) return {};
     const auto now = document();
     if (now && !is_true(property(*now, "enable-acl"))) return {};
     user_judged_ = false;
     if (!now) return fail(now.error());
-    return fail(
-        Errc::kDenied,
-        "nothing is done in the name of {} while enable-acl is true: this version does not know ACLs yet",
-        user_);
+    return fail(Errc::kDenied,
+                "nothing is done in the name of {} while enable-acl is true: the daemon on this node is too "
+                "old to enforce ACLs",
+                user_);
   }
 
   Result<Response> call(Request request, Duration timeout = Seconds(30), const ipc::Patience& patience = {}) {
@@ -515,6 +562,7 @@ class LiveSession : public Session {
       client_.emplace(std::move(*connected));
     }
     request.set_client(client_name_);
+    request.set_user(user_);
     request.set_timeout_ms(
         static_cast<std::uint32_t>(std::clamp<std::int64_t>(to_ms(timeout), 1, 86'400'000)));
     auto response = client_->call(std::move(request), patience);

@@ -6,6 +6,7 @@
 #include "cli/session/host.h"
 #include "lrmd/agents.h"
 #include "lrmd/glue_plugins.h"
+#include "lrmd/legacy_metadata.h"
 #include "lrmd/systemd/unit_files.h"
 
 namespace systole::cli {
@@ -145,6 +146,8 @@ Result<std::string> local_agent_program(const Paths& paths, const std::string& a
           type, lrmd::kGluePlugins, type);
   } else if (agent_class == "lsb" || agent_class == "service") {
     places.push_back(paths.lsb + "/" + type);
+  } else if (agent_class == "heartbeat") {
+    places.push_back(paths.heartbeat + "/" + type);
   }
   std::string looked;
   for (const std::string& place : places) {
@@ -210,6 +213,7 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
   const auto program = local_agent_program(paths, agent_class, provider, type);
   if (!program) return fail(program.error());
   if (local_class(paths, agent_class, type) == "systemd") return lrmd::unit_metadata(type, *posix_files());
+  if (agent_class == "heartbeat") return lrmd::heartbeat_metadata(type);
   if (agent_class == "lsb" || agent_class == "service") {
     const auto script = read_file(*program);
     if (!script) return fail(script.error());

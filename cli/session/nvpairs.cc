@@ -1,6 +1,7 @@
 #include "cli/session/nvpairs.h"
 
 #include "cli/session/document_session.h"
+#include "cli/session/input_text.h"
 #include "cli/session/output.h"
 
 namespace systole::cli {
@@ -29,6 +30,7 @@ std::vector<Pair> find_pairs(const cib::Document& document, const PairPlace& pla
 Result<Pair> set_pair(Session& session, const cib::Document& document, const PairPlace& place,
                       const std::string& name, const std::string& value, const std::string& set_id,
                       const std::string& pair_id) {
+  if (auto good = check_text(name, value); !good) return fail(good.error());
   const auto there = find_pairs(document, place, name, set_id, pair_id);
   if (there.size() > 1) {
     return fail(Errc::kInvalidArgument, "{} options are named {}: choose one by --set-name or --attr-id",
@@ -56,7 +58,7 @@ Result<Pair> set_pair(Session& session, const cib::Document& document, const Pai
       // A set with a rule may have the usual name.
       while (!plain && parent.find_child_by_attribute("id", pair.set.c_str())) pair.set += "-always";
     }
-    if (pair.id.empty()) pair.id = xml_id(pair.set + "-" + name);
+    if (pair.id.empty()) pair.id = unused_id(document.section("configuration"), pair.set + "-" + name);
   }
   pugi::xml_document xml;
   pugi::xml_node at = xml;

@@ -6,6 +6,7 @@
 #include "cib/document/saved.h"
 #include "cib/document/values.h"
 #include "cli/session/host.h"
+#include "cli/session/input_text.h"
 #include "cli/session/output.h"
 
 namespace systole::cli {
@@ -79,10 +80,21 @@ class Reader {
         parsed_.operands.push_back(word);
       if (!done) return fail(done.error());
     }
+    if (auto good = check_values(); !good) return fail(good.error());
     return std::move(parsed_);
   }
 
  private:
+  // File names are bytes, and XML is checked when it is read. No tool puts an operand into the CIB.
+  Result<void> check_values() const {
+    for (const auto& [key, value] : parsed_.given) {
+      const std::string_view kind = by_name(manual_, key)->value;
+      if (kind == "FILE" || kind == "FOLDER" || kind == "XML") continue;
+      if (auto good = check_text("--" + key, value); !good) return good;
+    }
+    return {};
+  }
+
   Result<void> long_option(const std::string& word) {
     const std::size_t equals = word.find('=');
     const std::string name = word.substr(0, equals);
@@ -287,10 +299,10 @@ std::optional<Milliseconds> parse_interval(std::string_view text, Milliseconds u
 }
 
 Result<std::string> input_document(Context& context, const Parsed& parsed) {
-  if (parsed.has("xml-text")) return parsed.value("xml-text");
+  if (parsed.has("xml-text")) return decode_xml(parsed.value("xml-text"));
   const std::string file = parsed.value("xml-file");
-  if (parsed.has("xml-pipe") || file == "-") return context.console->input();
-  if (!file.empty()) return read_file(file, cib::kMaxSavedDocument);
+  if (parsed.has("xml-pipe") || file == "-") return context.console->input().and_then(decode_xml);
+  if (!file.empty()) return read_file(file, cib::kMaxSavedDocument).and_then(decode_xml);
   return context.session().and_then([](auto session) { return session->cib({}); });
 }
 

@@ -56,6 +56,28 @@ std::string safe(std::string_view text, bool lines) {
 std::string printable(std::string_view text) { return safe(text, false); }
 std::string printable_lines(std::string_view text) { return safe(text, true); }
 
+std::string value_line(const Console& console, std::string_view value) {
+  return (console.terminal() || console.colour() ? printable_lines(value) : std::string(value)) + "\n";
+}
+
+std::vector<std::string> wrapped(std::string_view line, int columns) {
+  std::vector<std::string> rows;
+  for (int indent = 0;; indent = columns > 20 ? 6 : 0) {
+    std::size_t end = 0;
+    for (int used = indent; end < line.size(); ++end) {
+      if ((static_cast<unsigned char>(line[end]) & 0xC0) == 0x80) continue;  // Inside a character.
+      used += line[end] == '\t' ? 8 - used % 8 : 1;
+      if (used > columns && end > 0) break;
+    }
+    const std::size_t blank = line.find_last_of(" \t", end);
+    if (end < line.size() && blank != std::string_view::npos && blank > end / 2) end = blank;
+    rows.push_back(std::string(static_cast<std::size_t>(indent), ' ').append(line.substr(0, end)));
+    const std::size_t next = line.find_first_not_of(" \t", end);
+    if (next == std::string_view::npos) return rows;
+    line.remove_prefix(next);
+  }
+}
+
 std::string xml_safe(std::string_view text) {
   std::string result;
   result.reserve(text.size());

@@ -17,6 +17,10 @@ namespace systole::cli {
 std::string printable(std::string_view text);
 // Several lines: as printable, but line feeds and tabs stay.
 std::string printable_lines(std::string_view text);
+// A value alone on standard output: exactly as it is for a script, as printable_lines for a terminal.
+std::string value_line(const Console& console, std::string_view value);
+// A line as rows of at most `columns`, broken at blanks where it has some. Later rows are indented.
+std::vector<std::string> wrapped(std::string_view line, int columns);
 // Characters that XML 1.0 cannot carry become U+FFFD. Escaping is the serialiser's.
 std::string xml_safe(std::string_view text);
 

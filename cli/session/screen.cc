@@ -27,16 +27,6 @@ chtype attributes_of(Paint paint) {
   return A_NORMAL;
 }
 
-// The bytes of `line` that fill a row: one column for each character.
-int that_fit(const std::string& line, int columns) {
-  std::size_t at = 0;
-  for (int used = 0; at < line.size(); ++at) {
-    const bool begins = (static_cast<unsigned char>(line[at]) & 0xC0) != 0x80;
-    if (begins && ++used > columns) break;
-  }
-  return static_cast<int>(at);
-}
-
 // While newterm() has one.
 class Screen {
  public:
@@ -59,19 +49,20 @@ class Screen {
   ~Screen() { endwin(); }
 
   void show(const std::string& text, int& top, const LiveView& view) {
-    std::vector<std::string> lines;
+    std::vector<std::pair<std::string, Paint>> lines;
     for (std::size_t at = 0; at < text.size();) {
       const std::size_t end = std::min(text.find('\n', at), text.size());
-      lines.push_back(text.substr(at, end - at));
+      const std::string line = text.substr(at, end - at);
+      for (std::string& row : wrapped(line, COLS)) lines.emplace_back(std::move(row), view.paint(line));
       at = end + 1;
     }
     top = std::clamp(top, 0, std::max(0, static_cast<int>(lines.size()) - LINES + 1));
     erase();
     const auto first = static_cast<std::size_t>(top);
     for (int row = 0; row < LINES && first + static_cast<std::size_t>(row) < lines.size(); ++row) {
-      const std::string& line = lines[first + static_cast<std::size_t>(row)];
-      attrset(static_cast<int>(attributes_of(view.paint(line))));
-      mvaddnstr(row, 0, line.c_str(), that_fit(line, COLS));
+      const auto& [line, paint] = lines[first + static_cast<std::size_t>(row)];
+      attrset(static_cast<int>(attributes_of(paint)));
+      mvaddstr(row, 0, line.c_str());
     }
     attrset(A_NORMAL);
     refresh();

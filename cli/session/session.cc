@@ -4,6 +4,7 @@
 
 #include "cli/session/document_session.h"
 #include "cli/session/host.h"
+#include "cli/session/input_text.h"
 #include "cli/session/live_session.h"
 #include "ipc/systole.pb.h"
 
@@ -15,9 +16,13 @@ std::string variable(const char* name) {
   return value == nullptr ? "" : value;
 }
 
-DocumentSession::Storage file_storage(const std::string& path) {
-  return {[path] { return read_file(path); },
-          [path](const cib::Document& document) { return write_file(path, document.serialize(true)); }};
+// A shadow is ours and replaced whole. CIB_file is the caller's, who may hold it open, as pcs does.
+DocumentSession::Storage file_storage(const std::string& path, bool in_place) {
+  return {[path] { return read_file(path).and_then(decode_xml); },
+          [path, in_place](const cib::Document& document) {
+            const std::string xml = document.serialize(true);
+            return in_place && is_regular_file(path) ? overwrite_file(path, xml) : write_file(path, xml);
+          }};
 }
 
 }  // namespace
@@ -67,15 +72,17 @@ std::string shadow_base_path(std::string shadow_path) {
 Result<std::unique_ptr<Session>> open_session(const SessionChoice& choice, const Paths& paths,
                                               const std::string& client) {
   const std::string user = choice.user.empty() ? user_name() : choice.user;
-  if (!choice.file.empty()) {
-    return std::make_unique<DocumentSession>(Session::Place::kFile, choice.file, file_storage(choice.file),
-                                             paths, client, user);
-  }
+  const auto on_file = [&](Session::Place place, const std::string& name, const std::string& path) {
+    auto session = std::make_unique<DocumentSession>(
+        place, name, file_storage(path, place == Session::Place::kFile), paths, client, user);
+    if (!choice.user.empty()) session->apply_acls();
+    return session;
+  };
+  if (!choice.file.empty()) return on_file(Session::Place::kFile, choice.file, choice.file);
   if (!choice.shadow.empty()) {
     const auto path = shadow_path(choice, paths, choice.shadow);
     if (!path) return fail(path.error());
-    return std::make_unique<DocumentSession>(Session::Place::kShadow, choice.shadow, file_storage(*path),
-                                             paths, client, user);
+    return on_file(Session::Place::kShadow, choice.shadow, *path);
   }
   return live_session(paths, client, choice.user);
 }

@@ -1,0 +1,35 @@
+#include "cli/pacemaker/restore.h"
+
+#include "cli/session/node_list.h"
+
+namespace systole::cli {
+namespace {
+
+// The <nodes> of a <cib>, of a <configuration>, or the section itself.
+pugi::xml_node nodes_in(pugi::xml_node element) {
+  if (std::string_view(element.name()) == "cib") element = element.child("configuration");
+  if (std::string_view(element.name()) == "configuration") element = element.child("nodes");
+  return std::string_view(element.name()) == "nodes" ? element : pugi::xml_node();
+}
+
+}  // namespace
+
+Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op) {
+  std::vector<std::string> warnings;
+  const bool covers_nodes = op.section.empty() || op.section == "configuration" || op.section == "nodes";
+  if (session.place() != Session::Place::kLive || op.kind != cib::Op::Kind::kReplace || !covers_nodes)
+    return warnings;
+  const auto backup = cib::parse_xml(op.xml);
+  const pugi::xml_node saved = backup ? nodes_in(backup->document_element()) : pugi::xml_node();
+  if (!saved) return warnings;
+  const auto info = session.info();
+  if (!info) return fail(info.error());
+  const auto current = session.document();
+  if (!current) return fail(current.error());
+  for (NodeListChange& change : fit_node_list(saved, current->section("nodes"), info->nodes))
+    warnings.push_back(std::move(change.message));
+  if (!warnings.empty()) op.xml = cib::to_xml(backup->document_element());
+  return warnings;
+}
+
+}  // namespace systole::cli

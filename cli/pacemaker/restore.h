@@ -1,0 +1,13 @@
+// `cibadmin --replace` with a backup, on a running cluster.
+#pragma once
+
+#include "cib/ops/ops.h"
+#include "cli/session/context.h"
+
+namespace systole::cli {
+
+// If `op` replaces the node list, fits that list to the cluster (node_list.h). Returns a warning for each
+// difference. Input that is not XML is left for the operation to refuse.
+Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op);
+
+}  // namespace systole::cli

@@ -1,0 +1,93 @@
+#include "cli/session/input_text.h"
+
+#include <iconv.h>
+
+#include <algorithm>
+#include <cstring>
+
+#include "base/text.h"
+#include "cib/document/bzip2.h"
+#include "cib/document/saved.h"
+#include "cib/document/xml_scan.h"
+#include "cli/session/output.h"
+
+namespace systole::cli {
+namespace {
+
+// The offset of the first byte that XML cannot hold; npos: none.
+std::size_t first_bad_byte(std::string_view text) {
+  for (std::size_t at = 0; at < text.size();) {
+    const char c = text[at];
+    const bool plain = (c >= ' ' && c < 0x7F) || c == '\t' || c == '\n' || c == '\r';
+    const std::size_t length = plain ? 1 : cib::character_length(text.substr(at, 4));
+    if (length == 0) return at;
+    at += length;
+  }
+  return std::string_view::npos;
+}
+
+const char* text_fault(char byte) {
+  return static_cast<unsigned char>(byte) < 0x80 ? "has a control character" : "is not UTF-8";
+}
+
+// Of <?xml … encoding="NAME"?> at the beginning; empty: none.
+std::string_view declared_encoding(std::string_view xml) {
+  if (!xml.starts_with("<?xml")) return {};
+  const std::string_view declaration = xml.substr(0, xml.find("?>"));
+  const std::size_t open = declaration.find_first_of("\"'", declaration.find("encoding"));
+  if (open == std::string_view::npos) return {};
+  const std::size_t close = declaration.find(declaration[open], open + 1);
+  return close == std::string_view::npos ? std::string_view() : xml.substr(open + 1, close - open - 1);
+}
+
+Result<std::string> to_utf8(std::string text, const std::string& encoding) {
+  const iconv_t converter = iconv_open("UTF-8", encoding.c_str());
+  if (converter == reinterpret_cast<iconv_t>(-1))
+    return fail(Errc::kParse, "The XML declares the unknown encoding \"{}\"; save it as UTF-8",
+                printable(encoding));
+  std::string converted(text.size() * 4, '\0');
+  char *in = text.data(), *out = converted.data();
+  std::size_t unread = text.size(), room = converted.size();
+  iconv(converter, &in, &unread, &out, &room);
+  iconv_close(converter);
+  if (unread != 0)
+    return fail(Errc::kParse, "The XML is not valid {} at byte {}", encoding, text.size() - unread);
+  converted.resize(converted.size() - room);
+  if (const std::string_view name = declared_encoding(converted); !name.empty())
+    converted.replace(static_cast<std::size_t>(name.data() - converted.data()), name.size(), "UTF-8");
+  return converted;
+}
+
+// The quoted value, or else the line, that holds the byte at `offset`.
+std::string_view value_around(std::string_view xml, std::size_t offset) {
+  const std::size_t before = xml.find_last_of("\"'\n", offset);
+  const std::size_t begin = std::max(before + 1, offset < 60 ? 0 : offset - 60);
+  return beginning(xml.substr(begin, xml.find_first_of("\"'\n", offset) - begin), 120);
+}
+
+}  // namespace
+
+Result<void> check_text(std::string_view what, std::string_view value) {
+  const std::size_t bad = first_bad_byte(value);
+  if (bad == std::string_view::npos) return {};
+  return fail(Errc::kInvalidArgument, "{}: \"{}\" {} (byte {}); nothing was changed", what,
+              printable(beginning(value, 200)), text_fault(value[bad]), bad + 1);
+}
+
+Result<std::string> decode_xml(std::string xml) {
+  if (cib::is_bzip2(xml)) return cib::bunzip2(xml, cib::kMaxSavedDocument);
+  const bool wide = xml.starts_with("\xFF\xFE") || xml.starts_with("\xFE\xFF");
+  const std::string encoding(wide ? "UTF-16" : declared_encoding(xml));
+  // A file that declares UTF-16 and has no byte order mark was converted by an editor.
+  if (wide || (!encoding.empty() && strncasecmp(encoding.c_str(), "UTF", 3) != 0)) {
+    auto converted = to_utf8(std::move(xml), encoding);
+    if (!converted) return converted;
+    xml = std::move(*converted);
+  }
+  const std::size_t bad = first_bad_byte(xml);
+  if (bad == std::string_view::npos) return xml;
+  return fail(Errc::kParse, "{}: \"{}\" {}; save the XML as UTF-8, or declare its encoding",
+              cib::position_in(xml, bad), printable(value_around(xml, bad)), text_fault(xml[bad]));
+}
+
+}  // namespace systole::cli
