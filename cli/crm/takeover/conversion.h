@@ -1,0 +1,27 @@
+// Pacemaker's CIB as this cluster's, and what leaving maintenance mode would do afterwards. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "cib/document.h"
+#include "cli/session/session.h"
+
+namespace systole::crm::takeover {
+
+struct Conversion {
+  cib::Document document;  // `current` with Pacemaker's configuration, in maintenance mode.
+  // Pacemaker's transient node attributes that still hold, such as promotion scores and fail counts.
+  std::vector<cli::AttributeValue> attributes = {};
+  std::vector<std::string> errors = {}, warnings = {}, notes = {};  // Errors yield to --force.
+};
+
+// `members` is corosync.conf's node list; empty: it is not known, and Pacemaker's list is kept.
+// Error: `pacemaker` lacks a section of the configuration.
+Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
+                           const std::vector<cli::ClusterInfo::Node>& members);
+
+// What the scheduler would do without maintenance mode, one line each, apart from starting fencing devices.
+std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now);
+
+}  // namespace systole::crm::takeover

@@ -1,0 +1,75 @@
+#include "cli/crm/takeover/conversion.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "cib/schema/schema.h"
+#include "cli/status/cluster_view.h"
+
+namespace systole::crm::takeover {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+cib::Document pacemaker_cib(const char* maintenance) {
+  return cib::Document::parse(fmt::format(R"(
+<cib crm_feature_set="3.0.14" validate-with="pacemaker-2.10" admin_epoch="0" epoch="90" num_updates="2"><configuration>
+<crm_config><cluster_property_set id="cib-bootstrap-options">
+<nvpair id="m" name="maintenance-mode" value="{}"/><nvpair id="w" name="have-watchdog" value="true"/>
+<nvpair id="f" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+<nodes><node id="168430081" uname="Alpha"/><node id="168430082" uname="beta"/></nodes>
+<resources><primitive id="d" class="ocf" provider="pacemaker" type="Dummy"/></resources>
+<constraints><rsc_ticket id="t" rsc="d" ticket="site"/></constraints></configuration>
+<status><node_state id="168430081" uname="Alpha"><transient_attributes id="168430081"><instance_attributes id="s">
+<nvpair id="a" name="master-db" value="10"/><nvpair id="b" name="shutdown" value="1700000000"/>
+</instance_attributes></transient_attributes></node_state></status></cib>)",
+                                          maintenance))
+      .value();
+}
+
+std::vector<cli::ClusterInfo::Node> members_named(const char* first, const char* second) {
+  std::vector<cli::ClusterInfo::Node> members(2);
+  members[0].id = 1;
+  members[0].name = first;
+  members[1].id = 2;
+  members[1].name = second;
+  return members;
+}
+
+TEST(Takeover, NodesGetThisClustersIdsAndKeepTheirScores) {
+  const auto conversion =
+      convert(pacemaker_cib("true"), cib::Document::empty(), members_named("alpha", "beta"));
+  ASSERT_TRUE(conversion) << conversion.error().message;
+  EXPECT_EQ(cib::to_xml(conversion->document.section("nodes")),
+            R"(<nodes><node id="1" uname="alpha"/><node id="2" uname="beta"/></nodes>)");
+  ASSERT_EQ(conversion->attributes.size(), 1U);
+  EXPECT_EQ(conversion->attributes[0].node + " " + conversion->attributes[0].name, "alpha master-db");
+  EXPECT_THAT(conversion->errors, IsEmpty());
+  EXPECT_THAT(conversion->warnings, ElementsAre(HasSubstr("ticket site")));
+  EXPECT_EQ(cli::property(conversion->document, "have-watchdog"), "");
+  EXPECT_THAT(cib::validate(conversion->document), IsEmpty());
+}
+
+TEST(Takeover, MaintenanceModeIsSetAndOlderScoresAreNotBelieved) {
+  const auto conversion = convert(pacemaker_cib("false"), cib::Document::empty(), {});
+  ASSERT_TRUE(conversion) << conversion.error().message;
+  EXPECT_EQ(cli::property(conversion->document, "maintenance-mode"), "true");
+  EXPECT_THAT(conversion->attributes, IsEmpty());
+  EXPECT_THAT(conversion->notes, ElementsAre(HasSubstr("outside maintenance mode")));
+}
+
+TEST(Takeover, ARenamedNodeIsAnError) {
+  const auto conversion =
+      convert(pacemaker_cib("true"), cib::Document::empty(), members_named("alpha", "beta.example"));
+  ASSERT_TRUE(conversion) << conversion.error().message;
+  EXPECT_THAT(conversion->errors, ElementsAre(HasSubstr("has beta, and corosync.conf has beta.example")));
+}
+
+TEST(Takeover, APartOfACibIsRefused) {
+  EXPECT_FALSE(convert(cib::Document::parse("<cib><status/></cib>").value(), cib::Document::empty(), {}));
+}
+
+}  // namespace
+}  // namespace systole::crm::takeover

@@ -1,0 +1,184 @@
+#include "cli/crm/takeover/takeover.h"
+
+#include <algorithm>
+
+#include "cli/crm/commit.h"
+#include "cli/crm/shell.h"
+#include "cli/crm/takeover/conversion.h"
+#include "cli/session/host.h"
+#include "cli/session/input_text.h"
+#include "cli/session/output.h"
+#include "membership/config/config.h"
+
+namespace systole::crm {
+namespace takeover {
+namespace {
+
+constexpr Seconds kProbePatience{600};
+
+using Members = std::vector<cli::ClusterInfo::Node>;
+
+std::string default_file(const Paths& paths) {
+  // systoled sets Pacemaker's file aside before it exports its own CIB under that name.
+  const std::string file = paths.cib + "/cib.xml";
+  const auto text = cli::read_file(file);
+  const bool is_ours = text && text->starts_with("<!-- systole-cib-export");
+  return is_ours || (!text && cli::file_exists(file + ".pacemaker")) ? file + ".pacemaker" : file;
+}
+
+Result<cib::Document> read_cib(Shell& shell, const std::string& file) {
+  const auto bytes = file == "-" ? shell.context().console->input() : cli::read_file(file);
+  if (!bytes) return fail(bytes.error());
+  auto document =
+      cli::decode_xml(*bytes).and_then([](const std::string& xml) { return cib::Document::parse(xml); });
+  if (!document) return fail(document.error().code, "{}: {}", file, document.error().message);
+  return document;
+}
+
+// For a dry run beside Pacemaker. Empty if a node has no name there: the daemon finds such names at its
+// start.
+Result<Members> members_from_file(const Paths& paths) {
+  const auto config = cli::read_file(paths.conf).and_then([](const std::string& text) {
+    return membership::parse_corosync_conf(text);
+  });
+  if (!config) return fail(config.error());
+  Members members;
+  for (const membership::ConfiguredNode& node : config->nodes) {
+    if (std::ranges::find(node.addresses, node.name) != node.addresses.end()) return Members{};
+    cli::ClusterInfo::Node& member = members.emplace_back();
+    member.id = raw(node.id);
+    member.name = node.name;
+  }
+  return members;
+}
+
+std::size_t count_primitives(const cib::Document& document) {
+  return document.section("resources").select_nodes(".//primitive").size();
+}
+
+// Tells all that was found. False: there are errors, and no --force.
+bool tell_findings(Shell& shell, const Conversion& conversion) {
+  for (const std::string& note : conversion.notes) shell.info(cli::printable(note));
+  for (const std::string& warning : conversion.warnings) shell.warn(cli::printable(warning));
+  for (const std::string& error : conversion.errors) {
+    if (shell.options().force)
+      shell.warn(cli::printable(error));
+    else
+      shell.error(cli::printable(error));
+  }
+  return conversion.errors.empty() || shell.options().force;
+}
+
+bool dry_run(Shell& shell, cib::Document pacemaker) {
+  const Paths& paths = shell.context().paths;
+  const auto members = members_from_file(paths);
+  auto conversion = convert(std::move(pacemaker), cib::Document::empty(), members.value_or(Members{}));
+  if (!conversion) return shell.error(conversion.error());
+  if (!members && cli::file_exists(paths.conf))
+    conversion->errors.push_back(members.error().message);
+  else if (!members || members->empty())
+    conversion->notes.push_back(fmt::format("Node names were not compared with {}", paths.conf));
+  const bool fits = tell_findings(shell, *conversion);
+  if (!judge(shell, nullptr, conversion->document, true).report(shell) || !fits) return false;
+  shell.out(fmt::format("The configuration can be imported (resources: {}). Nothing was changed.\n",
+                        count_primitives(conversion->document)));
+  return true;
+}
+
+void check_cluster(const cib::Document& current, const Members& members, Conversion& conversion) {
+  if (count_primitives(current) > 0)
+    conversion.errors.emplace_back(
+        "This cluster has resources already. The import would replace its whole configuration");
+  for (const cli::ClusterInfo::Node& node : members) {
+    if (!node.member)
+      conversion.errors.push_back(fmt::format(
+          "Node {} has not joined, and would be fenced. Stop Pacemaker and Corosync there, and start Systole",
+          node.name));
+  }
+}
+
+// An agent may have set a newer value during its probe.
+Result<void> restore_attributes(cli::Session& session, const std::vector<cli::AttributeValue>& attributes) {
+  const auto present = session.attributes("", "*");
+  if (!present) return fail(present.error());
+  for (const cli::AttributeValue& attribute : attributes) {
+    const bool is_set = std::ranges::any_of(*present, [&](const cli::AttributeValue& other) {
+      return other.node == attribute.node && other.name == attribute.name;
+    });
+    if (is_set) continue;
+    if (auto done = session.set_attribute(attribute.node, attribute.name, attribute.value); !done)
+      return done;
+  }
+  return {};
+}
+
+void tell_next_step(Shell& shell, const std::vector<std::string>& actions) {
+  if (actions.empty()) {
+    shell.out("All services are as Pacemaker left them. None will be started, stopped or moved by:\n");
+  } else {
+    std::string text = "Leaving maintenance mode now would:";
+    for (const std::string& action : actions) text += "\n  * " + cli::printable(action);
+    shell.warn(text);
+    if (std::ranges::any_of(actions, [](const std::string& action) { return action.starts_with("Demote"); }))
+      shell.out("To keep an instance promoted, give it a score: crm_attribute -p RESOURCE -N NODE -v 100\n");
+    shell.out("`crm explain RESOURCE` gives the reasons. When you are ready:\n");
+  }
+  shell.out("  crm configure property maintenance-mode=false\n");
+}
+
+bool adopt_services(Shell& shell, cli::Session& session, const std::vector<cli::AttributeValue>& attributes) {
+  shell.out("Probing the services on all nodes...\n");
+  shell.context().console->flush();
+  const auto document = session.wait_idle(kProbePatience)
+                            .and_then([&] { return restore_attributes(session, attributes); })
+                            .and_then([&] { return session.wait_idle(kProbePatience); })
+                            .and_then([&] { return session.document(); });
+  if (!document)
+    return shell.error(fmt::format(
+        "The configuration is imported, but the services' state is not: {}. Stay in maintenance mode, and "
+        "repeat the import with crm --force",
+        document.error().message));
+  tell_next_step(shell, actions_after_maintenance(*document, shell.context().now()));
+  return true;
+}
+
+bool take_over(Shell& shell, cib::Document pacemaker) {
+  auto current = shell.fresh_document();
+  if (!current && current.error().code == Errc::kUnavailable)
+    return shell.error(current.error().message + "\n--dry-run checks the file without a running cluster");
+  if (!current) return shell.error(current.error());
+  const auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  const auto info = shell.live() ? (*session)->info() : cli::ClusterInfo{};
+  if (!info) return shell.error(info.error());
+  auto conversion = convert(std::move(pacemaker), *current, info->nodes);
+  if (!conversion) return shell.error(conversion.error());
+  check_cluster(*current, info->nodes, *conversion);
+  if (!tell_findings(shell, *conversion))
+    return shell.error("Nothing was imported; crm --force overrides this");
+  WorkingCopy copy{std::move(*current), std::move(conversion->document)};
+  if (!commit_copy(shell, copy, shell.options().force, true)) return false;
+  shell.forget_working();
+  shell.out(fmt::format("Imported Pacemaker's configuration (resources: {}), with maintenance-mode=true.\n",
+                        count_primitives(copy.mine)));
+  // The commit may have opened the session anew.
+  return !shell.live() || adopt_services(shell, **shell.session(), conversion->attributes);
+}
+
+}  // namespace
+}  // namespace takeover
+
+bool run_import_pacemaker(Shell& shell, const Invocation& call) {
+  Words files = call.args;
+  const bool dry = std::erase(files, "--dry-run") > 0;
+  if (files.size() > 1 || (!files.empty() && files.front().starts_with("--"))) return shell.usage(call);
+  if (shell.changed())
+    return shell.error("The configure level has changes that are not committed; commit or drop them first");
+  auto pacemaker = takeover::read_cib(
+      shell, files.empty() ? takeover::default_file(shell.context().paths) : files.front());
+  if (!pacemaker) return shell.error(pacemaker.error());
+  return dry ? takeover::dry_run(shell, std::move(*pacemaker))
+             : takeover::take_over(shell, std::move(*pacemaker));
+}
+
+}  // namespace systole::crm
