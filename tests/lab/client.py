@@ -13,7 +13,7 @@ import subprocess
 import sys
 import time
 
-from . import files, kernel, machine, process
+from . import files, kernel, machine, packages, process, software as node_software
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 HOST = "host"
@@ -40,15 +40,17 @@ def binaries():
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
              state_size=None, boot_delay=1000, daemon=None, host_bits=200,
-             provider=None):
+             provider=None, software=None):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
-    on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says."""
+    on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py."""
     provider = provider or os.environ.get("SYSTOLE_LAB_PROVIDER", "ring")
     if provider not in ("ring", "corosync"):
         raise LabError(f"provider {provider} is not known: ring or corosync")
     if not 1 <= count <= 99 or not 1 <= nets <= 8:
         raise LabError("a lab has 1 to 99 nodes and 1 to 8 networks")
     loopback = mode == "loopback"
+    if software and (loopback or provider == "corosync"):
+        raise LabError(f"a {software} lab needs namespaces, and the provider ring")
     address = lambda net, i: f"127.{77 if net == 0 else 77 + net}.0.{i}" if loopback else f"10.77.{net}.{i}"
     nodes = [{"name": f"n{i}", "id": i, "addresses": [address(net, i) for net in range(nets)]}
              for i in range(1, count + 1)]
@@ -56,6 +58,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
     bin_dir = binaries()
     return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
+            "software": software, "layers": [], "hidden": [],
             "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
             "companion": ["/usr/sbin/corosync", "-f"] if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
@@ -83,6 +86,8 @@ class Lab:
                 raise LabError(f"lab {name} is already up: ./dev cluster down --lab {name}")
             cls(name).down()
         modes = [mode] if mode != "auto" else (["root"] if os.geteuid() == 0 else []) + ["user", "loopback"]
+        if mode == "auto" and description.get("software"):
+            modes.remove("loopback")
         reasons = []
         for each in modes:
             lab = describe(count, name=name, mode=each, **description)
@@ -100,6 +105,12 @@ class Lab:
         """None, or why a lab of this mode cannot be built here."""
         shutil.rmtree(directory, ignore_errors=True)
         os.makedirs(directory, mode=0o755)
+        if lab["software"]:
+            try:
+                lab["layers"], lab["hidden"] = node_software.prepare(lab["software"], lab["bin"], f"{directory}/software")
+            except packages.PackageError as error:
+                shutil.rmtree(directory, ignore_errors=True)
+                raise LabError(str(error)) from None
         files.write(f"{directory}/lab.json", json.dumps(lab, indent=1))
         read, write = os.pipe()
         warden = os.path.join(os.path.dirname(os.path.abspath(__file__)), "warden.py")

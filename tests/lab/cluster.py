@@ -25,7 +25,8 @@ def parser(command=argparse.REMAINDER):
     top = argparse.ArgumentParser(prog="./dev cluster", description="A laboratory of cluster nodes in namespaces.",
                                   epilog=_EPILOG, formatter_class=argparse.RawDescriptionHelpFormatter)
     common = argparse.ArgumentParser(add_help=False)
-    common.add_argument("--lab", default="default", metavar="NAME", help="which laboratory (default: %(default)s)")
+    for each, default in ((top, "default"), (common, argparse.SUPPRESS)):  # Before or after the command.
+        each.add_argument("--lab", default=default, metavar="NAME", help="which laboratory (default: default)")
     commands = top.add_subparsers(dest="command", required=True, metavar="COMMAND")
 
     def add(name, text, *positional):
@@ -42,6 +43,8 @@ def parser(command=argparse.REMAINDER):
     up.add_argument("--set", action="append", default=[], metavar="SECTION.NAME=VALUE", dest="options",
                     help="any other option of corosync.conf's totem or quorum section")
     up.add_argument("--provider", choices=["ring", "corosync"], help="Systole's ring, or Debian's corosync below it")
+    up.add_argument("--drop-in", action="store_const", const="drop-in", dest="software",
+                    help="the nodes have systole-compat, and Debian's crmsh and pcs; our shell is `systole crm`")
     up.add_argument("--no-start", action="store_true", help="do not start the daemons")
     up.add_argument("--state-size", metavar="SIZE", help="a disk of this size (2m) for the daemon's state")
     up.add_argument("--boot-delay", type=int, default=1000, metavar="MS", help="a power-cycled node boots after this")
@@ -82,7 +85,7 @@ def options_of(pairs):
 def do_up(args):
     lab = Lab.up(args.count, name=args.lab, nets=args.nets, token=args.token, two_node=args.two_node, mode=args.mode,
                  options=options_of(args.options), start=not args.no_start, state_size=args.state_size,
-                 boot_delay=args.boot_delay, provider=args.provider)
+                 boot_delay=args.boot_delay, provider=args.provider, software=args.software)
     print(f"lab {lab.name}: {' '.join(lab.names)} and host; folder {lab.directory}")
     if not os.access(f"{lab.lab['bin']}/systoled", os.X_OK) and not args.no_start:
         print(f"there is no systoled in {lab.lab['bin']} (./dev build): the nodes run nothing", file=sys.stderr)

@@ -54,14 +54,16 @@ def make_disk(directory, lab, node, key):
     """Creates a node's disk, with the lab's configuration and key on it. What is there already stays."""
     for name in DISK:
         os.makedirs(f"{directory}/{name}", exist_ok=True)
-    for name in ("log/nginx", "log/cluster", "log/pacemaker", "pacemaker/cib", "pacemaker/pengine"):
+    for name in ("log/nginx", "log/cluster", "log/pacemaker", "log/crmsh", "pacemaker/cib", "pacemaker/pengine",
+                 "pacemaker/cores", "corosync/uidgid.d"):
         os.makedirs(f"{directory}/{name}", exist_ok=True)
     os.makedirs(f"{directory}/memory", exist_ok=True)
     texts = accounts.for_node()
     for name, text in texts.items():
         write(f"{directory}/{name}", text)
     accounts.give(accounts.cluster_user(texts), [
-        f"{directory}/{name}" for name in ("systole", "pacemaker", "pacemaker/cib", "pacemaker/pengine", "log/pacemaker")])
+        f"{directory}/{name}" for name in ("systole", "pacemaker", "pacemaker/cib", "pacemaker/pengine", "pacemaker/cores",
+                                           "log/pacemaker")])
     for folder in ("init.d", "ha.d"):
         for name in os.listdir(f"/etc/{folder}") if os.path.isdir(f"/etc/{folder}") else []:
             if os.path.isfile(f"/etc/{folder}/{name}") and os.access(f"/etc/{folder}/{name}", os.R_OK):

@@ -11,24 +11,29 @@ import signal
 import socket
 import subprocess
 
-from . import accounts, files, kernel
+from . import accounts, files, kernel, software
 
 HOST_ROLE = "host"
 
 
-def _mount_overlays():
+def _mount_overlays(lab):
     """What the node writes into this host's folders stays in the node's memory."""
     kernel.mount("tmpfs", "memory", "tmpfs", 0, "mode=755")
-    for parent in filter(os.path.isdir, files.OVERLAYS):
+    overlays = {**dict.fromkeys(software.DIRECTORIES if lab["layers"] else (), ()), **files.OVERLAYS}
+    for parent in filter(os.path.isdir, overlays):
         upper, work = f"memory{parent}", f"memory/work{parent}"
-        for folder in (upper, work, *(f"{upper}/{name}" for name in files.OVERLAYS[parent])):
+        for folder in (upper, work, *(f"{upper}/{name}" for name in overlays[parent])):
             os.makedirs(folder)
-        kernel.mount("overlay", parent, "overlay", 0, f"lowerdir={parent},upperdir={upper},workdir={work}")
+        layers = [layer + parent for layer in lab["layers"] if os.path.isdir(layer + parent)]
+        kernel.mount("overlay", parent, "overlay", 0, f"lowerdir={':'.join([*layers, parent])},upperdir={upper},workdir={work}")
+    for path in lab["hidden"]:
+        if os.path.lexists(path) and any(path.startswith(parent + "/") for parent in overlays):
+            os.remove(path)
 
 
 def _mount_disk(lab):
     """From the working folder, the node's disk: by its name it may be covered by now."""
-    _mount_overlays()
+    _mount_overlays(lab)
     for name, target in files.DISK.items():
         kernel.mount(name, target, None, kernel.MS_BIND)
     for name in ("hosts", "passwd", "group"):

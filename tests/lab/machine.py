@@ -127,7 +127,8 @@ class Machine:
 
 class NamespaceMachine(Machine):
     def environment(self):
-        return {**base_environment(), "SYSTOLE_LAB": self.lab["name"]}
+        path = _PATH.removeprefix(f"{files.LAB_BIN}:") if self.lab["software"] else _PATH
+        return {**base_environment(), "PATH": path, "SYSTOLE_LAB": self.lab["name"]}
 
     def power_on(self):
         if self.on():

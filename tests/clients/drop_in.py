@@ -1,0 +1,44 @@
+"""What the tests of other projects' clients share: a drop-in cluster, and questions about its state."""
+import contextlib
+import os
+import sys
+from xml.etree import ElementTree
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
+
+import harness  # noqa: E402
+from harness import Cluster, expect, main  # noqa: E402, F401
+
+PATIENCE = 60
+harness.LOG_LINES = 5  # Many steps of a session may fail.
+
+
+class Site:
+    """Shell commands on n1."""
+
+    def __init__(self, lab):
+        self.lab, self.cluster = lab, Cluster(lab)
+
+    def run(self, command):
+        """(exit status, all that it printed)"""
+        done = self.lab.exec("n1", "env", "COLUMNS=200", "LC_ALL=C.UTF-8", "bash", "-c", command, timeout=2 * PATIENCE)
+        return done.returncode, done.stdout + done.stderr
+
+    def ok(self, command):
+        code, said = self.run(command)
+        expect(code == 0 and "Traceback" not in said, f"{command} ended with {code}:\n{said}")
+        return said
+
+    def cib(self):
+        return ElementTree.fromstring(self.ok("cibadmin --query"))
+
+    def wait(self, condition, what):
+        return self.cluster.wait("n1", condition, PATIENCE, what)
+
+
+@contextlib.contextmanager
+def drop_in(suite, count=2):
+    with suite.laboratory(count, software="drop-in", two_node=count == 2, token=10000) as lab:
+        site = Site(lab)
+        site.cluster.wait_online(*lab.names, seconds=PATIENCE)
+        yield site

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+"""The steps of crmsh-smoke.txt, with Debian's crmsh on our tools, and with our own crm."""
+import contextlib
+import dataclasses
+import os
+import re
+import time
+
+from drop_in import PATIENCE, drop_in, expect, main
+from harness import Failed
+
+
+@dataclasses.dataclass
+class Step:
+    title: str
+    command: str = ""
+    code: str = "any"
+    waits: bool = False
+    wanted: list = dataclasses.field(default_factory=list)
+    refused: list = dataclasses.field(default_factory=lambda: ["Traceback"])
+
+    def faults(self, code, said):
+        found = [] if self.code in ("any", str(code)) else [f"exit status {code}, not {self.code}"]
+        found += [f"not found: {pattern}" for pattern in self.wanted if not re.search(pattern, said, re.M)]
+        return found + [f"found: {pattern}" for pattern in self.refused if re.search(pattern, said, re.M)]
+
+
+def read_steps():
+    steps = []
+    with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "crmsh-smoke.txt"), encoding="utf-8") as file:
+        for key, _, value in (line.rstrip("\n").partition(" ") for line in file):
+            if key == "==":
+                steps.append(Step(value))
+            elif key == "$":
+                steps[-1].command = value
+            elif key == "rc":
+                steps[-1].code = value
+            elif key == "wait":
+                steps[-1].waits = True
+            elif key in ("+", "-"):
+                (steps[-1].wanted if key == "+" else steps[-1].refused).append(value)
+            else:
+                expect(key in ("", "#"), f"crmsh-smoke.txt: unknown line: {key} {value}")
+    return steps
+
+
+def run_steps(suite, site, shell, prefix):
+    """A step that fails does not end the session: most others do not depend on it."""
+    for step in read_steps():
+        with contextlib.suppress(Failed), suite.step(f"{shell}: {step.title}"):
+            until = time.monotonic() + (PATIENCE if step.waits else 0)
+            while (faults := step.faults(*(result := site.run(prefix + step.command)))) and time.monotonic() < until:
+                time.sleep(0.5)
+            expect(not faults, "\n     ".join([f"$ {step.command}", *faults, result[1]]))
+
+
+def debians_crmsh(suite):
+    with drop_in(suite) as site:
+        with suite.step("crm is crmsh, and the tools are ours"):
+            expect("4.4" in (said := site.ok("crm --version")), said)
+            expect("Systole" in (said := site.ok("cibadmin --version")), said)
+            expect(site.run("command -v corosync crm_report")[1] == "", "Corosync's or Pacemaker's programs are visible")
+        run_steps(suite, site, "crmsh", "")
+
+
+def our_crm(suite):
+    with drop_in(suite) as site:
+        run_steps(suite, site, "our crm", "PATH=/usr/lib/systole/bin:$PATH; ")
+
+
+if __name__ == "__main__":
+    main("crmsh", debians_crmsh, our_crm)

@@ -1,0 +1,80 @@
+"""Debian packages for the nodes of a lab: unpacked into a cache directory, and never installed on this host."""
+import fcntl
+import glob
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+
+# Set -> (its packages, what they need). Of the second list only what this host lacks is unpacked, with its dependencies.
+SETS = {
+    "crmsh": (["crmsh"], ["gawk", "python3-dateutil", "python3-lxml", "python3-parallax", "python3-yaml"]),
+    "pcs": (["pcs"], ["python3-dacite", "python3-dateutil", "python3-lxml", "python3-openssl", "python3-pkg-resources",
+                      "python3-pycurl", "python3-pyparsing", "python3-tornado"]),
+    "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"],
+                  ["libpacemaker1", "liblrmd28", "libcrmcluster29", "libcfg7", "libcmap4", "libcpg4", "libquorum5",
+                   "libvotequorum8", "libknet1", "libnozzle1", "libstatgrab10"]),
+}
+PYTHON = "/usr/bin/python3"  # Debian's, which crmsh and pcs run with.
+
+
+class PackageError(Exception):
+    """A package cannot be fetched or unpacked."""
+
+
+def cache_directory() -> str:
+    cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
+    return f"{cache}/systole/packages"
+
+
+def _run(*argv: str, cwd: str = "/") -> str:
+    try:
+        done = subprocess.run(argv, cwd=cwd, text=True, capture_output=True, check=False, env={**os.environ, "LC_ALL": "C"})
+    except FileNotFoundError:
+        raise PackageError(f"{argv[0]} is missing: Debian's packages can be unpacked only on Debian") from None
+    if done.returncode != 0:
+        raise PackageError(f"{' '.join(argv)} failed (is `apt-get update` needed?): {done.stderr.strip()}")
+    return done.stdout
+
+
+def _missing_on_host(names: list[str]) -> list[str]:
+    plan = _run("apt-get", "--simulate", "--no-install-recommends", "--no-upgrade", "install", *names)
+    return [line.split()[1] for line in plan.splitlines() if line.startswith("Inst ")]
+
+
+def _unpack(names: list[str], root: str) -> None:
+    with tempfile.TemporaryDirectory(dir=os.path.dirname(root)) as work:
+        _run("apt-get", "-o", "APT::Sandbox::User=root", "download", *names, cwd=work)
+        for package in glob.glob(f"{work}/*.deb"):
+            _run("dpkg-deb", "--extract", package, root)
+    for merged in ("bin", "sbin", "lib"):  # These are links into /usr on the host.
+        if os.path.isdir(f"{root}/{merged}"):
+            os.makedirs(f"{root}/usr", exist_ok=True)
+            _run("cp", "--archive", "--remove-destination", f"{root}/{merged}", f"{root}/usr/")
+            shutil.rmtree(f"{root}/{merged}")
+    modules = f"{root}/usr/lib/python3/dist-packages"
+    if os.path.isdir(modules):  # As an installation does; every start would compile them otherwise.
+        subprocess.run([PYTHON, "-m", "compileall", "-qq", modules], check=False, capture_output=True)
+
+
+def unpacked(name: str) -> str:
+    """The directory that holds the files of a set, laid out as /. Fetches what is not there yet."""
+    own, needed = SETS[name]
+    root = f"{cache_directory()}/{name}"
+    os.makedirs(root, exist_ok=True)
+    with open(f"{root}.list", "a+", encoding="utf-8") as present:
+        fcntl.flock(present, fcntl.LOCK_EX)
+        present.seek(0)
+        wanted = sorted({*own, *_missing_on_host(needed)} - set(present.read().split()))
+        if wanted:
+            print(f"Unpacking {' '.join(wanted)} into {root}", file=sys.stderr, flush=True)
+            _unpack(wanted, root)
+            present.write("\n".join(wanted) + "\n")
+    return root
+
+
+def installed_files(*names: str) -> list[str]:
+    """The files below /usr of those of the packages that this host has installed."""
+    listed = subprocess.run(["dpkg-query", "--listfiles", *names], text=True, capture_output=True, check=False).stdout
+    return [path for path in listed.splitlines() if path.startswith("/usr/") and not os.path.isdir(path)]
