@@ -103,6 +103,12 @@ install_compat_command(mkqdisk mkqdisk systole-mkqdisk)
 install_step(compat install_link sbin/ldirectord ../${private_dir}/ldirectord)
 install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION share/man/man8 COMPONENT compat EXCLUDE_FROM_ALL)
 
+# crmsh and pcs ask Pacemaker's daemons for the cluster's options, and crmsh reads the CIB's schema.
+foreach(daemon based controld fenced schedulerd)
+  install_step(compat install_link lib/pacemaker/pacemaker-${daemon} ../systole/bin/systole)
+endforeach()
+install_step(compat install_schemas ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/cibadmin)
+
 install_step(systole install_link sbin/systole ../${private_dir}/systole)
 install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME systole COMPONENT systole)
 install(FILES ${packaging_dir}/man/systole.8 ${packaging_dir}/man/systole-crm.8 DESTINATION share/man/man8 COMPONENT systole)

@@ -30,3 +30,16 @@ function(install_manual program page)
   execute_process(COMMAND "${program}" --man OUTPUT_FILE "${destination}" COMMAND_ERROR_IS_FATAL ANY)
   file(CHMOD "${destination}" PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
 endfunction()
+
+# Installs the CIB's grammar under each name that validate-with can have: one grammar serves them all.
+function(install_schemas cibadmin)
+  begin_file(share/pacemaker/systole.rng)
+  list(APPEND CMAKE_INSTALL_MANIFEST_FILES "${PREFIX}/share/pacemaker/systole.rng")
+  execute_process(COMMAND "${cibadmin}" --print-schema OUTPUT_FILE "${destination}" COMMAND_ERROR_IS_FATAL ANY)
+  file(CHMOD "${destination}" PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+  foreach(version 1.0 1.1 1.2 1.3 2.0 2.1 2.2 2.3 2.4 2.5 2.6 2.7 2.8 2.9 2.10
+                  3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 3.10 4.0 next)
+    install_link(share/pacemaker/pacemaker-${version}.rng systole.rng)
+  endforeach()
+  set(CMAKE_INSTALL_MANIFEST_FILES ${CMAKE_INSTALL_MANIFEST_FILES} PARENT_SCOPE)
+endfunction()
