@@ -4,6 +4,7 @@
 
 #include "base/os/asio_runtime.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/takeover/takeover.h"
 #include "cli/session/output.h"
 #include "importers/import.h"
 
@@ -112,6 +113,12 @@ constexpr std::string_view kImportUsage =
     "<file>... [--nodes <name>[=<address>[+<address>]],...] [--corosync-conf <file>] [--output-as=text|json]";
 
 constexpr Command kImportCommands[] = {
+    {.name = "pacemaker",
+     .usage = kImportPacemakerUsage,
+     .brief = kImportPacemakerBrief,
+     .help = kImportPacemakerHelp,
+     .run = run_import_pacemaker,
+     .args = {Arg::kFile}},
     {.name = "keepalived",
      .usage = kImportUsage,
      .brief = "translate keepalived.conf",
