@@ -25,6 +25,25 @@ TEST(WorkerScheduler, AnswersOnTheMainLoopAndTheNewestRequestAlways) {
   EXPECT_EQ(last, 19);
 }
 
+TEST(WorkerScheduler, SavesTheInputOfATransitionBeforeTheNextRunReplacesIt) {
+  AsioRuntime runtime;
+  std::vector<controller::PreparedInput> saved;
+  WorkerScheduler scheduler(runtime.timers(),
+                            [&](controller::PreparedInput input) { saved.push_back(std::move(input)); });
+  cib::Document first = cib::Document::empty();
+  first.set_version({0, 77, 0});
+  scheduler.schedule(std::move(first), WallTime(Seconds(5)), [&](const pengine::Plan&) {
+    scheduler.save_input({.limits = {-1, -1, -1}, .transition = 1});
+    scheduler.schedule(cib::Document::empty(), WallTime(Seconds(6)),
+                       [&](const pengine::Plan&) { runtime.stop(); });
+  });
+  runtime.timers().after(Seconds(30), [&] { runtime.stop(); });
+  runtime.run();
+  ASSERT_EQ(saved.size(), 1U);
+  EXPECT_EQ(epoch_seconds(saved[0].at), 5);
+  EXPECT_NE(saved[0].xml.find(" epoch=\"77\""), std::string::npos) << saved[0].xml;
+}
+
 constexpr const char* kQuorate =
     R"(<diff format="2"><version><source admin_epoch="0" epoch="0" num_updates="0"/>)"
     R"(<target admin_epoch="0" epoch="0" num_updates="0"/></version><change operation="modify" path="/cib">)"

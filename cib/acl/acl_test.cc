@@ -145,6 +145,14 @@ TEST_F(Acl, EveryKindOfOperationIsJudgedByItsEffect) {
   EXPECT_EQ(document.serialize(), before);
 }
 
+TEST_F(Acl, AReferenceGrantsNoOtherElementUnderItsId) {
+  grant({kReadAll, R"(kind="write" reference="db-port")"});
+  EXPECT_EQ(change(op_of(OpKind::kModify, R"(<nvpair id="db-port" value="1"/>)")), "done");
+  EXPECT_THAT(change(op_of(OpKind::kCreate,
+                           R"(<acl_target id="db-port" name="eve"><role id="r"/></acl_target>)", "", "acls")),
+              HasSubstr("denied: may not create <acl_target"));
+}
+
 TEST_F(Acl, WritingBackWhatWasReadNeverDeletesWhatWasHidden) {
   grant({kWriteAll, kDenyPasswords});
   EXPECT_EQ(change(op_of(OpKind::kReplace, read())), "denied: may not change a hidden part of the CIB");

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
+#include <set>
 
 #include "cib/acl/rights.h"
 #include "cib/document/path.h"
@@ -46,10 +47,32 @@ bool is_next_version(const Version& before, const Version& after) {
          after == Version{before.admin_epoch, before.epoch, before.num_updates + 1};
 }
 
+void collect_tags(pugi::xml_node element, const std::string& id, std::set<std::string>& tags) {
+  if (id == element.attribute("id").value()) tags.insert(element.name());
+  for (const pugi::xml_node child : element.children()) collect_tags(child, id, tags);
+}
+
+// A grant by reference covers only the kinds of element that have this id now. Otherwise write access to one
+// constraint would allow creating an acl_target or a resource under its id.
+Permissions with_pinned_references(const Permissions& permissions, const Document& before) {
+  Permissions pinned;
+  for (const Permission& permission : permissions) {
+    if (permission.kind != Permission::Kind::kWrite || !permission.xpath.empty() ||
+        !permission.object_type.empty()) {
+      pinned.push_back(permission);
+      continue;
+    }
+    std::set<std::string> tags;
+    collect_tags(before.root(), permission.reference, tags);
+    for (const std::string& tag : tags) pinned.emplace_back(permission).object_type = tag;
+  }
+  return pinned;
+}
+
 class ChangeCheck {
  public:
   ChangeCheck(const Permissions& permissions, const Document& before, const Document& after)
-      : old_(permissions, before), new_(permissions, after) {}
+      : old_(permissions, before), new_(with_pinned_references(permissions, before), after) {}
 
   Result<void> run(const Document& before, const Document& after) const {
     const Node from = child_of(old_, {}, before.root()), to = child_of(new_, {}, after.root());
