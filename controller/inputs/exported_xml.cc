@@ -4,7 +4,7 @@
 #include <array>
 #include <vector>
 
-#include "cib/schema/schema.h"
+#include "cib/document/portable.h"
 
 namespace systole::controller {
 namespace {
@@ -44,8 +44,7 @@ std::string exported(const cib::Document& document, std::optional<WallTime> at) 
   pugi::xml_document head;
   pugi::xml_node root = head.append_child("cib");
   for (const pugi::xml_attribute attribute : document.root().attributes()) root.append_copy(attribute);
-  for (const char* name : {"update-quorum", "status-since", "execution-date"}) root.remove_attribute(name);
-  root.attribute("crm_feature_set") = cib::kFeatureSet;
+  for (const char* name : {"status-since", "execution-date"}) root.remove_attribute(name);
   if (at) {
     root.append_attribute("execution-date") = static_cast<long long>(epoch_seconds(*at));
   } else {
@@ -53,6 +52,7 @@ std::string exported(const cib::Document& document, std::optional<WallTime> at) 
     root.attribute("num_updates") = 0;
   }
   std::string text = open_root_tag(root) + ">\n";
+  cib::make_portable(text);
   StringWriter writer(text);
   for (const pugi::xml_node section : document.root().children())
     if (at || std::string_view(section.name()) != "status")
