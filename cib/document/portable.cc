@@ -20,7 +20,7 @@ void replace_root_attribute(std::string& xml, const std::string& name, const std
 void make_portable(std::string& xml) {
   if (!xml.starts_with("<cib ")) return;
   replace_root_attribute(xml, "update-quorum", "");
-  replace_root_attribute(xml, "crm_feature_set", std::string(" crm_feature_set=\"") + kFeatureSet + "\"");
+  replace_root_attribute(xml, "crm_feature_set", fmt::format(" crm_feature_set=\"{}\"", kFeatureSet));
 }
 
 }  // namespace systole::cib
