@@ -42,7 +42,7 @@ struct Context {
   std::string variable(const std::string& key) const;  // Of the environment; empty when not set.
   Result<std::unique_ptr<Session>> session() const { return open(choice); }
   // Whatever file or shadow configuration is in use: a membership is the cluster's alone.
-  Result<std::unique_ptr<Session>> cluster() const { return open({}); }
+  Result<std::unique_ptr<Session>> cluster() const { return open({.user = choice.user}); }
 };
 
 using Tool = int (*)(Context&);
