@@ -1,6 +1,7 @@
 #include "daemon/startup.h"
 
 #include <charconv>
+#include <sstream>
 
 #include "cib/journal/sqlite_file.h"
 #include "controller/local/started_format.h"
@@ -18,6 +19,51 @@ Bytes digest(std::string_view text) {
   Bytes out;
   for (unsigned i = 0; i < 8; ++i) out.push_back(static_cast<std::uint8_t>(hash >> (8 * i)));
   return out;
+}
+
+// Without a nodelist, each host's file may have its own address, id and comments.
+std::string shared_settings(std::string_view text) {
+  std::string shared;
+  std::istringstream lines{std::string(text)};
+  for (std::string line; std::getline(lines, line);) {
+    std::erase_if(line, [](char letter) { return letter == ' ' || letter == '\t' || letter == '\r'; });
+    if (!line.starts_with('#') && !line.starts_with("bindnetaddr:") && !line.starts_with("nodeid:"))
+      shared += line;
+  }
+  return shared;
+}
+
+// Takes the nodes from the stored roster, or else lists this host alone.
+Result<void> load_roster(Files& files, const Paths& paths, Setup& setup) {
+  const std::string path = roster_path(paths);
+  const auto text = files.read(path);
+  if (!text && text.error().code != Errc::kNotFound) return fail(text.error());
+  const auto stored = text ? membership::parse_roster(as_text(*text), path) : membership::Roster();
+  if (!stored) return fail(stored.error());
+  const auto own = own_roster(setup.config, host_interfaces(), *stored);
+  if (!own) return fail(own.error());
+  setup.self = own->nodes.begin()->first;
+  setup.roster = text ? *stored : *own;
+  if (!setup.roster.nodes.contains(setup.self) ||
+      setup.roster.nodes[setup.self] != own->nodes.begin()->second) {
+    return fail(
+        Errc::kInvalidConfig,
+        "This host's address {} is not in the list of discovered nodes {}; restore the old address, or "
+        "write a nodelist in corosync.conf",
+        own->nodes.begin()->second[0], path);
+  }
+  apply_roster(setup.config, setup.roster);
+  return {};
+}
+
+void warn_of_unknown_size(Setup& setup) {
+  if (!setup.config.discovery || setup.config.discovery->stated_votes > 0 || setup.roster.cib_votes > 0)
+    return;
+  setup.config.warnings.emplace_back(
+      "nothing says how many nodes there are, so quorum needs most of all nodes that have ever joined, and "
+      "at "
+      "least two. Nodes that first start apart form separate clusters: set quorum.expected_votes, or write a "
+      "nodelist");
 }
 
 // Before the daemon writes anything: a newer release must find all of its state as it left it.
@@ -69,6 +115,8 @@ Result<std::string_view> printed(const ProcessResult& result) {
 
 }  // namespace
 
+std::string roster_path(const Paths& paths) { return paths.state + "/nodes"; }
+
 std::string certificate_folder(const Paths& paths) {
   return paths.conf.substr(0, paths.conf.rfind('/')) + "/qdevice/net/tls";
 }
@@ -108,22 +156,22 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running) {
   auto config = membership::parse_corosync_conf(as_text(*text));
   if (!config) return fail(config.error().code, "{}: {}", paths.conf, config.error().message);
   setup.config = std::move(*config);
-  if (raw(running) != 0 && setup.config.find(running) == nullptr)
-    return fail(Errc::kInvalidConfig,
-                "this node is taken out of corosync.conf and still runs: stop it first (crm cluster stop)");
-  setup.digest = digest(as_text(*text));
+  if (setup.config.discovery) {
+    if (auto listed = load_roster(files, paths, setup); !listed) return fail(listed.error());
+  }
+  setup.digest = setup.config.discovery ? digest(shared_settings(as_text(*text))) : digest(as_text(*text));
   if (setup.config.totem.keyfile.empty()) setup.config.totem.keyfile = paths.authkey;
   setup.keyfile = setup.config.totem.keyfile;
   const std::string host = host_name();
-  if (const auto* named = setup.config.find(host)) {
-    setup.self = named->id;
-  }
   const auto resolve = [&](const std::string& name) {
     return resolve_host(name, setup.config.totem.ip_version);
   };
   if (auto resolved = membership::resolve_addresses(setup.config, resolve); !resolved) {
     return fail(resolved.error().code, "{}: {}", paths.conf, resolved.error().message);
   }
+  if (raw(running) != 0 && setup.config.find(running) == nullptr)
+    return fail(Errc::kInvalidConfig,
+                "this node is taken out of corosync.conf and still runs: stop it first (crm cluster stop)");
   const auto interfaces = host_interfaces();
   if (raw(setup.self) == 0) {
     std::vector<std::string> addresses;
@@ -133,7 +181,8 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running) {
     if (!self) return fail(self.error().code, "{}: {}", paths.conf, self.error().message);
     setup.self = *self;
   }
-  setup.name = setup.config.find(setup.self)->name;
+  const membership::ConfiguredNode& own = *setup.config.find(setup.self);
+  setup.name = own.naming == membership::ConfiguredNode::Naming::kGiven ? own.name : host;
   if (auto bound = membership::resolve_bindings(setup.config, setup.self, interfaces); !bound)
     return fail(bound.error().code, "{}: {}", paths.conf, bound.error().message);
   return setup;
@@ -142,6 +191,7 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running) {
 Result<Setup> load_setup(Files& files, const Paths& paths) {
   auto setup = load_config(files, paths);
   if (!setup) return setup;
+  warn_of_unknown_size(*setup);
   if (auto supported = check_stored_formats(files, paths, setup->self); !supported)
     return fail(supported.error());
   // A Corosync that runs here seals the frames itself, with a key that only it reads.

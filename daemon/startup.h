@@ -7,7 +7,7 @@
 #include "base/paths.h"
 #include "base/ports.h"
 #include "base/result.h"
-#include "membership/config/config.h"
+#include "membership/config/roster.h"
 #include "qdevice/certificates.h"
 #include "qdevice/disk/disk.h"
 
@@ -15,6 +15,7 @@ namespace systole::daemon {
 
 struct Setup {
   membership::ClusterConfig config;  // Addresses numeric.
+  membership::Roster roster;         // Empty unless the nodes are discovered.
   NodeId self{};
   std::string name;
   Bytes digest;         // Of corosync.conf's text.
@@ -32,6 +33,8 @@ Result<Setup> load_setup(Files& files, const Paths& paths);
 // The same without the key, which the daemon's user cannot read. `running`: the node that this daemon is
 // already.
 Result<Setup> load_config(Files& files, const Paths& paths, NodeId running = {});
+// Where discovered nodes are stored.
+std::string roster_path(const Paths& paths);
 // Where the certificates for an arbitrator lie: beside corosync.conf, as corosync-qdevice's do.
 std::string certificate_folder(const Paths& paths);
 // Error where corosync.conf names another key file than this daemon uses: its next start would not find a key

@@ -41,7 +41,28 @@ const ConfiguredNode* ClusterConfig::find(std::string_view name) const {
   for (const ConfiguredNode& node : nodes) {
     if (node.name == name) return &node;
   }
+  for (const ConfiguredNode& node : nodes) {
+    if (same_node_name(node.name, name)) return &node;
+  }
   return nullptr;
+}
+
+bool same_node_name(std::string_view one, std::string_view other) {
+  return lower_case(one) == lower_case(other);
+}
+
+std::string lower_case(std::string_view text) {
+  std::string lower(text);
+  for (char& letter : lower) {
+    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
+  }
+  return lower;
+}
+
+NodeId id_of_address(const std::string& address, const TotemOptions& totem) {
+  in_addr bytes{};
+  if (inet_pton(AF_INET, address.c_str(), &bytes) != 1) return {};
+  return NodeId{ntohl(bytes.s_addr) & (totem.clear_node_high_bit ? 0x7fffffffU : 0xffffffffU)};
 }
 
 std::uint16_t ClusterConfig::port_of(unsigned number) const {
@@ -113,6 +134,24 @@ Result<void> check_family(const std::vector<ConfiguredNode>& nodes, std::size_t 
   return {};
 }
 
+// All nodes must come to the same ids, which a loopback address in one host's /etc/hosts would prevent.
+Result<void> derive_missing_ids(ClusterConfig& config) {
+  for (ConfiguredNode& node : config.nodes) {
+    if (node.id != NodeId{}) continue;
+    const NodeId id = id_of_address(node.addresses[0], config.totem);
+    if (id == NodeId{} || node.addresses[0].starts_with("127.") || config.find(id) != nullptr) {
+      return fail(
+          Errc::kInvalidConfig,
+          "corosync.conf line {}: node {} has no nodeid, and none can be made of its address {}: give "
+          "each node one of its own, from 1",
+          node.line, shown(node.name), node.addresses[0]);
+    }
+    node.id = id;
+  }
+  std::ranges::sort(config.nodes, {}, &ConfiguredNode::id);
+  return {};
+}
+
 }  // namespace
 
 Result<void> resolve_addresses(ClusterConfig& config, const Resolve& resolve) {
@@ -134,7 +173,7 @@ Result<void> resolve_addresses(ClusterConfig& config, const Resolve& resolve) {
   for (std::size_t link = 0; link < config.links(); ++link) {
     if (auto checked = check_family(config.nodes, link); !checked) return checked;
   }
-  return {};
+  return derive_missing_ids(config);
 }
 
 Result<NodeId> find_self(const ClusterConfig& config, std::string_view hostname,
@@ -147,7 +186,7 @@ Result<NodeId> find_self(const ClusterConfig& config, std::string_view hostname,
   const ConfiguredNode* full = nullptr;
   unsigned alike = 0;
   for (const ConfiguredNode& node : config.nodes) {
-    if (is_numeric(node.name) || std::string_view(node.name).substr(0, node.name.find('.')) != short_name)
+    if (is_numeric(node.name) || !same_node_name(node.name.substr(0, node.name.find('.')), short_name))
       continue;
     full = &node;
     ++alike;

@@ -23,6 +23,9 @@ struct ConfiguredNode {
   std::vector<std::string> addresses;  // ringX_addr, by link number; numeric after resolution; may be empty.
   unsigned votes = 1;                  // quorum_votes
   unsigned line = 0;                   // Of corosync.conf, where its section begins.
+  // A node with a numeric address and no `name` is called by its host's name (daemon/nodes/node_names.h).
+  // Until that is known, `name` is its address and the node is not entered in the CIB.
+  enum class Naming { kGiven, kUnknown, kLearned } naming = Naming::kGiven;
 };
 
 enum class Transport { kUnicast, kMulticast, kBroadcast };
@@ -47,6 +50,7 @@ struct LinkOptions {
 struct TotemOptions {
   std::string cluster_name;
   std::uint64_t config_version = 0;
+  bool clear_node_high_bit = false;  // Of ids that are made of addresses.
   // Without `token` in the file: Corosync's default for three nodes, which outlasts a pause of 3 s.
   static constexpr Milliseconds kDefaultToken{3650};
   // Retransmissions and link heartbeats then keep the pace of a 1 s token, which older daemons default to.
@@ -137,19 +141,26 @@ struct LocalLink {
   bool operator==(const LocalLink&) const = default;
 };
 
+// A file without nodes, as Corosync 1 and 2 allow: they are found on the network of bindnetaddr (roster.h).
+struct Discovery {
+  unsigned stated_votes = 0;  // quorum.expected_votes as the file has it. 0: it has none.
+  NodeId own_id{};            // totem.nodeid. 0: it is made of the address.
+};
+
 struct ClusterConfig {
   Provider provider = Provider::kRing;
   TotemOptions totem;
   QuorumOptions quorum;
   std::vector<ConfiguredNode> nodes;  // Ascending by id.
-  std::string log_file;               // logging.logfile when to_logfile is yes.
+  std::optional<Discovery> discovery;
+  std::string log_file;  // logging.logfile when to_logfile is yes.
   bool log_to_stderr = true, log_to_syslog = false;
   bool debug = false;
   std::map<unsigned, LocalLink> local;  // By link; of this host. Where missing, the node's ringX_addr counts.
   std::vector<std::string> warnings;    // Each with its line: options that are not known or not used.
 
   const ConfiguredNode* find(NodeId id) const;
-  const ConfiguredNode* find(std::string_view name) const;
+  const ConfiguredNode* find(std::string_view name) const;  // In any letter case, if none matches exactly.
   std::uint16_t port_of(unsigned link) const;
   LinkOptions link(unsigned number) const;  // Its interface section, or the defaults.
   Transport transport_of(unsigned link) const;
@@ -166,7 +177,8 @@ Result<ClusterConfig> parse_corosync_conf(std::string_view text);
 
 // Replaces names among the nodes' addresses by what `resolve` says (numeric; getaddrinfo in production).
 // Addresses that are numeric already are not asked for. Error: kInvalidConfig, naming node, address and the
-// reason; also where a link has addresses of both families, as with Corosync.
+// reason; also where a link has addresses of both families, as with Corosync. A node whose id is made of an
+// address that was a name has the id 0 until then.
 using Resolve = std::function<Result<std::string>(const std::string& name)>;
 Result<void> resolve_addresses(ClusterConfig& config, const Resolve& resolve);
 
@@ -178,6 +190,13 @@ struct Interface {
 // another address, this host's address in it; and the broadcast address of its network. What this host does
 // not have, or others cannot reach, is a warning: it may come. Error: kInvalidConfig, with the remedy.
 Result<void> resolve_bindings(ClusterConfig& config, NodeId self, const std::vector<Interface>& interfaces);
+
+// This host's address in the network `network`, which is a value of bindnetaddr.
+std::optional<Interface> interface_in(const std::string& network, const std::vector<Interface>& interfaces);
+
+// The id that Corosync makes of an IPv4 address. 0 for anything else.
+NodeId id_of_address(const std::string& address, const TotemOptions& totem);
+bool same_node_name(std::string_view one, std::string_view other);  // In any letter case.
 
 // Which of the nodes this host is: by `hostname` as a node's name, or else by an address of this host.
 // Error: kInvalidConfig, listing what was compared.

@@ -88,6 +88,11 @@ void warn_of_loopback(ClusterConfig& config, unsigned link) {
 
 }  // namespace
 
+std::optional<Interface> interface_in(const std::string& network, const std::vector<Interface>& interfaces) {
+  const Interface* found = choose(network, interfaces);
+  return found == nullptr ? std::nullopt : std::optional(*found);
+}
+
 Result<void> resolve_bindings(ClusterConfig& config, NodeId self, const std::vector<Interface>& interfaces) {
   const ConfiguredNode* node = config.find(self);
   config.local.clear();

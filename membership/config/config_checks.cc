@@ -1,6 +1,4 @@
 // What must fit together in corosync.conf, looked at once it has been read.
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <set>
 
@@ -14,7 +12,8 @@ Result<void> ConfigParser::finish() {
     return fail(Errc::kInvalidConfig, "corosync.conf line {}: section {} is not closed: add a line with `}}`",
                 sections_.back().line, shown(sections_.back().path));
   }
-  if (auto checked = check_nodes(); !checked) return checked;
+  if (auto listed = list_members(); !listed) return listed;
+  if (auto checked = nodes_.empty() ? check_discovery() : check_nodes(); !checked) return checked;
   if (auto checked = check_totem(); !checked) return checked;
   if (auto checked = check_quorum(); !checked) return checked;
   check_logging();
@@ -32,29 +31,57 @@ void ConfigParser::check_logging() {
   if (logfile_.empty()) config_.warnings.push_back("logging: to_logfile is on, but there is no logfile");
 }
 
-// As Corosync: with transport udp and udpu the IPv4 address of link 0 is a node's id unless it has one.
+// As Corosync 2: unless the transport is knet, the IPv4 address of link 0 is a node's id if it has none.
 Result<void> ConfigParser::derive_id(DraftNode& draft) const {
   const Line line{draft.line, {}, {}};
   if (!ids_from_addresses_)
     return bad(line, "this node has no nodeid: give each node one of its own, from 1");
-  in_addr address{};
-  const auto first = draft.addresses.find(0);
-  if (first == draft.addresses.end() || inet_pton(AF_INET, first->second.c_str(), &address) != 1) {
+  const std::string& address = draft.node.addresses[0];
+  draft.node.id = id_of_address(address, config_.totem);
+  if (draft.node.id == NodeId{} && (address.empty() || is_numeric(address) || device_)) {
     return bad(line,
                "this node has no nodeid, and no numeric IPv4 address as ring0_addr to make one of: give each "
                "node one of its own, from 1");
   }
-  const std::uint32_t id = ntohl(address.s_addr);
-  draft.node.id = NodeId{clear_high_bit_ ? id & 0x7fffffffU : id};
   return {};
 }
 
-Result<void> ConfigParser::check_nodes() {
-  if (nodes_.empty()) {
+// Corosync 1 lists the nodes in each interface section. The lists of all links have the same order.
+Result<void> ConfigParser::list_members() {
+  if (member_lists_.empty()) return {};
+  const DraftInterface& first = member_lists_.begin()->second;
+  if (!nodes_.empty()) {
+    warn({first.members[0].first, {}, {}}, "member sections have no effect beside a nodelist");
+    return {};
+  }
+  for (std::size_t i = 0; i < first.members.size(); ++i) {
+    node_ = DraftNode{};
+    node_->line = first.members[i].first;
+    for (const auto& [link, list] : member_lists_) {
+      if (list.members.size() != first.members.size())
+        return bad({list.line, {}, {}},
+                   "the interface sections have different numbers of members: list every node in each");
+      const std::string key = fmt::format("ring{}_addr", link);
+      if (auto taken = node({list.members[i].first, key, list.members[i].second}); !taken) return taken;
+    }
+    if (auto ended = end_node(); !ended) return ended;
+  }
+  return {};
+}
+
+Result<void> ConfigParser::check_discovery() {
+  const bool multicast = !transport_given_ || config_.totem.transport == "udp";
+  if (!multicast || config_.link(0).bind_network.empty() || config_.provider != Provider::kRing || device_) {
     return fail(Errc::kInvalidConfig,
                 "corosync.conf lists no nodes: add  nodelist {{ node {{ nodeid: 1 name: ... ring0_addr: ... "
                 "}} }}, a line each");
   }
+  config_.discovery = Discovery{config_.quorum.expected_votes.value_or(0), own_id_};
+  return {};
+}
+
+Result<void> ConfigParser::check_nodes() {
+  if (own_id_line_ > 0) unused({own_id_line_, "nodeid", {}}, "the nodes' ids are those of the node list");
   std::map<NodeId, unsigned> ids;
   std::map<std::string, unsigned> names, addresses;
   for (DraftNode& d : nodes_) {
@@ -62,7 +89,7 @@ Result<void> ConfigParser::check_nodes() {
     if (!d.has_id) {
       if (auto derived = derive_id(d); !derived) return derived;
     }
-    if (const auto [it, added] = ids.emplace(d.node.id, d.line); !added) {
+    if (const auto [it, added] = ids.emplace(d.node.id, d.line); !added && d.node.id != NodeId{}) {
       return bad(line, fmt::format("nodeid {} is that of the node in line {} too: give each its own",
                                    raw(d.node.id), it->second));
     }
@@ -87,7 +114,8 @@ Result<void> ConfigParser::check_nodes() {
 }
 
 Result<void> ConfigParser::check_totem() {
-  if (config_.totem.transport == "udp" && !ip_version_given_) config_.totem.ip_version = "ipv4";
+  const bool needs_ipv4 = config_.totem.transport == "udp" || config_.find(NodeId{}) != nullptr;
+  if (needs_ipv4 && !ip_version_given_) config_.totem.ip_version = "ipv4";
   config_.totem.token_is_default = !token_given_;
   if (!token_given_) config_.totem.token = TotemOptions::kDefaultToken;
   const TotemOptions& t = config_.totem;
@@ -115,6 +143,7 @@ Result<void> ConfigParser::check_links() {
                   link, t.port + link);
     }
   }
+  if (config_.discovery) return {};
   for (const auto& [link, options] : t.links) {
     const auto line = group_lines_.find(link);
     const bool group = options.broadcast || !options.multicast_group.empty();
@@ -143,16 +172,26 @@ Result<void> ConfigParser::check_links() {
   return {};
 }
 
+// Corosync starts with two_node in any cluster, and keeps the wait_for_all that it implies.
+void ConfigParser::check_two_node() {
+  QuorumOptions& q = config_.quorum;
+  if (!q.two_node || device_) return;
+  const Line line{two_node_line_, "two_node", {}};
+  const bool two = config_.discovery || config_.nodes.size() == 2;
+  if (two && q.expected_votes == 1U) {
+    q.expected_votes = 2;
+    warn(line, "with two_node, expected_votes is 2, not 1");
+  }
+  if (two && q.expected_votes.value_or(2) == 2 && !q.auto_tie_breaker) return;
+  unused(line,
+         q.auto_tie_breaker ? "auto_tie_breaker is on" : "it needs exactly two nodes with one vote each");
+  q.wait_for_all = q.wait_for_all.value_or(true);
+  q.two_node = false;
+}
+
 Result<void> ConfigParser::check_quorum() {
   const QuorumOptions& q = config_.quorum;
-  if (q.two_node && (config_.nodes.size() != 2 || (q.expected_votes && *q.expected_votes != 2))) {
-    return bad({two_node_line_, {}, {}},
-               fmt::format("two_node needs exactly two nodes with a vote each, but {} are listed: remove it",
-                           config_.nodes.size()));
-  }
-  if (q.two_node && q.auto_tie_breaker) {
-    return bad({two_node_line_, {}, {}}, "two_node and auto_tie_breaker exclude each other: remove one");
-  }
+  check_two_node();
   if (tie_breaker_line_ > 0 && !q.auto_tie_breaker)
     unused({tie_breaker_line_, "auto_tie_breaker_node", {}}, "it needs auto_tie_breaker: 1");
   unsigned votes = 0;
@@ -162,16 +201,13 @@ Result<void> ConfigParser::check_quorum() {
     equal &= node.votes == 1;
   }
   for (const NodeId id : q.tie_breaker_nodes) {
-    if (config_.find(id) == nullptr) {
-      return fail(Errc::kInvalidConfig,
-                  "corosync.conf: auto_tie_breaker_node names node {}, which is not in the nodelist",
-                  raw(id));
-    }
+    if (config_.find(id) == nullptr && !config_.discovery)
+      warn({tie_breaker_line_, {}, {}},
+           fmt::format("node {} is not in the nodelist and breaks no tie", raw(id)));
   }
   if (q.last_man_standing && !equal) {
-    return fail(
-        Errc::kInvalidConfig,
-        "corosync.conf: last_man_standing needs nodes that have one vote each: leave quorum_votes out");
+    config_.quorum.last_man_standing = false;
+    config_.warnings.push_back("quorum: last_man_standing is off, because it needs one vote of each node");
   }
   if (device_) {
     if (auto checked = check_device(votes, equal); !checked) return checked;
@@ -187,7 +223,7 @@ Result<void> ConfigParser::check_quorum() {
         "still "
         "expected");
   }
-  if (votes == 0)
+  if (votes == 0 && !config_.discovery)
     return fail(Errc::kInvalidConfig, "corosync.conf: no node has a vote: leave quorum_votes out");
   return {};
 }
@@ -197,6 +233,8 @@ Result<void> ConfigParser::check_device(unsigned votes, bool equal) {
   const Line line{device_lines_["quorum.device"], {}, {}};
   if (q.last_man_standing || q.auto_tie_breaker) {
     warn(line, "a quorum device excludes last_man_standing and auto_tie_breaker: the device is not used");
+    device_.reset();
+    check_two_node();
     return {};
   }
   if (q.two_node)

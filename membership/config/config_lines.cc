@@ -3,6 +3,7 @@
 #include <charconv>
 #include <set>
 
+#include "base/pasted_text.h"
 #include "membership/config/config_parser.h"
 #include "membership/wire.h"
 
@@ -17,6 +18,37 @@ std::string_view trim(std::string_view s) {
   const auto first = s.find_first_not_of(kBlank);
   if (first == std::string_view::npos) return {};
   return s.substr(first, s.find_last_not_of(kBlank) - first + 1);
+}
+
+// Corosync 1 and 2 read a number up to the first other character, so comments follow values in old files.
+std::string_view without_trailing_comment(std::string_view line) {
+  const std::string_view key = trim(line.substr(0, line.find(':')));
+  for (const std::string_view free_text : {"name", "cluster_name", "keyfile", "logfile", "device", "key"}) {
+    if (key == free_text) return line;
+  }
+  if (key.starts_with("exec_")) return line;
+  return trim(line.substr(0, std::min({line.find('#'), line.find(" //"), line.find("\t//")})));
+}
+
+// The sections that concern only Corosync's own process or its plugins.
+constexpr std::pair<std::string_view, std::string_view> kIgnoredSections[] = {
+    {"service", "the resource manager is part of this daemon"},
+    {"pacemaker", "the resource manager is part of this daemon"},
+    {"aisexec", "the daemon's user is set by --user or SYSTOLE_USER"},
+    {"uidgid", "root and the group haclient may use the cluster"},
+    {"amf", "there are no OpenAIS services"},
+    {"event", "there are no OpenAIS services"},
+    {"system", "it tunes Corosync's process"},
+    {"qb", "it tunes Corosync's process"},
+    {"resources", "the watchdog is set by SBD_WATCHDOG_DEV in /etc/default/systole"},
+    {"nozzle", "no network device is made over the ring"}};
+
+// Empty for any other section.
+std::string_view why_ignored(std::string_view section) {
+  for (const auto& [name, reason] : kIgnoredSections) {
+    if (name == section) return reason;
+  }
+  return {};
 }
 
 }  // namespace
@@ -37,8 +69,9 @@ Result<std::uint64_t> ConfigParser::number(const Line& line, std::uint64_t least
 }
 
 Result<bool> ConfigParser::flag(const Line& line) {
-  if (line.value == "1" || line.value == "yes" || line.value == "on" || line.value == "true") return true;
-  if (line.value == "0" || line.value == "no" || line.value == "off" || line.value == "false") return false;
+  const std::string value = lower_case(line.value);
+  if (value == "1" || value == "yes" || value == "on" || value == "true") return true;
+  if (value == "0" || value == "no" || value == "off" || value == "false") return false;
   return bad(line, fmt::format("{}: \"{}\" is neither yes nor no", shown(line.key), shown(line.value)));
 }
 
@@ -54,8 +87,11 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
                 "corosync.conf has {} bytes, at most {} are expected: is it the right file?", text.size(),
                 kMaxText);
   }
+  const std::string plain = with_plain_blanks(without_byte_order_mark(text));
+  text = plain;
+  const char line_end = plain.find('\n') == std::string::npos ? '\r' : '\n';
   while (!text.empty()) {
-    const auto end = text.find('\n');
+    const auto end = text.find(line_end);
     const std::string_view raw = text.substr(0, end);
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     ++last_line_;
@@ -64,7 +100,8 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
     if (line.find('\0') != std::string_view::npos) {
       return bad({last_line_, {}, {}}, "a zero byte is no text: is it the right file?");
     }
-    if (auto taken = take({last_line_, line, {}}); !taken) return fail(taken.error());
+    if (auto taken = take({last_line_, without_trailing_comment(line), {}}); !taken)
+      return fail(taken.error());
   }
   if (auto finished = finish(); !finished) return fail(finished.error());
   return std::move(config_);
@@ -80,6 +117,10 @@ Result<void> ConfigParser::take(const Line& line) {
   }
   const Line option{line.number, trim(text.substr(0, colon)), trim(text.substr(colon + 1))};
   if (option.key.empty()) return bad(line, "there is no key before the colon");
+  if (sections_.empty() && option.key == "compatibility") {
+    unused(option, "it concerns OpenAIS");
+    return {};
+  }
   if (sections_.empty()) {
     return bad(option,
                fmt::format("{} stands outside of any section: put it into totem, nodelist, quorum or logging",
@@ -88,6 +129,8 @@ Result<void> ConfigParser::take(const Line& line) {
   const std::string& section = sections_.back().path;
   if (section == "totem") return totem(option);
   if (section == "totem.interface") return interface(option);
+  if (!why_ignored(sections_[0].path).empty()) return {};
+  if (section == "totem.interface.member") return member(option);
   if (section == "nodelist.node") return node(option);
   if (section == "quorum") return quorum(option);
   if (section.starts_with("quorum.device")) return device(option, section);
@@ -117,6 +160,7 @@ Result<void> ConfigParser::begin_section(const Line& line) {
       sections_.empty() ? std::string(line.key) : sections_.back().path + "." + std::string(line.key);
   static const std::set<std::string, std::less<>> kKnown = {"totem",
                                                             "totem.interface",
+                                                            "totem.interface.member",
                                                             "nodelist",
                                                             "nodelist.node",
                                                             "quorum",
@@ -127,10 +171,9 @@ Result<void> ConfigParser::begin_section(const Line& line) {
                                                             "logging",
                                                             "logging.logger_subsys",
                                                             "systole"};
-  static const std::set<std::string, std::less<>> kIgnored = {"system", "resources", "uidgid", "qb",
-                                                              "nozzle", "aisexec",   "amf",    "service"};
-  if (!kKnown.contains(path) && !kIgnored.contains(path) &&
-      !(sections_.size() && kIgnored.contains(sections_[0].path))) {
+  if (const std::string_view reason = why_ignored(path); !reason.empty()) {
+    warn(line, fmt::format("section {} has no effect: {}", path, reason));
+  } else if (!kKnown.contains(path) && (sections_.empty() || why_ignored(sections_[0].path).empty())) {
     warn(line, fmt::format("section {} is not known and has no effect", shown(path)));
   }
   if (path == "quorum.device") device_ = DeviceSection{};

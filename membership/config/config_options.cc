@@ -57,21 +57,31 @@ Result<void> ConfigParser::totem(const Line& line) {
   if (key == "crypto_cipher" || key == "crypto_hash" || key == "secauth" || key == "crypto_type") {
     const bool off = line.value == "none" || line.value == "off" || line.value == "no";
     if (off) unused(line, "frames are always sealed with AES-256-GCM, a cluster key is needed");
+    if (key == "crypto_cipher" && line.value == "3des") return {};  // Of Corosync 2.
     if (key == "crypto_cipher") return one_of(line, {"none", "aes256", "aes192", "aes128"});
     if (key == "crypto_hash") return one_of(line, {"none", "md5", "sha1", "sha256", "sha384", "sha512"});
     return {};
   }
   if (key == "crypto_model") return one_of(line, {"nss", "openssl", "gcrypt"});
   if (key == "clear_node_high_bit") {
-    clear_high_bit_ = line.value == "yes";
+    t.clear_node_high_bit = line.value == "yes";
+    return {};
+  }
+  if (key == "nodeid") {
+    own_id_line_ = line.number;
+    own_id_ = NodeId{static_cast<std::uint32_t>(number(line, 0, UINT32_MAX).value_or(0))};
+    return {};
+  }
+  if (key == "rrp_mode" || key.starts_with("rrp_")) {
+    unused(line, "each link is watched by itself, and link_mode says how they are used");
     return {};
   }
   if (key == "downcheck" || key == "fail_to_recv_const" || key == "heartbeat_failures_allowed" ||
-      key == "max_network_delay" || key == "send_join" || key == "threads" || key == "rrp_mode" ||
-      key == "key" || key == "nodeid" || key == "miss_count_const" ||
-      key == "cancel_token_hold_on_retransmit" || key == "autoconfig" || key == "knet_compression_model" ||
-      key == "knet_compression_threshold" || key == "knet_compression_level" ||
-      key == "allow_knet_handle_fallback") {
+      key == "max_network_delay" || key == "send_join" || key == "threads" || key == "vsftype" ||
+      key == "key" || key == "token_warning" || key == "crypto_accept" || key == "crypto_compat" ||
+      key == "ip_dscp" || key == "miss_count_const" || key == "cancel_token_hold_on_retransmit" ||
+      key == "autoconfig" || key == "knet_compression_model" || key == "knet_compression_threshold" ||
+      key == "knet_compression_level" || key == "allow_knet_handle_fallback") {
     unused(line, "it is not needed here");
     return {};
   }
@@ -85,6 +95,7 @@ std::optional<Result<void>> ConfigParser::network(const Line& line) {
   const std::string_view key = line.key;
   if (key == "transport") {
     t.transport = line.value;
+    transport_given_ = true;
     ids_from_addresses_ = t.transport != "knet";
     return one_of(line, {"udpu", "knet", "udp"});
   }
@@ -176,11 +187,26 @@ Result<void> ConfigParser::interface(const Line& line) {
   if (key == "knet_pong_count") return set_number(line, link.pong_count, 1, 100);
   if (key == "knet_transport") {
     if (line.value == "udp" || line.value == "UDP") return {};
+    if (lower_case(line.value) == "sctp") {
+      unused(line, "frames go by UDP, so open that port in the firewall");
+      return {};
+    }
     return bad(line, fmt::format("knet_transport \"{}\" is not possible: leave it out, frames go by UDP",
                                  shown(line.value)));
   }
   if (key == "member") return bad(line, "members are listed in nodelist { node { ring0_addr: ... } }");
   unknown(line);
+  return {};
+}
+
+Result<void> ConfigParser::member(const Line& line) {
+  if (line.key != "memberaddr") {
+    unknown(line);
+  } else if (interface_->members.size() < kMaxNodes) {
+    interface_->members.emplace_back(line.number, line.value);
+  } else {
+    return bad(line, fmt::format("at most {} nodes are possible", kMaxNodes));
+  }
   return {};
 }
 
@@ -195,13 +221,14 @@ Result<void> ConfigParser::end_interface() {
   if (config_.totem.links.contains(link))
     return bad(line, fmt::format("link {} has an interface section already", link));
   if (o.broadcast && !o.multicast_group.empty())
-    return bad({draft.group_line, {}, {}}, "broadcast and mcastaddr exclude each other: remove one");
+    unused({draft.group_line, "mcastaddr", {}}, "broadcast is on");
   const Milliseconds interval = o.ping_interval.value_or(Milliseconds(0));
   if (o.ping_timeout && *o.ping_timeout <= interval) {
     return bad(
         line, fmt::format("link {}: knet_ping_timeout ({} ms) must be above knet_ping_interval ({} ms)", link,
                           o.ping_timeout->count(), interval.count()));
   }
+  if (!draft.members.empty()) member_lists_[link] = draft;
   group_lines_[link] = draft.group_line;
   config_.totem.links[link] = o;
   if (o.port && link == 0) config_.totem.port = *o.port;
@@ -259,7 +286,10 @@ Result<void> ConfigParser::end_node() {
     const auto found = draft.addresses.find(i);
     draft.node.addresses.push_back(found == draft.addresses.end() ? "" : found->second);
   }
-  if (draft.node.name.empty()) draft.node.name = draft.addresses.begin()->second;
+  if (draft.node.name.empty()) {
+    draft.node.name = draft.addresses.begin()->second;
+    if (is_numeric(draft.node.name)) draft.node.naming = ConfiguredNode::Naming::kUnknown;
+  }
   nodes_.push_back(std::move(draft));
   return {};
 }
@@ -289,9 +319,9 @@ Result<void> ConfigParser::quorum(const Line& line) {
     return {};
   }
   if (line.key == "expected_votes") {
-    const auto value = number(line, 1, 100000);
+    const auto value = number(line, 0, 100000);
     if (!value) return fail(value.error());
-    q.expected_votes = static_cast<unsigned>(*value);
+    if (*value > 0) q.expected_votes = static_cast<unsigned>(*value);
     return {};
   }
   if (line.key == "two_node" || line.key == "wait_for_all" || line.key == "last_man_standing" ||
@@ -398,8 +428,8 @@ Result<void> ConfigParser::logging(const Line& line) {
 // Of one of Corosync's subsystems, which are not ours: it has no effect. Debian's file has such a section.
 void ConfigParser::subsystem_logging(const Line& line) {
   static const std::set<std::string, std::less<>> kKnown = {
-      "subsys",           "debug",           "to_stderr",      "to_logfile", "to_syslog", "logfile",
-      "logfile_priority", "syslog_facility", "syslog_priority"};
+      "subsys",           "debug",           "to_stderr",       "to_logfile", "to_syslog", "logfile",
+      "logfile_priority", "syslog_facility", "syslog_priority", "tags"};
   if (!kKnown.contains(line.key)) unknown(line);
 }
 

@@ -21,6 +21,7 @@ bool is_address(std::string_view text);
 // An IPv6 address as systems write it, and as senders are named, with its %scope: FD00:0::1 is fd00::1.
 // Others as they are.
 std::string canonical(std::string_view address);
+std::string lower_case(std::string_view text);
 
 class ConfigParser {
  public:
@@ -45,6 +46,7 @@ class ConfigParser {
     unsigned line = 0, group_line = 0;
     std::optional<unsigned> link;
     LinkOptions options;
+    std::vector<std::pair<unsigned, std::string>> members;  // Line and memberaddr, as Corosync 1 has them.
   };
 
   static tl::unexpected<Error> bad(const Line& line, const std::string& what);
@@ -60,6 +62,7 @@ class ConfigParser {
   Result<void> totem(const Line& line);
   std::optional<Result<void>> network(const Line& line);
   Result<void> interface(const Line& line);
+  Result<void> member(const Line& line);
   Result<void> node(const Line& line);
   Result<void> quorum(const Line& line);
   Result<void> device(const Line& line, std::string_view section);
@@ -72,7 +75,10 @@ class ConfigParser {
   // config_checks.cc
   Result<void> finish();
   Result<void> derive_id(DraftNode& draft) const;
+  Result<void> list_members();
   Result<void> check_nodes();
+  Result<void> check_discovery();
+  void check_two_node();
   Result<void> check_totem();
   Result<void> check_links();
   Result<void> check_quorum();
@@ -112,11 +118,14 @@ class ConfigParser {
   std::optional<DraftNode> node_;
   std::optional<DraftInterface> interface_;
   unsigned interfaces_ = 0;
-  std::map<unsigned, unsigned> group_lines_;  // By link: where it names a group.
+  std::map<unsigned, DraftInterface> member_lists_;  // By link.
+  std::map<unsigned, unsigned> group_lines_;         // By link: where it names a group.
   std::optional<bool> to_logfile_, to_stderr_, to_syslog_;
   std::string logfile_;
   bool ip_version_given_ = false, token_given_ = false;
-  bool ids_from_addresses_ = false, clear_high_bit_ = false;
+  bool ids_from_addresses_ = true, transport_given_ = false;
+  NodeId own_id_{};  // totem.nodeid
+  unsigned own_id_line_ = 0;
   unsigned two_node_line_ = 0, tie_breaker_line_ = 0;
   std::optional<DeviceSection> device_;
   std::map<std::string, unsigned> device_lines_;  // By section: where it begins.

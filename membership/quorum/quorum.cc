@@ -56,6 +56,8 @@ void QuorumJudge::count_configured(const QuorumOptions& before) {
   const QuorumOptions& q = config_.quorum;
   unsigned listed = q.device_votes.value_or(0);
   for (const ConfiguredNode& node : config_.nodes) listed += node.votes;
+  // Nodes that are expected and not found yet count as listed: finding one moves no vote.
+  if (config_.discovery) listed = std::max(listed, q.expected_votes.value_or(0));
   const unsigned configured = q.expected_votes.value_or(listed);
   const bool said = q.expected_votes != before.expected_votes;
   if (said || q.two_node != before.two_node || listed != listed_votes_) two_node_ = q.two_node;

@@ -132,6 +132,11 @@ void follow_nodes(ConfLines& lines, const membership::ClusterConfig& before,
 Result<ConfFile> ConfFile::parse(std::string text) {
   auto config = membership::parse_corosync_conf(text);
   if (!config) return fail(config.error());
+  // The daemon also runs with Corosync 1's member sections, without nodes, and with ids made of host names.
+  if (config->discovery || config->find(NodeId{}) != nullptr || text.find("nodelist") == std::string::npos) {
+    return fail(Errc::kInvalidConfig,
+                "This command needs a nodelist section in corosync.conf, with each node's nodeid or address");
+  }
   return ConfFile(std::move(text), std::move(*config));
 }
 
