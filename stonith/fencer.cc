@@ -60,6 +60,11 @@ void Fencer::on_quorum(bool quorate, bool sole) {
   if (std::exchange(state_->quorate, quorate) && !quorate) state_->fail_what_must_not_go_on();
 }
 
+void Fencer::name_member(const NodeLife& member, const std::string& name) {
+  state_->last_lives.erase(std::exchange(state_->names[member.node], name));
+  state_->last_lives[name] = member;
+}
+
 void Fencer::on_view(const membership::View& view, const std::vector<std::string>& names, bool slept) {
   State& s = *state_;
   s.slept = slept;

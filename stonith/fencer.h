@@ -91,6 +91,7 @@ class Fencer {
   // `names`: of view.members, in their order.
   // `slept`: this node's host, or its daemon, stood still before the view came about.
   void on_view(const membership::View& view, const std::vector<std::string>& names, bool slept = false);
+  void name_member(const NodeLife& member, const std::string& name);  // Its name was not known at on_view().
   // Before on_view(), and when it changes in a view. What was asked for with quorum is not begun without it.
   // `sole`: no other partition can have quorum meanwhile, unlike with two_node.
   void on_quorum(bool quorate, bool sole = false);
