@@ -107,6 +107,8 @@ install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION share/man/man8 COMPO
 foreach(daemon based controld fenced schedulerd)
   install_step(compat install_link lib/pacemaker/pacemaker-${daemon} ../systole/bin/systole)
 endforeach()
+# crmsh finds providers by their directories. Empty, it leaves room for Pacemaker's agents that we lack.
+install(DIRECTORY DESTINATION lib/ocf/resource.d/pacemaker COMPONENT compat EXCLUDE_FROM_ALL)
 install_step(compat install_schemas ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/cibadmin)
 
 install_step(systole install_link sbin/systole ../${private_dir}/systole)
