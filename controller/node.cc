@@ -534,6 +534,23 @@ const membership::View& Node::view() const { return state_->view; }
 const membership::Quorum& Node::quorum() const { return state_->quorum; }
 const std::string& Node::name() const { return state_->name; }
 
+bool Node::ran_nothing() const { return state_->runner.ran_nothing(); }
+
+void Node::name_node(NodeId id, const std::string& name) {
+  State& s = *state_;
+  auto& node = *std::ranges::find(s.parts.config.nodes, id, &membership::ConfiguredNode::id);
+  node.name = name;
+  node.naming = membership::ConfiguredNode::Naming::kLearned;
+  std::vector<std::string> names;
+  for (const NodeLife& member : s.view.members) {
+    const auto* known = s.parts.config.find(member.node);
+    names.push_back(known != nullptr ? known->name : fmt::format("node{}", raw(member.node)));
+    if (member.node == id) s.fencer.name_member(member, name);
+  }
+  s.early_query.on_view(s.view, names);
+  s.engine.on_configuration();
+}
+
 NodeStatus Node::status() const {
   const State& s = *state_;
   return {s.dc_name(), s.stopping ? "S_STOPPING" : s.engine.state(), s.replica.synced(), s.stopping,

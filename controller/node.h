@@ -92,6 +92,9 @@ class Node {
   const membership::Quorum& quorum() const;
   const std::string& name() const;  // This node's.
   NodeStatus status() const;
+  bool ran_nothing() const;  // No resource has been probed or started here.
+  // Sets the name of another node that corosync.conf does not name.
+  void name_node(NodeId id, const std::string& name);
 
   // Transient (status) or permanent (nodes) attribute of a node; empty value deletes. `is_private`: as
   // attribute_op() has it.

@@ -3,7 +3,7 @@ component(daemon_parts
           node_services.cc service_notifier.cc startup.cc worker_scheduler.cc
   TESTS agent_environment_test.cc config_reader_test.cc folders_test.cc identity_test.cc last_word_test.cc privileges_test.cc
         service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
-  DIRECTORIES alerts archive watchdog
+  DIRECTORIES alerts archive nodes watchdog
   USES qdevice controller ipc stonith lrmd pengine cib membership base)
 
 # systoled wires the modules to real ports, and does nothing else.

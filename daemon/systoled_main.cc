@@ -27,6 +27,7 @@
 #include "daemon/identity.h"
 #include "daemon/last_word.h"
 #include "daemon/node_services.h"
+#include "daemon/nodes/node_list.h"
 #include "daemon/privileges.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
@@ -108,6 +109,7 @@ class Daemon {
   AgentEnvironment agent_environment_;
   AsioRuntime runtime_;
   std::unique_ptr<lrmd::RemoteProcesses> processes_;
+  std::optional<NodeList> node_list_;
   std::unique_ptr<membership::RingThread> ring_;
   std::unique_ptr<qdevice::QuorumDevice> device_;     // Null: there is none.
   qdevice::TcpConnection* arbitrator_ = nullptr;      // The device's connection, if it is an arbitrator.
@@ -128,6 +130,9 @@ class Daemon {
 Result<void> Daemon::start() {
   // The local API's socket first: it tells whether another daemon is here already.
   if (auto listening = start_api(); !listening) return listening;
+  node_list_.emplace(
+      Ports{&runtime_.clock(), &runtime_.timers(), random_.get(), &runtime_.network(), files_.get()},
+      log_.named("membership"), paths_, setup_);
   if (auto ring = start_ring(); !ring) return ring;
   start_device();
   start_node();
@@ -265,8 +270,13 @@ void Daemon::start_node() {
       runtime_.timers().post([this] { runtime_.stop(); });
     });
   };
+  node_list_->extend(parts.ring_host);
   const Ports ports = parts.ports;
   node_ = std::make_unique<controller::Node>(std::move(parts));
+  node_list_->observe(*node_, [this] {
+    exit_ = 1;
+    node_->shutdown();
+  });
   node_->executor().inherit([this] { return agent_environment_.current(); });
   services_->observe(*node_, [this] { return agent_environment_.current(); });
   service_ = std::make_unique<controller::Service>(

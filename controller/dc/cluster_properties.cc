@@ -107,6 +107,7 @@ std::optional<cib::Op> node_entries(const cib::Document& document, const members
   for (const membership::ConfiguredNode& node : config.nodes) {
     const std::string id = std::to_string(raw(node.id));
     const pugi::xml_node entry = known.find_child_by_attribute("node", "id", id.c_str());
+    if (node.naming == membership::ConfiguredNode::Naming::kUnknown) continue;
     if (node.name == entry.attribute("uname").value() || taken(node.name)) continue;
     pugi::xml_node now = nodes.append_child("node");
     now.append_attribute("id") = id.c_str();

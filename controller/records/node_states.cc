@@ -165,6 +165,7 @@ std::vector<membership::ConfiguredNode> newcomers(const cib::Document& document,
   if (!nodes.child("node")) return found;  // The cluster's first start: any of them may have run before.
   std::ranges::copy_if(config.nodes, std::back_inserter(found), [&](const membership::ConfiguredNode& node) {
     const std::string id = std::to_string(raw(node.id));
+    if (node.naming == membership::ConfiguredNode::Naming::kUnknown) return false;
     return !is_member(view, id) && !node_state(document, node.id) &&
            !nodes.find_child_by_attribute("node", "id", id.c_str()) &&
            !nodes.find_child_by_attribute("node", "uname", node.name.c_str());  // Under an older id.

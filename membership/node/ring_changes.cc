@@ -8,6 +8,7 @@
 // A new key is accepted as soon as it is proposed, and seals once all have it. Whoever missed that place (its
 // view changed, or it was restarted) has the new key still, and seals with it when it hears that another
 // does.
+#include "membership/config/roster.h"
 #include "membership/node/ring_change_wire.h"
 #include "membership/node/ring_node.h"
 
@@ -237,6 +238,7 @@ Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, con
     return refuse(fmt::format("{} cannot change its name while it runs", name(self)));
   if (auto here = has_new_addresses(now, next, self); !here) return here;
   if (auto rules = may_change_quorum(now, next); !rules) return rules;
+  if (only_discovers(now, next)) return {};
   return judge.quorate() ? may_move_votes(now, next, judge) : keeps_quorum_away(now, next, judge, others);
 }
 
