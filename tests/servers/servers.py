@@ -61,9 +61,9 @@ class Servers:
     def vmlab(self, *words, **options):
         return run(*self.vmlab_command, *words, **options)
 
-    def boot(self, packages, hidden, keep_corosync):
+    def boot(self, packages, hidden, keep_corosync, options=()):
         hide = [word for directory in hidden for word in ("--hide", directory)]
-        self.vmlab("up", len(self.names), "--systemd", "--mem", "512M", "--timeout", PATIENCE, *hide, timeout=None)
+        self.vmlab("up", len(self.names), "--systemd", "--mem", "512M", "--timeout", PATIENCE, *hide, *options, timeout=None)
         share = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), self.name, "share")
         for package in packages:
             shutil.copy(package, share)
@@ -117,13 +117,13 @@ class Servers:
 
 
 @contextlib.contextmanager
-def servers(suite, count, packages, keep_corosync=False):
+def servers(suite, count, packages, keep_corosync=False, options=()):
     """Running servers with the files `packages` in /root. They see this checkout as an empty directory."""
     with tempfile.TemporaryDirectory(prefix="systole-servers-") as directory:
         lab = Servers(count, directory)
         try:
             with suite.step(f"Debian servers with systemd boot ({' '.join(lab.names)}), and cannot see the checkout"):
-                lab.boot(packages, [ROOT], keep_corosync)
+                lab.boot(packages, [ROOT], keep_corosync, options)
                 if lab.succeeds("n1", f"test -e {shlex.quote(str(ROOT))}/dev"):
                     raise LabError(f"n1 sees {ROOT}")
             suite.lab = lab
