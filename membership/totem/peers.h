@@ -39,14 +39,6 @@ struct Peer {
   // whether the log has said so since it was a member.
   std::optional<Time> apart_since;
   bool apart_told = false;
-
-  // A running check after its port was refused, or it was reported to be down.
-  struct Check {
-    Time started, next;
-    unsigned probes = 0, refusals = 0;
-    bool reported_down = false;
-  };
-  std::optional<Check> check;
 };
 
 class Peers {

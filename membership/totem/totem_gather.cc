@@ -28,23 +28,25 @@ void TotemRing::enter_gather(const char* why, const std::vector<NodeLife>& extra
   state_ = State::kGather;
   ++counters_.gathers;
   held_.reset();
-  retransmit_at_.reset();
+  token_.stop_resending();
   call_at_.reset();
   wanted_ = false;
-  could_change_since_.reset();
   new_ring_.reset();
   commit_.reset();
   recovery_ = {};
 
   gather_ = Gather(self_, now_);
-  gathered_at_ = now_;
+  admission_.gathering(now_);
   for (const NodeLife& life : candidates) {
     const Peer* peer = peers_.find(life.node);
     if (peer == nullptr) continue;
     gather_.add(life, now_);
     if (life.incarnation <= peer->gone || life.incarnation < peer->life.incarnation) gather_.fail(life, now_);
   }
-  for (const NodeLife& life : failed) gather_.fail(life, now_);
+  for (const NodeLife& life : failed) {
+    gather_.fail(life, now_);
+    causes_.try_emplace(life.node, why);
+  }
   gather_until_ = now_ + at_least;
   joins_sent_ = 0;
   consensus_at_ = now_ + parameters_.consensus;
@@ -112,7 +114,7 @@ void TotemRing::on_join(NodeLife from, Peer& peer, const Join& join) {
   peer.operational = peer.gathering = false;
   const auto own =
       std::find_if(join.nodes.begin(), join.nodes.end(), [&](const Opinion& o) { return o.life == from; });
-  if (own != join.nodes.end() && own->failed()) return lost(from, "it cannot commit");
+  if (own != join.nodes.end() && own->failed()) return lost(from, "it cannot store its ring state");
   if (cannot_commit()) send_join_to({from.node}, own_join());
   peer.gathering = true;
   if (!peers_.hears_us(peer)) answer(peer);
@@ -185,7 +187,7 @@ void TotemRing::gather_join(NodeLife from, Peer& peer, const Join& join) {
     for (const auto& [id, candidate] : gather_.candidates()) candidates.push_back(candidate.life);
     std::ranges::copy_if(gather_.failed(), std::back_inserter(failed),
                          [this](NodeLife life) { return !gather_.gave_us_up(life); });
-    enter_gather("who had given this node up gathers anew", candidates, failed);
+    enter_gather("another member declared it failed", candidates, failed);
   }
   if (state_ != State::kGather || gather_.has_failed(from)) return;
   bool changed = false;
@@ -257,7 +259,8 @@ void TotemRing::judge_candidates() {
   });
   for (const NodeLife& life : awaited) {
     Peer* peer = peers_.find(life.node);
-    const Duration way = std::min(output_.round_trip(life.node), farthest());
+    const Duration way =
+        std::min(output_.round_trip(life.node), Admission::longest_round_trip(parameters_.token));
     // Of two that do not hear each other one must go: it lets the other say so first.
     const Duration grace = yields_to(life.node) ? patience : Duration{};
     const bool asked = now_ - gather_.candidates().at(life.node).since >= patience + grace + way;
@@ -268,10 +271,11 @@ void TotemRing::judge_candidates() {
     // It goes on in a ring without us, although it had time to answer.
     const bool elsewhere = known && peer->operational && peer->report_at > gather_.started() + patience + way;
     if ((asked && (silent || deaf || elsewhere)) || out_of_time) {
-      log_.debug("node {} fails: {}", raw(life.node),
-                 silent ? "silent"
-                 : deaf ? "does not hear us"
-                        : "disagrees");
+      const char* cause = silent ? "it stopped responding"
+                          : deaf ? "it does not receive this node's traffic"
+                                 : "it did not agree on the membership";
+      log_.debug("Node {} failed: {}", raw(life.node), cause);
+      causes_.try_emplace(life.node, cause);
       failed |= gather_.fail(life, now_);
       // Who does not answer is not heard any more: others would believe that it could be asked again.
       if (known && asked && silent) peer->heard_at.reset();
@@ -304,7 +308,7 @@ bool TotemRing::commit_to(std::uint64_t ring_sequence, std::uint8_t level, bool 
   }
   ring_sequence_ = std::max(ring_sequence_, ring_sequence);
   if (level > levels_.oldest) {
-    log_.notice("the ring's protocol rises to level {}", level);
+    log_.notice("Upgraded the cluster protocol to level {}", level);
     levels_.oldest = level;
     output_.store_level(level);
   }
@@ -325,7 +329,7 @@ bool TotemRing::disk_works() {
 // works.
 void TotemRing::go_alone() {
   gather_ = Gather(self_, now_);
-  gathered_at_ = now_;
+  admission_.gathering(now_);
   begin_commit({self_});
 }
 
@@ -352,13 +356,13 @@ void TotemRing::note_levels(Peer& peer, Levels levels) {
   peer.refused_levels = levels;
   if (levels.newest < levels_.oldest) {
     log_.error(
-        "node {} speaks the protocol up to level {}, and this cluster uses level {} already: it is kept out "
-        "until it has the version of Systole that this node has",
+        "Node {} supports protocol levels up to {}, but the cluster already uses level {}; upgrade Systole "
+        "on that node to let it join",
         raw(peer.life.node), levels.newest, levels_.oldest);
   } else {
     log_.error(
-        "node {} uses level {} of the protocol, and this node speaks {} at most: they cannot be in one "
-        "cluster until this node has the version of Systole that node {} has",
+        "Node {} uses protocol level {}, but this node supports at most {}; upgrade this node to the Systole "
+        "version of node {}",
         raw(peer.life.node), levels.oldest, levels_.newest, raw(peer.life.node));
   }
 }

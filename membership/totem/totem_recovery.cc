@@ -30,12 +30,9 @@ void TotemRing::enter_recovery(const CommitInfo& info) {
   commit_.reset();
   last_info_ = info;
   held_.reset();
-  retransmit_at_.reset();
   call_at_.reset();
   wanted_ = false;
-  token_lost_at_ = now_ + parameters_.token;
-  token_seen_ = now_;
-  last_idle_ = 0;
+  token_.begin_ring(now_, token_limits());
   if (members.size() == 1) {
     install();
   } else if (info.ring.representative == self_.node) {
@@ -133,13 +130,9 @@ void TotemRing::install() {
   state_ = State::kOperational;
   installed_any_ = true;
   ++counters_.views;
-  judge_merge();
   view_ = {ring_->id, ring_->members, ring_->level};
-  departed_.clear();
-  for (const NodeLife& life : before->members) {
-    if (!ring_->contains(life) && !left_well.contains(life.node)) departed_.push_back(life.node);
-  }
-  output_.deliver({Delivered::Installed{view_, facts}});
+  admission_.installed(ring_->id.representative, ring_->members, left_well, now_);
+  output_.deliver({Delivered::Installed{view_, facts, take_departures(*before, left_well)}});
   if (next_parameters_) take_parameters(*std::exchange(next_parameters_, {}));
   heartbeat_at_ = now_;  // Others see at once who is where.
   deliver_ready(*ring_);

@@ -8,11 +8,8 @@
 namespace systole::membership {
 namespace {
 
+constexpr const char* kLeftCleanly = "it shut down";
 constexpr Duration kAnswerInterval = Milliseconds(5);  // At most one extra heartbeat per peer in this time.
-constexpr Duration kProbeInterval = Milliseconds(5);   // After a refused datagram.
-constexpr Duration kTellApart = Seconds(5);            // Less may be a start, or a network that heals.
-constexpr unsigned kProbes = 4;
-constexpr unsigned kRefusalsOfTheGone = 2;
 
 }  // namespace
 
@@ -29,6 +26,7 @@ TotemRing::TotemRing(RingParameters parameters, NodeLife self, std::uint64_t rin
       output_(output),
       log_(std::move(log)),
       peers_(self, parameters_.nodes, parameters_.token),
+      admission_(self, peers_, log_),
       queue_(parameters_.queue_bytes) {
   take_parameters(parameters_);
   // Until the first view: a ring of this node alone, whose id no other node can have.
@@ -46,6 +44,7 @@ void TotemRing::take_parameters(RingParameters parameters) {
   std::vector<NodeId> keep = everyone_;  // A member that is not configured any more is one until it leaves.
   if (ring_) keep.insert(keep.end(), ring_->others.begin(), ring_->others.end());
   peers_.configure(keep, parameters_.token);
+  detector_.clear_if([this](NodeId id) { return peers_.find(id) == nullptr; });
 }
 
 void TotemRing::set_parameters(RingParameters parameters) {
@@ -61,7 +60,7 @@ std::unique_ptr<TotemRing::Ring> TotemRing::make_ring(RingId id, std::uint8_t le
   auto ring = std::make_unique<Ring>();
   ring->id = id;
   ring->level = level;
-  ring->stuck_since = now_;
+  ring->progress = ProgressWatch(now_);
   ring->members = std::move(members);
   const auto me = std::find(ring->members.begin(), ring->members.end(), self_);
   check(me != ring->members.end(), "a node is a member of its own ring");
@@ -116,7 +115,7 @@ void TotemRing::receive(Time now, NodeLife from, ByteView frame) {
   // partial cuts keep it out, and it disturbs nobody.
   if (!peer->levels.shared_with(levels_) || is_ahead(*peer, frame)) return;
   peer->heard_at = now;
-  peer->check.reset();
+  detector_.clear(from.node);
   // Others should know soon that we hear it; soon, not at once: a whole cluster may be starting.
   if (news) heartbeat_at_ = std::min(heartbeat_at_, std::max(now, heartbeat_sent_at_ + pace()));
   dispatch(from, *peer, frame);
@@ -188,8 +187,8 @@ void TotemRing::note_life(Peer& peer, NodeLife life) {
   peer.operational = peer.gathering = false;
   peer.levels = {};
   peer.ahead = false;
-  peer.check.reset();
-  if (old.incarnation != Incarnation{}) lost(old, "a later life of it was heard");
+  detector_.clear(life.node);
+  if (old.incarnation != Incarnation{}) lost(old, "it restarted");
 }
 
 // Whether this node could not follow it into a ring yet: of a node that begins a new life the ring's sequence
@@ -200,9 +199,8 @@ bool TotemRing::is_ahead(Peer& peer, ByteView frame) {
   const auto sequence = decode_ring_sequence(frame);
   if (sequence && !plausible(*sequence)) {
     if (!std::exchange(peer.absurd, true))
-      log_.error(
-          "node {} says that its ring is number {}, this node's is {}: that cannot be, it is not listened to",
-          raw(peer.life.node), *sequence, ring_sequence_);
+      log_.error("Node {} reports the implausible ring sequence {} (this node has {}); ignoring it",
+                 raw(peer.life.node), *sequence, ring_sequence_);
     return true;
   }
   // The coming ring's, and one more: see commit_to().
@@ -228,6 +226,7 @@ void TotemRing::stored(Time now) {
 
 // `life` is over, or as good as: it cannot be a member any more.
 void TotemRing::lost(NodeLife life, const char* why) {
+  if (ring_->contains(life)) causes_.try_emplace(life.node, why);
   switch (state_) {
     case State::kStopped:
       return;
@@ -253,7 +252,7 @@ void TotemRing::lost(NodeLife life, const char* why) {
 void TotemRing::on_goodbye(Peer& peer) {
   peer.gone = peer.life.incarnation;
   if (ring_->contains(peer.life)) left_well_.insert(peer.life.node);
-  lost(peer.life, "it said goodbye");
+  lost(peer.life, kLeftCleanly);
 }
 
 void TotemRing::on_heartbeat(Peer& peer, const Heartbeat& heartbeat) {
@@ -270,49 +269,8 @@ void TotemRing::on_heartbeat(Peer& peer, const Heartbeat& heartbeat) {
       return;
     }
   }
-  tell_apart(peer);
+  admission_.report_partial_partition(peer, now_);
   look_for_merge();
-}
-
-// Of our ring and that of `peer`: two nodes of which one does not hear the other.
-std::optional<std::pair<NodeId, NodeId>> TotemRing::deaf_pair(const Peer& peer) const {
-  std::vector<NodeId> theirs = peer.members;
-  theirs.push_back(peer.life.node);
-  for (const NodeLife& ours : ring_->members) {
-    for (const NodeId other : theirs) {
-      if (!peers_.hears(ours.node, other, now_) || !peers_.hears(other, ours.node, now_))
-        return std::minmax({ours.node, other});
-    }
-  }
-  return {};
-}
-
-// Who runs, and is kept out because of a partial cut, would else be taken for dead.
-void TotemRing::tell_apart(Peer& peer) {
-  const bool member = ring_->contains(peer.life);
-  if (member) peer.apart_told = false;
-  if (peer.apart_told) return;
-  const auto pair = !member && peers_.mutual(peer, now_) ? deaf_pair(peer) : std::nullopt;
-  if (!pair) return peer.apart_since.reset();
-  if (!peer.apart_since) peer.apart_since = now_;
-  if (now_ - *peer.apart_since < kTellApart) return;
-  peer.apart_told = true;
-  log_.warning(
-      "node {} runs and is heard here, but cannot be in one ring with this node, because nodes {} and {} do "
-      "not hear each other: look at the network between these two, and at their logs",
-      raw(peer.life.node), raw(pair->first), raw(pair->second));
-}
-
-void TotemRing::judge_distance(Peer& peer) {
-  const bool far = output_.round_trip(peer.life.node) > farthest();
-  if (std::exchange(peer.too_far, far) || !far || ring_->contains(peer.life)) return;
-  const auto milliseconds = [](Duration d) { return std::chrono::duration_cast<Milliseconds>(d).count(); };
-  log_.warning(
-      "node {} answers after {} ms: with a token of {} ms it is admitted once that is less than {} ms, "
-      "unless there "
-      "is no quorum without it",
-      raw(peer.life.node), milliseconds(output_.round_trip(peer.life.node)), milliseconds(parameters_.token),
-      milliseconds(farthest()));
 }
 
 // A heartbeat to one peer that may not know that we hear it.
@@ -345,97 +303,24 @@ void TotemRing::send_heartbeats() {
 
 void TotemRing::send_heartbeat(NodeId to) { output_.send(to, heartbeat_frame()); }
 
-// Whether the ring of `peer` and ours hear each other completely, and nobody in one shuns anybody in the
-// other: they would part again at once. `group` gets the nodes of its ring.
-bool TotemRing::mergeable(const Peer& peer, std::vector<NodeLife>& group) const {
-  group = {peer.life};
-  if (peer.operational) {
-    for (const NodeId id : peer.members) {
-      const Peer* other = peers_.find(id);
-      if (id == self_.node || other == &peer) continue;
-      if (other == nullptr || ring_->contains(other->life) || shuns(other->life)) return false;
-      group.push_back(other->life);
-    }
-  }
-  return std::ranges::all_of(ring_->members,
-                             [&](const NodeLife& ours) { return could_join(ours.node, group); });
-}
-
-void TotemRing::set_quorate(bool quorate) {
-  quorate_ = quorate;
-  if (!quorate) return;  // The quorum device may still vote for this view.
-  for (const NodeId node : std::exchange(departed_, {})) {
-    const Duration quarantine = flaps_.departed(node, now_);
-    if (quarantine == Duration{}) continue;
-    log_.warning(
-        "node {} has left the ring {} times lately: it is not admitted for {} s, unless there is no quorum "
-        "without it",
-        raw(node), flaps_.departures(node, now_), std::chrono::duration_cast<Seconds>(quarantine).count());
-  }
-}
-
 void TotemRing::look_for_merge() {
-  if (now_ < merge_after_ || refused_sequence_ || mutation("rings-do-not-merge")) return;
-  bool could_change = false;
-  for (const auto& [id, peer] : peers_.all()) {
-    if (ring_->contains(peer.life) || !peers_.mutual(peer, now_) || shuns(peer.life) || peer.shuns_us ||
-        peer.gave_us_up)
-      continue;
-    if (peer.report_at && *peer.report_at < gathered_at_)
-      continue;                                          // Silent since we last asked: it would be again.
-    if (!peer.operational && !peer.gathering) continue;  // On its way into a ring: let it arrive.
-    std::vector<NodeLife> group, left;
-    if (!mergeable(peer, group)) {
-      if (!may_change_to(peer, group, left)) continue;
-      could_change = true;
-      if (!could_change_since_) could_change_since_ = now_;
-      if (now_ - *could_change_since_ < parameters_.token) continue;
-    }
-    merging_ = ring_->members.size();
-    enter_gather("another ring is in reach", group, left);
-    return;
-  }
-  if (!could_change) could_change_since_.reset();
+  if (refused_sequence_ || mutation("rings-do-not-merge")) return;
+  if (const auto merge = admission_.find_merge(now_, parameters_.token))
+    enter_gather("it cannot reach the larger partition that this node joined", merge->with, merge->without);
 }
 
-// Whether the rings cannot merge, but this node could go over to that of `peer`, which is the larger one. So
-// nobody stays for ever in a minority whose others cannot: `left` gets those. But a network that heals tells
-// everybody so at another time, and then all merge.
-bool TotemRing::may_change_to(const Peer& peer, std::vector<NodeLife>& group,
-                              std::vector<NodeLife>& left) const {
-  const std::size_t ours = ring_->members.size(), theirs = peer.members.size();
-  if (quorate_ || ours == 1 || !peer.operational) return false;
-  if (theirs < ours || (theirs == ours && peer.ring.representative > ring_->id.representative)) return false;
-  group.clear();
-  for (const NodeId id : peer.members) {
-    const Peer* other = peers_.find(id);
-    if (other == nullptr || ring_->contains(other->life)) return false;
-    group.push_back(other->life);
+std::vector<std::pair<NodeId, const char*>> TotemRing::take_departures(const Ring& before,
+                                                                       const std::set<NodeId>& left_well) {
+  std::vector<std::pair<NodeId, const char*>> departures;
+  for (const NodeLife& life : before.members) {
+    if (ring_->contains(life)) continue;
+    const auto cause = causes_.find(life.node);
+    departures.emplace_back(life.node, left_well.contains(life.node) ? kLeftCleanly
+                                       : cause != causes_.end()      ? cause->second
+                                                                     : "another member declared it failed");
   }
-  for (const NodeLife& member : ring_->members) {
-    if (!could_join(member.node, group)) left.push_back(member);
-  }
-  return std::ranges::find(left, self_) == left.end();
-}
-
-// Whether it and all of `group` hear each other, and nobody shuns it nor is shunned by it.
-bool TotemRing::could_join(NodeId node, const std::vector<NodeLife>& group) const {
-  return std::ranges::all_of(group, [&](const NodeLife& other) {
-    return peers_.hears(node, other.node, now_) && peers_.hears(other.node, node, now_) &&
-           !peers_.shuns(node, other.node) && !peers_.shuns(other.node, node);
-  });
-}
-
-// Two that do not hear each other keep each other out of a third one's ring for as long as they try at the
-// same time. So after some attempts each waits, longer and longer, and each for another time.
-void TotemRing::judge_merge() {
-  constexpr unsigned kAtOnce = 4, kMostDoublings = 6;
-  const std::size_t before = std::exchange(merging_, 0);
-  if (before == 0) return;
-  futile_merges_ = ring_->members.size() > before ? 0 : futile_merges_ + 1;
-  if (futile_merges_ <= kAtOnce) return;
-  const Duration unit = Milliseconds(5) * (1 << std::min(futile_merges_ - kAtOnce, kMostDoublings));
-  merge_after_ = now_ + unit + unit * (raw(self_.node) * (futile_merges_ | 1) % 61) / 30;
+  causes_.clear();
+  return departures;
 }
 
 // A process that ends says nothing, but its host refuses what comes next. So that something comes soon, each
@@ -469,8 +354,7 @@ void TotemRing::refused(Time now, NodeId id, bool everywhere) {
                            ? std::binary_search(commit_->members.begin(), commit_->members.end(), peer->life)
                            : ring_->contains(peer->life);
   if (!matters) return;
-  if (!peer->check) peer->check = Peer::Check{now, now, 0, 0};
-  if (everywhere) ++peer->check->refusals;
+  detector_.port_closed(id, everywhere, now);
   run_checks();
 }
 
@@ -478,31 +362,19 @@ void TotemRing::reported_down(Time now, NodeLife life) {
   now_ = now;
   Peer* peer = peers_.find(life.node);
   if (peer == nullptr || peer->life != life || state_ == State::kStopped) return;
-  peer->check = Peer::Check{now, now, 0, 0, true};
+  detector_.reported_down(life.node, now);
   run_checks();
 }
 
-// Probes each peer whose port refused, over all links. Only its silence, and more refusals on every link that
-// works, are a verdict: a process that is stopped or slow is silent too, but its port is open.
 void TotemRing::run_checks() {
-  for (auto& [id, peer] : peers_.all()) {
-    if (!peer.check || peer.check->next > now_) continue;
-    Peer::Check& running = *peer.check;
-    if (running.probes < kProbes) {
-      ++running.probes;
-      running.next = now_ + kProbeInterval;
-      frame_.clear();
-      encode(frame_, Probe{static_cast<std::uint64_t>(now_.time_since_epoch().count())}, FrameType::kProbe);
-      output_.send(id, frame_);
-      continue;
-    }
-    const bool down = running.reported_down, gone = down || running.refusals >= kRefusalsOfTheGone;
-    peer.check.reset();
-    if (gone) {
-      lost(peer.life, down ? "it is reported to be down" : "its port is closed");
-      return;
-    }
-  }
+  const auto failure = detector_.advance(now_, [this](NodeId id) {
+    frame_.clear();
+    encode(frame_, Probe{static_cast<std::uint64_t>(now_.time_since_epoch().count())}, FrameType::kProbe);
+    output_.send(id, frame_);
+  });
+  if (!failure) return;
+  lost(peers_.find(failure->node)->life,
+       failure->reported_down ? "its power device reports it off" : "its daemon ended (port closed)");
 }
 
 std::optional<NodeLife> TotemRing::next() const {
@@ -521,7 +393,7 @@ void TotemRing::on_want(NodeLife from, const Want& want) {
   if (held_) {
     kick(now_);
   } else {
-    expect_token();
+    token_.hurry(now_, token_limits());
   }
 }
 
@@ -555,9 +427,7 @@ Time TotemRing::deadline() const {
   if (state_ == State::kStopped) return Time::max();
   Time next = knocks() ? std::min(heartbeat_at_, knock_at_) : heartbeat_at_;
   const auto at = [&](Time t) { next = std::min(next, t); };
-  for (const auto& [id, peer] : peers_.all()) {
-    if (peer.check) at(peer.check->next);
-  }
+  at(detector_.deadline());
   if (state_ == State::kGather) {
     at(next_join_);
     if (gather_until_ > now_) at(gather_until_);
@@ -571,24 +441,12 @@ Time TotemRing::deadline() const {
     if (held_) {
       at(held_until_);
     } else {
-      at(token_lost_at_);
-      if (retransmit_at_) at(*retransmit_at_);
+      at(token_.deadline());
       if (call_at_) at(*call_at_);
     }
     if (state_ == State::kRecovery) at(recovery_.deadline);
   }
   return next;
-}
-
-std::string TotemRing::gather_text() const {
-  std::string text;
-  for (const auto& [id, candidate] : gather_.candidates()) {
-    text += fmt::format("{}{}{}", text.empty() ? "" : " ", raw(id),
-                        gather_.has_failed(candidate.life) ? "(failed)"
-                        : gather_.agrees(candidate.life)   ? ""
-                                                           : "?");
-  }
-  return text;
 }
 
 }  // namespace systole::membership

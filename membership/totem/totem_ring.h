@@ -36,12 +36,15 @@
 #include "base/log.h"
 #include "base/time.h"
 #include "membership/membership.h"
-#include "membership/totem/flaps.h"
+#include "membership/totem/admission.h"
+#include "membership/totem/failure_detector.h"
+#include "membership/totem/flow_control.h"
 #include "membership/totem/gather.h"
 #include "membership/totem/packet_store.h"
 #include "membership/totem/packing.h"
 #include "membership/totem/peers.h"
 #include "membership/totem/reserve.h"
+#include "membership/totem/token_watch.h"
 #include "membership/wire.h"
 
 namespace systole::membership {
@@ -69,6 +72,8 @@ struct Delivered {
   struct Installed {
     View view;
     ViewFacts facts;
+    // Who was in this node's last view and is not in this one, and why.
+    std::vector<std::pair<NodeId, const char*>> departures;
   };
   struct Message {
     NodeId sender;
@@ -129,7 +134,7 @@ class TotemRing {
   void set_facts(QuorumFacts facts) { facts_ = facts; }
   // Whether the view has quorum. Without it nobody is kept out, since a node that flaps is better than none,
   // and nobody blamed: who is cut off itself sees all others leave.
-  void set_quorate(bool quorate);
+  void set_quorate(bool quorate) { admission_.set_quorate(quorate, now_); }
   // From now on, or from the next ring on while one is being formed. No member of the view may be missing.
   void set_parameters(RingParameters parameters);
   // Bytes of chunks in one packet from now on.
@@ -142,12 +147,11 @@ class TotemRing {
   // The member after this one in the last view; none: it is alone.
   std::optional<NodeLife> next() const;
   const RingStatus::Counters& counters() const { return counters_; }
-  Duration rotation() const { return rotation_; }
+  Duration rotation() const { return token_.rotation(); }
   Duration heartbeat() const { return parameters_.heartbeat; }
   const Peers& peers() const { return peers_; }
-  const Flaps& flaps() const { return flaps_; }
+  const Flaps& flaps() const { return admission_.flaps(); }
   Levels levels() const { return levels_; }  // In which this node can be in a ring.
-  std::string gather_text() const;           // For the log.
 
  private:
   using State = RingStatus::State;
@@ -164,17 +168,11 @@ class TotemRing {
     std::uint64_t delivered = 0;
     std::uint64_t safe = 0;  // Every member has all up to here.
     std::uint64_t last_token = 0;
-    std::uint64_t token_seq = 0;     // Of the last token sent on.
-    std::uint64_t sent_aru = 0;      // Of the last token sent on.
-    std::uint32_t sent_packets = 0;  // In the last rotation.
-    std::uint32_t visit_sent = 0;    // In this visit of the token, which may linger.
-    unsigned window = 0;             // Of the last token.
-    NodeId home{};                   // Likewise.
-    Time shrunk_at;                  // When this node last made the window smaller.
-    std::uint32_t sent_backlog = 0;  // Told in the last rotation.
-    std::uint64_t stuck_aru = 0;
-    unsigned stuck_rotations = 0;
-    Time stuck_since;
+    std::uint64_t token_seq = 0;  // Of the last token sent on.
+    std::uint64_t sent_aru = 0;   // Of the last token sent on.
+    NodeId home{};                // Of the last token.
+    FlowControl flow;
+    ProgressWatch progress;
     bool contains(NodeLife life) const;
   };
   struct Commit {
@@ -221,24 +219,12 @@ class TotemRing {
   void pass_knock_on();
   Duration knock_interval() const { return std::min<Duration>(Milliseconds(40), parameters_.token / 8); }
   void look_for_merge();
-  void judge_merge();
-  void tell_apart(Peer& peer);
-  std::optional<std::pair<NodeId, NodeId>> deaf_pair(const Peer& peer) const;
-  // Who is a member, because it was needed, stays one.
-  bool shuns(NodeLife life) const {
-    return quorate_ && !ring_->contains(life) &&
-           (flaps_.quarantine(life.node, now_) > Duration{} || too_far(life.node));
+  bool shuns(NodeLife life) const { return admission_.excludes(life, now_); }
+  void judge_distance(Peer& peer) {
+    admission_.note_round_trip(peer, output_.round_trip(peer.life.node), parameters_.token);
   }
-  // What it says of a gathering is over when it arrives, and would keep the others from agreeing.
-  bool too_far(NodeId node) const {
-    const Peer* peer = peers_.find(node);
-    return peer != nullptr && peer->too_far;
-  }
-  Duration farthest() const { return parameters_.token / 8; }
-  void judge_distance(Peer& peer);
-  bool mergeable(const Peer& peer, std::vector<NodeLife>& group) const;
-  bool may_change_to(const Peer& peer, std::vector<NodeLife>& group, std::vector<NodeLife>& left) const;
-  bool could_join(NodeId node, const std::vector<NodeLife>& group) const;
+  std::vector<std::pair<NodeId, const char*>> take_departures(const Ring& before,
+                                                              const std::set<NodeId>& left_well);
   void lost(NodeLife life, const char* why);
   void take_parameters(RingParameters parameters);
   Ring* token_ring() const;
@@ -292,7 +278,6 @@ class TotemRing {
   void pass_token(Ring& ring, Token token);
   unsigned retransmit_missing(Ring& ring, Token& token);
   unsigned allowance(const Ring& ring, const Token& token) const;
-  void adapt_window(Ring& ring, Token& token);
   bool may_linger(const Ring& ring, const Token& token) const;
   unsigned send_new_packets(Ring& ring, Token& token, unsigned allowed);
   void update_aru(const Ring& ring, Token& token) const;
@@ -306,9 +291,9 @@ class TotemRing {
   void skip_old_packets(Ring& ring);
   void drain_alone();
   void call_token(bool again);
-  void expect_token();
-  Duration fastest_retransmit() const;
   void advance_token();
+  FlowControl::Limits flow_limits() const { return {parameters_.window_size, parameters_.max_messages}; }
+  TokenWatch::Limits token_limits() const { return {parameters_.token, parameters_.token_retransmit}; }
 
   RingParameters parameters_;
   std::optional<RingParameters> next_parameters_;
@@ -325,26 +310,18 @@ class TotemRing {
   std::set<NodeId> left_well_;  // Since the last view.
   bool congested_ = false;
   Peers peers_;
-  Flaps flaps_;
-  bool quorate_ = false;
-  std::vector<NodeId> departed_;  // From the last view to this one, not by their own will.
+  Admission admission_;
+  FailureDetector detector_;
+  std::map<NodeId, const char*> causes_;  // Why this node gave members up since the last view.
   SendQueue queue_;
   RingStatus::Counters counters_;
-  Duration rotation_{};        // Smoothed; of rotations that lost no token.
-  bool token_resent_ = false;  // Since it was passed on.
-  bool ask_ = false;           // The next time it is sent again, that is but a question.
   std::uint64_t report_number_ = 0;
   std::vector<NodeId> everyone_;  // Configured, without this node.
 
   std::unique_ptr<Ring> ring_;      // The last one installed.
   std::unique_ptr<Ring> new_ring_;  // In RECOVERY.
   Gather gather_;
-  Time gathered_at_;            // When the last gathering began.
-  std::size_t merging_ = 0;     // The members of the ring that gathered to become larger; 0: it did not.
-  unsigned futile_merges_ = 0;  // In a row, that did not make it so.
-  Time merge_after_;            // After many of them.
-  std::optional<Time> could_change_since_;  // To a larger ring that this one cannot merge with.
-  Time gather_until_;                       // At start: not before.
+  Time gather_until_;  // At start: not before.
   Time next_join_, joined_at_;
   unsigned joins_sent_ = 0;
   Time consensus_at_;
@@ -362,13 +339,9 @@ class TotemRing {
   std::optional<Token> held_;  // Resting or lingering here.
   Time held_until_, visit_at_;
   bool wanted_ = false;
-  Time token_lost_at_;
-  std::optional<Time> retransmit_at_;
-  Duration retransmit_after_{};
+  TokenWatch token_;
   Bytes last_token_frame_;
-  std::uint32_t last_idle_ = 0;
   std::optional<Time> call_at_;  // When to call the token again.
-  Time token_seen_;
   Time heartbeat_at_, heartbeat_sent_at_;
   Time sent_at_{};  // This node's last new packet.
   Time knock_at_;

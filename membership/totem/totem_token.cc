@@ -7,10 +7,7 @@
 namespace systole::membership {
 namespace {
 
-constexpr std::uint64_t kMaxUnacknowledged = PacketStore::kWindow / 2;  // Packets between aru and seq.
 constexpr Duration kCallInterval = Milliseconds(4);
-constexpr Duration kFastestRetransmit = Milliseconds(5);
-constexpr unsigned kWindowGrowth = 16;  // Times what is configured, at most.
 constexpr Duration kLinger = Milliseconds(2);
 // Of who lingers again and again: what it sends puts off the others' resends.
 constexpr Duration kLongestVisit = Milliseconds(5);
@@ -35,7 +32,7 @@ void TotemRing::on_data(NodeLife from, const DataView& data) {
   const Packet& taken = *packet;
   if (!ring->store.insert(packet)) return;
   // Somebody beyond us had the token since.
-  if (data.seq > ring->token_seq && retransmit_at_) retransmit_at_ = now_ + retransmit_after_;
+  if (data.seq > ring->token_seq) token_.postpone(now_);
   if (state_ == State::kRecovery && taken.old_ring()) take_old_packet(taken);
   if (state_ == State::kOperational) deliver_ready(*ring);
 }
@@ -71,28 +68,16 @@ void TotemRing::on_token_seen(NodeLife from, const TokenSeen& seen) {
   const Ring* ring = token_ring();
   if (ring == nullptr || seen.ring != ring->id || from.node != ring->next || seen.number != ring->last_token)
     return;
-  retransmit_at_.reset();
+  token_.stop_resending();
 }
 
 void TotemRing::take_token(Ring& ring, Token token) {
   ++counters_.tokens;
   ring.last_token = token.number;
-  if (ring.sent_aru != 0 || ring.token_seq != 0) {
-    // A rotation that needed another try tells little of how long one takes (Karn, 1987): in full it would
-    // make the next loss last longer. A little, because it may have become slower than the resending.
-    const Duration taken = now_ - token_seen_;
-    const Duration rotation =
-        token_resent_ && rotation_ > Duration{} ? std::min(taken, 2 * rotation_) : taken;
-    if (last_idle_ == 0) rotation_ = rotation_ == Duration{} ? rotation : (7 * rotation_ + rotation) / 8;
-  }
-  token_seen_ = now_;
-  token_lost_at_ = now_ + parameters_.token;
-  retransmit_at_.reset();
+  token_.arrived(now_, token_limits(), ring.sent_aru != 0 || ring.token_seq != 0);
   call_at_.reset();
   visit_at_ = now_;
-  ring.visit_sent = 0;
-  if (token.window == 0) token.window = static_cast<std::uint16_t>(std::min(parameters_.window_size, 4096U));
-  ring.window = token.window;
+  ring.flow.begin_visit(token, flow_limits());
   // What this node passed on as aru, and nobody lowered in a whole rotation, every member has.
   ring.safe = std::max(ring.safe, std::min({ring.sent_aru, token.aru, ring.store.aru()}));
   if (is_deaf(ring, token)) return;
@@ -117,16 +102,8 @@ bool TotemRing::may_hold(const Ring& ring, const Token& token) const {
 bool TotemRing::may_linger(const Ring& ring, const Token& token) const {
   return state_ == State::kOperational && token.home == self_.node && now_ - sent_at_ < kLinger &&
          queue_.empty() && !wanted_ && !congested_ && token.missing.empty() && token.backlog == 0 &&
-         token.congested == NodeId{} && ring.safe + ring.window / 2 >= token.seq &&
+         token.congested == NodeId{} && ring.safe + ring.flow.window() / 2 >= token.seq &&
          now_ - visit_at_ < kLongestVisit;
-}
-
-// The representative widens the window while it is used up; whoever lacks packets narrows it.
-void TotemRing::adapt_window(Ring& ring, Token& token) {
-  if (ring.members.front() != self_ || 4 * token.fcc < 3 * token.window) return;
-  const unsigned most = std::min<unsigned>(kWindowGrowth * parameters_.window_size, kMaxUnacknowledged / 2);
-  token.window =
-      static_cast<std::uint16_t>(std::min(token.window + token.window / 4 + 1U, std::max(most, 1U)));
 }
 
 void TotemRing::pass_token(Ring& ring, Token token) {
@@ -136,24 +113,18 @@ void TotemRing::pass_token(Ring& ring, Token token) {
   if (ring.members.front() == self_) token.idle = quiet ? std::min(token.idle + 1, 1000U) : 0;
   if (recovering) token.idle = 0;
 
-  const bool first = ring.visit_sent == 0;
-  ring.visit_sent += retransmit_missing(ring, token);
+  FlowControl& flow = ring.flow;
+  const bool first = flow.sent_in_visit() == 0;
+  flow.count_sent(retransmit_missing(ring, token));
   const unsigned share = allowance(ring, token);
-  unsigned allowed = std::max(share, ring.visit_sent) - ring.visit_sent;
+  unsigned allowed = std::max(share, flow.sent_in_visit()) - flow.sent_in_visit();
   // Who sends again for others all the time still gets its own word in.
   if (first && share > 0) allowed = std::max(allowed, 1U);
   const unsigned fresh =
       recovering ? send_old_packets(token, allowed) : send_new_packets(ring, token, allowed);
-  ring.visit_sent += fresh;
+  flow.count_sent(fresh);
   update_aru(ring, token);
-  if (add_missing(ring, token) && now_ - ring.shrunk_at > 4 * rotation_) {
-    token.window = static_cast<std::uint16_t>(
-        std::max<unsigned>(token.window / 2, std::min<unsigned>(token.window, parameters_.window_size)));
-    ring.shrunk_at = now_;
-  }
-  token.fcc = token.fcc - std::min(token.fcc, ring.sent_packets) + ring.visit_sent;
-  ring.sent_packets = ring.visit_sent;
-  adapt_window(ring, token);
+  if (add_missing(ring, token)) flow.shrink(token, flow_limits(), now_, 4 * token_.rotation());
   if (fresh > 0 && !recovering) {
     token.home = self_.node;
     sent_at_ = now_;
@@ -161,8 +132,8 @@ void TotemRing::pass_token(Ring& ring, Token token) {
   const std::uint32_t backlog = recovering
                                     ? static_cast<std::uint32_t>(recovery_.to_send.size() - recovery_.sent)
                                     : queue_.packets(parameters_.packet_payload);
-  token.backlog = token.backlog - std::min(token.backlog, ring.sent_backlog) + backlog;
-  ring.sent_backlog = backlog;
+  flow.report(token, backlog);
+  if (ring.members.front() == self_) FlowControl::grow(token, flow_limits());
   if (token.congested == NodeId{} && congested_) token.congested = self_.node;
   if (token.congested == self_.node && !congested_) token.congested = NodeId{};
   const bool ready = recovering && recovery_visit(ring, token);
@@ -200,7 +171,7 @@ unsigned TotemRing::retransmit_missing(Ring& ring, Token& token) {
     const std::uint64_t last = std::min(range.end(), ring.store.stable() + PacketStore::kWindow + 1);
     for (std::uint64_t seq = first; seq < last; ++seq) {
       const Packet* packet = ring.store.get(seq);
-      if (packet == nullptr || sent >= ring.window) {
+      if (packet == nullptr || sent >= ring.flow.window()) {
         keep(seq);
         continue;
       }
@@ -216,28 +187,11 @@ unsigned TotemRing::retransmit_missing(Ring& ring, Token& token) {
   return sent;
 }
 
-// How many packets this visit may send: the ring's window shared by backlog, and never so many that memory or
-// sequence windows overflow.
 unsigned TotemRing::allowance(const Ring& ring, const Token& token) const {
-  if (token.congested != NodeId{} && state_ == State::kOperational) return 0;
-  const std::uint64_t outstanding = token.seq - std::min(token.seq, token.aru);
-  if (outstanding >= kMaxUnacknowledged) return 0;
-  const unsigned others_sent = token.fcc - std::min(token.fcc, ring.sent_packets);
-  // At least one: those who sent in the last rotation have their part of the window in this one too, and the
-  // others would wait until they have finished.
-  unsigned allowed = std::max(1U, ring.window - std::min(ring.window, others_sent));
-  const std::uint64_t mine = queue_.packets(parameters_.packet_payload);
-  const std::uint64_t others = token.backlog - std::min(token.backlog, ring.sent_backlog);
-  if (state_ == State::kOperational && others > 0) {
-    unsigned most =
-        std::max(1U, ring.window * parameters_.max_messages / std::max(1U, parameters_.window_size));
-    if (others + mine > ring.window)
-      most = std::min(most, std::max(1U, static_cast<unsigned>(ring.window * mine / (others + mine))));
-    allowed = std::min(allowed, most);
-  }
-  const std::uint64_t end = ring.store.stable() + PacketStore::kWindow;
-  return static_cast<unsigned>(
-      std::min<std::uint64_t>({allowed, kMaxUnacknowledged - outstanding, end - std::min(end, token.seq)}));
+  const bool operational = state_ == State::kOperational;
+  if (token.congested != NodeId{} && operational) return 0;
+  return ring.flow.allowance(token, flow_limits(), queue_.packets(parameters_.packet_payload), operational,
+                             ring.store.stable() + PacketStore::kWindow);
 }
 
 void TotemRing::originate(Ring& ring, Bytes payload, bool safe, std::uint8_t flags, std::uint64_t seq) {
@@ -309,19 +263,13 @@ bool TotemRing::add_missing(const Ring& ring, Token& token) const {
 
 // A member that takes part in the token's rotation and yet receives nothing is excluded.
 bool TotemRing::is_deaf(Ring& ring, const Token& token) {
-  if (token.aru == token.seq || token.aru_by == NodeId{} || token.aru != ring.stuck_aru) {
-    ring.stuck_aru = token.aru;
-    ring.stuck_rotations = 0;
-    ring.stuck_since = now_;
-    return false;
-  }
   // Rotations are short where packets are missing: what carries less by now is found within that time.
-  if (++ring.stuck_rotations < parameters_.fail_recv_const ||
-      now_ - ring.stuck_since < 2 * parameters_.token || token.aru_by == self_.node)
+  if (!ring.progress.stalled(token, now_, parameters_.fail_recv_const, 2 * parameters_.token) ||
+      token.aru_by == self_.node)
     return false;
   for (const NodeLife& life : ring.members) {
     if (life.node != token.aru_by) continue;
-    enter_gather("a member receives nothing", {}, {life});
+    enter_gather("it passes the token but receives no messages", {}, {life});
     return true;
   }
   return false;
@@ -332,7 +280,6 @@ void TotemRing::forward(Ring& ring, Token& token) {
   ring.token_seq = token.seq;
   ring.sent_aru = token.aru;
   ring.last_token = token.number;
-  last_idle_ = token.idle;
   ring.home = token.home;
   const bool may_rest = token.idle + 1 >= parameters_.seqno_unchanged_const;
   // Where nothing happens, the token wakes everybody: heartbeats that are nearly due go in that wake, before
@@ -341,13 +288,7 @@ void TotemRing::forward(Ring& ring, Token& token) {
   last_token_frame_.clear();
   encode(last_token_frame_, token);
   output_.send(ring.next, last_token_frame_);
-  retransmit_after_ = may_rest ? parameters_.token_retransmit : fastest_retransmit();
-  // Where the token is away for long, waiting for it would cost a part of a rotation for each that is lost.
-  const Duration answer = std::max<Duration>(kFastestRetransmit, 4 * output_.round_trip(ring.next));
-  ask_ = !may_rest && answer < retransmit_after_;
-  if (ask_) retransmit_after_ = answer;
-  retransmit_at_ = now_ + retransmit_after_;
-  token_resent_ = false;
+  token_.passed_on(now_, token_limits(), token.idle, may_rest, output_.round_trip(ring.next));
   knock_at_ = now_ + knock_interval();  // This was one.
 }
 
@@ -409,24 +350,13 @@ void TotemRing::kick(Time now) {
   }
 }
 
-// The token is not resting, or shall not: its loss must be seen as soon as that of a busy one.
-void TotemRing::expect_token() {
-  if (!retransmit_at_) return;
-  retransmit_after_ = std::min(retransmit_after_, fastest_retransmit());
-  retransmit_at_ = std::min(*retransmit_at_, now_ + retransmit_after_);
-}
-
-Duration TotemRing::fastest_retransmit() const {
-  return std::clamp<Duration>(4 * rotation_, kFastestRetransmit, parameters_.token_retransmit);
-}
-
 // Something is to be sent and the token may rest, or linger at who sent last without knowing of it. `again`:
 // there was no answer, so the token may be lost on the way to its rest, and whoever passed it on must know.
 void TotemRing::call_token(bool again) {
   call_at_ = now_ + kCallInterval;
-  expect_token();
-  const bool may_rest = last_idle_ + 1 >= parameters_.seqno_unchanged_const;
-  if (!may_rest && ring_->sent_backlog > 0) return;
+  token_.hurry(now_, token_limits());
+  const bool may_rest = token_.idle_rotations() + 1 >= parameters_.seqno_unchanged_const;
+  if (!may_rest && ring_->flow.reported_backlog()) return;
   const Packet* last = ring_->store.get(ring_->store.high());
   NodeId home = last != nullptr ? last->sender : ring_->home;
   if (home == NodeId{}) home = ring_->members.front().node;
@@ -451,21 +381,14 @@ void TotemRing::advance_token() {
     if (held_until_ <= now_) kick(now_);
     return;
   }
-  if (token_lost_at_ <= now_) {
+  const TokenWatch::Due due = token_.take_due(now_, token_limits());
+  if (due == TokenWatch::Due::kLost) {
     ++counters_.token_losses;
     enter_gather("the token is lost", {}, {});
     return;
   }
-  if (retransmit_at_ && *retransmit_at_ <= now_) {
-    if (std::exchange(ask_, false)) {
-      output_.send(ring.next, last_token_frame_);
-    } else {
-      output_.resend(ring.next, last_token_frame_);
-      token_resent_ = true;
-    }
-    retransmit_after_ = std::min(2 * retransmit_after_, parameters_.token_retransmit);
-    retransmit_at_ = now_ + retransmit_after_;
-  }
+  if (due == TokenWatch::Due::kAsk) output_.send(ring.next, last_token_frame_);
+  if (due == TokenWatch::Due::kResend) output_.resend(ring.next, last_token_frame_);
   if (call_at_ && *call_at_ <= now_) {
     call_at_.reset();
     if (state_ == State::kOperational && !queue_.empty()) call_token(true);
