@@ -1,22 +1,11 @@
-// RingNode: changes to the running ring, of its configuration and of its key.
-//
-//     propose ──▶ proposal ──▶ every member: prepare ──▶ prepared(), each its own ──▶ all ready: made by all
-//
-// All of these are messages in total order, so all members see the last one become ready at the same place,
-// and change there. A change of the view, or one that is not ready, ends it with nothing changed.
-//
-// A new key is accepted as soon as it is proposed, and seals once all have it. Whoever missed that place (its
-// view changed, or it was restarted) has the new key still, and seals with it when it hears that another
-// does.
+#include "membership/node/change_rules.h"
+
+#include <algorithm>
+
 #include "membership/config/roster.h"
-#include "membership/node/ring_change_wire.h"
-#include "membership/node/ring_node.h"
 
 namespace systole::membership {
 namespace {
-
-constexpr Duration kChangePatience = Seconds(20);  // With members that do not answer.
-constexpr Duration kKeepOldKey = Seconds(10);      // Frames and nodes may come late.
 
 // Of all configured nodes.
 unsigned votes_of(const ClusterConfig& config) {
@@ -51,14 +40,6 @@ unsigned moved_votes(const ClusterConfig& now, const ClusterConfig& next, const 
     if (next.find(node.id) == nullptr && !judge.misses_nobody()) moved += node.votes;
   }
   return moved;
-}
-
-// By what the view counts, which is the same at all members: some may have made this change before.
-bool ties_must_rest(const ClusterConfig& next, const QuorumJudge& judge) {
-  if (!next.quorum.auto_tie_breaker || !judge.quorate() || judge.view().members.size() < 2) return false;
-  QuorumJudge then = judge;
-  then.set_config(next);
-  return judge.view().level >= kElections && then.own_votes() != judge.listed_votes();
 }
 
 // As set_expected_votes().
@@ -202,6 +183,16 @@ Result<void> has_new_addresses(const ClusterConfig& now, const ClusterConfig& ne
   return {};
 }
 
+}  // namespace
+
+// By what the view counts, which is the same at all members: some may have made this change before.
+bool ties_must_rest(const ClusterConfig& next, const QuorumJudge& judge) {
+  if (!next.quorum.auto_tie_breaker || !judge.quorate() || judge.view().members.size() < 2) return false;
+  QuorumJudge then = judge;
+  then.set_config(next);
+  return judge.view().level >= kElections && then.own_votes() != judge.listed_votes();
+}
+
 // What must not change while the ring runs.
 Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, const QuorumJudge& judge,
                         NodeId self, bool others) {
@@ -242,120 +233,20 @@ Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, con
   return judge.quorate() ? may_move_votes(now, next, judge) : keeps_quorum_away(now, next, judge, others);
 }
 
-Result<void> may_propose(RingChange::Kind kind, const View& view, const ClusterConfig& config) {
-  if (kind != RingChange::Kind::kKey || view.members.size() >= config.nodes.size()) return {};
-  return fail(
-      Errc::kUnavailable,
-      "only {} of {} nodes are in the ring: one that is not would be left with the old key. Start it, or "
-      "remove it from corosync.conf",
-      view.members.size(), config.nodes.size());
-}
-
-// Several nodes are often told at once to read the same files again.
-bool same(const RingChange& a, const RingChange& b) { return a.kind == b.kind && a.payload == b.payload; }
-
-}  // namespace
-
-Result<void> RingNode::propose(RingChange::Kind kind, Bytes payload) {
-  if (auto may = may_propose(kind, judge_.view(), parts_.config); !may) return may;
-  // Random, so that no answer to another's change, sent late, in the next view, is taken for one to this.
-  const std::uint64_t id = parts_.ports.random->next();
-  return send_internal(encode_proposal({kind, id, self_.node, std::move(payload)}));
-}
-
-void RingNode::on_proposal(NodeId sender, RingChange change) {
-  change.proposer = sender;
-  if (change_ && same(change_->what, change)) {
-    if (sender == self_.node) change_->same.push_back(std::move(change));
-    return;
-  }
-  // Again, at its place in the order: the view may be another one by now.
-  auto may = may_propose(change.kind, judge_.view(), parts_.config);
-  if (change_) may = fail(Errc::kUnavailable, "another change of the ring is under way: try again");
-  if (!may) {
-    // The others may not see it so: with another nodelist, or after a change that only this node refused.
-    if (sender != self_.node) (void)send_internal(encode_prepared({change.id, may.error().message}));
-    if (sender == self_.node && handler_.changed) handler_.changed(change, may);
-    return;
-  }
-  if (!next_key_.empty() && links_->heard_other_key()) adopt_key();  // Before it is replaced.
-  change_ = Change{};
-  change_->what = std::move(change);
-  for (const NodeLife& member : judge_.view().members) change_->waiting_for.insert(member.node);
-  const std::uint64_t id = change_->what.id;
-  if (sender == self_.node) {
-    change_timer_ = parts_.ports.timers->after(kChangePatience, [this, id] {
-      change_timer_ = 0;
-      if (change_ && change_->what.id == id)
-        (void)send_internal(
-            encode_prepared({id, fmt::format("waited {} s for others", kChangePatience / Seconds(1))}));
-    });
-  }
-  if (change_->what.kind == RingChange::Kind::kKey) {
-    next_key_ = change_->what.payload;
-    links_->set_keys({key_, next_key_});
-  }
-  if (handler_.prepare) {
-    handler_.prepare(change_->what);
-  } else {
-    prepared(id, fail(Errc::kUnsupported, "this node cannot change its ring while it runs"), nullptr);
-  }
-}
-
-// Where corosync.conf counts its versions: a node that was away while it was changed may run with an old one.
-void RingNode::tell_config_version() {
-  const std::uint64_t version = parts_.config.totem.config_version;
-  if (version == 0 || judge_.view().members.size() < 2) return;
-  Bytes message;
-  Writer w(message);
-  w.u8(kConfigVersion);
-  w.u64(version);
-  (void)send_internal(std::move(message));
-}
-
-// False: it is about something else.
-bool RingNode::config_version(NodeId sender, ByteView message) {
-  Reader r(message);
-  if (r.u8() != kConfigVersion) return false;
-  const std::uint64_t theirs = r.u64(), own = parts_.config.totem.config_version;
-  if (!r.done() || sender == self_.node) return true;
-  const auto told = other_versions_.find(sender);
-  if (theirs == own || own == 0) {
-    other_versions_.erase(sender);
-  } else if (told == other_versions_.end() || told->second != theirs) {
-    other_versions_[sender] = theirs;
-    const ConfiguredNode* node = parts_.config.find(sender);
-    parts_.log.warning(
-        "{} runs with {} corosync.conf, config_version {}, and this node with {}: copy the newest to all "
-        "nodes, then run  crm cluster reload",
-        node != nullptr ? node->name : fmt::format("node {}", raw(sender)),
-        theirs < own ? "an older" : "a newer", theirs, own);
-  }
-  return true;
-}
-
-// Nodes that run, but not in this view.
-bool RingNode::hears_others() const {
-  const auto& members = ring_.view().members;
-  return std::ranges::any_of(ring_.peers().all(), [&](const auto& known) {
-    return ring_.peers().heard(known.second, parts_.ports.clock->now()) &&
-           std::ranges::find(members, known.second.life) == members.end();
-  });
-}
-
 // Who misses the last word of a change stays with the old addresses, and no later view would mend that: none
 // would hear the other.
-Result<void> RingNode::keeps_links(const ClusterConfig& next) const {
-  const ConfiguredNode& own = *parts_.config.find(self_.node);
-  for (const NodeLife& member : judge_.view().members) {
-    const ConfiguredNode* node = parts_.config.find(member.node);
-    if (node == nullptr || member == self_) continue;
+Result<void> keeps_links(const ClusterConfig& now, const ClusterConfig& next, const View& view, NodeId self,
+                         const std::function<bool(NodeId, unsigned link)>& is_up) {
+  const ConfiguredNode& own = *now.find(self);
+  for (const NodeLife& member : view.members) {
+    const ConfiguredNode* node = now.find(member.node);
+    if (node == nullptr || member.node == self) continue;
     bool some_change = false, one_stays = false;
     for (unsigned link = 0; link < std::min(own.addresses.size(), node->addresses.size()); ++link) {
       if (own.addresses[link].empty() || node->addresses[link].empty()) continue;
-      const bool same = stays_the_same(parts_.config, next, link, own, *node);
+      const bool same = stays_the_same(now, next, link, own, *node);
       some_change |= !same;
-      one_stays |= same && links_->up(member.node, link);
+      one_stays |= same && is_up(member.node, link);
     }
     if (some_change && !one_stays)
       return fail(
@@ -367,109 +258,6 @@ Result<void> RingNode::keeps_links(const ClusterConfig& next) const {
           node->name);
   }
   return {};
-}
-
-void RingNode::prepared(std::uint64_t id, Result<void> ready, std::shared_ptr<const ClusterConfig> config) {
-  if (!running_ || !change_ || change_->what.id != id) return;
-  const bool configuration = change_->what.kind == RingChange::Kind::kConfiguration;
-  if (ready && configuration && !config) return;  // Of a key, which somebody proposed under the same id.
-  if (ready && configuration) {
-    ready = may_change(parts_.config, *config, judge_, self_.node, hears_others());
-    if (ready) ready = keeps_links(*config);
-    if (ready) {
-      auto links = links_->prepare(*config);
-      if (links) {
-        change_->links = std::move(*links);
-        change_->ties_rest = ties_must_rest(*config, judge_);
-        change_->config = std::move(config);
-      } else {
-        ready = fail(links.error());
-      }
-    }
-  }
-  if (!ready || !change_->ties_rest) return say_prepared(ready);
-  judge_.rest_ties(true);
-  judge_again();
-  arm_election();  // Not only when another that waits is due.
-  ties_may_rest();
-}
-
-void RingNode::say_prepared(const Result<void>& ready) {
-  (void)send_internal(encode_prepared({change_->what.id, ready ? "" : ready.error().message}));
-}
-
-void RingNode::ties_may_rest() {
-  if (change_ && change_->config && judge_.ties_rest() && std::exchange(change_->ties_rest, false))
-    say_prepared({});
-}
-
-void RingNode::on_prepared(NodeId sender, std::uint64_t id, const std::string& problem) {
-  if (!change_ || change_->what.id != id) return;
-  if (!problem.empty()) {
-    const ConfiguredNode* node = parts_.config.find(sender);
-    conclude(fail(Errc::kInvalidConfig, "{}: {}",
-                  node != nullptr ? node->name : fmt::format("node {}", raw(sender)), problem));
-    return judge_again();
-  }
-  change_->waiting_for.erase(sender);
-  if (change_->waiting_for.empty()) make_change();
-}
-
-void RingNode::make_change() {
-  if (change_->what.kind == RingChange::Kind::kKey) {
-    if (!next_key_.empty()) adopt_key();
-    change_->what.payload.clear();  // Told already.
-    conclude({});
-    return;
-  }
-  if (!change_->config) return conclude(fail(Errc::kInvalidArgument, "somebody answered for this node"));
-  parts_.config = *change_->config;
-  links_->apply(*change_->links);
-  line_->configure(parts_.config, self_.node);
-  ring_.set_parameters(ring_parameters(parts_.config));
-  judge_.set_config(parts_.config);
-  adapt_packing();
-  conclude({});
-  judge_again();
-  remember_quorum();
-}
-
-void RingNode::conclude(Result<void> outcome) {
-  if (!change_) return;
-  parts_.ports.timers->cancel(change_timer_);
-  change_timer_ = 0;
-  const Change over = std::move(*change_);
-  change_.reset();
-  judge_.rest_ties(false);
-  const bool key = over.what.kind == RingChange::Kind::kKey;
-  if (outcome) {
-    parts_.log.notice("{} changed, as node {} asked",
-                      key ? "the cluster's key is" : "corosync.conf is read again, the ring is",
-                      raw(over.what.proposer));
-  } else {
-    parts_.log.warning("{} not changed: {}", key ? "the cluster's key is" : "the ring is",
-                       outcome.error().message);
-  }
-  if (!handler_.changed) return;
-  if (!key || !outcome) handler_.changed(over.what, outcome);  // Else adopt_key() has told of it.
-  for (const RingChange& same : over.same) handler_.changed(same, outcome);
-}
-
-void RingNode::adopt_key() {
-  old_key_ = std::exchange(key_, std::exchange(next_key_, {}));
-  links_->set_keys({key_, old_key_});
-  parts_.ports.timers->cancel(key_timer_);
-  key_timer_ =
-      parts_.ports.timers->after(std::max<Duration>(kKeepOldKey, 10 * parts_.config.totem.token), [this] {
-        key_timer_ = 0;
-        old_key_.clear();
-        std::vector<Bytes> keys{key_};
-        if (!next_key_.empty()) keys.push_back(next_key_);  // Another rotation is under way.
-        links_->set_keys(keys);
-      });
-  RingChange change{RingChange::Kind::kKey, change_ ? change_->what.id : 0, self_.node, key_};
-  if (change_) change.proposer = change_->what.proposer;
-  if (handler_.changed) handler_.changed(change, {});
 }
 
 }  // namespace systole::membership

@@ -1,11 +1,6 @@
-// RingNode: elections of those whose votes decide (electorate.h), and expected votes set by an administrator.
-//
-//     the first member proposes ──▶ every member: on disk ──▶ accepted, each its own ──▶ all have: seated
-//
-// All of these are messages in total order. They count only while the ring stands and goes by the view that
-// they are about. Later a member may have given already what it brings into the next view, and what it learns
-// then the others would not know of it.
-#include "membership/node/ring_node.h"
+#include "membership/node/elections.h"
+
+#include "membership/codec.h"
 
 namespace systole::membership {
 namespace {
@@ -22,132 +17,128 @@ enum Message : std::uint8_t {
 
 }  // namespace
 
-Result<void> RingNode::set_expected_votes(unsigned votes) {
-  if (auto may = may_set_expected_votes(quorum_, votes); !may) return may;
+Result<void> Elections::set_expected_votes(unsigned votes) {
+  if (auto may = may_set_expected_votes(context_.quorum, votes); !may) return may;
   Bytes message;
   Writer w(message);
   w.u8(kSetExpectedVotes);
   w.u32(votes);
-  return send_internal(std::move(message));
+  return context_.send(std::move(message));
 }
 
-Result<void> RingNode::cancel_wait_for_all() {
+Result<void> Elections::cancel_wait_for_all() {
   Bytes message;
   Writer(message).u8(kCancelWaitForAll);
-  return send_internal(std::move(message));
+  return context_.send(std::move(message));
 }
 
-bool RingNode::settled_in_view() const {
-  return ring_.state() == RingStatus::State::kOperational && ring_.view().id == judge_.view().id;
-}
-
-// False: it is about something else.
-bool RingNode::quorum_message(NodeId sender, ByteView message) {
+bool Elections::take_message(NodeId sender, ByteView message) {
   Reader r(message);
   const std::uint8_t type = r.u8();
   if (type != kSetExpectedVotes && type != kRecalculate && type != kPropose && type != kAccept &&
       type != kCancelWaitForAll)
     return false;
-  if (type == kRecalculate || !settled_in_view()) return true;
+  if (type == kRecalculate || !context_.settled()) return true;
   if (type == kCancelWaitForAll) {
     if (r.done()) end_waiting_for_all(sender);
     return true;
   }
   if (type == kPropose) {
     const Electorate next = get_electorate(r);
-    if (!r.done() || !judge_.propose(next)) return true;
-    judge_again();
+    if (!r.done() || !context_.judge.propose(next)) return true;
+    context_.host.judge_again();
     to_accept_ = next.round;
-    remember_quorum();
+    remember();
     return true;
   }
   if (type == kAccept) {
     const RingId ring = r.ring();
     const std::uint32_t round = r.u32();
-    if (!r.done() || ring != judge_.view().id || !judge_.accept(sender, round)) return true;
+    if (!r.done() || ring != context_.judge.view().id || !context_.judge.accept(sender, round)) return true;
   } else {
     const std::uint32_t votes = r.u32();
-    if (!r.done() || !judge_.set_expected_votes(votes)) return true;
+    if (!r.done() || !context_.judge.set_expected_votes(votes)) return true;
   }
-  judge_again();
-  remember_quorum();
-  ties_may_rest();
-  parts_.log.notice("quorum goes by other votes: {} are expected, {} are here, {} are needed",
-                    quorum_.expected_votes, quorum_.votes, quorum_.threshold);
+  context_.host.judge_again();
+  remember();
+  context_.host.votes_changed();
+  context_.log.notice("Quorum votes changed: {} expected, {} present, {} needed",
+                      context_.quorum.expected_votes, context_.quorum.votes, context_.quorum.threshold);
   return true;
 }
 
-void RingNode::end_waiting_for_all(NodeId sender) {
-  const bool enough = judge_.cancel_wait_for_all();
-  parts_.log.warning("wait_for_all: node {} asks not to wait for nodes that were not seen yet: {}",
-                     raw(sender),
-                     enough ? "done" : "the nodes that are here have too few votes, and go on waiting");
-  judge_again();
+void Elections::end_waiting_for_all(NodeId sender) {
+  const bool enough = context_.judge.cancel_wait_for_all();
+  context_.log.warning("Node {} asked to cancel wait_for_all: {}", raw(sender),
+                       enough ? "done" : "refused, because the present nodes have too few votes");
+  context_.host.judge_again();
 }
 
-// Stores what this node knows of quorum, without holding the ring up, and then says that it has the view's
-// proposal: it would know of it after a restart too.
-void RingNode::remember_quorum() {
-  if (remembering_) return;  // It comes here again.
-  const QuorumMemory memory = judge_.memory();
-  if (memory == parts_.state.quorum()) return accept_proposal();
-  remembering_ = true;
-  const auto next = std::make_shared<RingState>(parts_.state);
+void Elections::view_installed() {
+  to_accept_.reset();
+  remember();
+}
+
+void Elections::stop() {
+  election_timer_.cancel();
+  retry_timer_.cancel();
+}
+
+void Elections::remember() {
+  if (storing_) return;  // It comes here again.
+  const QuorumMemory memory = context_.judge.memory();
+  if (memory == state_.quorum()) return accept_proposal();
+  storing_ = true;
+  const auto next = std::make_shared<RingState>(state_);
   const auto outcome = std::make_shared<Result<void>>();
   const auto work = [next, outcome, memory] { *outcome = next->remember(memory); };
-  const auto then = [this, alive = alive_, next, outcome] {
-    if (*alive) remembered(*next, *outcome);
+  const auto then = [this, alive = std::weak_ptr(alive_), next, outcome] {
+    if (!alive.expired()) remembered(*next, *outcome);
   };
-  if (parts_.aside) return parts_.aside(work, then);
+  if (aside_) return aside_(work, then);
   work();
   then();
 }
 
-void RingNode::remembered(const RingState& state, const Result<void>& outcome) {
-  remembering_ = false;
+void Elections::remembered(const RingState& state, const Result<void>& outcome) {
+  storing_ = false;
   if (outcome) {
-    parts_.state = state;
-    memory_refused_ = false;
-    return remember_quorum();
+    state_ = state;
+    store_failed_ = false;
+    return remember();
   }
-  if (!std::exchange(memory_refused_, true)) parts_.log.error("{}", outcome.error().message);
-  Timers& timers = *parts_.ports.timers;
-  timers.cancel(memory_timer_);
-  memory_timer_ = timers.after(kRetryDisk, [this] {
-    memory_timer_ = 0;
-    remember_quorum();
-  });
+  if (!std::exchange(store_failed_, true)) context_.log.error("{}", outcome.error().message);
+  retry_timer_.start(kRetryDisk, [this] { remember(); });
 }
 
-void RingNode::accept_proposal() {
+void Elections::accept_proposal() {
+  check(!storing_ && state_.quorum() == context_.judge.memory(),
+        "a proposal is accepted only once it is on disk");
   const auto round = std::exchange(to_accept_, {});
-  if (!running_ || !round) return;
+  if (!context_.host.running() || !round) return;
   Bytes message;
   Writer w(message);
   w.u8(kAccept);
-  w.ring(judge_.view().id);
+  w.ring(context_.judge.view().id);
   w.u32(*round);
-  (void)send_internal(std::move(message));
+  (void)context_.send(std::move(message));
 }
 
 // All members know what is to be elected; the first proposes it.
-void RingNode::arm_election() {
-  Timers& timers = *parts_.ports.timers;
-  timers.cancel(election_timer_);
-  election_timer_ = 0;
-  const View& view = judge_.view();
-  if (view.level < kElections || view.members.front() != self_) return;
-  const auto election = judge_.election();
+void Elections::schedule() {
+  election_timer_.cancel();
+  const View& view = context_.judge.view();
+  if (view.level < kElections || view.members.front() != context_.self) return;
+  const auto election = context_.judge.election();
   if (!election) return;
-  election_timer_ = timers.after(election->after, [this, ring = view.id] {
-    election_timer_ = 0;
-    const auto due = judge_.election();
-    if (!running_ || !due || ring != judge_.view().id) return;
+  election_timer_.start(election->after, [this, ring = view.id] {
+    const auto due = context_.judge.election();
+    if (!context_.host.running() || !due || ring != context_.judge.view().id) return;
     Bytes message;
     Writer w(message);
     w.u8(kPropose);
     put(w, due->next);
-    (void)send_internal(std::move(message));
+    (void)context_.send(std::move(message));
   });
 }
 

@@ -1,8 +1,6 @@
 #include "membership/node/ring_node.h"
 
 #include "base/mutation.h"
-#include "membership/codec.h"
-#include "membership/node/ring_change_wire.h"
 
 namespace systole::membership {
 namespace {
@@ -53,16 +51,15 @@ RingNode::RingNode(Parts parts)
       judge_(parts_.config, parts_.state.quorum()),
       ring_(ring_parameters(parts_.config), self_, parts_.state.ring_sequence(), *this,
             parts_.log.named("totem"), parts_.state.levels()),
-      key_(parts_.key),
-      next_key_(parts_.next_key) {
+      context_{*this, self_, parts_.ports, parts_.log, parts_.config, ring_, judge_, quorum_},
+      elections_(context_, parts_.state, parts_.aside),
+      device_(context_) {
   tell_facts();
 }
 
 RingNode::~RingNode() {
   *alive_ = false;
-  for (const Timers::Id id : {timer_, hold_timer_, doubt_timer_, election_timer_, memory_timer_, vote_timer_,
-                              change_timer_, key_timer_})
-    parts_.ports.timers->cancel(id);
+  parts_.ports.timers->cancel(timer_);
 }
 
 Result<std::unique_ptr<RingNode>> RingNode::create(Parts parts) {
@@ -77,6 +74,7 @@ Result<std::unique_ptr<RingNode>> RingNode::create(Parts parts) {
                      [n = node.get()] { n->settled(); }});
   if (!links) return fail(links.error());
   node->links_ = std::move(*links);
+  node->changes_.emplace(node->context_, *node->links_, node->elections_, node->handler_, p.key, p.next_key);
   node->line_ = std::make_unique<NextLine>(
       p.lines, *p.ports.clock, p.log,
       NextLine::Handler{[n = node.get()](NodeId peer) { return n->links_->best(peer); },
@@ -90,11 +88,7 @@ Result<std::unique_ptr<RingNode>> RingNode::create(Parts parts) {
 void RingNode::start(Handler handler) {
   handler_ = std::move(handler);
   running_ = true;
-  parts_.ports.timers->post([this, alive = alive_] {
-    if (!*alive || !running_) return;
-    ring_.start(parts_.ports.clock->now());
-    after_step();
-  });
+  post_step([this] { ring_.start(parts_.ports.clock->now()); });
 }
 
 Result<void> RingNode::multicast(Bytes message, Delivery delivery) {
@@ -152,11 +146,32 @@ void RingNode::renew(const RingId& view, std::uint64_t after) {
   });
 }
 
-Result<void> RingNode::send_internal(Bytes message, bool safe) {
+Result<void> RingNode::send_internal(Bytes message, Delivery delivery) {
   if (!running_) return fail(Errc::kUnavailable, "cannot tell the others: this node is not in the ring");
-  ring_.enqueue({std::move(message), safe, true});
+  ring_.enqueue({std::move(message), delivery == Delivery::kSafe, true});
   post_kick();
   return {};
+}
+
+void RingNode::post_step(std::function<void()> task) {
+  parts_.ports.timers->post([this, alive = alive_, task = std::move(task)] {
+    if (!*alive || !running_) return;
+    task();
+    after_step();
+  });
+}
+
+void RingNode::tell_facts() {
+  ring_.set_facts(judge_.facts());
+  ring_.set_quorate(quorum_.quorate);
+}
+
+void RingNode::apply(const ClusterConfig& config) {
+  parts_.config = config;
+  line_->configure(parts_.config, self_.node);
+  ring_.set_parameters(ring_parameters(parts_.config));
+  judge_.set_config(parts_.config);
+  adapt_packing();
 }
 
 // One kick for all that is sent in this turn of the loop, so that it is packed together.
@@ -180,11 +195,10 @@ void RingNode::leave() {
   line_->stop();
   events_.clear();
   news_.clear();
-  for (const Timers::Id id : {timer_, hold_timer_, doubt_timer_, election_timer_, memory_timer_, vote_timer_,
-                              change_timer_, key_timer_})
-    parts_.ports.timers->cancel(id);
-  timer_ = hold_timer_ = doubt_timer_ = election_timer_ = memory_timer_ = vote_timer_ = change_timer_ =
-      key_timer_ = 0;
+  parts_.ports.timers->cancel(std::exchange(timer_, 0));
+  device_.stop();
+  elections_.stop();
+  changes_->stop();
 }
 
 void RingNode::received(NodeLife from, ByteView frame) {
@@ -244,7 +258,7 @@ void RingNode::after_step() {
   if (!running_) return;
   if (std::exchange(line_view_, ring_.counters().views) != ring_.counters().views)
     line_->follow(ring_.next());
-  if (!next_key_.empty() && links_->heard_other_key() && !mutation("new-key-unheard")) adopt_key();
+  if (!mutation("new-key-unheard")) changes_->follow_key_in_use();
   watch_silence();
   arm();
 }
@@ -255,7 +269,7 @@ void RingNode::drain() {
   if (draining_) return;
   draining_ = true;
   while (running_) {
-    if (!held_ && !news_.empty()) {
+    if (!device_.holds_views() && !news_.empty()) {
       const News news = std::move(news_.front());
       news_.pop_front();
       hand_over(news);
@@ -278,11 +292,10 @@ void RingNode::take_in(Delivered event) {
   if (const auto* message = std::get_if<Delivered::Message>(&event.event); message && message->internal)
     return internal_message(message->sender, message->bytes);
   // In between come messages of the old view, which may begin another one.
-  if (!std::holds_alternative<Delivered::Message>(event.event))
-    conclude(fail(Errc::kUnavailable, "the view changed meanwhile: try again"));
+  if (!std::holds_alternative<Delivered::Message>(event.event)) changes_->view_changes();
   news_.push_back({std::move(event), {}});
   if (const auto* installed = std::get_if<Delivered::Installed>(&news_.back().event.event))
-    install(installed->view, installed->facts);
+    install(*installed);
 }
 
 void RingNode::hand_over(const News& news) {
@@ -296,47 +309,64 @@ void RingNode::hand_over(const News& news) {
   }
 }
 
-void RingNode::install(const View& view, const ViewFacts& facts) {
+void RingNode::install(const Delivered::Installed& installed) {
+  const View& view = installed.view;
+  for (const auto& [node, cause] : installed.departures)
+    parts_.log.notice("Node {} left the membership: {}", context_.name_of(node), cause);
   links_->set_members(view.members);
-  quorum_ = judge_.judge(view, facts);
+  quorum_ = judge_.judge(view, installed.facts);
   note_quorum();
-  to_accept_.reset();
-  remember_quorum();
+  elections_.view_installed();
   tell_facts();
   tell_of_nodelist();
-  tell_config_version();
+  changes_->announce_config_version();
   // The others shall count the votes as this node does.
   if (judge_.ahead()) renew(view.id, view.id.sequence);
-  // Who is quorate without the device's vote need not wait for it.
-  held_ = !judge_.device_has_spoken() && handler_.ask_device && !quorum_.quorate;
+  device_.view_installed(handler_.ask_device != nullptr);
   if (handler_.ask_device) handler_.ask_device(view, quorum_);
-  if (held_) return hold_for(longest_hold());
-  release();
+  device_.device_asked();
+}
+
+void RingNode::views_released() {
+  note_quorum();
+  elections_.schedule();
+}
+
+// Of the newest view. If the device votes for those who are left of an earlier one, it did so all the time:
+// what goes on by their quorum need not break off. Unless another side has had the vote meanwhile.
+void RingNode::note_quorum() {
+  const bool kept = quorum_.quorate && quorum_.device_casts && quorum_.overtaken == told_overtaken_;
+  const auto& left = judge_.view().members;
+  for (News& news : news_) {
+    const auto* installed = std::get_if<Delivered::Installed>(&news.event.event);
+    if (installed == nullptr) continue;
+    const auto& members = installed->view.members;
+    const bool all_were_there = std::includes(members.begin(), members.end(), left.begin(), left.end());
+    if (installed->view.id == judge_.view().id || (kept && all_were_there)) news.quorum = quorum_;
+  }
 }
 
 void RingNode::tell_of_nodelist() {
   const unsigned counted = judge_.listed_votes(), own = judge_.own_votes();
   if (std::exchange(told_of_votes_, counted) == counted || counted == own) return;
   parts_.log.warning(
-      "members of this ring have another nodelist: the votes are counted by one with {}, this node's has {}. "
+      "Members have different nodelists: quorum is computed from one with {} votes, and this node's has {}. "
       "Copy one corosync.conf to all nodes, then run  crm cluster reload",
       counted, own);
 }
 
 void RingNode::internal_message(NodeId sender, ByteView message) {
-  if (device_message(sender, message) || quorum_message(sender, message) || config_version(sender, message))
-    return;
-  if (auto change = decode_proposal(message)) on_proposal(sender, std::move(*change));
-  if (const auto answer = decode_prepared(message)) on_prepared(sender, answer->id, answer->problem);
+  if (device_.take_message(sender, message) || elections_.take_message(sender, message)) return;
+  changes_->take_message(sender, message);
 }
 
 void RingNode::judge_again() {
   const Quorum before = quorum_;
   quorum_ = judge_.again();
   tell_facts();
-  if (election_timer_ == 0) arm_election();
-  if (held_) {
-    if (judge_.device_has_spoken() || quorum_.quorate) release();
+  if (!elections_.scheduled()) elections_.schedule();
+  if (device_.holds_views()) {
+    device_.quorum_judged();
   } else if (quorum_ != before && handler_.quorum) {
     told_overtaken_ = quorum_.overtaken;
     handler_.quorum(quorum_);
@@ -377,13 +407,12 @@ void RingNode::note_delay(Duration late, Time now) {
   worst_delay_ = std::max(worst_delay_, late);
   if (late < parts_.config.totem.token / 4) return;
   ++delays_;
-  if (late >= parts_.config.totem.token) woke_up();
+  if (late >= parts_.config.totem.token) device_.woke_up();
   if (delay_told_at_ && now - *delay_told_at_ < kTellDelay) return;
   delay_told_at_ = now;
   parts_.log.warning(
-      "the ring's loop ran {} ms late: this host is overloaded, or the process or its machine was stopped. A "
-      "token of {} "
-      "ms bears less than that",
+      "The membership thread ran {} ms late (token timeout: {} ms): this host is overloaded, or the process "
+      "or its virtual machine was paused",
       std::chrono::duration_cast<Milliseconds>(late).count(), parts_.config.totem.token.count());
 }
 
@@ -407,10 +436,7 @@ RingStatus RingNode::status() const {
                        ring_.flaps().departures(id, now), ring_.flaps().quarantine(id, now), peer.said});
   }
   links_->add_to(s);
-  s.key.next = next_key_.empty() ? 0 : key_fingerprint(next_key_);
-  s.key.phase = !next_key_.empty() ? "receive-only" : !old_key_.empty() ? "both" : "settled";
-  if (change_ && change_->what.kind == RingChange::Kind::kKey)
-    s.key.waiting_for.assign(change_->waiting_for.begin(), change_->waiting_for.end());
+  changes_->add_to(s);
   return s;
 }
 

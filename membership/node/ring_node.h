@@ -4,12 +4,14 @@
 
 #include <deque>
 #include <memory>
-#include <set>
 
 #include "base/log.h"
 #include "base/ports.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"
+#include "membership/node/device_vote.h"
+#include "membership/node/elections.h"
+#include "membership/node/reconfiguration.h"
 #include "membership/quorum/quorum.h"
 #include "membership/totem/life.h"
 #include "membership/totem/silence_watch.h"
@@ -19,10 +21,7 @@
 
 namespace systole::membership {
 
-// The protocol's parameters of a configuration.
-RingParameters ring_parameters(const ClusterConfig& config);
-
-class RingNode : public Membership, private RingOutput {
+class RingNode : public Membership, private RingOutput, private RingHost {
  public:
   struct Parts {
     Ports ports;  // clock, timers, random, network.
@@ -45,12 +44,18 @@ class RingNode : public Membership, private RingOutput {
   void drop_silent(std::uint64_t number) override;
   void leave() override;
   RingStatus status() const override;
-  Result<void> set_expected_votes(unsigned votes) override;
-  Result<void> set_device_vote(const RingId& view, const QuorumDeviceVote& vote) override;
-  Result<void> cancel_wait_for_all() override;
+  Result<void> set_expected_votes(unsigned votes) override { return elections_.set_expected_votes(votes); }
+  Result<void> set_device_vote(const RingId& view, const QuorumDeviceVote& vote) override {
+    return device_.set(view, vote);
+  }
+  Result<void> cancel_wait_for_all() override { return elections_.cancel_wait_for_all(); }
 
-  Result<void> propose(RingChange::Kind kind, Bytes payload) override;
-  void prepared(std::uint64_t id, Result<void> ready, std::shared_ptr<const ClusterConfig> config) override;
+  Result<void> propose(RingChange::Kind kind, Bytes payload) override {
+    return changes_->propose(kind, std::move(payload));
+  }
+  void prepared(std::uint64_t id, Result<void> ready, std::shared_ptr<const ClusterConfig> config) override {
+    changes_->prepared(id, std::move(ready), std::move(config));
+  }
 
   bool has_room(std::size_t size) override;
   void set_congested(bool congested) override { ring_.set_congested(congested); }
@@ -67,18 +72,17 @@ class RingNode : public Membership, private RingOutput {
   void adapt_packing();
   void watch_silence();
 
-  // ring_changes.cc
-  void on_proposal(NodeId sender, RingChange change);
-  void on_prepared(NodeId sender, std::uint64_t id, const std::string& problem);
-  void say_prepared(const Result<void>& ready);
-  void ties_may_rest();
-  void make_change();
-  bool hears_others() const;
-  Result<void> keeps_links(const ClusterConfig& next) const;
-  void tell_config_version();
-  bool config_version(NodeId sender, ByteView message);
-  void conclude(Result<void> outcome);
-  void adopt_key();
+  // RingHost
+  bool running() const override { return running_; }
+  Result<void> send_internal(Bytes message, Delivery delivery) override;
+  void judge_again() override;
+  void after_step() override;
+  void post_step(std::function<void()> task) override;
+  void tell_facts() override;
+  void renew(const RingId& view, std::uint64_t after) override;
+  void views_released() override;
+  void votes_changed() override { changes_->votes_changed(); }
+  void apply(const ClusterConfig& config) override;
 
   // RingOutput
   void send(NodeId to, ByteView frame) override;
@@ -95,42 +99,17 @@ class RingNode : public Membership, private RingOutput {
     Delivered event;
     Quorum quorum;  // Of a view.
   };
-  void after_step();
   void drain();
   void take_in(Delivered event);
   void hand_over(const News& news);
-  void install(const View& view, const ViewFacts& facts);
+  void install(const Delivered::Installed& installed);
   void tell_of_nodelist();
-  Result<void> send_internal(Bytes message, bool safe = false);
   void internal_message(NodeId sender, ByteView message);
-  void judge_again();
-  void renew(const RingId& view, std::uint64_t after);
-
-  // ring_device.cc
-  bool device_message(NodeId sender, ByteView message);
-  void woke_up();
-  void doubt_device(bool doubt);
-  Milliseconds longest_hold() const;
-  void hold_for(Milliseconds most);
-  void release();
   void note_quorum();
-
-  // ring_elections.cc
-  bool settled_in_view() const;
-  bool quorum_message(NodeId sender, ByteView message);
-  void end_waiting_for_all(NodeId sender);
-  void arm_election();
-  void remember_quorum();
-  void remembered(const RingState& state, const Result<void>& outcome);
-  void accept_proposal();
 
   void arm();
   void post_kick();
   void note_delay(Duration late, Time now);
-  void tell_facts() {
-    ring_.set_facts(judge_.facts());
-    ring_.set_quorate(quorum_.quorate);
-  }
 
   Parts parts_;
   NodeLife self_;
@@ -143,19 +122,10 @@ class RingNode : public Membership, private RingOutput {
   std::unique_ptr<NextLine> line_;
   std::uint64_t line_view_ = 0;  // Number of the view that it follows.
   std::size_t frame_budget_ = 0;
-  struct Change {
-    RingChange what;
-    std::vector<RingChange> same;  // Asked for by this node meanwhile: the same file.
-    std::set<NodeId> waiting_for;
-    std::shared_ptr<const ClusterConfig> config;
-    std::shared_ptr<Links::Prepared> links;
-    bool ties_rest = false;  // This node is ready once they do.
-  };
-  std::optional<Change> change_;                    // Under way.
-  std::map<NodeId, std::uint64_t> other_versions_;  // Of corosync.conf, as the log has said.
-  // Rotation of the key: `next_key_` is accepted, but not used yet; `old_key_` still accepted for a while.
-  Bytes key_, next_key_, old_key_;
-  Timers::Id change_timer_ = 0, key_timer_ = 0;
+  RingContext context_;
+  Elections elections_;
+  DeviceVote device_;
+  std::optional<Reconfiguration> changes_;  // As soon as there are links.
   Handler handler_;
   bool running_ = false;
   bool draining_ = false;
@@ -164,11 +134,6 @@ class RingNode : public Membership, private RingOutput {
   std::deque<Delivered> events_;      // From the ring.
   std::deque<News> news_;             // For the handler.
   std::uint64_t told_overtaken_ = 0;  // Quorum::overtaken, as the handler knows it.
-  bool held_ = false;                 // They wait: the newest view has not heard from the quorum device.
-  Time hold_until_{};
-  std::uint64_t doubts_ = 0;  // How often it was asked whether the ring stands.
-  Timers::Id hold_timer_ = 0, doubt_timer_ = 0, election_timer_ = 0, memory_timer_ = 0, vote_timer_ = 0;
-  std::optional<std::tuple<RingId, bool, bool, std::uint64_t>> vote_said_;  // By this node of its device.
   Timers::Id timer_ = 0;
   Time timer_at_, timer_set_at_;
   unsigned told_of_votes_ = 0;
@@ -176,9 +141,6 @@ class RingNode : public Membership, private RingOutput {
   std::uint64_t delays_ = 0;
   std::optional<Time> delay_told_at_;
   // Posted tasks hold this; it is false once the node is gone.
-  bool remembering_ = false;                // What is known of quorum is being stored.
-  bool memory_refused_ = false;             // By the disk; said in the log.
-  std::optional<std::uint32_t> to_accept_;  // The view's proposal, once that is done.
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 

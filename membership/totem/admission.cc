@@ -1,5 +1,7 @@
 #include "membership/totem/admission.h"
 
+#include <utility>
+
 #include "base/check.h"
 
 namespace systole::membership {

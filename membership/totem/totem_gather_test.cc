@@ -117,7 +117,7 @@ TEST_F(Gathering, WhoIsKeptOutByAPartialCutIsToldOfOnce) {
   EXPECT_THAT(log, ::testing::IsEmpty());
   beats_of_two(Seconds(60));
   EXPECT_THAT(log, ::testing::ElementsAre(::testing::HasSubstr("node 2 runs and is heard here")));
-  EXPECT_THAT(log, ::testing::ElementsAre(::testing::HasSubstr("nodes 1 and 3 do not hear each other")));
+  EXPECT_THAT(log, ::testing::ElementsAre(::testing::HasSubstr("nodes 1 and 3 cannot reach each other")));
 }
 
 }  // namespace

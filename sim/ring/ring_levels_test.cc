@@ -102,11 +102,11 @@ TEST_F(RingLevels, WhoSharesNoneIsKeptOutDisturbsNobodyAndIsToldOfOnce) {
     for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(*cluster->view(i), view);
     EXPECT_EQ(cluster->ring(0).status().peers[2].levels, levels);
     const bool old = levels == kOld;
-    EXPECT_EQ(said(old ? "node 4 speaks the protocol up to level 1, and this cluster uses level 2 already"
-                       : "node 4 uses level 3 of the protocol, and this node speaks 2 at most"),
+    EXPECT_EQ(said(old ? "Node 4 supports protocol levels up to 1, but the cluster already uses level 2"
+                       : "Node 4 uses protocol level 3, but this node supports at most 2"),
               3U);
-    EXPECT_EQ(said(old ? "node 1 uses level 2 of the protocol, and this node speaks 1 at most"
-                       : "node 1 speaks the protocol up to level 2, and this cluster uses level 3 already"),
+    EXPECT_EQ(said(old ? "Node 1 uses protocol level 2, but this node supports at most 1"
+                       : "Node 1 supports protocol levels up to 2, but the cluster already uses level 3"),
               3U);  // Once in each of its lives.
   }
 }

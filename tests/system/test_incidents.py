@@ -301,7 +301,7 @@ def flapping(suite):
             expect(away(gone) > 3.5, "it was let in")
             log = lab.log("n1")
             for times, seconds in ((5, 2), (6, 4)):
-                said = f"node 3 has left the ring {times} times lately: it is not admitted for {seconds} s"
+                said = f"Node 3 has left the membership {times} times recently; not admitting it for {seconds} s"
                 expect(log.count(said) == 1, f"not once in the log: {said}\n{log[-2000:]}")
 
 

@@ -266,7 +266,7 @@ def longer_nodelist(suite):
             lab.stop("n3")
             lab.start("n3")
             cluster.wait_online(*old)
-            expect("another nodelist" in lab.log("n1"), lab.log("n1")[-2000:])
+            expect("different nodelists" in lab.log("n1"), lab.log("n1")[-2000:])
             for node in ("n4", "n5"):
                 lab.start(node)
             for node in ("n1", "n2"):

@@ -1,0 +1,20 @@
+// Which changes of corosync.conf a running ring may make without risking two quorate partitions. Pure.
+#pragma once
+
+#include <functional>
+
+#include "membership/config/config.h"
+#include "membership/quorum/quorum.h"
+
+namespace systole::membership {
+
+// `others`: nodes outside the view are heard.
+Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, const QuorumJudge& judge,
+                        NodeId self, bool others);
+// Whether a working link to each member stays unchanged, for a member that misses the change.
+Result<void> keeps_links(const ClusterConfig& now, const ClusterConfig& next, const View& view, NodeId self,
+                         const std::function<bool(NodeId, unsigned link)>& is_up);
+// Whether the tie breaker must be suspended during the change.
+bool ties_must_rest(const ClusterConfig& next, const QuorumJudge& judge);
+
+}  // namespace systole::membership
