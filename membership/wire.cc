@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 
 namespace systole::membership {
 namespace {

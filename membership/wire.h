@@ -17,8 +17,8 @@
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/codec.h"
 #include "base/ids.h"
-#include "membership/codec.h"
 #include "membership/facts.h"
 #include "membership/levels.h"
 

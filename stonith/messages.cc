@@ -1,13 +1,10 @@
 #include "stonith/messages.h"
 
+#include "base/codec.h"
 #include "base/text.h"
-#include "lrmd/execd/wire.h"
 
 namespace systole::stonith {
 namespace {
-
-using lrmd::Reader;
-using lrmd::Writer;
 
 constexpr std::size_t kMostText = 1024;
 constexpr std::size_t kMostReasons = 64;
@@ -24,18 +21,13 @@ Milliseconds span(Reader& r) {
   return Milliseconds(r.ok() ? value : 0);
 }
 
-void put(Writer& w, const NodeLife& life) { w.u32(raw(life.node)).u64(raw(life.incarnation)); }
-NodeLife life(Reader& r) {
-  const NodeId node{r.u32()};
-  return {node, Incarnation{r.u64()}};
-}
-
+void put(Writer& w, const NodeLife& life) { w.life(life); }
 void put(Writer& w, const RequestId& id) {
   put(w, id.origin);
   w.u64(id.number);
 }
 RequestId request_id(Reader& r) {
-  const NodeLife origin = life(r);
+  const NodeLife origin = r.life();
   return {origin, r.u64()};
 }
 
@@ -49,7 +41,7 @@ void put(Writer& w, const Request& request) {
 Request request(Reader& r) {
   Request out;
   out.target = text(r);
-  out.life = life(r);
+  out.life = r.life();
   out.action = text(r);
   out.timeout = span(r);
   out.delay = span(r);
@@ -85,7 +77,7 @@ Order order(Reader& r) {
   out.executor = NodeId{r.u32()};
   out.budget = span(r);
   out.request = request(r);
-  for (std::size_t n = r.count(kMostReasons); n > 0 && r.ok(); --n) out.already_failed.push_back(text(r));
+  for (std::size_t n = r.count32(kMostReasons); n > 0 && r.ok(); --n) out.already_failed.push_back(text(r));
   out.successes = r.u32();
   return out;
 }
@@ -124,12 +116,12 @@ Bytes entry_bytes(const Details::Entry& entry) {
 
 Details details(Reader& r) {
   Details out;
-  while (r.ok() && !r.at_end()) {
+  while (r.ok() && !r.done()) {
     Details::Entry& entry = out.entries.emplace_back();
     entry.id = request_id(r);
     entry.called_off = r.u8() == 1;
     entry.never_ordered = r.u8() == 1;
-    for (std::size_t n = r.count(kMostAttempts); n > 0 && r.ok(); --n)
+    for (std::size_t n = r.count32(kMostAttempts); n > 0 && r.ok(); --n)
       entry.attempts.push_back({static_cast<int>(r.u32()), text(r), text(r), text(r), text(r)});
   }
   return out;
@@ -234,14 +226,14 @@ Result<Message> decode(ByteView bytes) {
     }
     case kHistory: {
       HistoryPage page;
-      for (std::size_t n = r.count(kMostHistory); n > 0 && r.ok(); --n) page.entries.push_back(ended(r));
+      for (std::size_t n = r.count32(kMostHistory); n > 0 && r.ok(); --n) page.entries.push_back(ended(r));
       message = std::move(page);
       break;
     }
     default:
       r.refuse();
   }
-  if (!r.at_end()) return fail(Errc::kParse, "a fencing message of {} bytes is malformed", bytes.size());
+  if (!r.done()) return fail(Errc::kParse, "a fencing message of {} bytes is malformed", bytes.size());
   return message;
 }
 

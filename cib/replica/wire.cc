@@ -1,30 +1,20 @@
 #include "cib/replica/wire.h"
 
+#include "base/codec.h"
+
 namespace systole::cib {
 namespace {
 
 constexpr std::uint32_t kRefuses = 1U << 31;  // In a round's number, which older versions then ignore.
 
-class Writer {
+class Writer : public systole::Writer {
  public:
-  template <typename T>
-  void number(T value) {
-    const auto bits = static_cast<std::uint64_t>(value);
-    for (unsigned i = 0; i < sizeof(T); ++i) out.push_back(static_cast<std::uint8_t>(bits >> (8 * i)));
-  }
-  void text(std::string_view s) {
-    number(static_cast<std::uint32_t>(s.size()));
-    out.insert(out.end(), s.begin(), s.end());
-  }
   void put(const Version& v) {
     number(v.admin_epoch);
     number(v.epoch);
     number(v.num_updates);
   }
-  void put(const RingId& id) {
-    number(id.sequence);
-    number(raw(id.representative));
-  }
+  void put(const RingId& id) { ring(id); }
   void put(const SyncId& id) {
     put(id.view);
     number(id.round);
@@ -33,10 +23,7 @@ class Writer {
     put(s.version);
     text(s.digest);
   }
-  void put(const NodeLife& life) {
-    number(raw(life.node));
-    number(raw(life.incarnation));
-  }
+  void put(const NodeLife& node_life) { life(node_life); }
   void put(const AppliedTable& table) {
     number(static_cast<std::uint32_t>(table.size()));
     for (const auto& [life, sequences] : table) {
@@ -53,33 +40,11 @@ class Writer {
         static_cast<std::uint8_t>((op.allow_create ? 1 : 0) | (op.force ? 2 : 0) | (op.keep_status ? 4 : 0)));
     number(op.when.time_since_epoch().count());
   }
-  Bytes out;
 };
 
-class Reader {
+class Reader : public systole::Reader {
  public:
-  explicit Reader(ByteView in) : in_(in) {}
-  template <typename T>
-  T number() {
-    std::uint64_t bits = 0;
-    if (in_.size() < sizeof(T)) {
-      ok_ = false;
-      return {};
-    }
-    for (unsigned i = 0; i < sizeof(T); ++i) bits |= std::uint64_t{in_[i]} << (8 * i);
-    in_ = in_.subspan(sizeof(T));
-    return static_cast<T>(bits);
-  }
-  std::string text() {
-    const auto size = number<std::uint32_t>();
-    if (size > in_.size()) {
-      ok_ = false;
-      return {};
-    }
-    std::string s(as_text(in_.first(size)));
-    in_ = in_.subspan(size);
-    return s;
-  }
+  using systole::Reader::Reader;
   bool flag() { return number<std::uint8_t>() != 0; }
   Version version() {
     Version v;
@@ -87,12 +52,6 @@ class Reader {
     v.epoch = number<std::uint64_t>();
     v.num_updates = number<std::uint64_t>();
     return v;
-  }
-  RingId ring() {
-    RingId id;
-    id.sequence = number<std::uint64_t>();
-    id.representative = NodeId{number<std::uint32_t>()};
-    return id;
   }
   SyncId sync() {
     SyncId id;
@@ -106,18 +65,12 @@ class Reader {
     s.digest = text();
     return s;
   }
-  NodeLife life() {
-    NodeLife life;
-    life.node = NodeId{number<std::uint32_t>()};
-    life.incarnation = Incarnation{number<std::uint64_t>()};
-    return life;
-  }
   AppliedTable table() {
     AppliedTable table;
-    for (auto n = number<std::uint32_t>(); n > 0 && ok_; --n) {
+    for (auto n = number<std::uint32_t>(); n > 0 && ok(); --n) {
       Sequences& sequences = table[life()];
       sequences.low = number<std::uint64_t>();
-      for (auto k = number<std::uint32_t>(); k > 0 && ok_; --k)
+      for (auto k = number<std::uint32_t>(); k > 0 && ok(); --k)
         sequences.above.insert(number<std::uint64_t>());
     }
     return table;
@@ -125,7 +78,7 @@ class Reader {
   Op op() {
     Op op;
     const auto kind = number<std::uint8_t>();
-    ok_ = ok_ && kind <= static_cast<std::uint8_t>(Op::Kind::kBump);
+    if (kind > static_cast<std::uint8_t>(Op::Kind::kBump)) refuse();
     op.kind = static_cast<Op::Kind>(kind);
     for (std::string* s : {&op.section, &op.xpath, &op.xml, &op.user, &op.client, &op.origin}) *s = text();
     const auto flags = number<std::uint8_t>();
@@ -135,11 +88,6 @@ class Reader {
     op.when = WallTime(Duration(number<Duration::rep>()));
     return op;
   }
-  bool complete() const { return ok_ && in_.empty(); }
-
- private:
-  ByteView in_;
-  bool ok_ = true;
 };
 
 struct Encoder {
@@ -246,7 +194,7 @@ Bytes encode(const Message& message) {
   Writer writer;
   writer.number(static_cast<std::uint8_t>(message.index()));
   std::visit(Encoder{writer}, message);
-  return std::move(writer.out);
+  return writer.take();
 }
 
 Result<Message> decode(ByteView bytes) {
@@ -255,7 +203,7 @@ Result<Message> decode(ByteView bytes) {
                 "a CIB message of unknown type: the sender runs another version of this program");
   Reader reader(bytes.subspan(1));
   Message message = read_message(bytes[0], reader);
-  if (!reader.complete())
+  if (!reader.done())
     return fail(Errc::kParse, "a CIB message of {} bytes is not as its type says", bytes.size());
   return message;
 }

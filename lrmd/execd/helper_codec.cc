@@ -1,6 +1,6 @@
 #include "lrmd/execd/helper_codec.h"
 
-#include "lrmd/execd/wire.h"
+#include "base/codec.h"
 
 namespace systole::lrmd {
 namespace {
@@ -29,8 +29,9 @@ StartRequest read_start(Reader& r) {
   StartRequest start;
   start.id = r.u64();
   start.asked = Duration(r.i64());
-  for (std::size_t n = r.count(kMaxItems); n > 0 && r.ok(); --n) start.spec.argv.push_back(r.text(kMaxFrame));
-  for (std::size_t n = r.count(kMaxItems); n > 0 && r.ok(); --n) {
+  for (std::size_t n = r.count32(kMaxItems); n > 0 && r.ok(); --n)
+    start.spec.argv.push_back(r.text(kMaxFrame));
+  for (std::size_t n = r.count32(kMaxItems); n > 0 && r.ok(); --n) {
     std::string name = r.text(kMaxFrame);
     start.spec.environment.emplace_back(std::move(name), r.text(kMaxFrame));
   }
@@ -83,7 +84,7 @@ Result<HelperRequest> decode_request(ByteView body) {
   } else {
     r.refuse();
   }
-  if (!r.at_end()) return fail(Errc::kParse, "a request to the process helper is malformed");
+  if (!r.done()) return fail(Errc::kParse, "a request to the process helper is malformed");
   return request;
 }
 
@@ -102,7 +103,7 @@ Result<EndReport> decode_report(ByteView body) {
   report.result.starved = Duration(r.i64());
   if (end > static_cast<std::uint8_t>(ProcessResult::End::kKilledByUs)) r.refuse();
   report.result.end = static_cast<ProcessResult::End>(end);
-  if (!r.at_end()) return fail(Errc::kParse, "a report of the process helper is malformed");
+  if (!r.done()) return fail(Errc::kParse, "a report of the process helper is malformed");
   return report;
 }
 

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "lrmd/execd/wire.h"
+#include "base/codec.h"
 
 namespace systole::lrmd {
 namespace {

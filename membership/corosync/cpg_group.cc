@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 
 namespace systole::membership {
 namespace {

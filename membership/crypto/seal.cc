@@ -7,8 +7,8 @@
 #include <cstring>
 
 #include "base/check.h"
+#include "base/codec.h"
 #include "base/mutation.h"
-#include "membership/codec.h"
 #include "membership/crypto/replay_window.h"
 
 namespace systole::membership {

@@ -1,6 +1,6 @@
 #include "membership/node/device_vote.h"
 
-#include "membership/codec.h"
+#include "base/codec.h"
 
 namespace systole::membership {
 namespace {

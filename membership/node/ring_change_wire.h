@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/crypto/key.h"
 #include "membership/membership.h"
 

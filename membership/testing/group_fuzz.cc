@@ -7,7 +7,7 @@
 // values: by their remainder.
 #include <deque>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/corosync/cpg_group.h"
 
 namespace {

@@ -5,7 +5,7 @@
 // Input: a sequence of [ operation, low 3 bits; argument, high 5 bits | operands ].
 #include <deque>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/totem/totem_ring.h"
 
 namespace {

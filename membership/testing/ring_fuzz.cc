@@ -1,6 +1,6 @@
 // Authentic frames of any content: a peer that has the key and lies. The input is a sequence of
 // [ peer u8 | milliseconds u8 | length u16 | frame ].
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/totem/totem_ring.h"
 
 namespace {

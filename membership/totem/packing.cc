@@ -1,6 +1,6 @@
 #include "membership/totem/packing.h"
 
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/membership.h"
 
 namespace systole::membership {

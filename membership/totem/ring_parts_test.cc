@@ -1,7 +1,7 @@
 // The ring's parts, each alone: codec, packing, packet store, gathering.
 #include <gtest/gtest.h>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/testing/memory_files.h"
 #include "membership/totem/gather.h"
 #include "membership/totem/packet_store.h"

@@ -1,6 +1,6 @@
 #include "membership/transport/link_wire.h"
 
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/crypto/seal.h"
 
 namespace systole::membership {

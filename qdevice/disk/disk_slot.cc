@@ -2,16 +2,13 @@
 
 #include <algorithm>
 
+#include "base/codec.h"
 #include "base/sha256.h"
 #include "base/stored_format.h"
-#include "membership/codec.h"
 #include "membership/wire.h"
 
 namespace systole::qdevice {
 namespace {
-
-using membership::Reader;
-using membership::Writer;
 
 constexpr std::uint64_t kMagic = 0x53597374514b3031;  // "SYstQK01"
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "membership/codec.h"
+#include "base/codec.h"
 
 namespace systole::sim {
 namespace {
@@ -24,7 +24,7 @@ constexpr std::size_t kHead = 4 + 8 + 8 + 1 + 4;
 
 Bytes make_message(const MessageId& id, std::size_t size) {
   Bytes out;
-  membership::Writer w(out);
+  Writer w(out);
   w.life(id.sender);
   w.u64(id.number);
   w.u8(id.safe ? 1 : 0);
@@ -36,7 +36,7 @@ Bytes make_message(const MessageId& id, std::size_t size) {
 }
 
 std::optional<MessageId> read_message(ByteView message) {
-  membership::Reader r(message);
+  Reader r(message);
   MessageId id;
   id.sender = r.life();
   id.number = r.u64();

@@ -4,7 +4,7 @@
 // most; 1 the arbitrator sends the bytes; 2 the connection is opened, 3 or ends; 4 the ring has a new view; 5
 // it counts the vote, 6 or counts it no more. Other values: by their remainder.
 #include "base/check.h"
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "qdevice/net/net_device.h"
 #include "sim/testing/fuzz_bench.h"
 #include "sim/world/world.h"
@@ -50,7 +50,7 @@ class Bench {
     });
     view();
   }
-  void operate(membership::Reader& input) {
+  void operate(Reader& input) {
     const unsigned what = input.u8() % 7;
     const unsigned size = input.u16();
     if (what == 0) return world_.run_for(Milliseconds(std::min(size, 10000U)));

@@ -6,7 +6,7 @@
 //   ring; 3 sealed,
 //        for the link it comes by
 //   2    the network, 3 the node that gets it
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "membership/crypto/seal.h"
 #include "sim/ring/ring_cluster.h"
 #include "sim/testing/fuzz_bench.h"
@@ -24,7 +24,7 @@ class Bench {
     for (std::size_t i = 0; i < kLiar; ++i) check(cluster_.start(i), "a simulated disk takes a ring's state");
     check(cluster_.run_until([this] { return cluster_.agreed(); }, Seconds(3)), "two nodes form a ring");
   }
-  void operate(membership::Reader& input) {
+  void operate(Reader& input) {
     const unsigned code = input.u8();
     const std::size_t link = code >> 2 & 1, to = code >> 3 & 1;
     const unsigned size = input.u16();

@@ -2,7 +2,7 @@
 // input itself. What is under way at the end comes to rest, where it has a rest().
 #pragma once
 
-#include "membership/codec.h"
+#include "base/codec.h"
 
 namespace systole::sim {
 
@@ -10,7 +10,7 @@ template <typename Bench>
 int play(const std::uint8_t* data, std::size_t size) {
   if (size > 4096) return 0;
   Bench bench;
-  membership::Reader input(ByteView(data, size));
+  Reader input(ByteView(data, size));
   while (!input.done() && input.ok()) bench.operate(input);
   if constexpr (requires { bench.rest(); }) bench.rest();
   return 0;

@@ -4,7 +4,7 @@
 //
 // Input: a sequence of [ length u16 | bytes ]; length 0: the next byte says how long time passes, in 100 ms.
 #include "base/check.h"
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "sim/ring/ring_cluster.h"
 
 namespace systole::membership {
@@ -27,7 +27,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   RingCluster cluster(world, 3, RingCluster::make_config(3), Logger());
   for (std::size_t i = 0; i < 3; ++i) check(cluster.start(i), "a simulated disk takes a ring's state");
   check(cluster.run_until([&] { return cluster.agreed(); }, Seconds(3)), "three nodes form a ring");
-  membership::Reader input(ByteView(data, size));
+  Reader input(ByteView(data, size));
   while (!input.done() && input.ok()) {
     const unsigned length = input.u16();
     if (length == 0) {

@@ -4,7 +4,7 @@
 // Input: a sequence of [ what u8 | length u16 | bytes ]; what: 0 time passes, `length` milliseconds, 1 s at
 // most; 1 to 3 the bytes as a message on that channel; 4 the bytes as they are, their channel among them,
 // perhaps compressed; 5 beside the order, as they are. Other values: by their remainder.
-#include "membership/codec.h"
+#include "base/codec.h"
 #include "sim/cluster/cluster.h"
 #include "sim/testing/fuzz_bench.h"
 
@@ -30,7 +30,7 @@ ClusterShape two_nodes() {
 class Bench {
  public:
   Bench() { world_.run_for(Seconds(1)); }
-  void operate(membership::Reader& input) {
+  void operate(Reader& input) {
     const unsigned what = input.u8() % 6;
     const unsigned size = input.u16();
     if (what == 0) return world_.run_for(Milliseconds(std::min(size, 1000U)));
