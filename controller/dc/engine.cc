@@ -1,6 +1,7 @@
-// Engine: when to act, when to plan. What a plan's execution does is in engine_run.cc.
+// Engine: when to act, when to plan. TransitionRunner executes the plans.
 #include "controller/dc/engine.h"
 
+#include "base/check.h"
 #include "base/mutation.h"
 #include "controller/actions.h"
 #include "controller/dc/cluster_properties.h"
@@ -24,18 +25,8 @@ constexpr Duration kVoidStep = Milliseconds(10);
 constexpr unsigned kVoidSteps = 10;
 // Changes of the configuration that come to nothing, one after the other, are not planned faster than this.
 constexpr Duration kPace = Milliseconds(20);
+constexpr Duration kFutilePause = Milliseconds(10);
 constexpr std::size_t kPatchesMost = 256;  // For the scheduler to follow; beyond, a snapshot is cheaper.
-
-std::string make_uuid(Random& random) {
-  std::uint8_t b[16];
-  random.fill(b);
-  std::string text;
-  for (std::size_t i = 0; i < sizeof b; ++i) {
-    if (i == 4 || i == 6 || i == 8 || i == 10) text += '-';
-    text += fmt::format("{:02x}", b[i]);
-  }
-  return text;
-}
 
 }  // namespace
 
@@ -54,7 +45,10 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
                         effects_.submit(as_dc(std::move(op)), std::move(done));
                       },
                       [this] { poke(); }}),
-      uuid_(make_uuid(*ports.random)),
+      runner_(ports, log_, self.node, config, view_, replica, fencing_,
+              {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
+               effects_.send, effects_.fence, effects_.local_now, [this] { return next_activation(); },
+               [this] { poke(); }, [this] { recheck("a node has yet to be fenced"); }}),
       alive_(std::make_shared<bool>(true)) {
   seen_.started = ports_.clock->now();
 }
@@ -72,12 +66,19 @@ void Engine::on_view(const membership::View& view, const membership::Quorum& quo
 }
 
 void Engine::note_quorum(const membership::Quorum& quorum) {
-  if (quorum.overtaken > quorum_.overtaken) fenced_.clear();  // They may have come back since, to others.
+  if (quorum.overtaken > quorum_.overtaken)
+    fencing_.superseded();  // They may have come back since, to others.
   quorum_ = quorum;
   if (!quorum_.quorate) return;
   if (!seen_.quorate_since) seen_.quorate_since = ports_.clock->now();
   // Of a view that broke up before its members had one document some have never heard.
-  if (synced_ && std::exchange(quorate_sequence_, view_.id.sequence) != view_.id.sequence) fencings_ = 0;
+  if (synced_) tokens_.note_quorate_view(view_.id.sequence);
+}
+
+std::uint64_t Engine::next_activation() {
+  check(acting_, "only the acting DC starts resources");
+  const std::uint64_t token = tokens_.next(view_.id.sequence, replica_.last_majority().sequence);
+  return mutation("token-reused") ? token & ActivationTokens::kCountMask : token;
 }
 
 // What was under way goes on without this engine; the document knows of it, and so will the next plan.
@@ -89,7 +90,7 @@ void Engine::resign() {
   voids_ = 0;
   writes_ = std::make_shared<unsigned>(0);  // Those under way are counted for nobody.
   stop_failures_.reset();
-  drop_transition();
+  runner_.drop();
   ports_.timers->cancel(wake_);
   ports_.timers->cancel(recheck_);
   wake_ = recheck_ = 0;
@@ -103,16 +104,14 @@ void Engine::on_synced(const membership::View& view, const std::vector<NodeId>& 
   waited_ = {};
   waited_at_ = ports_.clock->now();
   joined_ = joined;
-  for (const auto& [name, life] : fenced_)
+  for (const auto& [name, life] : fencing_.confirmed_down())
     if (std::ranges::find(view_.members, life) != view_.members.end()) must_be_unfenced(name);
-  std::erase_if(fence_failures_, [&](const auto& entry) {
-    const auto id = member(entry.first);
-    return id && std::ranges::find(joined, *id) != joined.end();
-  });
-  // A node that is back is no longer down, whatever was once confirmed.
-  std::erase_if(fenced_, [this](const auto& entry) { return member(entry.first).has_value(); });
+  fencing_.note_view([&](const std::string& name) { return member_named(name, view_, config_).has_value(); },
+                     [&](const std::string& name) {
+                       return std::ranges::count(joined, member_named(name, view_, config_)) > 0;
+                     });
   if (speaks_for_who_stayed(joined))
-    for (const auto& [name, life] : std::map(fenced_)) confirm_down(name, life);
+    for (const auto& [name, life] : fencing_.confirmed_down()) confirm_down(name, life);
   try_to_act();
 }
 
@@ -153,7 +152,7 @@ void Engine::try_to_act() {
   log_.notice("this node is the DC of a view of {} nodes, {} quorum", view_.members.size(),
               quorum_.quorate ? "with" : "without");
   write_view(std::exchange(joined_, {}));
-  for (const auto& [name, life] : std::map(fenced_)) confirm_down(name, life);
+  for (const auto& [name, life] : fencing_.confirmed_down()) confirm_down(name, life);
   if (auto departed = forget_departed(replica_.document(), view_))
     submit(std::move(*departed), "departed nodes", true);
   write_nodes(!is_overtaken(replica_.document(), quorum_));
@@ -202,7 +201,7 @@ void Engine::submit(cib::Op op, const char* what, bool wait) {
                     // Of an earlier view it is another DC's business, or is written again. What is not found
                     // has answered in time: see unresponsive().
                     if (!applied && writes == writes_ && applied.error().code != Errc::kNotFound)
-                      log_.error("the DC could not write {}: {}", what, applied.error().message);
+                      log_.error("The DC could not record {} in the CIB: {}", what, applied.error().message);
                     if (!wait) return;
                     --*writes;
                     // The quorum may have changed while this was under way, when the document did not say so
@@ -227,9 +226,8 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
   if (present != view_.members.end() && present->incarnation != request.life.incarnation &&
       !mutation("older-life-confirmed"))
     return;
-  ++fencings_;
-  fence_failures_.erase(request.target);
-  fenced_[request.target] = request.life;
+  tokens_.note_fencing();
+  fencing_.succeeded(request.target, request.life);
   if (acting_) confirm_down(request.target, request.life);
 }
 
@@ -262,13 +260,14 @@ void Engine::on_change(const cib::Change& change) {
     write_properties();
     due(false, "the configuration changed");
   }
-  if (change.op == nullptr) return due(true, "another document was taken over");
+  if (change.op == nullptr) return due(true, "another node's CIB was adopted");
   // An old file, or a person, may have said otherwise of quorum and members, and of what runs there.
   if (change.status && !is_reserved_client(client))
     write_view(rewrites_history(change.patch) ? members() : std::vector<NodeId>());
   if (!change.status || client == clients::kPending) return;
   if (client == clients::kResult) return on_results(*change.op);
-  if (client == clients::kFencing && fences(change.op->xml)) return;  // Planned: the transition goes on.
+  if (client == clients::kFencing && runner_.fences(change.op->xml))
+    return;  // Planned: the transition goes on.
   // Agents change them within their notifications: a promotion that waits for these would never begin.
   if (client != clients::kAttributes) return due(true, "the status changed");
   if (!changes_only_private(change.patch)) due(false, "a node attribute changed");
@@ -286,7 +285,7 @@ void Engine::due(bool status, std::string why) {
   }
   due_ = true;
   due_by_status_ = due_by_status_ || status;
-  if (transition_) transition_->abort(Transition::kAbortAll, std::move(why));
+  runner_.abort(std::move(why));
   poke();
 }
 
@@ -317,15 +316,15 @@ void Engine::wake_at(Time when) {
 }
 
 void Engine::evaluate() {
-  if (transition_ && transition_->finished()) complete();
+  if (runner_.finished()) complete();
   if (!acting_ || scheduling_) return;
-  if (!transition_) stop_failures_.revise(true);
+  if (!runner_.active()) stop_failures_.revise(true);
   if (stop_failures_.writing()) return;
   if (!due_) {
     if (idle() && effects_.idle) effects_.idle();
     return;
   }
-  if (transition_) return;  // Waits for what is in flight.
+  if (runner_.active()) return;  // Waits for what is in flight.
   if (const Time when = may_plan_at(); ports_.clock->now() < when) return wake_at(when);
   holding_ = hold();
   if (!holding_) schedule();
@@ -350,10 +349,10 @@ bool Engine::hold() {
     if (waited_ < kJoinPatience) {
       wake_at(now + kJoinLook);
     } else {
-      log_.error("{} did not say what runs there within {} s", fmt::join(joining, " "),
+      log_.error("Node {} did not report its resource state within {} s", fmt::join(joining, " "),
                  std::chrono::duration_cast<Seconds>(kJoinPatience).count());
       for (const std::string& name : joining)
-        submit(unresponsive(known_life(document, name).node), "a member that does not answer", true);
+        submit(unresponsive(known_life(document, name).node), "an unresponsive member", true);
     }
     return true;
   }
@@ -396,7 +395,7 @@ void Engine::schedule() {
 // From a snapshot: the scheduler's own document has gone astray.
 void Engine::replan(std::uint64_t generation) {
   if (generation != generation_) return;
-  log_.error("the scheduler's copy of the CIB does not follow; it gets a new one");
+  log_.error("The scheduler's copy of the CIB is out of step; replacing it");
   patches_.reset();
   scheduling_ = false;
   due_ = true;
@@ -432,7 +431,7 @@ void Engine::begin(pengine::Plan plan) {
     }
   }
   for (const pengine::Decision& decision : plan.decisions) log_.notice("{}", decision.text);
-  scheduler_.save_input(note_of(plan, plan.graph.actions.empty() ? 0 : transition_id_ + 1, why_,
+  scheduler_.save_input(note_of(plan, plan.graph.actions.empty() ? 0 : runner_.next_id(), why_,
                                 replica_.document(), effects_.local_now()));
   set_recheck(plan.graph);
   if (plan.graph.actions.empty()) {
@@ -440,12 +439,40 @@ void Engine::begin(pengine::Plan plan) {
     return poke();
   }
   const TransitionLimits bounds = limits(plan.graph);
-  begun_ = ports_.clock->now();
-  transition_.emplace(++transition_id_, std::move(plan.graph), bounds);
-  log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
-              why_);
-  run();
-  if (due_) transition_->abort(Transition::kAbortAll, "the cluster changed while it was planned");
+  runner_.begin(std::move(plan.graph), bounds, why_);
+  if (due_) runner_.abort("the cluster changed while it was planned");
+}
+
+void Engine::complete() {
+  const TransitionRunner::Ending ending = runner_.complete();
+  // One that fails at once would do so for ever: ever longer pauses keep it from eating the machine.
+  futile_ = ending.futile && !due_ ? std::min(futile_ + 1, 9U) : 0;
+  if (futile_ > 3) not_before_ = ports_.clock->now() + kFutilePause * (1U << futile_);
+  // After a failed fencing alone the retry's timer comes.
+  if (ending.aborted) due(true, "the last transition did not complete");
+}
+
+void Engine::on_results(const cib::Op& op) {
+  pugi::xml_document change;
+  if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result cannot be read");
+  // Now, because the start that follows takes the stop's place in the history.
+  if (change.select_node("//lrm_rsc_op[@operation='stop']")) stop_failures_.revise(false);
+  std::set<std::string> keys;
+  bool unexpected = false;
+  for (const pugi::xpath_node& found : change.select_nodes("//lrm_rsc_op")) {
+    const pugi::xml_node entry = found.node();
+    const std::string key = entry.attribute("transition-key").value();
+    // One operation may leave two entries.
+    if (!keys.insert(key).second) continue;
+    if (!runner_.on_result(key, entry.attribute("rc-code").as_int(-1),
+                           entry.attribute("op-status").as_int(-1)))
+      unexpected = true;
+  }
+  if (unexpected) due(true, "a result that this transition did not ask for");
+}
+
+void Engine::on_result(const wire::ActionResult& result) {
+  runner_.on_result(result.transition_key(), result.rc(), result.status());
 }
 
 TransitionLimits Engine::limits(const pengine::Graph& graph) const {
@@ -481,14 +508,15 @@ void Engine::set_recheck(const pengine::Graph& graph) {
 }
 
 bool Engine::idle() const {
-  return acting_ && !due_ && !scheduling_ && !transition_ && !fence_retry_ && !stop_failures_.writing();
+  return acting_ && !due_ && !scheduling_ && !runner_.active() && !runner_.awaits_fencing_retry() &&
+         !stop_failures_.writing();
 }
 
 const char* Engine::state() const {
   if (!synced_) return "S_STARTING";
   if (dc_of(view_) != self_.node) return "S_NOT_DC";
   if (!acting_ || holding_) return "S_INTEGRATION";
-  if (transition_) return "S_TRANSITION_ENGINE";
+  if (runner_.active()) return "S_TRANSITION_ENGINE";
   if (scheduling_ || due_) return "S_POLICY_ENGINE";
   return "S_IDLE";
 }
@@ -497,14 +525,6 @@ std::vector<NodeId> Engine::members() const {
   std::vector<NodeId> ids;
   for (const NodeLife& member : view_.members) ids.push_back(member.node);
   return ids;
-}
-
-std::optional<NodeId> Engine::member(const std::string& name) const {
-  const auto* node = config_.find(name);
-  if (node == nullptr) return {};
-  const bool there = std::any_of(view_.members.begin(), view_.members.end(),
-                                 [node](const NodeLife& m) { return m.node == node->id; });
-  return there ? std::optional(node->id) : std::nullopt;
 }
 
 }  // namespace systole::controller

@@ -19,7 +19,7 @@
 #include "cib/replica/replica.h"
 #include "controller/dc/dc.h"
 #include "controller/dc/stop_failure_recorder.h"
-#include "controller/dc/transition.h"
+#include "controller/dc/transition_runner.h"
 #include "controller/messages.pb.h"
 #include "controller/node.h"
 #include "controller/records/results.h"
@@ -48,10 +48,14 @@ class Engine {
   void on_quorum(const membership::Quorum& quorum);
   void on_configuration();  // corosync.conf was changed in the running ring.
   void on_change(const cib::Change& change);
-  void on_delivered(const wire::ActionBatch& batch);  // Of this engine: what needs no result has been done.
-  void on_result(const wire::ActionResult& result);   // Of an action without history.
-  void on_waiting(const wire::Waiting& waiting);      // An action that cannot begin yet.
-  void on_outcome(const stonith::Outcome& outcome);   // Of a fencing, whoever asked.
+  void on_delivered(const wire::ActionBatch& batch) {
+    runner_.on_delivered(batch);
+  }                                                  // Of this engine: what needs no result has been done.
+  void on_result(const wire::ActionResult& result);  // Of an action without history.
+  void on_waiting(const wire::Waiting& waiting) {
+    runner_.on_waiting(waiting);
+  }                                                  // An action that cannot begin yet.
+  void on_outcome(const stonith::Outcome& outcome);  // Of a fencing, whoever asked.
   void recheck(const char* why);
 
   bool acting() const { return acting_; }
@@ -59,8 +63,6 @@ class Engine {
   const char* state() const;
 
  private:
-  using Pending = std::map<int, Timers::Id>;  // Actions in flight, with the timer of their patience.
-
   void try_to_act();
   void resign();
   void write_view(const std::vector<NodeId>& joined);
@@ -88,30 +90,11 @@ class Engine {
   void set_recheck(const pengine::Graph& graph);
   TransitionLimits limits(const pengine::Graph& graph) const;
 
-  void run();
-  void send(wire::ActionBatch batch);
-  void dispatch(int index, wire::ActionBatch& batch);
   void note_quorum(const membership::Quorum& quorum);
   std::uint64_t next_activation();
-  void dispatch_event(int index, wire::ActionBatch& batch);
-  void dispatch_fencing(int index);
-  void clear_failcount(const pengine::Action& action);
-  void end_lock(const pengine::Action& action);
-  void note_unfenced(const pengine::Action& action);
-  void confirm(int index, bool succeeded);
-  void await(int index, Duration longer);
-  void give_up(const wire::ActionBatch& unsent);
-  void out_of_patience(int index);
-  void fenced(int transition, int index, const stonith::Outcome& outcome);
   void complete();
-  void drop_transition();
-  bool fences(const std::string& xml) const;
   void on_results(const cib::Op& op);
-  bool on_key(const std::string& key, int rc, int status);
-  int in_flight(const TransitionKey& key) const;
-
   std::vector<NodeId> members() const;
-  std::optional<NodeId> member(const std::string& name) const;
 
   Ports ports_;
   Logger log_;
@@ -130,9 +113,10 @@ class Engine {
   Duration waited_{};  // For members to say what runs there, since all had last done so.
   Time waited_at_{};
   std::vector<NodeId> joined_;
-  std::map<std::string, NodeLife> fenced_;  // Lives confirmed down, by name.
+  FencingRecords fencing_;
+  ActivationTokens tokens_;
+  TransitionRunner runner_;
 
-  std::string uuid_;
   bool due_ = false, due_by_status_ = false, poked_ = false, scheduling_ = false, holding_ = false;
   bool reconfigured_ = false;  // Since the plan was begun: it may be to leave things alone.
   std::string why_;
@@ -142,22 +126,13 @@ class Engine {
   std::optional<Time> void_since_;
   unsigned voids_ = 0;
   std::shared_ptr<unsigned> writes_ = std::make_shared<unsigned>(0);  // Own changes that a plan waits for.
-  unsigned futile_ = 0;  // Transitions in a row that failed as soon as they began.
-  Time begun_{};
+  unsigned futile_ = 0;               // Transitions in a row that failed as soon as they began.
   Time not_before_{};                 // Of the next scheduler run, while changes pour in.
   Time delayed_until_{};              // By transition-delay.
   std::optional<Time> idle_plan_at_;  // When the last plan came that asks for nothing.
   Timers::Id wake_ = 0, recheck_ = 0;
   Time wake_time_{};
-  int transition_id_ = 0;
-  std::optional<Transition> transition_;
-  Pending patience_;
-  bool fence_retry_ = false;
   bool planned_after_quorum_loss_ = false;  // As the scheduler's copy of the document says.
-  std::map<std::string, unsigned> fence_failures_;
-  std::uint64_t activations_ = 0;
-  std::uint64_t quorate_sequence_ = 0;  // Of the last view with quorum and one document in this life.
-  std::uint64_t fencings_ = 0;          // That succeeded since.
   std::shared_ptr<bool> alive_;
 };
 

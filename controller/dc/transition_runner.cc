@@ -1,7 +1,8 @@
-// Engine: a plan's execution, action by action.
+#include "controller/dc/transition_runner.h"
+
+#include "base/check.h"
 #include "base/mutation.h"
 #include "controller/actions.h"
-#include "controller/dc/engine.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
@@ -13,6 +14,17 @@ constexpr int kBatch = 128;                     // Actions in one message,
 constexpr std::size_t kBatchBytes = 256 << 10;  // and as many bytes, but for a single one.
 constexpr Seconds kFenceRetryMost{60};
 constexpr Milliseconds kAtOnce{10};
+
+std::string make_uuid(Random& random) {
+  std::uint8_t b[16];
+  random.fill(b);
+  std::string text;
+  for (std::size_t i = 0; i < sizeof b; ++i) {
+    if (i == 4 || i == 6 || i == 8 || i == 10) text += '-';
+    text += fmt::format("{:02x}", b[i]);
+  }
+  return text;
+}
 
 std::string quoted(const std::string& text) {
   // XPath 1.0 has no escapes in strings: what holds both kinds of quotes cannot be an id anyway.
@@ -34,7 +46,46 @@ void follow_known(Recorded& op, pugi::xml_node node_state) {
 
 }  // namespace
 
-void Engine::run() {
+std::optional<NodeId> member_named(const std::string& name, const membership::View& view,
+                                   const membership::ClusterConfig& config) {
+  const auto* node = config.find(name);
+  if (node == nullptr || std::ranges::count(view.members, node->id, &NodeLife::node) == 0)
+    return std::nullopt;
+  return node->id;
+}
+
+TransitionRunner::TransitionRunner(Ports ports, Logger log, NodeId self,
+                                   const membership::ClusterConfig& config, const membership::View& view,
+                                   const cib::Replica& replica, FencingRecords& fencing, Effects effects)
+    : ports_(ports),
+      log_(std::move(log)),
+      self_(self),
+      config_(config),
+      view_(view),
+      replica_(replica),
+      fencing_(fencing),
+      effects_(std::move(effects)),
+      uuid_(make_uuid(*ports.random)) {}
+
+TransitionRunner::~TransitionRunner() {
+  *alive_ = false;
+  drop();
+}
+
+void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why) {
+  check(!transition_ && patience_.empty(), "one transition runs at a time");
+  begun_ = ports_.clock->now();
+  transition_.emplace(++transition_id_, std::move(graph), limits);
+  log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
+              why);
+  run();
+}
+
+void TransitionRunner::abort(std::string why) {
+  if (transition_) transition_->abort(Transition::kAbortAll, std::move(why));
+}
+
+void TransitionRunner::run() {
   wire::ActionBatch batch;
   for (;;) {
     const std::vector<int> start = transition_->next();
@@ -42,10 +93,10 @@ void Engine::run() {
     for (const int index : start) dispatch(index, batch);
   }
   send(std::move(batch));
-  if (transition_ && transition_->finished()) poke();
+  if (transition_ && transition_->finished()) effects_.finished();
 }
 
-void Engine::send(wire::ActionBatch batch) {
+void TransitionRunner::send(wire::ActionBatch batch) {
   bool shutdown = false;
   std::size_t size = 0;
   const auto send_some = [&](wire::ActionBatch& some) {
@@ -61,7 +112,7 @@ void Engine::send(wire::ActionBatch batch) {
     // Nobody leaves before everybody knows that it leaves in good order.
     const auto delivery = shutdown ? membership::Delivery::kSafe : membership::Delivery::kAgreed;
     if (const auto sent = effects_.send(message, delivery); !sent) {
-      log_.error("the actions of transition {} cannot be sent: {}", transition_->id(), sent.error().message);
+      log_.error("Could not send the actions of transition {}: {}", transition_->id(), sent.error().message);
       give_up(message.actions());
     }
   };
@@ -76,8 +127,8 @@ void Engine::send(wire::ActionBatch batch) {
 }
 
 // Nobody has heard of them: they failed nowhere.
-void Engine::give_up(const wire::ActionBatch& unsent) {
-  transition_->abort(Transition::kAbortAll, "the ring takes no messages");
+void TransitionRunner::give_up(const wire::ActionBatch& unsent) {
+  transition_->abort(Transition::kAbortAll, "the ring accepts no messages");
   for (const wire::Action& action : unsent.actions()) {
     const int index = transition_->index_of(action.id());
     if (const auto timer = patience_.extract(index)) ports_.timers->cancel(timer.mapped());
@@ -85,16 +136,16 @@ void Engine::give_up(const wire::ActionBatch& unsent) {
   }
 }
 
-void Engine::dispatch(int index, wire::ActionBatch& batch) {
+void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
   if (action.kind == pengine::Action::Kind::kCluster) return dispatch_event(index, batch);
   const auto target = member(action.router_node.empty() ? action.node : action.router_node);
   if (!target) {
-    log_.error("{} is to run on {}, which is not a member", action.key, action.node);
+    log_.error("Cannot run {} on {}: that node is not a member", action.key, action.node);
     transition_->confirm(index, false);
     return;
   }
-  const std::uint64_t token = action.task == "start" ? next_activation() : 0;
+  const std::uint64_t token = action.task == "start" ? effects_.next_activation() : 0;
   const wire::Action& sent = *batch.add_actions() = to_wire(action, *target, transition_->graph(), token);
   log_.info("{} on {}", action.key, action.node);
   // An older daemon answers a late start only when it has run.
@@ -105,7 +156,7 @@ void Engine::dispatch(int index, wire::ActionBatch& batch) {
   await(index, Duration::zero());
 }
 
-void Engine::await(int index, Duration longer) {
+void TransitionRunner::await(int index, Duration longer) {
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
   Timers::Id& timer = patience_[index];
   ports_.timers->cancel(timer);
@@ -113,25 +164,12 @@ void Engine::await(int index, Duration longer) {
                                [this, index] { out_of_patience(index); });
 }
 
-// A resource's later activation has the greater token, whichever part of the cluster it comes from: first the
-// last view with quorum (a majority's next one has a greater number than any that a minority came from),
-// which the document knows where this life was not in it, then the views since, which count for more than the
-// fencings (who has joined does not know of these; of two nodes, each with quorum, the winner has fenced),
-// then a count.
-std::uint64_t Engine::next_activation() {
-  constexpr std::uint64_t kStepMost = 0xfff, kCountMost = 0xffffff;
-  const std::uint64_t quorate = std::max(quorate_sequence_, replica_.last_majority().sequence);
-  const std::uint64_t step = std::min((view_.id.sequence - quorate) * 16 + fencings_, kStepMost);
-  const std::uint64_t base = mutation("token-reused") ? 0 : quorate << 36U | step << 24U;
-  return base | (++activations_ & kCountMost);
-}
-
-void Engine::dispatch_event(int index, wire::ActionBatch& batch) {
+void TransitionRunner::dispatch_event(int index, wire::ActionBatch& batch) {
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
   if (action.task == "stonith") return dispatch_fencing(index);
   if (action.task == "do_shutdown") {
     if (const auto target = member(action.node)) {
-      log_.notice("{} may leave", action.node);
+      log_.notice("Node {} has stopped its resources and may shut down", action.node);
       *batch.add_actions() = to_wire(action, *target, transition_->graph(), 0);
       patience_[index] =
           ports_.timers->after(transition_->graph().cluster_delay, [this, index] { out_of_patience(index); });
@@ -145,11 +183,11 @@ void Engine::dispatch_event(int index, wire::ActionBatch& batch) {
   transition_->confirm(index, true);
 }
 
-void Engine::dispatch_fencing(int index) {
+void TransitionRunner::dispatch_fencing(int index) {
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
   NodeLife life = known_life(replica_.document(), action.node);
   if (const auto* node = config_.find(action.node)) life.node = node->id;
-  const auto* self = config_.find(self_.node);
+  const auto* self = config_.find(self_);
   stonith::Request request =
       fencing_request(action, life, transition_->graph(),
                       fmt::format("controller on {}", self != nullptr ? self->name : "?"));
@@ -166,8 +204,8 @@ void Engine::dispatch_fencing(int index) {
   if (mutation("start-before-fencing")) confirm(index, true);
 }
 
-void Engine::fenced(int transition, int index, const stonith::Outcome& outcome) {
-  if (!acting_ || !transition_ || transition_->id() != transition) return;
+void TransitionRunner::fenced(int transition, int index, const stonith::Outcome& outcome) {
+  if (!transition_ || transition_->id() != transition) return;
   // on_outcome() came before this, so the document is on its way to say it: what follows in the graph comes
   // after.
   if (outcome.succeeded) {
@@ -176,7 +214,7 @@ void Engine::fenced(int transition, int index, const stonith::Outcome& outcome) 
     return confirm(index, true);
   }
   const std::string& target = outcome.request.target;
-  const unsigned failures = ++fence_failures_[target];
+  const unsigned failures = fencing_.failed(target);
   const auto most =
       parse_number(property(replica_.document(), "stonith-max-attempts", effects_.local_now()).value_or(""));
   if (most && *most > 0 && failures >= *most) {
@@ -195,13 +233,13 @@ void Engine::fenced(int transition, int index, const stonith::Outcome& outcome) 
   ports_.timers->after(wait, [this, alive = alive_] {
     if (!*alive) return;
     fence_retry_ = false;
-    recheck("a node has yet to be fenced");
+    effects_.retry_fencing();
   });
 }
 
 // Without this the scheduler would ask for it in each plan. With it goes what the devices were like, so that
 // others are noticed.
-void Engine::note_unfenced(const pengine::Action& action) {
+void TransitionRunner::note_unfenced(const pengine::Action& action) {
   const auto of_plan = [&](std::string_view name) {
     const auto found = std::ranges::find(action.attributes, name, [](const auto& a) { return a.first; });
     return found == action.attributes.end() ? std::string() : found->second;
@@ -212,12 +250,12 @@ void Engine::note_unfenced(const pengine::Action& action) {
         std::pair(std::string("#digests-all"), of_plan("CRM_meta_digests_all")),
         std::pair(std::string("#digests-secure"), of_plan("CRM_meta_digests_secure"))}) {
     auto op = attribute_op(replica_.document(), config_, action.node, name, value, false);
-    if (op) submit(std::move(*op), "that a node is unfenced", true);
+    if (op) effects_.submit(std::move(*op), "a node's unfencing", true);
   }
 }
 
 // fail-count-R#… and last-failure-R#… of one resource on one node, and the failure that they count.
-void Engine::clear_failcount(const pengine::Action& action) {
+void TransitionRunner::clear_failcount(const pengine::Action& action) {
   std::string resource = action.resource;
   if (resource.empty()) resource = action.key.substr(0, action.key.find("_clear_failcount"));
   const std::string state = fmt::format("/cib/status/node_state[@uname={}]", quoted(action.node));
@@ -236,12 +274,12 @@ void Engine::clear_failcount(const pengine::Action& action) {
       state, quoted(resource + "_last_0"));
   op.user = "hacluster";
   op.client = clients::kCleanup;
-  submit(std::move(op), "a cleared fail count");
+  effects_.submit(std::move(op), "a cleared fail count", false);
 }
 
 // The resource has waited for the node as long as it may (shutdown-lock-limit). What else is known of it
 // there stays.
-void Engine::end_lock(const pengine::Action& action) {
+void TransitionRunner::end_lock(const pengine::Action& action) {
   cib::Op op;
   op.kind = cib::Op::Kind::kModify;
   op.xpath = fmt::format("/cib/status/node_state[@uname={}]/lrm/lrm_resources/lrm_resource[@id={}]",
@@ -249,10 +287,10 @@ void Engine::end_lock(const pengine::Action& action) {
   op.xml = R"(<lrm_resource shutdown-lock="0"/>)";
   op.user = "hacluster";
   op.client = clients::kController;
-  submit(std::move(op), "that a resource waits for its node no longer");
+  effects_.submit(std::move(op), "the end of a shutdown lock", false);
 }
 
-void Engine::confirm(int index, bool succeeded) {
+void TransitionRunner::confirm(int index, bool succeeded) {
   if (!transition_ || !transition_->confirm(index, succeeded)) return;
   if (const auto timer = patience_.find(index); timer != patience_.end()) {
     ports_.timers->cancel(timer->second);
@@ -266,11 +304,11 @@ void Engine::confirm(int index, bool succeeded) {
 }
 
 // The node is a member and yet does not answer: the operation is taken as timed out.
-void Engine::out_of_patience(int index) {
+void TransitionRunner::out_of_patience(int index) {
   patience_.erase(index);
   if (!transition_) return;
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
-  log_.error("{} on {} was not answered in time", action.key, action.node);
+  log_.error("Node {} did not report the result of {} in time", action.node, action.key);
   const auto target = member(action.router_node.empty() ? action.node : action.router_node);
   if (target && action.kind == pengine::Action::Kind::kResource && is_recorded(action.task)) {
     const wire::Action sent = to_wire(action, *target, transition_->graph(), 0);
@@ -292,31 +330,27 @@ void Engine::out_of_patience(int index) {
     update.allow_create = true;
     update.user = "hacluster";
     update.client = clients::kController;
-    submit(std::move(update), "an operation without answer");
+    effects_.submit(std::move(update), "an operation's timeout", false);
   }
   confirm(index, false);
 }
 
-void Engine::complete() {
+TransitionRunner::Ending TransitionRunner::complete() {
+  check(finished(), "a transition ends only when nothing is in flight");
   const bool aborted = transition_->aborted(), failed = transition_->failed();
-  log_.notice("transition {} {}: {} of {} actions done{}", transition_->id(),
+  log_.notice("transition {} {}: {} of {} actions done in {:.2f} s{}", transition_->id(),
               aborted || failed ? "ends early" : "is complete",
               transition_->graph().actions.size() - transition_->incomplete(),
               transition_->graph().actions.size(),
+              std::chrono::duration<double>(ports_.clock->now() - begun_).count(),
               aborted  ? " (" + transition_->abort_reason() + ")"
               : failed ? " (a fencing failed)"
                        : "");
-  // One that fails at once would do so for ever: ever longer pauses keep it from eating the machine.
-  const bool at_once = aborted && failed && !due_ && ports_.clock->now() - begun_ < kAtOnce;
-  futile_ = at_once ? std::min(futile_ + 1, 9U) : 0;
-  if (futile_ > 3) not_before_ = ports_.clock->now() + kAtOnce * (1U << futile_);
-  drop_transition();
-  // After a failed fencing alone the retry's timer comes.
-  if (aborted) due(true, "the last transition did not complete");
+  drop();
+  return {aborted, aborted && failed && ports_.clock->now() - begun_ < kAtOnce};
 }
 
-// Whether the transition under way asked for the fencing of which `xml`, a node_state, tells.
-bool Engine::fences(const std::string& xml) const {
+bool TransitionRunner::fences(const std::string& xml) const {
   if (!transition_) return false;
   const auto& actions = transition_->graph().actions;
   return std::any_of(actions.begin(), actions.end(), [&](const pengine::Action& a) {
@@ -324,7 +358,7 @@ bool Engine::fences(const std::string& xml) const {
   });
 }
 
-void Engine::drop_transition() {
+void TransitionRunner::drop() {
   for (const auto& [index, timer] : patience_) ports_.timers->cancel(timer);
   patience_.clear();
   transition_.reset();
@@ -332,29 +366,7 @@ void Engine::drop_transition() {
 
 // --- Results ----------------------------------------------------------------------------------------------
 
-void Engine::on_results(const cib::Op& op) {
-  pugi::xml_document change;
-  if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result cannot be read");
-  // Now, because the start that follows takes the stop's place in the history.
-  if (change.select_node("//lrm_rsc_op[@operation='stop']")) stop_failures_.revise(false);
-  std::set<std::string> keys;
-  bool unexpected = false;
-  for (const pugi::xpath_node& found : change.select_nodes("//lrm_rsc_op")) {
-    const pugi::xml_node entry = found.node();
-    const std::string key = entry.attribute("transition-key").value();
-    // One operation may leave two entries.
-    if (!keys.insert(key).second) continue;
-    if (!on_key(key, entry.attribute("rc-code").as_int(-1), entry.attribute("op-status").as_int(-1)))
-      unexpected = true;
-  }
-  if (unexpected) due(true, "a result that this transition did not ask for");
-}
-
-void Engine::on_result(const wire::ActionResult& result) {
-  if (acting_) on_key(result.transition_key(), result.rc(), result.status());
-}
-
-bool Engine::on_key(const std::string& text, int rc, int status) {
+bool TransitionRunner::on_result(const std::string& text, int rc, int status) {
   const auto key = parse_transition_key(text);
   const int index = key ? in_flight(*key) : -1;
   if (index < 0) return false;
@@ -363,20 +375,20 @@ bool Engine::on_key(const std::string& text, int rc, int status) {
 }
 
 // The index of the action that it stands for; -1: none that is waited for.
-int Engine::in_flight(const TransitionKey& key) const {
+int TransitionRunner::in_flight(const TransitionKey& key) const {
   if (key.uuid != uuid_ || !transition_ || key.transition != transition_->id()) return -1;
   const int index = transition_->index_of(key.action);
   return index >= 0 && transition_->in_flight(index) ? index : -1;
 }
 
-void Engine::on_waiting(const wire::Waiting& waiting) {
+void TransitionRunner::on_waiting(const wire::Waiting& waiting) {
   const auto key = parse_transition_key(waiting.transition_key());
-  const int index = key && acting_ ? in_flight(*key) : -1;
+  const int index = key ? in_flight(*key) : -1;
   if (index >= 0) await(index, Milliseconds(waiting.most_ms()));
 }
 
-void Engine::on_delivered(const wire::ActionBatch& batch) {
-  if (!acting_ || !transition_ || batch.uuid() != uuid_ ||
+void TransitionRunner::on_delivered(const wire::ActionBatch& batch) {
+  if (!transition_ || batch.uuid() != uuid_ ||
       batch.transition() != static_cast<std::uint32_t>(transition_->id())) {
     return;
   }

@@ -1,0 +1,100 @@
+// Executes the DC's transitions, one at a time: sends actions to their nodes, requests fencing, matches
+// results to actions, and gives up on actions that are not answered. Engine decides when a transition begins.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "base/log.h"
+#include "base/ports.h"
+#include "cib/replica/replica.h"
+#include "controller/dc/fencing_records.h"
+#include "controller/dc/transition.h"
+#include "controller/messages.pb.h"
+#include "controller/node.h"
+#include "controller/records/results.h"
+
+namespace systole::controller {
+
+// The id of the node of that name, if it is in the view.
+std::optional<NodeId> member_named(const std::string& name, const membership::View& view,
+                                   const membership::ClusterConfig& config);
+
+class TransitionRunner {
+ public:
+  struct Effects {
+    std::function<void(cib::Op, const char* what, bool wait)> submit;  // wait: no plan before it is applied.
+    std::function<Result<void>(const wire::Message&, membership::Delivery)> send;
+    std::function<void(stonith::Request, std::function<void(const stonith::Outcome&)>)> fence;
+    std::function<LocalTime()> local_now;
+    std::function<std::uint64_t()> next_activation;
+    std::function<void()> finished;  // Nothing is in flight any more; may be said again.
+    std::function<void()> retry_fencing;
+  };
+  struct Ending {
+    bool aborted;
+    bool futile;  // It failed as soon as it began.
+  };
+
+  TransitionRunner(Ports ports, Logger log, NodeId self, const membership::ClusterConfig& config,
+                   const membership::View& view, const cib::Replica& replica, FencingRecords& fencing,
+                   Effects effects);
+  TransitionRunner(const TransitionRunner&) = delete;
+  TransitionRunner& operator=(const TransitionRunner&) = delete;
+  ~TransitionRunner();
+
+  bool active() const { return transition_.has_value(); }
+  bool finished() const { return transition_ && transition_->finished(); }
+  bool awaits_fencing_retry() const { return fence_retry_; }
+  int next_id() const { return transition_id_ + 1; }
+  // Whether the transition asked for the fencing that `xml`, a node_state, reports.
+  bool fences(const std::string& xml) const;
+
+  void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why);
+  void abort(std::string why);  // Starts no further action.
+  Ending complete();            // Once finished().
+  void drop();                  // Forgets the transition; what is in flight goes on.
+
+  bool on_result(const std::string& transition_key, int rc, int status);  // False: not an action in flight.
+  void on_waiting(const wire::Waiting& waiting);
+  void on_delivered(const wire::ActionBatch& batch);
+
+ private:
+  void run();
+  void send(wire::ActionBatch batch);
+  void dispatch(int index, wire::ActionBatch& batch);
+  void dispatch_event(int index, wire::ActionBatch& batch);
+  void dispatch_fencing(int index);
+  void clear_failcount(const pengine::Action& action);
+  void end_lock(const pengine::Action& action);
+  void note_unfenced(const pengine::Action& action);
+  void confirm(int index, bool succeeded);
+  void await(int index, Duration longer);
+  void give_up(const wire::ActionBatch& unsent);
+  void out_of_patience(int index);
+  void fenced(int transition, int index, const stonith::Outcome& outcome);
+  int in_flight(const TransitionKey& key) const;
+  std::optional<NodeId> member(const std::string& name) const { return member_named(name, view_, config_); }
+
+  Ports ports_;
+  Logger log_;
+  NodeId self_;
+  const membership::ClusterConfig& config_;
+  const membership::View& view_;
+  const cib::Replica& replica_;
+  FencingRecords& fencing_;
+  Effects effects_;
+
+  std::string uuid_;
+  int transition_id_ = 0;
+  std::optional<Transition> transition_;
+  Time begun_{};
+  std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
+  bool fence_retry_ = false;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace systole::controller
