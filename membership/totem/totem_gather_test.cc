@@ -116,7 +116,7 @@ TEST_F(Gathering, WhoIsKeptOutByAPartialCutIsToldOfOnce) {
   ASSERT_EQ(ring->state(), RingStatus::State::kOperational);
   EXPECT_THAT(log, ::testing::IsEmpty());
   beats_of_two(Seconds(60));
-  EXPECT_THAT(log, ::testing::ElementsAre(::testing::HasSubstr("node 2 runs and is heard here")));
+  EXPECT_THAT(log, ::testing::ElementsAre(::testing::HasSubstr("Node 2 is reachable but cannot join")));
   EXPECT_THAT(log, ::testing::ElementsAre(::testing::HasSubstr("nodes 1 and 3 cannot reach each other")));
 }
 
