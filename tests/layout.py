@@ -4,6 +4,7 @@
 Fails on an include against the direction of data, and on a clock, random source, socket, file, thread or process
 used outside the files that implement a port. Run by ./dev lint and ./dev test.
 """
+import collections
 import pathlib
 import re
 import sys
@@ -29,6 +30,32 @@ MAY_USE = {
     "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller", "web"},
     "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
 }
+
+# A module's subdirectories, lowest first. Each may include only those before it. Files at the top of a module are its
+# interface and wiring, and testing/ may use everything, so neither is ranked.
+LAYERS = {
+    "base": "os",
+    "membership": "config crypto transport quorum totem node corosync",
+    "cib": "document schema ops acl journal replica",
+    "pengine": "config observed placement lifecycle dependencies graph replan analysis",
+    "lrmd": "execd secrets systemd",
+    "stonith": "watchdog devices power requests",
+    "qdevice": "votes qnetd net disk",
+    "controller": "records attributes inputs local dc alerts fencing access api",
+    "balancer": "config checks ipvs director",
+    "cli": "session fencing status findings agent pacemaker corosync crm",
+    "cli/crm": "language edit bootstrap fencing takeover import levels commands lvs",
+    "sim": "world ring cluster faults fencing checks",
+}
+# Headers that lower subdirectories may include all the same.
+SHARED = {
+    "membership/transport/path_size.h",  # The limits of netmtu.
+    "cib/acl/permission.h",  # The configuration check names defective permissions.
+    "controller/fencing/watchdog_policy.h",  # Pure; the DC writes have-watchdog by it.
+    "cli/findings/health.h",  # The type Finding.
+    "sim/fencing/wiring.h",  # The cabling is part of the simulated world.
+}
+MOST_FILES = 48  # In one source directory.
 
 WORLD = [
     (r"(steady|system|high_resolution)_clock::now", "reads a clock"),
@@ -80,6 +107,27 @@ def check_includes(problems):
                 problems.append(f"{name}:{number}: {folder} must not use {match[1]}: {line}")
 
 
+def check_layers(problems):
+    for module, layers in LAYERS.items():
+        rank = {name: index for index, name in enumerate(layers.split())}
+        for path, name in sources(module):
+            own, _, below = name[len(module) + 1:].partition("/")
+            if not below or own == "testing" or name.endswith(("_test.cc", "_fuzz.cc", "_bench.cc", "_main.cc")):
+                continue
+            if own not in rank:
+                problems.append(f"{name}: {module}/{own} is not in LAYERS")
+                continue
+            for header, other in re.findall(rf'^#include "({module}/(\w+)/[^"]*)"', path.read_text(), re.M):
+                if rank.get(other, -1) > rank[own] and header not in SHARED:
+                    problems.append(f"{name}: {module}/{own} must not use {module}/{other}: {header}")
+
+
+def check_sizes(problems):
+    sizes = collections.Counter(path.parent for folder in MAY_USE for path, _ in sources(folder))
+    problems += [f"{directory.relative_to(ROOT)}: {count} sources; split it" for directory, count in sizes.items()
+                 if count > MOST_FILES]
+
+
 def check_world(problems):
     ports = allowed()
     for folder in PURE:
@@ -109,6 +157,8 @@ def check_heads(problems):
 def main():
     problems = []
     check_includes(problems)
+    check_layers(problems)
+    check_sizes(problems)
     check_world(problems)
     check_heads(problems)
     for problem in problems:
