@@ -1,7 +1,8 @@
 # Finding, describing and judging agents. The tools use it too, so it has no event loop and no libsystemd.
 component(lrmd_agents
   SOURCES agents.cc environment.cc invocation.cc legacy_metadata.cc systemd/unit_files.cc verdict.cc
-  USES base)
+  USES base
+  LINKS PkgConfig::PUGIXML)
 
 component(lrmd_units SOURCES systemd/unit_control.cc TESTS systemd/unit_control_test.cc USES lrmd_agents)
 

@@ -1,32 +1,11 @@
 #include "lrmd/legacy_metadata.h"
 
+#include <pugixml.hpp>
+
 #include "lrmd/invocation.h"
 
 namespace systole::lrmd {
 namespace {
-
-std::string escaped(std::string_view text) {
-  std::string out;
-  for (const char c : printable(text, 8192)) {
-    switch (c) {
-      case '&':
-        out += "&amp;";
-        break;
-      case '<':
-        out += "&lt;";
-        break;
-      case '>':
-        out += "&gt;";
-        break;
-      case '"':
-        out += "&quot;";
-        break;
-      default:
-        out += c;
-    }
-  }
-  return out;
-}
 
 std::string_view trimmed(std::string_view text) {
   const auto first = text.find_first_not_of(" \t\r");
@@ -61,27 +40,57 @@ std::map<std::string, std::string> init_info(std::string_view script) {
   return info;
 }
 
+void add_descriptions(pugi::xml_node parent, std::string_view long_text, std::string_view short_text) {
+  for (const auto& [name, text] : {std::pair("longdesc", long_text), std::pair("shortdesc", short_text)}) {
+    pugi::xml_node element = parent.append_child(name);
+    element.append_attribute("lang") = "en";
+    element.text() = printable(text, 8192).c_str();
+  }
+}
+
+struct Offer {
+  int arguments = 0;  // Parameters named 1, 2, …
+  std::vector<const char*> more_actions;
+  const char* timeout = "15s";
+  const char* interval = "15s";
+};
+
 std::string document(std::string_view type, std::string_view long_text, std::string_view short_text,
-                     std::string_view parameters, std::string_view more_actions,
-                     std::string_view timeout = "15s", std::string_view interval = "15s") {
-  return fmt::format(R"(<?xml version="1.0"?>
-<!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
-<resource-agent name="{0}" version="1.0">
-  <version>1.1</version>
-  <longdesc lang="en">{1}</longdesc>
-  <shortdesc lang="en">{2}</shortdesc>
-  <parameters>{3}</parameters>
-  <actions>
-    <action name="start" timeout="{5}"/>
-    <action name="stop" timeout="{5}"/>
-    <action name="status" timeout="{5}"/>
-    <action name="monitor" timeout="{5}" interval="{6}"/>
-    <action name="meta-data" timeout="5s"/>{4}
-  </actions>
-</resource-agent>
-)",
-                     escaped(type), escaped(long_text), escaped(short_text), parameters, more_actions,
-                     timeout, interval);
+                     const Offer& offer) {
+  pugi::xml_document xml;
+  xml.append_child(pugi::node_doctype).set_value(R"(resource-agent SYSTEM "ra-api-1.dtd")");
+  pugi::xml_node agent = xml.append_child("resource-agent");
+  agent.append_attribute("name") = printable(type, 8192).c_str();
+  agent.append_attribute("version") = "1.0";
+  agent.append_child("version").text() = "1.1";
+  add_descriptions(agent, long_text, short_text);
+  pugi::xml_node parameters = agent.append_child("parameters");
+  for (int i = 1; i <= offer.arguments; ++i) {
+    pugi::xml_node parameter = parameters.append_child("parameter");
+    parameter.append_attribute("name") = i;
+    for (const char* flag : {"unique", "required"}) parameter.append_attribute(flag) = 0;
+    add_descriptions(parameter,
+                     fmt::format("Argument {}, before the action, on the script's command line.", i),
+                     fmt::format("argument {}", i));
+    parameter.append_child("content").append_attribute("type") = "string";
+  }
+  std::vector<const char*> names{"start", "stop", "status", "monitor", "meta-data"};
+  names.insert(names.end(), offer.more_actions.begin(), offer.more_actions.end());
+  pugi::xml_node actions = agent.append_child("actions");
+  for (const std::string_view name : names) {
+    pugi::xml_node action = actions.append_child("action");
+    action.append_attribute("name") = name.data();
+    action.append_attribute("timeout") = name == "meta-data" ? "5s" : offer.timeout;
+    if (name == "monitor") action.append_attribute("interval") = offer.interval;
+  }
+  struct Text : pugi::xml_writer {
+    void write(const void* data, std::size_t size) override {
+      all.append(static_cast<const char*>(data), size);
+    }
+    std::string all;
+  } text;
+  xml.save(text, "  ");
+  return text.all;
 }
 
 }  // namespace
@@ -95,29 +104,17 @@ std::string lsb_metadata(std::string_view type, std::string_view script) {
     if (!info[key].empty()) text += fmt::format("\n{}: {}", key, info[key]);
   }
   const std::string& summary = info["Short-Description"];
-  return document(type, text, summary.empty() ? std::string(type) : summary, "", R"(
-    <action name="restart" timeout="15s"/>
-    <action name="force-reload" timeout="15s"/>)");
+  return document(type, text, summary.empty() ? std::string(type) : summary,
+                  {.more_actions = {"restart", "force-reload"}});
 }
 
 // The timeouts leave room for systemd's own, which are 90 s by default.
 std::string systemd_metadata(std::string_view type, std::string_view long_text, std::string_view short_text) {
-  return document(type, long_text, short_text, "", "", "100s", "60s");
+  return document(type, long_text, short_text, {.timeout = "100s", .interval = "60s"});
 }
 
 std::string heartbeat_metadata(std::string_view type) {
-  std::string parameters;
-  for (int i = 1; i <= 5; ++i) {
-    parameters += fmt::format(R"(
-    <parameter name="{0}" unique="0" required="0">
-      <longdesc lang="en">Argument {0}, before the action, on the script's command line.</longdesc>
-      <shortdesc lang="en">argument {0}</shortdesc>
-      <content type="string"/>
-    </parameter>)",
-                              i);
-  }
-  return document(type, fmt::format("The Heartbeat resource script {}.", type), type, parameters + "\n  ",
-                  "");
+  return document(type, fmt::format("The Heartbeat resource script {}.", type), type, {.arguments = 5});
 }
 
 }  // namespace systole::lrmd

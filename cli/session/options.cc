@@ -1,6 +1,9 @@
 #include "cli/session/options.h"
 
+#include <getopt.h>
+
 #include <charconv>
+#include <deque>
 
 #include "base/roff.h"
 #include "cib/document/saved.h"
@@ -59,32 +62,76 @@ std::string closest(const Manual& manual, std::string_view name) {
   return best.empty() ? "" : "; did you mean --" + best + "?";
 }
 
+// A manual in the form that getopt_long() takes. Operands come back in order, as 1.
+struct GetoptTable {
+  static constexpr int kFirstLong = 256;
+
+  explicit GetoptTable(const Manual& manual) {
+    find(manual, [this](const Option& each) {
+      add(each);
+      return false;
+    });
+    longs.push_back({});
+  }
+
+  void add(const Option& each) {
+    const int takes = each.takes == Option::Takes::kValue   ? required_argument
+                      : each.takes == Option::Takes::kMaybe ? optional_argument
+                                                            : no_argument;
+    // -? is left out, because getopt_long() returns '?' for every error.
+    if (each.letter != 0 && each.letter != '?')
+      letters.append(1, each.letter).append(static_cast<std::size_t>(takes), ':');
+    const std::string all = fmt::format("{} {}", each.key, each.also);
+    for (std::size_t at = 0; at < all.size(); at += names.back().size() + 1) {
+      names.push_back(all.substr(at, all.find(' ', at) - at));
+      longs.push_back({names.back().c_str(), takes, nullptr, kFirstLong + static_cast<int>(longs.size())});
+    }
+  }
+
+  std::string letters = "-:";
+  std::deque<std::string> names;
+  std::vector<option> longs;
+};
+
+// getopt_long(), with what the tools add: no abbreviations, -x=value, and an optional value in the next word.
 class Reader {
  public:
-  Reader(const Manual& manual, const std::vector<std::string>& args) : manual_(manual), args_(args) {}
+  Reader(const Manual& manual, std::vector<std::string> args) : manual_(manual), table_(manual) {
+    restart(std::move(args));
+  }
 
   Result<Parsed> read() {
-    for (at_ = 0; at_ < args_.size(); ++at_) {
-      const std::string& word = args_[at_];
-      if (word == "--") {
-        parsed_.operands.insert(parsed_.operands.end(), args_.begin() + static_cast<std::ptrdiff_t>(at_) + 1,
-                                args_.end());
-        break;
-      }
-      Result<void> done;
-      if (word.starts_with("--"))
-        done = long_option(word.substr(2));
-      else if (word.size() > 1 && word[0] == '-')
-        done = bundle(word);
-      else
+    for (;;) {
+      const std::string word = next_word();  // Before getopt_long() moves on.
+      const int code = ::getopt_long(static_cast<int>(words_.size()), argv_.data(), table_.letters.c_str(),
+                                     table_.longs.data(), nullptr);
+      if (code == -1) break;
+      if (code == 1) {
         parsed_.operands.push_back(word);
-      if (!done) return fail(done.error());
+      } else if (auto done = word.starts_with("--") ? long_option(word, code) : short_option(code); !done) {
+        return fail(done.error());
+      }
     }
+    parsed_.operands.insert(parsed_.operands.end(), words_.begin() + ::optind, words_.end());
     if (auto good = check_values(); !good) return fail(good.error());
     return std::move(parsed_);
   }
 
  private:
+  void restart(std::vector<std::string> args) {
+    words_ = std::move(args);
+    words_.insert(words_.begin(), "");
+    argv_.clear();
+    for (std::string& word : words_) argv_.push_back(word.data());
+    argv_.push_back(nullptr);
+    ::optind = 0;
+  }
+
+  std::string next_word() const {
+    const auto at = static_cast<std::size_t>(std::max(::optind, 1));
+    return at < words_.size() ? words_[at] : "";
+  }
+
   // File names are bytes, and XML is checked when it is read. No tool puts an operand into the CIB.
   Result<void> check_values() const {
     for (const auto& [key, value] : parsed_.given) {
@@ -95,58 +142,51 @@ class Reader {
     return {};
   }
 
-  Result<void> long_option(const std::string& word) {
-    const std::size_t equals = word.find('=');
-    const std::string name = word.substr(0, equals);
-    const Option* option = by_name(manual_, name);
-    if (option == nullptr)
+  Result<void> long_option(const std::string& word, int code) {
+    const std::string name = word.substr(2, word.find('=') - 2);
+    const Option* known = by_name(manual_, name);
+    if (known == nullptr)
       return fail(Errc::kInvalidArgument, "unknown option --{}{}", printable(name), closest(manual_, name));
-    if (equals != std::string::npos) {
-      if (option->takes == Option::Takes::kNothing)
-        return fail(Errc::kInvalidArgument, "--{} takes no value", name);
-      parsed_.given.emplace_back(option->key, word.substr(equals + 1));
+    if (code == '?') return fail(Errc::kInvalidArgument, "--{} takes no value", name);
+    if (code == ':') return fail(Errc::kInvalidArgument, "--{} needs a value ({})", name, known->value);
+    take(*known, ::optarg);
+    return {};
+  }
+
+  Result<void> short_option(int code) {
+    const auto letter = static_cast<char>(code == '?' || code == ':' ? ::optopt : code);
+    const Option* known = find(manual_, [&](const Option& o) { return o.letter == letter; });
+    if (known == nullptr)
+      return fail(Errc::kInvalidArgument, "unknown option -{}", printable(std::string(1, letter)));
+    if (code == ':') return fail(Errc::kInvalidArgument, "-{} needs a value ({})", letter, known->value);
+    const char* value = ::optarg;
+    const bool attached = value != nullptr && value != argv_[static_cast<std::size_t>(::optind - 1)];
+    if (attached && known->takes == Option::Takes::kMaybe &&
+        std::isdigit(static_cast<unsigned char>(*value)) == 0) {
+      // Not a value, but more letters: crm_mon -mrf.
+      parsed_.given.emplace_back(known->key, "");
+      std::vector<std::string> rest(words_.begin() + ::optind, words_.end());
+      rest.insert(rest.begin(), std::string("-").append(value));
+      restart(std::move(rest));
       return {};
     }
-    return with_next(*option, "--" + name);
-  }
-
-  Result<void> bundle(const std::string& word) {
-    for (std::size_t i = 1; i < word.size(); ++i) {
-      const char letter = word[i];
-      const Option* option =
-          find(manual_, [&](const Option& o) { return o.letter == letter && letter != 0; });
-      if (option == nullptr)
-        return fail(Errc::kInvalidArgument, "unknown option -{}", printable(std::string(1, letter)));
-      const std::string rest = word.substr(i + 1);
-      const bool number = !rest.empty() && rest[0] >= '0' && rest[0] <= '9';
-      if ((option->takes == Option::Takes::kValue && !rest.empty()) ||
-          (option->takes == Option::Takes::kMaybe && number)) {
-        parsed_.given.emplace_back(option->key, rest[0] == '=' ? rest.substr(1) : rest);
-        return {};
-      }
-      if (!rest.empty())
-        parsed_.given.emplace_back(option->key, "");
-      else
-        return with_next(*option, std::string("-") + letter);
-    }
+    take(*known, attached && *value == '=' ? value + 1 : value);
     return {};
   }
 
-  Result<void> with_next(const Option& option, const std::string& written) {
-    const bool more = at_ + 1 < args_.size();
-    const bool word = more && !args_[at_ + 1].starts_with('-');
-    if (option.takes == Option::Takes::kValue && !more) {
-      return fail(Errc::kInvalidArgument, "{} needs a value ({})", written, option.value);
+  void take(const Option& known, const char* value) {
+    const char* next = argv_[static_cast<std::size_t>(::optind)];
+    if (value == nullptr && known.takes == Option::Takes::kMaybe && next != nullptr && *next != '-') {
+      value = next;
+      ++::optind;
     }
-    const bool take =
-        option.takes == Option::Takes::kValue || (option.takes == Option::Takes::kMaybe && word);
-    parsed_.given.emplace_back(option.key, take ? args_[++at_] : "");
-    return {};
+    parsed_.given.emplace_back(known.key, value != nullptr ? value : "");
   }
 
   const Manual& manual_;
-  const std::vector<std::string>& args_;
-  std::size_t at_ = 0;
+  GetoptTable table_;
+  std::vector<std::string> words_;  // After an empty program name.
+  std::vector<char*> argv_;
   Parsed parsed_;
 };
 

@@ -1,7 +1,6 @@
 #include "cli/session/output.h"
 
 #include <ctime>
-#include <set>
 
 #include "cib/document.h"
 
@@ -113,88 +112,6 @@ std::string xml_text(pugi::xml_node node) {
   } writer;
   node.print(writer, "  ", pugi::format_default | pugi::format_no_declaration, pugi::encoding_utf8);
   return writer.text;
-}
-
-std::string json_string(std::string_view text) {
-  std::string result = "\"";
-  for (const char c : xml_safe(text)) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (c == '"' || c == '\\')
-      (result += '\\') += c;
-    else if (c == '\n')
-      result += "\\n";
-    else if (c == '\t')
-      result += "\\t";
-    else if (byte < 0x20)
-      result += fmt::format("\\u{:04x}", byte);
-    else
-      result += c;
-  }
-  return result + '"';
-}
-
-namespace {
-
-bool is_number(std::string_view text) {
-  if (text.starts_with('-')) text.remove_prefix(1);
-  if (text.empty() || text.size() > 15 || (text.size() > 1 && text[0] == '0')) return false;
-  return text.find_first_not_of("0123456789") == std::string_view::npos;
-}
-
-// What the schema calls a boolean; names and values of the user's stay strings, whatever they spell.
-std::string json_value(std::string_view name, std::string_view text) {
-  static constexpr std::string_view kFree[] = {"id",     "name",   "value",      "node",  "resource",
-                                               "target", "reason", "exitreason", "origin"};
-  const bool free = std::find(std::begin(kFree), std::end(kFree), name) != std::end(kFree);
-  return !free && (text == "true" || text == "false") ? std::string(text) : json_string(text);
-}
-
-void write_json(pugi::xml_node node, int depth, std::string& out) {
-  const std::string indent(static_cast<std::size_t>(depth + 1) * 2, ' ');
-  std::string separator = "{\n";
-  const auto member = [&](std::string_view name) {
-    out += separator + indent + json_string(name) + ": ";
-    separator = ",\n";
-  };
-  for (const pugi::xml_attribute a : node.attributes()) {
-    member(a.name());
-    const std::string_view name = a.name();
-    const bool counted = name == "number" || name == "disabled" || name == "blocked" ||
-                         name.starts_with("nodes_running") || name == "resources_running" ||
-                         name == "fail-count" || name == "rc" || name == "exitcode" ||
-                         name.ends_with("_count") || name.ends_with("_us") || name.ends_with("_ms") ||
-                         name.ends_with("_bytes") || name.ends_with("_packets");
-    out += counted && is_number(a.value()) ? std::string(a.value()) : json_value(name, a.value());
-  }
-  std::set<std::string> seen;
-  for (const pugi::xml_node child : node.children()) {
-    if (child.type() != pugi::node_element) {
-      member("text");
-      out += json_string(child.value());
-      continue;
-    }
-    if (!seen.insert(child.name()).second) continue;
-    member(child.name());
-    std::string comma = "[\n" + indent + "  ";
-    for (const pugi::xml_node same : node.children(child.name())) {
-      out += comma;
-      comma = ",\n" + indent + "  ";
-      write_json(same, depth + 2, out);
-    }
-    out += "\n" + indent + "]";
-  }
-  if (separator == "{\n")
-    out += "{}";
-  else
-    out += "\n" + std::string(static_cast<std::size_t>(depth) * 2, ' ') + "}";
-}
-
-}  // namespace
-
-std::string json_text(pugi::xml_node node) {
-  std::string out;
-  write_json(node, 0, out);
-  return out + "\n";
 }
 
 XmlResult::XmlResult(const Context& context) {
