@@ -17,8 +17,8 @@ void Injector::copy_conf(const Machine* forgotten) {
   }
 }
 
-// As docs/ring.md has it: the others read the new nodelist, and then the node is started. Asked for again
-// until it is done.
+// As docs/reference/quorum.md has it: the others read the new nodelist, and then the node is started. Asked
+// for again until it is done.
 void Injector::add_node(Machine& m, SeededRandom& random) {
   if (!workload_.newcomer || !m.alive() || world_.now() < adding_until_) return;
   adding_until_ = world_.now() + Seconds(25);

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
-Without a name it runs the default parts, as CI does. docs/testing.md describes each part.
+Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
   default parts   layout fmt lint models sim unit system readme asan-core
   further parts   servers fencing lvs clients migration asan tsan deadlines
   all             every part

@@ -34,7 +34,8 @@ void RingAdmin::look() {
   }
 }
 
-// As docs/ring.md asks for: who is removed was stopped before, and one vote at most comes or goes.
+// As docs/reference/quorum.md asks for: who is removed was stopped before, and one vote at most comes or
+// goes.
 void RingAdmin::draw() {
   const std::size_t i = random_.below(cluster_.size());
   const membership::ConfiguredNode& node = all_.nodes[i];

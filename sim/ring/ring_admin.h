@@ -15,8 +15,8 @@ class RingAdmin {
   RingAdmin(RingCluster& cluster, const membership::ClusterConfig& all, SeededRandom& random);
 
   void act();
-  // As docs/ring.md asks for: node `i` finds a file in which none that runs is missing, and who starts again
-  // is not removed.
+  // As docs/reference/quorum.md asks for: node `i` finds a file in which none that runs is missing, and who
+  // starts again is not removed.
   void before_start(std::size_t i);
   // The newest file is on all disks, and all daemons that it lists start anew with it.
   void put_right();

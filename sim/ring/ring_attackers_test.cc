@@ -1,5 +1,5 @@
 // Who is on the network, or has stolen the key, against a simulated ring at work. The numbers are those of
-// the attackers that docs/ring.md lists, with the tests of the others.
+// the attackers that docs/design/membership.md lists, with the tests of the others.
 #include <malloc.h>
 
 #include "membership/crypto/seal.h"

@@ -22,7 +22,7 @@ os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
 
 def over_udpu(scenario):
     """For those in which one of three reboots. Over knet 1.25 a Corosync that comes back may keep the others from serving
-    anybody for longer than a step waits, with or without us above it (docs/ring.md)."""
+    anybody for longer than a step waits, with or without us above it (docs/guide/changing-the-cluster.md)."""
     @functools.wraps(scenario)
     def run(suite):
         suite.options = {"totem.transport": "udpu", "totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
