@@ -89,6 +89,8 @@ class Plan:
         for name, command in (("layout", [sys.executable, "tests/layout.py"]), ("fmt", ["./dev", "fmt", "--check"])):
             if name in parts:
                 self.add(name, [Job(name, command)])
+        if "layout" in parts:
+            self.add("links", [Job("links", [sys.executable, "tests/tools/doc_links.py"])])
 
     def lint(self, files: Iterable[str] = ()) -> None:
         self.add("lint", [Job("lint", [sys.executable, "-m", "tools.lint_new", *files], results.of_script,

@@ -1,7 +1,4 @@
-"""Checks that the manual refers only to what a clone has: pages, headings, and source paths in backticks.
-
-Run as  python3 -m tools.doc_links  with tests/ in PYTHONPATH.
-"""
+"""Checks that the manual refers only to what a clone has: pages, headings, and source paths in backticks."""
 import pathlib
 import re
 import sys
