@@ -1,6 +1,6 @@
 // crm_simulate: what the cluster would do, with the live configuration or a saved one, after changes of your
 // choice. The engine is pengine's; here are its options and files.
-#include "pengine/crm_simulate.h"
+#include "report/crm_simulate.h"
 
 #include <algorithm>
 #include <ctime>
@@ -15,7 +15,7 @@
 #include "cli/tools.h"
 #include "pengine/model.h"
 #include "pengine/rules.h"
-#include "pengine/simulation_lines.h"
+#include "report/simulation_lines.h"
 
 namespace systole::cli {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "cli/output.h"
 #include "cli/status_words.h"
-#include "pengine/status_text.h"
+#include "report/status_text.h"
 
 namespace systole::cli {
 namespace {

@@ -2,7 +2,7 @@
 
 #include "cli/output.h"
 #include "cli/status_words.h"
-#include "pengine/explain_text.h"
+#include "report/explain_text.h"
 
 namespace systole::cli {
 namespace {

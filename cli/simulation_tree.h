@@ -4,7 +4,7 @@
 #include <pugixml.hpp>
 
 #include "cli/status.h"
-#include "pengine/crm_simulate.h"
+#include "report/crm_simulate.h"
 
 namespace systole::cli {
 

@@ -4,7 +4,7 @@
 
 #include <chrono>
 
-#include "pengine/simulate.h"
+#include "pengine/analysis/simulate.h"
 #include "pengine/verify.h"
 
 namespace systole::pengine {

@@ -9,7 +9,7 @@
 #include "pengine/incremental.h"
 #include "pengine/random_documents.h"
 #include "pengine/scheduler.h"
-#include "pengine/simulate.h"
+#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 namespace {

@@ -5,12 +5,12 @@
 #include <string_view>
 
 #include "pengine/cluster_status.h"
-#include "pengine/explain_text.h"
+#include "report/explain_text.h"
 #include "pengine/incremental.h"
-#include "pengine/simulate.h"
-#include "pengine/status_text.h"
+#include "pengine/analysis/simulate.h"
+#include "report/status_text.h"
 #include "pengine/verify.h"
-#include "pengine/whatif_text.h"
+#include "report/whatif_text.h"
 
 namespace {
 

@@ -1,11 +1,11 @@
-#include "pengine/crm_simulate.h"
+#include "report/crm_simulate.h"
 
 #include <charconv>
 
-#include "pengine/explain_text.h"
+#include "report/explain_text.h"
 #include "pengine/model.h"
-#include "pengine/simulation_lines.h"
-#include "pengine/status_text.h"
+#include "report/simulation_lines.h"
+#include "report/status_text.h"
 
 namespace systole::pengine {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "pengine/cluster_status.h"
-#include "pengine/simulate.h"
+#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 

@@ -9,7 +9,7 @@
 
 #include "base/heap.h"
 #include "cib/saved.h"
-#include "pengine/crm_simulate.h"
+#include "report/crm_simulate.h"
 #include "pengine/rules.h"
 
 namespace {

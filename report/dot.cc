@@ -1,6 +1,6 @@
 // The actions and their orders for Graphviz.
 #include "pengine/model.h"
-#include "pengine/simulation_lines.h"
+#include "report/simulation_lines.h"
 
 namespace systole::pengine {
 namespace {

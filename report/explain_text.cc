@@ -1,4 +1,4 @@
-#include "pengine/explain_text.h"
+#include "report/explain_text.h"
 
 #include <algorithm>
 

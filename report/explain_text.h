@@ -1,7 +1,7 @@
 // An explanation in plain sentences, and as a tree for XML and JSON.
 #pragma once
 
-#include "pengine/explain.h"
+#include "pengine/analysis/explain.h"
 
 namespace systole::pengine {
 

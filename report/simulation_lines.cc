@@ -1,4 +1,4 @@
-#include "pengine/simulation_lines.h"
+#include "report/simulation_lines.h"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "pengine/cluster_status.h"
-#include "pengine/report_line.h"
+#include "report/report_line.h"
 
 namespace systole::pengine {
 

@@ -1,4 +1,4 @@
-#include "pengine/status_text.h"
+#include "report/status_text.h"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "pengine/whatif_text.h"
+#include "report/whatif_text.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 // "What if" and surveys for people, and as trees for XML and JSON.
 #pragma once
 
-#include "pengine/survey.h"
-#include "pengine/whatif.h"
+#include "pengine/analysis/survey.h"
+#include "pengine/analysis/whatif.h"
 
 namespace systole::pengine {
 

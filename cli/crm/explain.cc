@@ -2,8 +2,8 @@
 
 #include "cli/host.h"
 #include "cli/output.h"
-#include "pengine/crm_simulate.h"
-#include "pengine/explain_text.h"
+#include "report/crm_simulate.h"
+#include "report/explain_text.h"
 
 namespace systole::crm {
 

@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "cli/crm/explain.h"
-#include "pengine/whatif_text.h"
+#include "report/whatif_text.h"
 
 namespace systole::crm {
 namespace {

@@ -1,12 +1,12 @@
 // explain(): reasons from the scheduler's records, and changes that were tried out.
-#include "pengine/explain.h"
+#include "pengine/analysis/explain.h"
 
 #include <algorithm>
 #include <charconv>
 #include <map>
 #include <set>
 
-#include "pengine/reasons.h"
+#include "pengine/analysis/reasons.h"
 
 namespace systole::pengine {
 namespace {

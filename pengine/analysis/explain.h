@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "cib/document.h"
-#include "pengine/reasons.h"
+#include "pengine/analysis/reasons.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {

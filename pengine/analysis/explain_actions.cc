@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <set>
 
-#include "pengine/explain.h"
-#include "pengine/explain_text.h"
+#include "pengine/analysis/explain.h"
+#include "report/explain_text.h"
 
 namespace systole::pengine {
 namespace {

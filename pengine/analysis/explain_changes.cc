@@ -1,8 +1,8 @@
 // Changes that a person can make: on a document, as a phrase, as a command.
 #include <charconv>
 
-#include "pengine/explain.h"
-#include "pengine/simulate.h"
+#include "pengine/analysis/explain.h"
+#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 namespace {

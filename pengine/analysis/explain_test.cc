@@ -1,5 +1,5 @@
 // Explanations are true: what is cited decides, what is not cited does not, and what is suggested helps.
-#include "pengine/explain.h"
+#include "pengine/analysis/explain.h"
 
 #include <gtest/gtest.h>
 
@@ -9,9 +9,9 @@
 #include <fstream>
 #include <iterator>
 
-#include "pengine/explain_text.h"
+#include "report/explain_text.h"
 #include "pengine/random_cluster.h"
-#include "pengine/simulate.h"
+#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 namespace {

@@ -1,6 +1,6 @@
 // Recording of reasons: differences of scores while a cause is at work, the choice that was made, and what is
 // left to say at the end.
-#include "pengine/reasons.h"
+#include "pengine/analysis/reasons.h"
 
 #include <fmt/format.h>
 

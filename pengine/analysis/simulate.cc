@@ -1,4 +1,4 @@
-#include "pengine/simulate.h"
+#include "pengine/analysis/simulate.h"
 
 #include <algorithm>
 #include <charconv>

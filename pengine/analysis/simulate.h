@@ -8,7 +8,7 @@
 
 #include "base/time.h"
 #include "cib/document.h"
-#include "pengine/report_line.h"
+#include "report/report_line.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {

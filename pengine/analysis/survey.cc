@@ -1,4 +1,4 @@
-#include "pengine/survey.h"
+#include "pengine/analysis/survey.h"
 
 #include <algorithm>
 #include <atomic>

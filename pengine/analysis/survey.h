@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "pengine/whatif.h"
+#include "pengine/analysis/whatif.h"
 
 namespace systole::pengine {
 

@@ -1,12 +1,12 @@
-#include "pengine/whatif.h"
+#include "pengine/analysis/whatif.h"
 
 #include <algorithm>
 #include <map>
 
 #include "pengine/cluster_status.h"
-#include "pengine/explain.h"
-#include "pengine/explain_text.h"
-#include "pengine/whatif_events.h"
+#include "pengine/analysis/explain.h"
+#include "report/explain_text.h"
+#include "pengine/analysis/whatif_events.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {

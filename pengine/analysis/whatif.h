@@ -11,7 +11,7 @@
 #include "cib/document.h"
 #include "pengine/fencing_paths.h"
 #include "pengine/scheduler.h"
-#include "pengine/simulate.h"
+#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 

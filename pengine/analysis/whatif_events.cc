@@ -1,8 +1,8 @@
-#include "pengine/whatif_events.h"
+#include "pengine/analysis/whatif_events.h"
 
 #include <algorithm>
 
-#include "pengine/explain.h"
+#include "pengine/analysis/explain.h"
 #include "pengine/model.h"
 
 namespace systole::pengine {

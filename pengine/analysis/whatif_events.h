@@ -1,7 +1,7 @@
 // The small language of "what if": one event in words, applied to a situation.
 #pragma once
 
-#include "pengine/whatif.h"
+#include "pengine/analysis/whatif.h"
 
 namespace systole::pengine {
 

@@ -1,5 +1,5 @@
 // What if: events in words, where everything ends up, and surveys that take short cuts and miss nothing.
-#include "pengine/whatif.h"
+#include "pengine/analysis/whatif.h"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 #include <set>
 
 #include "pengine/random_cluster.h"
-#include "pengine/survey.h"
-#include "pengine/whatif_text.h"
+#include "pengine/analysis/survey.h"
+#include "report/whatif_text.h"
 
 namespace systole::pengine {
 namespace {
