@@ -3,7 +3,7 @@
 
 #include "base/mutation.h"
 #include "cib/document/check.h"
-#include "pengine/analysis/properties.h"
+#include "pengine/config/properties.h"
 #include "pengine/engine.h"
 
 namespace systole::pengine::engine {

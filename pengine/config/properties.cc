@@ -1,8 +1,8 @@
-#include "pengine/analysis/properties.h"
+#include "pengine/config/properties.h"
 
 #include "cib/document/options.h"
 #include "cib/document/values.h"
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 
 namespace systole::pengine {
 namespace {

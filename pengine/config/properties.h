@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/local_time.h"
-#include "pengine/attribute_map.h"
+#include "pengine/config/attribute_map.h"
 
 namespace systole::pengine {
 

@@ -1,5 +1,5 @@
 // Rules: parsing and evaluation.
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 
 #include <algorithm>
 #include <cctype>

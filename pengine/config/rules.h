@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/local_time.h"
-#include "pengine/attribute_map.h"
+#include "pengine/config/attribute_map.h"
 
 namespace systole::pengine::engine {
 

@@ -1,0 +1,189 @@
+// Observed: the second stage's result. The state of every node and resource as the status section tells it,
+// and what that state demands whatever the placement will be. It holds no XML and no view into the document.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "pengine/config/configuration.h"
+#include "pengine/config/operations.h"
+
+namespace systole::pengine::engine {
+
+// Why a node is unclean.
+enum class FenceCause : std::uint8_t {
+  kNone,
+  kLost,       // It left, or never appeared, or its connection or container failed.
+  kRequested,  // The attribute `terminate`.
+  kFailure,    // Of a resource: NodeState::failure.
+  kTicket,     // loss-policy=fence.
+  kNoQuorum    // no-quorum-policy=fence.
+};
+
+struct NodeState {
+  bool online = false;   // Reachable: actions can run there. An unclean node may be online.
+  bool pending = false;  // Joining; it gets no resources and no probes.
+  // It has to be fenced before what may run there counts as stopped. Whether that is possible now (devices,
+  // quorum) is not decided here. A guest is fenced by stopping its container.
+  bool unclean = false;
+  FenceCause cause = FenceCause::kNone;
+  std::string fence_reason;  // For people: "it left the cluster unexpectedly".
+  FailureId failure;         // That has it fenced or put in standby.
+  bool unseen = false;       // The status section has nothing about it.
+  // It asked to leave; or it is a remote or guest node whose connection is to stay stopped.
+  bool shutting_down = false;
+  bool standby = false, standby_on_fail = false;  // The second implies the first.
+  bool maintenance = false;
+  bool expected_up = false, is_dc = false;
+  bool had_quorum = true;         // Since it started.
+  bool probes = true;             // False: a remote node with resource-discovery-enabled=false.
+  bool was_fenced = false;        // A remote node that has been fenced and not connected since.
+  bool told_maintenance = false;  // A remote node: what its connection was last told (node_in_maintenance).
+  bool unfenced = false;          // #node-unfenced is set.
+  std::vector<ResourceId> stale_unfencing;  // Devices whose definition changed since they unfenced it.
+  std::vector<ResourceId> active;           // The primitives that are active there.
+
+  // Whether resources may be placed there, as far as the node's own state goes.
+  bool usable() const { return online && !unclean && !shutting_down && !standby && !maintenance && !pending; }
+};
+
+// A result in the history that was not the expected one.
+struct Failure {
+  ResourceId resource;
+  NodeId node;
+  std::string operation;  // "monitor"
+  Milliseconds interval{0};
+  int exit_code = 0, status = 0;  // rc-code and op-status.
+  std::string exit_reason;        // The agent's words.
+  std::int64_t time = 0;          // Unix seconds; 0: unknown.
+  OnFail policy = OnFail::kRestart;
+  bool not_installed = false;     // A probe found that it cannot run there; it counts as stopped, not failed.
+  std::string history_id, entry;  // Ids of lrm_resource and lrm_rsc_op.
+};
+
+// What a changed definition demands of an active resource, if it stays where it is.
+enum class Change : std::uint8_t { kNone, kReload, kRestart };
+
+// A node on which a primitive is, or may be, active.
+struct Activity {
+  NodeId node;
+  Role role = Role::kStarted;  // kUnpromoted or kPromoted in a promotable clone, else kStarted.
+  // A start, stop, promote, demote or migration that is under way. `role` is as after a start or a promotion,
+  // and as before a stop or a demotion.
+  std::optional<Task> pending;
+  Change change = Change::kNone;
+  FailureId failure;  // The failure from which it has not recovered there.
+};
+
+// A recurring operation that a node runs now. One that failed is not listed, so it is started anew.
+struct Recurring {
+  NodeId node;
+  std::string name;
+  Milliseconds interval{0};
+  int call_id = 0;
+  bool pending = false;  // It has not given its first result.
+  bool changed = false;  // Its parameters or timeout are different now.
+  bool removed = false;  // No enabled <op> has this name and interval any more.
+};
+
+// A failure that keeps the resource from a node: an exit code that a retry cannot cure.
+struct Ban {
+  NodeId node;  // None: from all nodes.
+  FailureId failure;
+};
+
+// Without failures that have expired or that this plan clears. The instances of an anonymous clone share
+// their counts: each has the same list.
+struct FailCount {
+  NodeId node;
+  int count = 0;
+};
+
+// migrate_to succeeded and migrate_from has not run. The resource is active on both nodes.
+struct PartialMigration {
+  NodeId source, target;
+};
+
+// Why nothing may be done with a resource although it is managed by configuration.
+enum class Block : std::uint8_t { kNone, kFailure, kMultipleActive, kTicket };
+
+// What is to be done about a failure.
+enum class Recovery : std::uint8_t {
+  kNone,
+  kDemote,   // Demote it; it may be promoted again.
+  kRestart,  // Demote it if it is promoted, stop it, and start it where it is placed.
+};
+
+// Of a collection only `managed`, `maintenance` and `block` are filled.
+struct ResourceState {
+  Role role = Role::kStopped;    // The highest of `active`.
+  std::vector<Activity> active;  // In the order of the status section.
+  // Nodes where its state is known, so that no probe is needed. Shared by an anonymous clone's instances.
+  NodeSet known;
+  NodeSet probing;      // Nodes where a probe is under way. Shared likewise.
+  bool managed = true;  // False also in maintenance (its own, its node's, the cluster's) and when blocked.
+  bool maintenance = false;
+  Block block = Block::kNone;
+  bool failed = false, failure_ignored = false;
+  Recovery recovery = Recovery::kNone;
+  FailureId failure;  // Behind `failed`, `block` and `ceiling`; for a container, that of what is inside.
+  // The highest role that a failure leaves it in this plan: kStopped (on-fail=stop), kUnpromoted, or no
+  // limit.
+  Role ceiling = Role::kUnknown;
+  std::vector<Ban> bans;
+  std::vector<FailCount> fail_counts;
+  std::vector<Recurring> recurring;  // Also where it is stopped (role=Stopped).
+  std::optional<PartialMigration> migration;
+  std::vector<NodeId> left_behind;  // It has migrated away from these; only their stop is missing.
+  NodeId locked_to;                 // Shutdown lock, since `locked_at` (Unix seconds).
+  std::int64_t locked_at = 0;
+  std::int64_t earliest_stamp =
+      0;  // If it has migrated: Action::earliest_stamp of what is done with it next.
+  // What the history calls it, if that is not its id: "web" for the anonymous instance "web:1".
+  std::string history_id;
+
+  const Activity* on(NodeId node) const;  // Null: not active there.
+  int fail_count(NodeId node) const;
+};
+
+// Records to be erased on a node.
+struct Cleanup {
+  enum class Kind : std::uint8_t {
+    kFailures,  // clear_failcount: expired, or the parameters changed, or the resource is removed.
+    kLock,      // lrm_delete in the CIB alone: a shutdown lock that has ended.
+    kHistory,   // delete after a stop: the agent is another one now, or a removed resource is stopped.
+  };
+  Kind kind = Kind::kFailures;
+  ResourceId resource;
+  NodeId node;
+  std::string reason;
+};
+
+struct Observed {
+  Table<NodeId, NodeState> nodes;
+  Table<ResourceId, ResourceState> resources;
+  Table<FailureId, Failure> failures;
+  std::vector<Cleanup> cleanups;
+  std::vector<Problem> problems;
+  std::optional<WallTime> recheck_by;  // When a failure, a lock or the wait for a joining node expires.
+
+  const NodeState& operator[](NodeId id) const { return nodes[id]; }
+  const ResourceState& operator[](ResourceId id) const { return resources[id]; }
+};
+
+// What the later stages plan from. `config` has the removed resources and their nodes too.
+struct Cluster {
+  Configuration config;
+  Observed observed;
+};
+Cluster observe(Configuration config, const cib::Document& document);
+
+// Both stages.
+Cluster read_cluster(const cib::Document& document, LocalTime now);
+
+// The attribute master-ID that the instance's agent has set on a node, if any. For an anonymous instance it
+// is looked up under the name in the history, and without the number.
+std::optional<int> promotion_attribute(const Cluster& cluster, ResourceId instance, NodeId node);
+
+}  // namespace systole::pengine::engine
