@@ -1,0 +1,73 @@
+// Step: one thing that a transition may do with a resource or a node, and the reason for it.
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+#include "pengine/config/basics.h"
+
+namespace systole::pengine::engine {
+
+using StepId = Id<struct StepTag>;
+
+enum class Verb : std::uint8_t {
+  // Of a primitive on a node.
+  kProbe,
+  kStart,
+  kStop,
+  kPromote,
+  kDemote,
+  kMigrateTo,      // On the source; `peer` is the target.
+  kMigrateFrom,    // On the target; `peer` is the source.
+  kReload,         // reload-agent
+  kMonitor,        // Begins the recurring operation `name`.
+  kCancel,         // Ends it.
+  kClearFailures,  // clear_failcount
+  kClearLock,      // lrm_delete, in the CIB alone
+  kDeleteHistory,  // delete
+  // Of a node; `name` is the fencing action. A guest's fencing is implied by the stop of its container.
+  kFence,
+  kUnfence,
+  kShutdown,
+  // Milestones, which run nothing. A collection begins and ends its `task` (start, stop, promote, demote).
+  kBegin,
+  kEnd,
+  kJoin,  // Any other point at which steps meet; `name` says which.
+};
+
+// Why a step is due, or why it cannot be taken.
+struct Motive {
+  enum class Kind : std::uint8_t {
+    kNone,         // Nothing to add: the placement asks for it.
+    kNoNode,       // The resource is placed nowhere ("node availability").
+    kNoQuorum,     // no-quorum-policy stops, demotes or does not start it.
+    kFrozen,       // no-quorum-policy=freeze
+    kFailed,       // Recovery from ResourceState::failure.
+    kMultiple,     // It is active on several nodes.
+    kChanged,      // Its definition changed.
+    kPending,      // An earlier transition began it.
+    kUnmanaged,    // The resource is unmanaged or blocked.
+    kUnreachable,  // The node is offline, or unclean and cannot be fenced.
+    kRequired,     // Because `step` is due.
+    kUnrunnable,   // Because `step` cannot be taken.
+    kColocation,   // Because `step`, of a resource that it must run with, cannot be taken.
+    kNotLive,      // It cannot migrate live, because of `step`.
+  };
+  Kind kind = Kind::kNone;
+  StepId step;
+};
+
+struct Step {
+  Verb verb = Verb::kJoin;
+  Task task = Task::kOther;  // What the agent is asked, or what a collection begins or ends.
+  ResourceId resource;       // None for nodes and most joins.
+  NodeId node, peer;         // No node: a milestone, or the start of a resource that is placed nowhere.
+  std::string_view name;     // A literal, or a view into the Cluster.
+  Milliseconds interval{0};
+  // Of a probe or monitor: the role that it should find (kStopped: exit code 7, kPromoted: 8, otherwise 0).
+  Role expects = Role::kUnknown;
+
+  bool is_milestone() const { return verb >= Verb::kBegin; }
+};
+
+}  // namespace systole::pengine::engine
