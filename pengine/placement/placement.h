@@ -1,0 +1,124 @@
+// Placement: the third stage's result. The node and the role that each primitive instance is to have.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string_view>
+#include <vector>
+
+#include "pengine/observed/observed.h"
+
+namespace systole::pengine::engine {
+
+// One summand of a score. Its views point into the Cluster that was placed.
+struct Term {
+  enum class Kind : std::uint8_t {
+    kLocation,      // id: the constraint's rule, or the constraint.
+    kStickiness,    // `other` is active there.
+    kHealth,        // id: the strategy.
+    kThreshold,     // The fail count reached migration-threshold: `count` of `limit`.
+    kFailure,       // `failure` bans it.
+    kPrimary,       // It is colocated with `other`. id: the constraint, or the group, bundle or container.
+    kDependent,     // `other` is colocated with it, and has this preference. id: as for kPrimary.
+    kUtilization,   // The node has too little left. id: of what.
+    kTicket,        // id: the constraint; `count`: index into Configuration::tickets.
+    kShutdownLock,  // It is locked to another node.
+    kStopped,       // id: "target-role", "stop-all-resources", "on-fail=stop" (then `failure`).
+    kRemoved,       // It is not in the configuration any more.
+    kUnmanaged,     // It is left where it is.
+    kMultiple,      // It is active on several nodes, and multiple-active=stop_only.
+    kExclusive,     // resource-discovery=exclusive names other nodes.
+    kInstances,     // The node has `limit` instances of the clone `other`; id "clone-max": the cluster has.
+    kNodeKind,      // It never runs on such a node. id: "cluster-node", "own-guest" or "bundle".
+    kPromotion,     // The promotion score that the agent has set.
+    kNewcomer,      // no-quorum-policy=freeze, and the node has had no quorum since it started.
+    kNotEnabled,    // symmetric-cluster=false, and no location constraint names the node.
+    kGuestDown,     // The node's connection or container, `other`, is placed nowhere.
+  };
+  Kind kind = Kind::kLocation;
+  NodeId node;  // None: a colocation that changes nothing as things are.
+  int score = 0;
+  std::string_view id;
+  ResourceId other;
+  FailureId failure;
+  int count = 0, limit = 0;
+};
+
+// What decided between the best nodes.
+enum class Choice : std::uint8_t {
+  kNone,      // Nothing was chosen: it has no node, or it is unmanaged.
+  kOnly,      // No other node can have it.
+  kScore,     // The highest score.
+  kCurrent,   // Of equals, the one on which it is active.
+  kLoad,      // Of equals, the one with the fewest resources.
+  kCapacity,  // Of equals, the one with the most capacity left.
+  kName,      // Of equals, the first by name.
+  kRequested  // By a migration under way, or so that what is colocated with it fits too.
+};
+
+// Why a primitive has no node, or less of a role than its scores would give it.
+enum class Obstacle : std::uint8_t {
+  kNone,
+  kNoNode,      // No usable node has a score of 0 or more.
+  kTargetRole,  // Or stop-all-resources.
+  kFailure,     // ResourceState::ceiling.
+  kRemoved,
+  kTicket,
+  kPrimary,  // Assignment::blocker, which it must be with, has no node or not the role.
+  kNoQuorum,
+};
+
+struct Assignment {
+  // Where it is to be; none: stopped. What is not managed has the node and the role that it has now.
+  NodeId node;
+  Role role = Role::kStopped;  // kStarted; in a promotable clone kUnpromoted or kPromoted.
+  Obstacle obstacle = Obstacle::kNone;
+  ResourceId blocker;  // With kPrimary: the first in the chain that has an obstacle of its own.
+  // It lacks the quorum that it requires. What no-quorum-policy stops or demotes has `node` and `role`
+  // lowered already. What is not active keeps the node that it would get, but may not be started there.
+  bool lacks_quorum = false;
+  Choice choice = Choice::kNone;
+  int promotion_score = 0;  // In a promotable clone. Negative: it cannot be promoted.
+};
+
+// With Options::reasons: how one primitive's scores came about.
+struct Account {
+  struct Entry {
+    int score = 0;         // The sum of the node's terms.
+    bool enabled = false;  // False: the resource is not meant for the node (kNotEnabled, a bundle's node).
+    int load = 0;          // Resources on the node when the choice was made.
+  };
+  Table<NodeId, Entry> nodes;
+  std::vector<Term> terms;            // Also those that it has from its group, clone or bundle.
+  std::vector<Term> promotion_terms;  // On its own node.
+};
+
+// A choice that the number of resources on the nodes decided, or would have decided had it been different.
+struct LoadTie {
+  ResourceId resource;
+  NodeId chosen;
+  std::vector<NodeId> rivals;  // All that were equal but for their load, best first if loads are equal.
+};
+
+struct Placement {
+  Table<ResourceId, Assignment> resources;  // Of collections nothing is filled.
+  std::vector<ResourceId> sequence;         // The primitives, in the order in which they were placed.
+  // For each of Configuration::roots, where its turn ends in `sequence`. A turn also places the primaries.
+  std::vector<std::size_t> turn_ends;
+  std::vector<LoadTie> ties;            // With PlacementOptions::ties; in the order of `sequence`.
+  Table<ResourceId, Account> accounts;  // With PlacementOptions::reasons.
+  std::vector<Score> scores;            // With PlacementOptions::scores: final and promotion scores.
+
+  const Assignment& operator[](ResourceId id) const { return resources[id]; }
+};
+
+struct PlacementOptions {
+  bool scores = false, reasons = false, ties = false;
+  // For plans of a part of the resources. Called before the turn of each root, and at the end with no root:
+  // it adds to the number of resources on each node those that were left out and come before this root.
+  std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;
+};
+
+Placement place(const Cluster& cluster, const PlacementOptions& options = {});
+
+}  // namespace systole::pengine::engine
