@@ -3,11 +3,14 @@
 #include <charconv>
 
 #include "report/explain_text.h"
-#include "pengine/model.h"
+#include "cib/document/values.h"
 #include "report/simulation_lines.h"
 #include "report/status_text.h"
 
-namespace systole::pengine {
+namespace systole::report {
+
+using namespace pengine;
+
 namespace {
 
 // UTC, as "2015-08-12 02:53:40Z" (civil-from-days after Hinnant).
@@ -71,7 +74,7 @@ class Report {
   void maintenance_line() {
     const auto mode = result_.input.root().select_node(
         "configuration/crm_config/cluster_property_set/nvpair[@name='maintenance-mode']");
-    if (!engine::is_true(mode.node().attribute("value").value())) return;
+    if (!cib::is_true(mode.node().attribute("value").value())) return;
     say("\n              *** Resource management is DISABLED ***");
     say("  The cluster will not attempt to start, stop or recover services\n");
   }
@@ -116,11 +119,11 @@ Result<void> Report::modify() {
   std::vector<ReportLine>& said = result_.changes;
   if (request_.quorum) {
     said.push_back({"Setting quorum: " + *request_.quorum, "", {{"quorum", *request_.quorum}}, {}});
-    inject_quorum(d, engine::is_true(*request_.quorum));
+    inject_quorum(d, cib::is_true(*request_.quorum));
   }
   if (request_.watchdog) {
     said.push_back({"Setting watchdog: " + *request_.watchdog, "", {{"watchdog", *request_.watchdog}}, {}});
-    inject_watchdog(d, engine::is_true(*request_.watchdog));
+    inject_watchdog(d, cib::is_true(*request_.watchdog));
   }
   change_nodes();
   change_tickets();
@@ -131,7 +134,7 @@ Result<void> Report::modify() {
     if (!injected) return tl::make_unexpected(injected.error());
     said.push_back(
         {fmt::format("Injecting {} into the configuration", text), "inject_spec", {{"spec", text}}, {}});
-    said.insert(said.end(), injected->begin(), injected->end());
+    for (const SimulatedStep& step : *injected) said.push_back(step_line(step));
   }
   if (!request_.quiet) list("Performing Requested Modifications:", said);
   date_line();
@@ -220,15 +223,15 @@ Result<void> Report::execute() {
   // Its results are the newest of all, whatever moment the document was saved at.
   Simulation done =
       simulate(result_.input, result_.made.plan, std::max<WallTime>(result_.now, request_.clock), faults);
+  for (const SimulatedStep& step : done.steps) result_.steps.push_back(step_line(step));
   if (!request_.quiet) {
-    list("Executing Cluster Transition:", done.lines);
+    list("Executing Cluster Transition:", result_.steps);
     if (!done.complete && done.failed == 0) say("Transition failed: not every action could be executed");
     date_line();
     gap();
     status("Revised Cluster Status:", cluster_status(done.after, result_.now, Pending::kLeftOut), done.after,
            false);
   }
-  result_.steps = std::move(done.lines);
   result_.output = std::move(done.after);
   return {};
 }
@@ -252,4 +255,4 @@ Result<SimulationReport> run_simulation(cib::Document document, const Simulation
   return Report(std::move(document), request).go();
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::report

@@ -10,8 +10,9 @@
 
 #include "pengine/cluster_status.h"
 #include "pengine/analysis/simulate.h"
+#include "report/report_line.h"
 
-namespace systole::pengine {
+namespace systole::report {
 
 struct SimulationRequest {
   std::optional<WallTime> now;  // -t; none: the document's execution-date, or else `clock`.
@@ -40,7 +41,7 @@ struct SimulationReport {
   std::string text;
   LocalTime now;  // The moment that was looked at.
   std::vector<ReportLine> changes, scores, decisions, steps;
-  PlanWithStatus made;                  // Only if anything was to be decided.
+  pengine::PlanWithStatus made;                  // Only if anything was to be decided.
   std::optional<cib::Document> output;  // After execution; none when nothing was executed.
   const cib::Document& after() const { return output ? *output : input; }
 };
@@ -53,4 +54,4 @@ std::optional<WallTime> execution_date(const cib::Document& document);
 // The moment that a simulation of it is about.
 LocalTime simulated_moment(const cib::Document& document, const SimulationRequest& request);
 
-}  // namespace systole::pengine
+}  // namespace systole::report

@@ -15,6 +15,7 @@
 namespace {
 
 using namespace systole::pengine;
+using namespace systole::report;
 
 std::string read_all(const std::string& path) {
   if (path == "-") return {std::istreambuf_iterator<char>(std::cin), {}};

@@ -2,7 +2,10 @@
 #include "pengine/model.h"
 #include "report/simulation_lines.h"
 
-namespace systole::pengine {
+namespace systole::report {
+
+using namespace pengine;
+
 namespace {
 
 using EngineAction = engine::Action;
@@ -84,4 +87,4 @@ std::string dot_text(const PlanWithStatus& made, bool all) {
   return "digraph \"g\" {\n" + nodes + arrows + "}\n";
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::report

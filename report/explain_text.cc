@@ -2,7 +2,10 @@
 
 #include <algorithm>
 
-namespace systole::pengine {
+namespace systole::report {
+
+using namespace pengine;
+
 namespace {
 
 using State = NodeVerdict::State;
@@ -39,7 +42,7 @@ const char* state_name(State state) {
 std::string choice_text(const Placement& p) {
   switch (p.choice) {
     case Choice::kOnly:
-      return "it is the only node that can have it";
+      return "it is the only node that can run it";
     case Choice::kScore:
       return "it has the highest score";
     case Choice::kCurrent:
@@ -72,6 +75,32 @@ std::string effect(int score) {
   return fmt::format("counts {}{}", score > 0 ? "+" : "", score);
 }
 
+// The OCF standard's meaning, in the words that crm_mon uses.
+const char* exit_code_text(int code) {
+  static constexpr const char* kNames[] = {"ok", "error", "invalid parameter", "unimplemented feature",
+      "insufficient privileges", "not installed", "not configured", "not running", "promoted", "promoted (failed)"};
+  return code >= 0 && code < static_cast<int>(std::size(kNames)) ? kNames[code] : "unknown";
+}
+
+// "start of web on n2 failed with exit code 6, 'not configured' (no such interface)"
+std::string failure_text(const FailedOperation& f) {
+  const std::string how =
+      f.timed_out ? "timed out" : fmt::format("failed with exit code {}, '{}'", f.exit_code, exit_code_text(f.exit_code));
+  return fmt::format("{} of {} on {} {}{}", f.operation, f.resource, f.node, how,
+                     f.exit_reason.empty() ? "" : fmt::format(" ({})", f.exit_reason));
+}
+
+std::string consequence(const FailedOperation& f) {
+  using Bars = FailedOperation::Bars;
+  using Fix = FailedOperation::Fix;
+  if (f.bars == Bars::kNoNode || f.fix == Fix::kNothing) return "";
+  const char* first = f.fix == Fix::kParameters     ? "Fix its parameters"
+                      : f.fix == Fix::kInstallation ? "Install what it needs there"
+                                                    : "Give it the privileges it needs there";
+  return fmt::format("This exit code bars {} from {}. {} first: after a cleanup alone it fails again.", f.resource,
+                     f.bars == Bars::kAllNodes ? "all nodes" : f.node, first);
+}
+
 std::string changes_text(const std::vector<Change>& changes) {
   std::vector<std::string> parts;
   parts.reserve(changes.size());
@@ -92,12 +121,13 @@ class ExplanationPrinter {
 
   std::string print() {
     cluster();
+    failures();
     instances();
     blocked();
     decisive();
     ways();
     if (e_.actions.empty())
-      text_ += fmt::format("\nThe cluster has nothing to do with {}.\n", e_.resource);
+      text_ += fmt::format("\nNo action is planned for {}.\n", e_.resource);
     else
       text_ += fmt::format("\nWhat the cluster does with {}:\n{}", e_.resource, actions_text(e_.actions));
     if (!e_.complete)
@@ -107,12 +137,19 @@ class ExplanationPrinter {
 
  private:
   void cluster() {
-    if (!e_.quorate)
-      text_ += fmt::format("This partition has no quorum (no-quorum-policy={}).\n", e_.no_quorum_policy);
+    if (!e_.quorum.held) text_ += quorum_loss(e_.quorum) + ".\n";
+    if (e_.quorum.matters()) text_ += quorum_remedy(e_.quorum) + ".\n";
     if (e_.maintenance_mode) text_ += "The cluster is in maintenance mode: it starts and stops nothing.\n";
     if (e_.stop_all) text_ += "stop-all-resources is set: nothing is to run.\n";
     if (e_.fencing_without_device)
       text_ += "Fencing is enabled and no fencing device is configured: nothing is started.\n";
+  }
+
+  void failures() {
+    for (const FailedOperation& failure : e_.failures) {
+      text_ += fmt::format("The {}.\n", failure_text(failure));
+      if (const std::string meaning = consequence(failure); !meaning.empty()) text_ += fmt::format("  {}\n", meaning);
+    }
   }
 
   void instances() {
@@ -233,7 +270,7 @@ class ExplanationPrinter {
     const std::string as = role ? fmt::format(" as {}", p.next_role) : "";
     std::string text;
     if (p.from.empty() && p.to.empty())
-      text = fmt::format("{} is stopped, and no node is to have it", p.resource);
+      text = fmt::format("{} is stopped, and no node can run it", p.resource);
     else if (p.from.empty())
       text = fmt::format("{} is stopped, and is to run on {}{}", p.resource, p.to, as);
     else if (p.to.empty())
@@ -243,7 +280,7 @@ class ExplanationPrinter {
     else
       text = fmt::format("{} runs on {}, and is to run on {}{}", p.resource, from, p.to, as);
     if (p.failed) text += "; it failed";
-    if (p.blocked) text += "; it is blocked: the cluster does nothing with it until somebody steps in";
+    if (p.blocked) text += "; it is blocked: the cluster does nothing with it until an administrator steps in";
     if (!p.managed && !p.blocked) text += "; it is not managed";
     return text + ".";
   }
@@ -301,7 +338,7 @@ class ExplanationPrinter {
       if (b.task == "monitor" || b.task == "notify") continue;
       std::string line = fmt::format("The {} of {}{} is not possible{}.\n", b.task, b.resource,
                                      b.node.empty() ? "" : " on " + b.node,
-                                     b.reason.empty() ? "" : ": " + reason_sentence(b.reason));
+                                     b.reason.empty() ? "" : ": " + b.reason);
       if (std::find(said.begin(), said.end(), line) != said.end()) continue;
       text_ += line;
       said.push_back(std::move(line));
@@ -373,14 +410,15 @@ std::string reason_text(const Reason& r) {
       return fmt::format("the node's health (strategy {}) {}", r.id, what);
     case Cause::kThreshold:
       if (r.limit <= 0) return "it failed there too often: migration-threshold is reached";
-      if (r.count >= kInfinity)
-        return fmt::format("it failed there in a way that forbids another try, and migration-threshold is {}",
-                           score_text(r.limit));
+      if (r.count >= kInfinity && r.failure)
+        return fmt::format("the {}, which sets its fail count there to INFINITY", failure_text(*r.failure));
+      if (r.count >= kInfinity) return "its fail count there is INFINITY";
       return fmt::format("it failed there {} time{}, and migration-threshold is {}", r.count,
                          r.count == 1 ? "" : "s", score_text(r.limit));
     case Cause::kFailure:
-      return r.id.empty() ? "a failure there with on-fail=ban " + what
-                          : fmt::format("the failure of {} on {} {}", r.id, r.other, what);
+      if (!r.failure) return "a failure " + what;
+      return fmt::format("the {}, which bars it from {}", failure_text(*r.failure),
+                         r.failure->bars == FailedOperation::Bars::kAllNodes ? "all nodes" : "this node");
     case Cause::kColocation:
       if (r.id.starts_with("#")) return fmt::format("it belongs together with {}, which {}", r.other, what);
       return fmt::format("colocation constraint {} with {} {}", r.id, r.other, what);
@@ -467,23 +505,6 @@ std::string waits_text(const std::vector<Wait>& waits) {
 
 std::string action_text(const ActionExplanation& a) { return task_text(a.task, a.resource, a.node); }
 
-std::string reason_sentence(const std::string& reason) {
-  if (reason.starts_with("required by ")) return reason.substr(12) + " needs it";
-  for (const std::string_view prefix : {"required ", "unrunnable "}) {
-    if (!reason.starts_with(prefix)) continue;
-    const std::string rest = reason.substr(prefix.size());
-    const std::size_t blank = rest.rfind(' ');
-    if (blank == std::string::npos) break;
-    std::string task = rest.substr(blank + 1);
-    for (const auto& [done, begun] :
-         {std::pair{"running", "start"}, {"stopped", "stop"}, {"promoted", "promote"}, {"demoted", "demote"}})
-      if (task == done) task = begun;
-    return fmt::format("the {} of {} {}", task, rest.substr(0, blank),
-                       prefix == "required " ? "brings it along" : "is not possible");
-  }
-  return reason;
-}
-
 std::string actions_text(const std::vector<ActionExplanation>& actions) {
   std::string text;
   for (const ActionExplanation& a : actions)
@@ -496,7 +517,7 @@ std::string explanation_text(const Explanation& e) { return ExplanationPrinter(e
 void explanation_tree(const Explanation& e, pugi::xml_node parent) {
   pugi::xml_node root = element_of(parent, "explanation",
                                    {{"resource", e.resource},
-                                    {"quorum", e.quorate ? "true" : "false"},
+                                    {"quorum", e.quorum.held ? "true" : "false"},
                                     {"maintenance-mode", yes(e.maintenance_mode)},
                                     {"stop-all-resources", yes(e.stop_all)},
                                     {"fencing-without-device", yes(e.fencing_without_device)},
@@ -536,6 +557,10 @@ void explanation_tree(const Explanation& e, pugi::xml_node parent) {
   }
   for (const Suggestion& s : e.decisive) suggestion_tree(s, root, "decisive");
   for (const Suggestion& s : e.together) suggestion_tree(s, root, "together");
+  for (const FailedOperation& f : e.failures)
+    element_of(root, "failure", {{"resource", f.resource}, {"node", f.node}, {"operation", f.operation},
+      {"exit-code", std::to_string(f.exit_code)}, {"exit-reason", f.exit_reason}, {"text", failure_text(f)},
+      {"remedy", consequence(f)}});
   for (const std::string& id : e.cited) element_of(root, "cited", {{"constraint", id}});
   for (const BlockedAction& b : e.blocked)
     element_of(root, "blocked",
@@ -560,4 +585,4 @@ void actions_tree(const std::vector<ActionExplanation>& actions, pugi::xml_node 
   }
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::report

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-namespace systole::pengine {
+namespace systole::report {
 
 struct ReportLine {
   using Pairs = std::vector<std::pair<std::string, std::string>>;
@@ -15,4 +15,4 @@ struct ReportLine {
   Pairs details;  // Elements in it: name and text.
 };
 
-}  // namespace systole::pengine
+}  // namespace systole::report

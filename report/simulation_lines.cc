@@ -4,7 +4,10 @@
 
 #include "pengine/model.h"
 
-namespace systole::pengine {
+namespace systole::report {
+
+using namespace pengine;
+
 namespace {
 
 using engine::Cluster, engine::Meta, engine::Node, engine::Resource;
@@ -149,10 +152,36 @@ std::vector<ReportLine> score_lines(const PlanWithStatus& made, bool scores, boo
   return lines;
 }
 
+ReportLine step_line(const SimulatedStep& s) {
+  const auto with = [](ReportLine::Pairs pairs, const char* name, const std::string& value) {
+    if (!value.empty()) pairs.emplace_back(name, value);
+    return pairs;
+  };
+  const auto after = [](const char* word, const std::string& value) { return value.empty() ? "" : word + value; };
+  switch (s.kind) {
+    case SimulatedStep::Kind::kPseudo:
+      return {fmt::format("Pseudo action:   {}{}", s.name, after(" on ", s.node)), "pseudo_action",
+              with({{"task", s.name}}, "node", s.node), {}};
+    case SimulatedStep::Kind::kFencing:
+      return {fmt::format("Fencing {} ({}){}", s.node, s.name, s.failed ? " fails" : ""), "fencing_action",
+              {{"target", s.node}, {"op", s.name}}, {}};
+    case SimulatedStep::Kind::kCluster:
+      return {fmt::format("Cluster action:  {}{} on {}", s.name, after(" for ", s.resource), s.node), "cluster_action",
+              with({{"task", s.name}, {"node", s.node}}, "id", s.resource), {}};
+    case SimulatedStep::Kind::kResource:
+      return {fmt::format("Resource action: {:<15} {}{} on {}", s.resource, s.name, after("=", s.value), s.node), "rsc_action",
+              with({{"resource", s.resource}, {"op", s.name}, {"node", s.node}}, "interval", s.value), {}};
+    case SimulatedStep::Kind::kAttribute:
+      break;
+  }
+  return {fmt::format("Injecting attribute {}={} into /node_state '{}'", s.name, s.value, s.node), "inject_attr",
+          {{"name", s.name}, {"value", s.value}, {"node_path", "/node_state"}, {"cib_node", s.node}}, {}};
+}
+
 std::vector<ReportLine> decision_lines(const Plan& plan) {
   std::vector<ReportLine> lines;
   std::transform(plan.decisions.begin(), plan.decisions.end(), std::back_inserter(lines), decision_line);
   return lines;
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::report

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <map>
 
-#include "pengine/model.h"
+#include "pengine/config/basics.h"
 
-namespace systole::pengine {
+namespace systole::report {
+
+using namespace pengine;
+
 namespace {
 
 class StatusPrinter {
@@ -155,4 +158,4 @@ std::string status_text(const ClusterStatus& status) {
   return text + (resources.empty() ? "    * No resources\n" : resources);
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::report

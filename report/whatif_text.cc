@@ -3,8 +3,12 @@
 #include <algorithm>
 
 #include "pengine/xml.h"
+#include "report/simulation_lines.h"
 
-namespace systole::pengine {
+namespace systole::report {
+
+using namespace pengine;
+
 namespace {
 
 using Fate = ServiceOutcome::Fate;
@@ -17,6 +21,10 @@ std::string places(const std::vector<std::string>& nodes, const std::vector<std:
 }
 
 std::string joined(const std::vector<std::string>& list) { return fmt::format("{}", fmt::join(list, " ")); }
+
+std::string counted(std::size_t number, const char* noun) {
+  return fmt::format("{} {}{}", number, noun, number == 1 ? "" : "s");
+}
 
 std::string faults_text(const Casualty& c) {
   std::vector<std::string> parts;
@@ -81,13 +89,13 @@ void what_if_tree(const WhatIf& w, pugi::xml_node parent) {
              {"promoted-before", joined(s.promoted_before)},
              {"promoted-after", joined(s.promoted_after)}});
   for (const std::string& end : w.dead_ends) element(root, "dead-end", {{"text", end}});
-  for (const std::string& line : w.lines) element(root, "step", {{"text", line}});
+  for (const SimulatedStep& step : w.steps) element(root, "step", {{"text", step_line(step).text}});
 }
 
 std::string survey_text(const Survey& s, bool doubles) {
   std::string text =
-      fmt::format("{} failures of {} nodes, {} resources and {} fencing devices: {} cases, {} simulations\n",
-                  doubles ? "Double" : "Single", s.nodes, s.resources, s.devices, s.cases, s.simulations);
+      fmt::format("{} failures of {}, {} and {}: {}, {}\n", doubles ? "Double" : "Single", counted(s.nodes, "node"),
+ counted(s.resources, "resource"), counted(s.devices, "fencing device"), counted(s.cases, "case"), counted(s.simulations, "simulation"));
   if (!s.independent)
     text += "(The placement strategy ties all resources together, so every case was simulated.)\n";
   if (!s.never_run.empty()) text += fmt::format("Not running even now: {}\n", fmt::join(s.never_run, " "));
@@ -123,4 +131,4 @@ void survey_tree(const Survey& s, bool doubles, pugi::xml_node parent) {
   }
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::report

@@ -4,11 +4,11 @@
 #include "pengine/analysis/survey.h"
 #include "pengine/analysis/whatif.h"
 
-namespace systole::pengine {
+namespace systole::report {
 
-std::string what_if_text(const WhatIf& w, bool all = false);  // `all`: untouched services too.
-void what_if_tree(const WhatIf& w, pugi::xml_node parent);
-std::string survey_text(const Survey& s, bool doubles);
-void survey_tree(const Survey& s, bool doubles, pugi::xml_node parent);
+std::string what_if_text(const pengine::WhatIf& w, bool all = false);  // `all`: untouched services too.
+void what_if_tree(const pengine::WhatIf& w, pugi::xml_node parent);
+std::string survey_text(const pengine::Survey& s, bool doubles);
+void survey_tree(const pengine::Survey& s, bool doubles, pugi::xml_node parent);
 
-}  // namespace systole::pengine
+}  // namespace systole::report

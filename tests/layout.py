@@ -16,6 +16,7 @@ MAY_USE = {
     "membership": {"base"},
     "cib": {"base", "membership"},
     "pengine": {"base", "cib"},
+    "report": {"base", "cib", "pengine"},
     "lrmd": {"base"},
     "stonith": {"base", "lrmd", "cib", "membership"},
     "ipc": {"base"},
@@ -23,7 +24,7 @@ MAY_USE = {
     "controller": {"base", "membership", "cib", "pengine", "lrmd", "stonith", "ipc"},
     "balancer": {"base", "cib"},
     "agents": {"base", "balancer", "lrmd"},
-    "cli": {"base", "ipc", "cib", "pengine", "lrmd", "membership", "stonith", "balancer"},
+    "cli": {"base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
     "web": {"base", "ipc", "cib", "pengine"},
     "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller", "web"},
     "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
@@ -40,7 +41,7 @@ WORLD = [
 ]
 
 # Pure folders: every source is checked, but for the port implementations named here with the port they implement.
-PURE = ["base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller", "sim"]
+PURE = ["base", "membership", "qdevice", "cib", "pengine", "report", "lrmd", "stonith", "controller", "sim"]
 PORTS = {
     "base/asio_runtime.cc": "Clock, Timers",
     "base/asio_network.cc": "Network",

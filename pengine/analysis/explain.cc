@@ -67,11 +67,10 @@ class Explainer {
       return fail(Errc::kNotFound, "there is no node '{}': the nodes are {}", options_.node,
                   fmt::join(known, ", "));
     result_.symmetric = why_->symmetric;
-    result_.quorate = why_->quorate;
+    result_.quorum = why_->quorum;
     result_.maintenance_mode = why_->maintenance_mode;
     result_.stop_all = why_->stop_all;
     result_.fencing_without_device = why_->fencing_without_device;
-    result_.no_quorum_policy = why_->no_quorum_policy;
     before_ = signature(*why_, resource_);
     find_linked();
     nodes();
@@ -82,6 +81,8 @@ class Explainer {
     result_.actions = explain_actions(document_, plan_, resource_);
     for (const BlockedAction& b : why_->blocked)
       if (is_mine(b.resource)) result_.blocked.push_back(b);
+    for (const FailedOperation& failure : why_->failures)
+      if (own_.contains(failure.resource)) result_.failures.push_back(failure);
     result_.trials = trials_;
     return std::move(result_);
   }
@@ -195,6 +196,16 @@ class Explainer {
     return id;
   }
 
+  // On one node or, if that is empty, on all. After some exit codes a cleanup alone brings the failure back.
+  Change cleanup(const std::string& resource, const std::string& node) const {
+    Change change{Kind::kCleanup, resource, node};
+    for (const FailedOperation& failure : why_->failures) {
+      const bool meant = failure.resource == resource && (node.empty() || failure.node == node);
+      if (meant && failure.fix != FailedOperation::Fix::kNothing) change.fix = failure.fix;
+    }
+    return change;
+  }
+
   std::optional<Change> change_for(const Reason& r) const {
     switch (r.cause) {
       case Cause::kLocation:
@@ -209,7 +220,7 @@ class Explainer {
         return Change{Kind::kHealthy, "", r.node};
       case Cause::kThreshold:
       case Cause::kFailure:
-        return Change{Kind::kCleanup, configured(r.resource), r.cause == Cause::kFailure ? r.other : r.node};
+        return r.failure ? cleanup(r.failure->resource, r.failure->node) : cleanup(configured(r.resource), r.node);
       case Cause::kUtilization:
         return capacity(r);
       case Cause::kTicket:
@@ -273,14 +284,14 @@ class Explainer {
   }
 
   void cluster_changes(std::vector<Change>& list) const {
-    if (!why_->quorate && why_->no_quorum_policy != "ignore") add(list, {Kind::kQuorum});
+    if (why_->quorum.matters()) add(list, {Kind::kQuorum});
     if (why_->maintenance_mode) add(list, {Kind::kProperty, "maintenance-mode", "", "false"});
     if (why_->stop_all) add(list, {Kind::kProperty, "stop-all-resources", "", "false"});
     if (why_->fencing_without_device) add(list, {Kind::kFencing});
     for (const InstanceExplanation& i : result_.instances) {
       const Placement& p = i.placement;
       if (!p.managed && !why_->maintenance_mode && !p.blocked) add(list, {Kind::kManage, p.configured});
-      if (p.blocked || p.failed) add(list, {Kind::kCleanup, p.configured});
+      if (p.blocked || p.failed) add(list, cleanup(p.configured, ""));
       if (p.to.empty() && p.choice == Placement::Choice::kNone) add(list, {Kind::kStart, p.configured});
     }
   }

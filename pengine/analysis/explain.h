@@ -34,11 +34,10 @@ struct Change {
   };
   Kind kind = Kind::kRemoveConstraint;
   std::string id = {}, node = {}, value = {};
+  FailedOperation::Fix fix = FailedOperation::Fix::kNothing;  // Of kCleanup: what has to be corrected first.
   bool operator==(const Change&) const = default;
 };
 void apply(const Change& change, cib::Document& document);
-std::string change_text(const Change& change);     // "constraint web-not-on-n2 is removed"
-std::string change_command(const Change& change);  // "crm configure delete web-not-on-n2"; may be empty.
 
 // Changes that together have an effect, and the placement that was then seen.
 struct Suggestion {
@@ -75,9 +74,9 @@ struct Explanation {
   std::vector<ActionExplanation> actions;
   std::vector<BlockedAction> blocked;
   std::vector<std::string> cited;  // Constraints that bear on it, directly or through colocation. Sorted.
-  bool symmetric = true, quorate = true, maintenance_mode = false, stop_all = false,
-       fencing_without_device = false;
-  std::string no_quorum_policy;
+  std::vector<FailedOperation> failures;
+  Quorum quorum;
+  bool symmetric = true, maintenance_mode = false, stop_all = false, fencing_without_device = false;
   int trials = 0;        // Runs of the scheduler.
   bool complete = true;  // The limit of trials was not reached.
 };

@@ -3,7 +3,6 @@
 #include <set>
 
 #include "pengine/analysis/explain.h"
-#include "report/explain_text.h"
 
 namespace systole::pengine {
 namespace {
@@ -104,8 +103,8 @@ class ActionReader {
 
   std::string why(const Action& a, const std::string& reason) const {
     const Placement* p = placement(a);
-    if (!reason.empty()) return reason_sentence(reason);
-    if (a.task == "monitor" && !recurring(a)) return "nobody knows yet whether it runs there";
+    if (!reason.empty()) return reason;
+    if (a.task == "monitor" && !recurring(a)) return "it is not known yet whether it runs there";
     if (a.task == "monitor") return "the configured operation watches it there";
     if (a.task == "notify") return "the clone has notify=true";
     if (a.task == "cancel") return "the operation is not wanted there any more";
@@ -114,7 +113,7 @@ class ActionReader {
     const bool moves = !p->to.empty() && !p->from.empty() && p->from.front() != p->to;
     if (a.task == "stop") {
       if (p->removed) return "it is not in the configuration any more";
-      if (p->to.empty()) return "no node is to have it";
+      if (p->to.empty()) return "no node can run it";
       if (moves) return fmt::format("it moves to {}", p->to);
       return p->failed ? "it failed and is recovered" : "it is restarted";
     }

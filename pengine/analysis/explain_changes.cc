@@ -1,4 +1,4 @@
-// Changes that a person can make: on a document, as a phrase, as a command.
+// Changes that a person can make, applied to a document.
 #include <charconv>
 
 #include "pengine/analysis/explain.h"
@@ -195,92 +195,6 @@ void apply(const Change& change, cib::Document& d) {
       return set_attribute(device, "type", "external/tried");
     }
   }
-}
-
-std::string change_text(const Change& change) {
-  using Kind = Change::Kind;
-  switch (change.kind) {
-    case Kind::kRemoveConstraint:
-      return fmt::format("constraint {} is removed", change.id);
-    case Kind::kPrefer:
-      return fmt::format("a location constraint gives {} a score of {} on {}", change.id, change.value,
-                         change.node);
-    case Kind::kStickiness:
-      return fmt::format("the stickiness of {} is {}", change.id, change.value);
-    case Kind::kCleanup:
-      return fmt::format("the failures of {}{} are cleaned up", change.id,
-                         change.node.empty() ? "" : " on " + change.node);
-    case Kind::kNodeOnline:
-      return fmt::format("{} is taken out of standby", change.node);
-    case Kind::kNodeReady:
-      return fmt::format("{} is taken out of maintenance", change.node);
-    case Kind::kNodeUp:
-      return fmt::format("{} joins the cluster", change.node);
-    case Kind::kStart:
-      return fmt::format("{} is to be started (target-role)", change.id);
-    case Kind::kManage:
-      return fmt::format("{} is managed", change.id);
-    case Kind::kTicket:
-      return fmt::format("ticket {} is granted", change.id);
-    case Kind::kCapacity:
-      return fmt::format("{} has a capacity of {}", change.node, change.value);
-    case Kind::kHealthy:
-      return fmt::format("{} is healthy", change.node);
-    case Kind::kQuorum:
-      return "the partition has quorum";
-    case Kind::kProperty:
-      return fmt::format("the property {} is {}", change.id, change.value);
-    case Kind::kFencing:
-      return "a fencing device is configured";
-  }
-  return "";
-}
-
-std::string change_command(const Change& change) {
-  using Kind = Change::Kind;
-  switch (change.kind) {
-    case Kind::kRemoveConstraint:
-      return "crm configure delete " + change.id;
-    case Kind::kPrefer:
-      return fmt::format("crm configure location prefer-{}-{} {} {}: {}", change.id, change.node, change.id,
-                         change.value == "INFINITY" ? "inf" : change.value, change.node);
-    case Kind::kStickiness:
-      return fmt::format("crm resource meta {} set resource-stickiness {}", change.id, change.value);
-    case Kind::kCleanup:
-      return fmt::format("crm resource cleanup {}{}", change.id,
-                         change.node.empty() ? "" : " " + change.node);
-    case Kind::kNodeOnline:
-      return "crm node online " + change.node;
-    case Kind::kNodeReady:
-      return "crm node ready " + change.node;
-    case Kind::kStart:
-      return "crm resource start " + change.id;
-    case Kind::kManage:
-      return "crm resource manage " + change.id;
-    case Kind::kTicket:
-      return fmt::format("crm_ticket --ticket {} --grant", change.id);
-    case Kind::kCapacity: {
-      std::string text;
-      for (std::size_t at = 0; at < change.value.size();) {
-        const std::size_t blank = std::min(change.value.find(' ', at), change.value.size());
-        const std::string word = change.value.substr(at, blank - at);
-        const std::size_t equals = word.find('=');
-        text +=
-            fmt::format("{}crm node utilization {} set {} {}", text.empty() ? "" : "; ", change.node,
-                        word.substr(0, equals), equals == std::string::npos ? "" : word.substr(equals + 1));
-        at = blank + 1;
-      }
-      return text;
-    }
-    case Kind::kProperty:
-      return fmt::format("crm configure property {}={}", change.id, change.value);
-    case Kind::kHealthy:
-    case Kind::kNodeUp:
-    case Kind::kQuorum:
-    case Kind::kFencing:
-      return "";
-  }
-  return "";
 }
 
 }  // namespace systole::pengine

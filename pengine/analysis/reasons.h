@@ -1,8 +1,9 @@
-// Reasons: why the scheduler decided as it did. Structured records, kept when Options::reasons is set and at
-// no cost otherwise; sentences are made of them at the border (explain_text.h).
+// Reasons: why the scheduler decided as it did, by name. Gathered from the results of its stages when
+// Options::reasons is set; report/explain_text.h makes sentences of them.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,17 @@ enum class Cause : std::uint8_t {
 };
 const char* cause_name(Cause cause);  // "location", "stickiness"…
 
+// An operation that failed, as the history records it.
+struct FailedOperation {
+  std::string resource, node, operation;  // The configured id; "start", "monitor"…
+  int exit_code = 0;
+  bool timed_out = false;
+  std::string exit_reason;  // The agent's words.
+  // What has to be corrected before a cleanup can help.
+  enum class Fix : std::uint8_t { kNothing, kParameters, kInstallation, kPrivileges } fix = Fix::kNothing;
+  enum class Bars : std::uint8_t { kNoNode, kItsNode, kAllNodes } bars = Bars::kNoNode;
+};
+
 struct Reason {
   std::string resource,
       node;  // Instance id: "web:0". No node: a colocation that changes nothing as things are.
@@ -40,6 +52,7 @@ struct Reason {
   std::string id = {}, other = {};  // Of kStopped, id: what says so: "target-role", "on-fail=stop"…
   int count = 0, limit = 0;
   bool promotion = false;  // Counts for the choice of who is promoted, not for the place.
+  std::optional<FailedOperation> failure = {};  // Of kFailure; of kThreshold, the latest one there.
 };
 
 struct NodeVerdict {
@@ -89,17 +102,29 @@ struct Placement {
 
 // An action that is needed and cannot be done.
 struct BlockedAction {
-  std::string resource, task, node, reason;
+  std::string resource, task, node;
+  std::string reason;  // The root cause, as a clause: "n2 alone has no quorum".
 };
+
+struct Quorum {
+  bool held = true;
+  std::string policy;                        // no-quorum-policy
+  std::vector<std::string> present, absent;  // Cluster nodes.
+  bool matters() const { return !held && policy != "ignore"; }
+};
+std::string quorum_lack(const Quorum& quorum);    // "n2 alone has no quorum"
+std::string quorum_loss(const Quorum& quorum);    // The same, and what the policy makes of it.
+std::string quorum_remedy(const Quorum& quorum);  // "Bring n1 back…"
 
 struct Reasons {
   std::vector<Reason> records;
   std::vector<Placement> placements;
   std::vector<BlockedAction> blocked;
+  std::vector<FailedOperation> failures;
   std::vector<std::string> actions;  // Of each of Graph::actions, what made it necessary; may be empty.
-  bool symmetric = true, quorate = true, maintenance_mode = false, stop_all = false;
+  Quorum quorum;
+  bool symmetric = true, maintenance_mode = false, stop_all = false;
   bool fencing_without_device = false;
-  std::string no_quorum_policy;
 };
 
 }  // namespace systole::pengine

@@ -149,7 +149,7 @@ void record(cib::Document& document, const Record& r, WallTime now, bool keep_pe
 }
 
 // Says what it sets. `fatal`: after this one there is no other attempt.
-std::vector<ReportLine> count_failure(cib::Document& document, const Record& r, WallTime now, bool fatal) {
+std::vector<SimulatedStep> count_failure(cib::Document& document, const Record& r, WallTime now, bool fatal) {
   pugi::xml_node state = node_state(document, r.node, r.node_id);
   const std::string id = state.attribute("id").value();
   pugi::xml_node transient = child_or_new(state, "transient_attributes");
@@ -166,10 +166,7 @@ std::vector<ReportLine> count_failure(cib::Document& document, const Record& r, 
     set(pair, "value", value);
   };
   const auto said = [&](const std::string& name, const std::string& value) {
-    return ReportLine{fmt::format("Injecting attribute {}={} into /node_state '{}'", name, value, id),
-                      "inject_attr",
-                      {{"name", name}, {"value", value}, {"node_path", "/node_state"}, {"cib_node", id}},
-                      {}};
+    return SimulatedStep{SimulatedStep::Kind::kAttribute, name, id, "", value};
   };
   const std::string op = fmt::format("{}#{}_{}", r.resource, r.task, r.interval_ms);
   const std::string count = "fail-count-" + op, last = "last-failure-" + op;
@@ -215,11 +212,7 @@ class Runner {
   bool execute(const Action& action) {
     switch (action.kind) {
       case Action::Kind::kPseudo:
-        say({fmt::format("Pseudo action:   {}{}", action.key,
-                         action.node.empty() ? "" : " on " + action.node),
-             "pseudo_action",
-             with({{"task", action.key}}, "node", action.node),
-             {}});
+        note({SimulatedStep::Kind::kPseudo, action.key, action.node});
         return true;
       case Action::Kind::kCluster:
         return execute_cluster(action);
@@ -229,29 +222,18 @@ class Runner {
     return true;
   }
 
-  void say(ReportLine line) { result_.lines.push_back(std::move(line)); }
-  static ReportLine::Pairs with(ReportLine::Pairs pairs, const char* name, const std::string& value) {
-    if (!value.empty()) pairs.emplace_back(name, value);
-    return pairs;
-  }
+  void note(SimulatedStep step) { result_.steps.push_back(std::move(step)); }
 
   bool execute_cluster(const Action& action) {
     if (action.task == "stonith") {
       const std::string how = attribute_of(action, "CRM_meta_stonith_action");
       const bool fails = faults_.unfenceable.contains(action.node);
-      say({fmt::format("Fencing {} ({}){}", action.node, how, fails ? " fails" : ""),
-           "fencing_action",
-           {{"target", action.node}, {"op", how}},
-           {}});
+      note({SimulatedStep::Kind::kFencing, how, action.node, "", "", fails});
       if (fails) return false;
       if (how != "on") fenced(action);
       return true;
     }
-    const std::string rsc = action.resource.empty() ? "" : " for " + action.resource;
-    say({fmt::format("Cluster action:  {}{} on {}", action.task, rsc, action.node),
-         "cluster_action",
-         with({{"task", action.task}, {"node", action.node}}, "id", action.resource),
-         {}});
+    note({SimulatedStep::Kind::kCluster, action.task, action.node, action.resource});
     if (action.task == "clear_failcount" && !faults_.keep_traces) clear_failures(action);
     return true;
   }
@@ -292,11 +274,7 @@ class Runner {
     const std::int64_t interval = number(attribute_of(action, "CRM_meta_interval"));
     const std::string name = name_of(action);
     const std::string often = interval > 0 && action.task != "delete" ? std::to_string(interval) : "";
-    say({fmt::format("Resource action: {:<15} {}{}{} on {}", name, action.task, often.empty() ? "" : "=",
-                     often, action.node),
-         "rsc_action",
-         with({{"resource", name}, {"op", action.task}, {"node", action.node}}, "interval", often),
-         {}});
+    note({SimulatedStep::Kind::kResource, action.task, action.node, name, often});
     if (action.task == "delete") {
       if (pugi::xml_node r = history(action); r && !faults_.keep_traces) r.parent().remove_child(r);
       return true;
@@ -325,7 +303,7 @@ class Runner {
     record(result_.after, r, now_, faults_.keep_traces);
     if (r.failed()) {
       const bool fatal = !faults_.keep_traces && (r.task == "start" || r.task == "stop");
-      for (ReportLine& line : count_failure(result_.after, r, now_, fatal)) say(std::move(line));
+      for (SimulatedStep& step : count_failure(result_.after, r, now_, fatal)) note(std::move(step));
       ++result_.failed;
     }
     return !r.failed();
@@ -410,7 +388,7 @@ void inject_node(cib::Document& document, const std::string& node, bool up, bool
   }
 }
 
-Result<std::vector<ReportLine>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now) {
+Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now) {
   const pugi::xml_node primitive = document.section("resources").find_node([&](pugi::xml_node n) {
     return std::string_view(n.name()) == "primitive" &&
            op.resource.substr(0, op.resource.find(':')) == n.attribute("id").value();
@@ -428,7 +406,7 @@ Result<std::vector<ReportLine>> inject_op(cib::Document& document, const Injecte
            op.rc};
   r.exit_reason = "Simulated action result";
   record(document, r, now, true);
-  return r.failed() ? count_failure(document, r, now, false) : std::vector<ReportLine>();
+  return r.failed() ? count_failure(document, r, now, false) : std::vector<SimulatedStep>();
 }
 
 void inject_quorum(cib::Document& document, bool quorate) {

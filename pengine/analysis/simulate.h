@@ -8,7 +8,6 @@
 
 #include "base/time.h"
 #include "cib/document.h"
-#include "report/report_line.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {
@@ -21,8 +20,19 @@ struct InjectedOp {
 };
 Result<InjectedOp> parse_injected_op(std::string_view text);
 
+// One thing that a simulation did.
+struct SimulatedStep {
+  enum class Kind : std::uint8_t { kPseudo, kFencing, kCluster, kResource, kAttribute };
+  Kind kind = Kind::kPseudo;
+  std::string name;  // The task; of a pseudo action its key, of fencing the action, of an attribute its name.
+  std::string node;  // Of an attribute: the node's id.
+  std::string resource = {};
+  std::string value = {};  // Of an attribute; of a recurring operation its interval in milliseconds.
+  bool failed = false;     // Of fencing.
+};
+
 struct Simulation {
-  std::vector<ReportLine> lines;  // "Resource action: web             start on node1"
+  std::vector<SimulatedStep> steps;
   cib::Document after;
   bool complete = true;  // Every action of the graph could be executed.
   int executed = 0;      // Actions of resources and of the cluster that ended well.
@@ -43,7 +53,7 @@ Simulation simulate(const cib::Document& before, const Plan& plan, WallTime now,
 // Events that crm_simulate injects before it schedules.
 void inject_node(cib::Document& document, const std::string& node, bool up, bool clean);
 // As if it had been executed; says what else that changes.
-Result<std::vector<ReportLine>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now);
+Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now);
 void inject_quorum(cib::Document& document, bool quorate);
 void inject_watchdog(cib::Document& document, bool active);
 void inject_ticket(cib::Document& document, const std::string& ticket, const std::string& attribute,

@@ -5,7 +5,6 @@
 
 #include "pengine/cluster_status.h"
 #include "pengine/analysis/explain.h"
-#include "report/explain_text.h"
 #include "pengine/analysis/whatif_events.h"
 #include "pengine/xml.h"
 
@@ -93,8 +92,8 @@ void settle(Situation& s, LocalTime now, const FencingPaths& fencing, int most) 
     Simulation done = simulate(s.document, plan, now, {s.failing, s.unfenced, true});
     // Nothing could be done but to fail at fencing again.
     const bool stuck = done.executed == 0 && done.failed == 0;
-    for (ReportLine& line : done.lines)
-      if (line.element != "inject_attr") s.lines.push_back(std::move(line.text));
+    for (SimulatedStep& step : done.steps)
+      if (step.kind != SimulatedStep::Kind::kAttribute) s.steps.push_back(std::move(step));
     if (stuck) return;
     note_touched(s, plan);
     s.document = std::move(done.after);
@@ -205,6 +204,8 @@ void dead_ends(const Situation& s, LocalTime now, const FencingPaths& fencing, W
   options.now = now;
   options.reasons = true;
   const Plan plan = schedule(s.document, options);
+  if (const Quorum& quorum = plan.reasons->quorum; quorum.matters())
+    out.dead_ends.push_back(fmt::format("{}. {}", quorum_loss(quorum), quorum_remedy(quorum)));
   const ClusterStatus status = cluster_status(s.document, now);
   for (const NodeStatus& node : status.nodes) {
     if (node.unclean && !s.unfenced.contains(node.name))
@@ -213,6 +214,7 @@ void dead_ends(const Situation& s, LocalTime now, const FencingPaths& fencing, W
   }
   std::set<std::string> said;
   for (const BlockedAction& b : plan.reasons->blocked) {
+    if (b.task == "monitor") continue;  // It only follows a start that is told.
     const std::string text =
         fmt::format("the {} of {}{} is not possible{}", b.task, base_id(b.resource),
                     b.node.empty() ? "" : " on " + b.node, b.reason.empty() ? "" : ": " + b.reason);
@@ -221,10 +223,10 @@ void dead_ends(const Situation& s, LocalTime now, const FencingPaths& fencing, W
   for (const Placement& p : plan.reasons->placements) {
     if (p.blocked && said.insert(p.configured).second)
       out.dead_ends.push_back(fmt::format(
-          "{} is blocked: the cluster leaves it as it is until somebody cleans up", p.configured));
+          "{} is blocked: the cluster leaves it as it is until its failure is cleaned up", p.configured));
   }
   if (!s.settled)
-    out.dead_ends.push_back(fmt::format("the cluster is still at it after {} transitions", s.rounds));
+    out.dead_ends.push_back(fmt::format("the cluster has not settled after {} transitions", s.rounds));
 }
 
 }  // namespace
@@ -263,7 +265,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   for (const NodeStatus& node : cluster_status(s.document, now).nodes)
     out.node_states.push_back(fmt::format("{}: {}", node.name, node.state_text()));
   dead_ends(s, now, fencing, out);
-  out.lines = std::move(s.lines);
+  out.steps = std::move(s.steps);
   out.rounds = s.rounds;
   out.settled = s.settled;
   return out;

@@ -31,7 +31,7 @@ struct Situation {
   // Filled by settle():
   bool settled = true;                     // False: still at it after the last round.
   int rounds = 0;                          // Transitions that were needed.
-  std::vector<std::string> lines;          // What was done, in order.
+  std::vector<SimulatedStep> steps;  // What was done, in order.
   std::set<std::string> fenced, unfenced;  // Unfenced: to be fenced, but no device can.
   std::set<std::string> touched;           // Configured primitives of which something was stopped or demoted.
   bool node_effects = false;               // A node was fenced, or was to be.
@@ -70,7 +70,7 @@ struct WhatIf {
   std::vector<ServiceOutcome> services;
   std::vector<std::string> dead_ends;    // What the cluster cannot do, and why.
   std::vector<std::string> node_states;  // "node2: OFFLINE"
-  std::vector<std::string> lines;
+  std::vector<SimulatedStep> steps;
   int rounds = 0;
   bool settled = true;
 };

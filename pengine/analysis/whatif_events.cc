@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "pengine/analysis/explain.h"
-#include "pengine/model.h"
+#include "pengine/config/basics.h"
 
 namespace systole::pengine {
 namespace {

@@ -1,0 +1,116 @@
+// A change that an explanation suggests, as a phrase and as a command.
+#include "report/explain_text.h"
+
+namespace systole::report {
+namespace {
+
+using pengine::Change;
+using Fix = pengine::FailedOperation::Fix;
+
+std::string cleanup_text(const Change& change) {
+  const std::string where = change.node.empty() ? "" : " on " + change.node;
+  switch (change.fix) {
+    case Fix::kParameters:
+      return fmt::format("the parameters of {} are fixed and then its failures{} are cleaned up", change.id, where);
+    case Fix::kInstallation:
+      return fmt::format("what {} needs is installed{} and then its failures are cleaned up", change.id, where);
+    case Fix::kPrivileges:
+      return fmt::format("{} gets the privileges it needs{} and then its failures are cleaned up", change.id, where);
+    case Fix::kNothing:
+      break;
+  }
+  return fmt::format("the failures of {}{} are cleaned up", change.id, where);
+}
+
+std::string cleanup_command(const Change& change) {
+  const std::string edit = change.fix == Fix::kParameters ? fmt::format("crm configure edit {}; ", change.id) : "";
+  return fmt::format("{}crm resource cleanup {}{}", edit, change.id, change.node.empty() ? "" : " " + change.node);
+}
+
+}  // namespace
+
+std::string change_text(const Change& change) {
+  using Kind = Change::Kind;
+  switch (change.kind) {
+    case Kind::kRemoveConstraint:
+      return fmt::format("constraint {} is removed", change.id);
+    case Kind::kPrefer:
+      return fmt::format("a location constraint gives {} a score of {} on {}", change.id, change.value,
+                         change.node);
+    case Kind::kStickiness:
+      return fmt::format("the stickiness of {} is {}", change.id, change.value);
+    case Kind::kCleanup:
+      return cleanup_text(change);
+    case Kind::kNodeOnline:
+      return fmt::format("{} is taken out of standby", change.node);
+    case Kind::kNodeReady:
+      return fmt::format("{} is taken out of maintenance", change.node);
+    case Kind::kNodeUp:
+      return fmt::format("{} joins the cluster", change.node);
+    case Kind::kStart:
+      return fmt::format("{} is to be started (target-role)", change.id);
+    case Kind::kManage:
+      return fmt::format("{} is managed", change.id);
+    case Kind::kTicket:
+      return fmt::format("ticket {} is granted", change.id);
+    case Kind::kCapacity:
+      return fmt::format("{} has a capacity of {}", change.node, change.value);
+    case Kind::kHealthy:
+      return fmt::format("{} is healthy", change.node);
+    case Kind::kQuorum:
+      return "the partition has quorum";
+    case Kind::kProperty:
+      return fmt::format("the property {} is {}", change.id, change.value);
+    case Kind::kFencing:
+      return "a fencing device is configured";
+  }
+  return "";
+}
+
+std::string change_command(const Change& change) {
+  using Kind = Change::Kind;
+  switch (change.kind) {
+    case Kind::kRemoveConstraint:
+      return "crm configure delete " + change.id;
+    case Kind::kPrefer:
+      return fmt::format("crm configure location prefer-{}-{} {} {}: {}", change.id, change.node, change.id,
+                         change.value == "INFINITY" ? "inf" : change.value, change.node);
+    case Kind::kStickiness:
+      return fmt::format("crm resource meta {} set resource-stickiness {}", change.id, change.value);
+    case Kind::kCleanup:
+      return cleanup_command(change);
+    case Kind::kNodeOnline:
+      return "crm node online " + change.node;
+    case Kind::kNodeReady:
+      return "crm node ready " + change.node;
+    case Kind::kStart:
+      return "crm resource start " + change.id;
+    case Kind::kManage:
+      return "crm resource manage " + change.id;
+    case Kind::kTicket:
+      return fmt::format("crm_ticket --ticket {} --grant", change.id);
+    case Kind::kCapacity: {
+      std::string text;
+      for (std::size_t at = 0; at < change.value.size();) {
+        const std::size_t blank = std::min(change.value.find(' ', at), change.value.size());
+        const std::string word = change.value.substr(at, blank - at);
+        const std::size_t equals = word.find('=');
+        text +=
+            fmt::format("{}crm node utilization {} set {} {}", text.empty() ? "" : "; ", change.node,
+                        word.substr(0, equals), equals == std::string::npos ? "" : word.substr(equals + 1));
+        at = blank + 1;
+      }
+      return text;
+    }
+    case Kind::kProperty:
+      return fmt::format("crm configure property {}={}", change.id, change.value);
+    case Kind::kHealthy:
+    case Kind::kNodeUp:
+    case Kind::kQuorum:
+    case Kind::kFencing:
+      return "";
+  }
+  return "";
+}
+
+}  // namespace systole::report
