@@ -2,5 +2,15 @@
 component(pengine_score SOURCES score.cc USES base cib LINKS PkgConfig::PUGIXML)
 subdirectories(config observed placement lifecycle dependencies graph replan)
 
-add_library(pengine INTERFACE)
-target_link_libraries(pengine INTERFACE pengine_score)
+# The pipeline of the stages, and the analyses that run it.
+compile_apart(analysis/explain_test.cc migration_test.cc bad_input_test.cc)
+component(pengine
+  SOURCES schedule.cc
+  TESTS bad_input_test.cc conformance_test.cc migration_test.cc pengine_test.cc properties_test.cc roles_test.cc timing_test.cc
+  DIRECTORIES analysis
+  USES pengine_graph $<TARGET_NAME_IF_EXISTS:pengine_replan>)
+
+fuzzer(schedule_fuzz SOURCES schedule_fuzz.cc USES report)
+if(TARGET pengine_test)
+  target_link_libraries(pengine_test PRIVATE report rapidcheck)
+endif()

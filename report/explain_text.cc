@@ -405,7 +405,7 @@ std::string reason_text(const Reason& r) {
     case Cause::kLocation:
       return fmt::format("location constraint {} {}", r.id, what);
     case Cause::kStickiness:
-      return fmt::format("it runs there, and its stickiness {}", what);
+      return fmt::format("{} runs there, and its stickiness {}", r.other.empty() ? "it" : r.other, what);
     case Cause::kHealth:
       return fmt::format("the node's health (strategy {}) {}", r.id, what);
     case Cause::kThreshold:
@@ -462,6 +462,8 @@ std::string reason_text(const Reason& r) {
     case Cause::kNewcomer:
       return "the node has had no quorum since it started: a part that has it may count on the node being "
              "down";
+    case Cause::kConnection:
+      return fmt::format("the node depends on {}, which runs nowhere", r.other);
   }
   return "";
 }

@@ -2,15 +2,13 @@
 
 #include <algorithm>
 
-#include "pengine/model.h"
+#include "pengine/workings.h"
 
 namespace systole::report {
 
 using namespace pengine;
 
 namespace {
-
-using engine::Cluster, engine::Meta, engine::Node, engine::Resource;
 
 ReportLine score_line(const Score& score) {
   const std::string value = score_text(score.value);
@@ -28,69 +26,55 @@ ReportLine score_line(const Score& score) {
   return line;
 }
 
+// The lines of --show-utilization.
 class Capacities {
  public:
-  explicit Capacities(const Cluster& cluster) : cluster_(cluster) {
-    for (const Resource* r : cluster.resources) collect(r);
+  explicit Capacities(const engine::Workings& workings) : config_(workings.cluster.config), placement_(workings.placement) {
+    for (const engine::Node& node : config_.nodes) left_.push_back(named(node.capacity));
   }
 
-  // Of all nodes: as it was, or what is left of it.
-  void tell(std::vector<ReportLine>& lines, bool original) const {
-    for (const Node* node : cluster_.nodes) {
-      const char* when = original ? "Original" : "Remaining";
-      lines.push_back(line(fmt::format("{}: {} capacity:", when, node->name), "capacity",
-                           {{"node", node->name}, {"comment", when}}, original ? before(node) : left(node)));
-    }
+  void tell_nodes(std::vector<ReportLine>& lines, const char* when) const {
+    for (const engine::NodeId node : config_.nodes.ids())
+      lines.push_back(line(fmt::format("{}: {} capacity:", when, config_[node].name), "capacity",
+                           {{"node", config_[node].name}, {"comment", when}}, left_[node]));
   }
-  void tell(std::vector<ReportLine>& lines, const std::string& resource) const {
-    const auto at = placed_.find(resource);
-    if (at == placed_.end()) return;
-    const Resource& r = *at->second;
+
+  void take(std::vector<ReportLine>& lines, engine::ResourceId resource) {
+    const engine::NodeId node = placement_[resource].node;
+    if (!node) return;
     static constexpr const char* kFunction = "pcmk__finalize_assignment";
-    lines.push_back(
-        line(fmt::format("{}: {} utilization on {}:", kFunction, r.id, r.assigned->name), "utilization",
-             {{"resource", r.id}, {"node", r.assigned->name}, {"function", kFunction}}, r.utilization));
+    const std::string &id = config_[resource].id, &name = config_[node].name;
+    const Amounts amounts = named(config_.definition(resource).utilization);
+    for (const auto& [what, amount] : amounts) {
+      // Of what the node does not have, nothing is left.
+      const auto [left, lacking] = left_[node].try_emplace(what, 0);
+      if (!lacking) left->second -= amount;
+    }
+    lines.push_back(line(fmt::format("{}: {} utilization on {}:", kFunction, id, name), "utilization",
+                         {{"resource", id}, {"node", name}, {"function", kFunction}}, amounts));
   }
 
  private:
-  void collect(const Resource* r) {
-    if (r->children.empty() && r->assigned) placed_[r->id] = r;
-    for (const Resource* child : r->children) collect(child);
+  using Amounts = std::map<std::string, std::int64_t>;
+
+  Amounts named(const std::vector<engine::Amount>& amounts) const {
+    Amounts out;
+    for (const engine::Amount& amount : amounts) out[config_.utilization_names[amount.name]] = amount.value;
+    return out;
   }
 
-  Meta before(const Node* node) const {
-    Meta all;
-    for (const auto& [name, left] : node->utilization) {
-      std::int64_t sum = engine::parse_int(left).value_or(0);
-      for (const auto& [id, r] : placed_)
-        if (r->assigned == node)
-          sum += engine::parse_int(engine::meta_or(r->utilization, name, "0")).value_or(0);
-      all[name] = std::to_string(sum);
-    }
-    return all;
-  }
-
-  // Of what the node has none, nothing is left.
-  Meta left(const Node* node) const {
-    Meta all = node->utilization;
-    for (const auto& [id, r] : placed_)
-      if (r->assigned == node)
-        for (const auto& [name, value] : r->utilization) all.emplace(name, "0");
-    return all;
-  }
-
-  static ReportLine line(std::string text, const char* element, ReportLine::Pairs attributes,
-                         const Meta& amounts) {
-    ReportLine line{std::move(text), element, std::move(attributes), {}};
+  static ReportLine line(std::string text, const char* element, ReportLine::Pairs attributes, const Amounts& amounts) {
+    ReportLine out{std::move(text), element, std::move(attributes), {}};
     for (const auto& [name, value] : amounts) {
-      line.text += fmt::format(" {}={}", name, value);
-      line.details.emplace_back(name, value);
+      out.text += fmt::format(" {}={}", name, value);
+      out.details.emplace_back(name, std::to_string(value));
     }
-    return line;
+    return out;
   }
 
-  const Cluster& cluster_;
-  std::map<std::string, const Resource*> placed_;
+  const engine::Configuration& config_;
+  const engine::Placement& placement_;
+  engine::Table<engine::NodeId, Amounts> left_;
 };
 
 std::string lower(std::string text) {
@@ -132,24 +116,16 @@ ReportLine decision_line(const Decision& d) {
 
 std::vector<ReportLine> score_lines(const PlanWithStatus& made, bool scores, bool utilization) {
   std::vector<ReportLine> lines;
-  const std::vector<Score>& all = made.plan.scores;
-  if (!utilization) {
-    if (scores) std::transform(all.begin(), all.end(), std::back_inserter(lines), score_line);
-    return lines;
-  }
-  const Capacities capacities(*static_cast<const Cluster*>(made.workings.get()));
-  // A resource takes its place after it was last looked at.
-  std::map<std::string_view, std::size_t> last;
-  for (std::size_t i = 0; i < all.size(); ++i)
-    if (all[i].function == "pcmk__primitive_assign") last[all[i].resource] = i;
-  capacities.tell(lines, true);
-  for (std::size_t i = 0; i < all.size(); ++i) {
-    if (scores) lines.push_back(score_line(all[i]));
-    if (const auto at = last.find(all[i].resource); at != last.end() && at->second == i)
-      capacities.tell(lines, all[i].resource);
-  }
-  capacities.tell(lines, false);
-  return lines;
+  if (scores) std::ranges::transform(made.plan.scores, std::back_inserter(lines), score_line);
+  if (!utilization) return lines;
+  const auto& workings = *static_cast<const engine::Workings*>(made.workings.get());
+  Capacities capacities(workings);
+  std::vector<ReportLine> all;
+  capacities.tell_nodes(all, "Original");
+  std::ranges::move(lines, std::back_inserter(all));
+  for (const engine::ResourceId resource : workings.placement.sequence) capacities.take(all, resource);
+  capacities.tell_nodes(all, "Remaining");
+  return all;
 }
 
 ReportLine step_line(const SimulatedStep& s) {

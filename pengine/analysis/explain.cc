@@ -215,7 +215,7 @@ class Explainer {
         return Change{Kind::kRemoveConstraint, id};
       }
       case Cause::kStickiness:
-        return Change{Kind::kStickiness, configured(r.resource), "", "0"};
+        return Change{Kind::kStickiness, configured(r.other.empty() ? r.resource : r.other), "", "0"};
       case Cause::kHealth:
         return Change{Kind::kHealthy, "", r.node};
       case Cause::kThreshold:

@@ -12,10 +12,10 @@ namespace systole::pengine {
 // What changed a resource's score on a node.
 enum class Cause : std::uint8_t {
   kLocation,      // id: the constraint or its rule
-  kStickiness,    // It runs there.
+  kStickiness,    // It runs there, or `other` does.
   kHealth,        // id: the strategy
   kThreshold,     // Fail count reached migration-threshold: count of limit.
-  kFailure,       // id: the operation that failed
+  kFailure,       // id: the operation that failed; other: on which node
   kColocation,    // id: the constraint; other: the partner
   kUtilization,   // The node has not enough left; other: of what.
   kTicket,        // id: the constraint; other: the ticket
@@ -30,6 +30,7 @@ enum class Cause : std::uint8_t {
   kPromotion,  // The agent's promotion score for this instance, or (other: the clone) what the clone is worth
                // there.
   kNewcomer,   // no-quorum-policy=freeze, and the node has had no quorum since it started.
+  kConnection,  // other: the node's connection or container, which runs nowhere.
 };
 const char* cause_name(Cause cause);  // "location", "stickiness"…
 

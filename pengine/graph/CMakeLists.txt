@@ -1,0 +1,1 @@
+component(pengine_graph DIRECTORIES . USES pengine_dependencies pengine_placement pengine_observed pengine_config)

@@ -1,0 +1,165 @@
+#include "pengine/graph/notifications.h"
+
+#include <array>
+
+#include "pengine/graph/routes.h"
+
+namespace systole::pengine::engine {
+namespace {
+
+constexpr std::array kRoundTasks{Task::kDemote, Task::kStop, Task::kStart, Task::kPromote};
+
+std::vector<StepId> steps_for(const RoleSteps& steps, Task task) {
+  if (task == Task::kDemote) return steps.demotes;
+  if (task == Task::kStop) return steps.stops;
+  const StepId one = task == Task::kStart ? steps.start : steps.promote;
+  return one ? std::vector{one} : std::vector<StepId>{};
+}
+
+class Notifier {
+ public:
+  Notifier(const Stages& stages, const Options& options, Outline& outline)
+      : stages_(stages),
+        config_(stages.cluster.config),
+        transition_(stages.transition),
+        options_(options),
+        outline_(outline),
+        steps_end_(outline.vertices.size()) {}
+
+  NotifyVariables run() {
+    NotifyVariables variables;
+    for (const ResourceId clone : config_.resources.ids()) {
+      if (config_[clone].kind != Resource::Kind::kClone || !config_.arrangement(clone).notify) continue;
+      const std::vector<ResourceId> instances = config_.primitives(clone);
+      const std::vector<RoleChange> changes = changes_of(instances);
+      if (changes.empty()) continue;
+      announce(clone, instances, changes);
+      if (options_.attributes) variables.emplace(clone, notify_variables(stages_, clone, changes));
+    }
+    if (!closes_.empty()) wait_for_rounds();
+    add_unless_looping(outline_, edges_);
+    return variables;
+  }
+
+ private:
+  bool in_graph(StepId step) const { return step && transition_.outcomes[step].in_graph(); }
+
+  // Pacemaker also announces the stop of an instance on a node that cannot be fenced.
+  bool is_announced(StepId step) const {
+    if (in_graph(step)) return true;
+    return !options_.strict && transition_.fate(step) == Fate::kBlocked && transition_.steps[step].verb == Verb::kStop;
+  }
+
+  std::vector<RoleChange> changes_of(const std::vector<ResourceId>& instances) const {
+    std::vector<RoleChange> changes;
+    for (const ResourceId instance : instances)
+      for (const Task task : kRoundTasks)
+        for (const StepId step : steps_for(transition_.of[instance], task))
+          if (is_announced(step)) changes.push_back({instance, transition_.steps[step].node, task});
+    return changes;
+  }
+
+  void announce(ResourceId clone, const std::vector<ResourceId>& instances, const std::vector<RoleChange>& changes) {
+    VertexId previous;
+    for (const Task task : kRoundTasks) {
+      if (std::ranges::find(changes, task, &RoleChange::task) == changes.end()) continue;
+      const std::vector<StepId> begins = steps_for(transition_.of[clone], task);
+      if (begins.empty() || !in_graph(begins.front())) continue;
+      const StepId begin = begins.front(), end(begin.index() + 1);
+      const Round pre = add_round(clone, instances, task, false);
+      outline_.vertices[outline_.of_step[begin]].inputs.push_back(pre.close);
+      if (previous) edges_.push_back({previous, pre.open});
+      previous = pre.close;
+      if (!in_graph(end)) continue;
+      const Round post = add_round(clone, instances, task, true);
+      outline_.vertices[post.open].inputs = {outline_.of_step[end], pre.close};
+      closes_.emplace(outline_.of_step[end], post.close);
+      previous = post.close;
+    }
+  }
+
+  struct Round {
+    VertexId open, close;
+  };
+  Round add_round(ResourceId clone, const std::vector<ResourceId>& instances, Task task, bool post) {
+    const auto add = [&](ResourceId resource, Notice::Part part, NodeId node, std::vector<VertexId> inputs) {
+      return outline_.vertices.add({{{}, resource}, {part, task, post, node}, std::move(inputs)});
+    };
+    const VertexId open = add(clone, Notice::Part::kOpen, {}, {});
+    std::vector<VertexId> calls{open};
+    std::vector<ResourceId> called;
+    for (const ResourceId instance : instances) {
+      const NodeId node = listener(instance, task, post);
+      if (!node) continue;
+      calls.push_back(add(instance, Notice::Part::kCall, node, {open}));
+      called.push_back(instance);
+      order_with_connection(calls.back(), node, task);
+    }
+    const VertexId close = add(clone, Notice::Part::kClose, {}, std::move(calls));
+    if (post)
+      for (const ResourceId instance : called) heard_[instance].push_back(close);
+    return {open, close};
+  }
+
+  // The node on which an instance is active at the time of a round, if it can be called there.
+  NodeId listener(ResourceId instance, Task task, bool post) const {
+    const ResourceState& state = stages_.cluster.observed[instance];
+    const RoleSteps& steps = transition_.of[instance];
+    if (!state.managed) return {};
+    const bool after_stop = task == Task::kStop ? post : task != Task::kDemote;
+    const bool after_start = task == Task::kStart ? post : task == Task::kPromote;
+    if (after_start && in_graph(steps.start)) return transition_.steps[steps.start].node;
+    if (state.active.empty()) return {};
+    const NodeId node = state.active.front().node;
+    for (const StepId stop : steps.stops) {
+      if (transition_.steps[stop].node != node || transition_.fate(stop) == Fate::kUnneeded) continue;
+      if (after_stop || transition_.fate(stop) != Fate::kHappens) return {};
+    }
+    const NodeState& there = stages_.cluster.observed[node];
+    return there.online && !there.unclean ? node : NodeId();
+  }
+
+  // A call to a remote node needs the connection that it is routed through.
+  void order_with_connection(VertexId call, NodeId node, Task task) {
+    const ResourceId connection = config_[node].connection;
+    if (!connection) return;
+    const RoleSteps& steps = transition_.of[connection];
+    if (!uses_old_connection(stages_, node, is_downward(task))) {
+      if (in_graph(steps.start)) edges_.push_back({outline_.of_step[steps.start], call});
+      return;
+    }
+    for (const StepId stop : steps.stops)
+      if (in_graph(stop)) edges_.push_back({call, outline_.of_step[stop]});
+    if (in_graph(steps.migrate_to)) edges_.push_back({call, outline_.of_step[steps.migrate_to]});
+  }
+
+  // What waits for a clone to finish a task waits for the round after it, and so do recurring monitors.
+  void wait_for_rounds() {
+    for (const VertexId id : IdRange<VertexId>{steps_end_}) {
+      Vertex& vertex = outline_.vertices[id];
+      for (VertexId& input : vertex.inputs)
+        if (const auto close = closes_.find(input); close != closes_.end()) input = close->second;
+      if (transition_.steps[vertex.source.step].verb != Verb::kMonitor) continue;
+      if (const auto rounds = heard_.find(vertex.source.resource); rounds != heard_.end())
+        for (const VertexId close : rounds->second) edges_.push_back({close, id});
+    }
+  }
+
+  const Stages& stages_;
+  const Configuration& config_;
+  const Transition& transition_;
+  const Options& options_;
+  Outline& outline_;
+  std::size_t steps_end_;                              // The vertices before this one are steps.
+  std::map<VertexId, VertexId> closes_;                // From a clone's end milestone to its round's close.
+  std::map<ResourceId, std::vector<VertexId>> heard_;  // The closes of the post rounds that call an instance.
+  std::vector<Edge> edges_;                            // Those that could close a loop.
+};
+
+}  // namespace
+
+NotifyVariables add_notifications(const Stages& stages, const Options& options, Outline& outline) {
+  return Notifier(stages, options, outline).run();
+}
+
+}  // namespace systole::pengine::engine

@@ -1,0 +1,149 @@
+#include "pengine/graph/plan.h"
+
+#include "pengine/graph/attributes.h"
+#include "pengine/graph/decisions.h"
+#include "pengine/graph/names.h"
+#include "pengine/graph/routes.h"
+
+namespace systole::pengine::engine {
+namespace {
+
+// By top-level resource; what has no resource is last.
+std::vector<VertexId> listing_order(const Configuration& config, const Outline& outline) {
+  Table<ResourceId, std::size_t> rank(config.resources.size(), config.roots.size());
+  for (std::size_t i = 0; i < config.roots.size(); ++i) rank[config.roots[i]] = i;
+  const auto rank_of = [&](const Vertex& vertex) {
+    return vertex.source.resource ? rank[config[vertex.source.resource].top] : config.roots.size();
+  };
+  std::vector<std::size_t> next(config.roots.size() + 2);
+  for (const Vertex& vertex : outline.vertices) ++next[rank_of(vertex) + 1];
+  for (std::size_t i = 1; i < next.size(); ++i) next[i] += next[i - 1];
+  std::vector<VertexId> order(outline.vertices.size());
+  for (const VertexId id : outline.vertices.ids()) order[next[rank_of(outline.vertices[id])]++] = id;
+  return order;
+}
+
+class ActionWriter {
+ public:
+  ActionWriter(const Stages& stages, const Options& options, const NotifyVariables& variables)
+      : stages_(stages), cluster_(stages.cluster), options_(options), variables_(variables) {}
+
+  Action write(const Vertex& vertex) const {
+    Action action = vertex.source.step ? of_step(vertex.source.step) : of_notice(vertex);
+    action.priority = priority_of(vertex);
+    return action;
+  }
+
+ private:
+  Action of_step(StepId id) const {
+    const Step& step = stages_.transition.steps[id];
+    Action action = name_step(cluster_, step, stages_.transition.fate(id));
+    if (step.is_milestone()) return action;
+    if (!step.resource) {
+      action.attributes = node_attributes(cluster_, step).release();
+      return action;
+    }
+    if (action.kind == Action::Kind::kPseudo) return action;
+    route(step.node, is_downward(step), action);
+    const ResourceState& state = cluster_.observed[step.resource];
+    if (step.verb == Verb::kStop && state.locked_to == step.node) action.shutdown_lock = state.locked_at;
+    action.earliest_stamp = earliest_stamp(step);
+    if (options_.attributes) action.attributes = resource_attributes(stages_, step, variables_).release();
+    return action;
+  }
+
+  Action of_notice(const Vertex& vertex) const {
+    Action action = name_notice(cluster_, vertex.source.resource, vertex.notice);
+    if (action.kind == Action::Kind::kPseudo) return action;
+    route(vertex.notice.node, is_downward(vertex.notice.task), action);
+    if (options_.attributes)
+      action.attributes = notice_attributes(stages_, vertex.source.resource, vertex.notice, variables_).release();
+    return action;
+  }
+
+  void route(NodeId node, bool downward, Action& action) const {
+    if (const NodeId host = connection_host(stages_, node, downward)) action.router_node = cluster_.config[host].name;
+  }
+
+  // No result may look older than the history that the plan was made from. A new migration is later than it.
+  std::int64_t earliest_stamp(const Step& step) const {
+    const std::int64_t latest = cluster_.observed[step.resource].latest_stamp;
+    if (latest == 0 || step.interval > Milliseconds(0)) return 0;
+    return stages_.transition.fate(stages_.transition.of[step.resource].migrate_to) == Fate::kHappens ? latest + 1 : latest;
+  }
+
+  // What reports that a clone has finished a task goes on when the transition is aborted.
+  int priority_of(const Vertex& vertex) const {
+    const ResourceId resource = vertex.source.resource;
+    if (!resource) return 0;
+    const bool ends = vertex.source.step ? stages_.transition.steps[vertex.source.step].verb == Verb::kEnd : vertex.notice.post;
+    if (ends && cluster_.config[resource].kind != Resource::Kind::kGroup) return kInfinity;
+    return std::max(0, cluster_.config.settings(resource).priority);
+  }
+
+  const Stages& stages_;
+  const Cluster& cluster_;
+  const Options& options_;
+  const NotifyVariables& variables_;
+};
+
+Graph empty_graph(const Cluster& cluster) {
+  const Policy& policy = cluster.config.policy;
+  Graph graph;
+  graph.cluster_delay = policy.cluster_delay;
+  graph.stonith_timeout = policy.fencing.timeout;
+  graph.batch_limit = policy.batch_limit;
+  graph.migration_limit = policy.migration_limit;
+  graph.failed_stop_offset = "INFINITY";
+  graph.failed_start_offset = policy.start_failure_fatal ? "INFINITY" : "1";
+  graph.recheck_by = cluster.config.recheck_by;
+  if (const auto& expiry = cluster.observed.recheck_by; expiry && (!graph.recheck_by || *expiry < *graph.recheck_by))
+    graph.recheck_by = expiry;
+  return graph;
+}
+
+Graph graph_of(const Stages& stages, const Options& options, std::vector<Source>* sources) {
+  Outline outline = outline_of(stages.transition);
+  const NotifyVariables variables = add_notifications(stages, options, outline);
+  const std::vector<VertexId> order = listing_order(stages.cluster.config, outline);
+  Table<VertexId, int> position(order.size());
+  for (std::size_t i = 0; i < order.size(); ++i) position[order[i]] = static_cast<int>(i);
+
+  Graph graph = empty_graph(stages.cluster);
+  graph.actions.reserve(order.size());
+  graph.synapses.reserve(order.size());
+  const ActionWriter writer(stages, options, variables);
+  for (const VertexId id : order) {
+    const Vertex& vertex = outline.vertices[id];
+    Action& action = graph.actions.emplace_back(writer.write(vertex));
+    action.id = position[id] + 1;
+    std::vector<int> inputs;
+    inputs.reserve(vertex.inputs.size());
+    for (const VertexId input : vertex.inputs) inputs.push_back(position[input]);
+    std::ranges::sort(inputs);
+    inputs.erase(std::unique(inputs.begin(), inputs.end()), inputs.end());
+    graph.synapses.push_back({position[id], action.priority, position[id], std::move(inputs)});
+    if (sources) sources->push_back(vertex.source);
+  }
+  return graph;
+}
+
+}  // namespace
+
+Plan make_plan(const Stages& stages, const Options& options, std::vector<Source>* sources) {
+  const Cluster& cluster = stages.cluster;
+  Plan plan;
+  plan.graph = graph_of(stages, options, sources);
+  plan.decisions = decisions_of(stages);
+  plan.scores = stages.placement.scores;
+  for (const auto* problems : {&cluster.config.problems, &cluster.observed.problems, &stages.transition.problems})
+    plan.problems.insert(plan.problems.end(), problems->begin(), problems->end());
+  plan.quorate = cluster.config.policy.quorate;
+  for (const StepId id : stages.transition.steps.ids()) {
+    const Step& step = stages.transition.steps[id];
+    if (step.verb == Verb::kFence && stages.transition.fate(id) == Fate::kHappens) plan.fence.push_back(cluster.config[step.node].name);
+  }
+  return plan;
+}
+
+}  // namespace systole::pengine::engine
