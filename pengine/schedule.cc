@@ -1,6 +1,6 @@
 // The scheduler's pipeline: each stage reads the results of the earlier ones (docs/design/scheduler.md).
-#include "pengine/analysis/gather_reasons.h"
 #include "pengine/analysis/cluster_status.h"
+#include "pengine/analysis/gather_reasons.h"
 #include "pengine/workings.h"
 
 namespace systole::pengine {

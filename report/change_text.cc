@@ -11,11 +11,14 @@ std::string cleanup_text(const Change& change) {
   const std::string where = change.node.empty() ? "" : " on " + change.node;
   switch (change.fix) {
     case Fix::kParameters:
-      return fmt::format("the parameters of {} are fixed and then its failures{} are cleaned up", change.id, where);
+      return fmt::format("the parameters of {} are fixed and then its failures{} are cleaned up", change.id,
+                         where);
     case Fix::kInstallation:
-      return fmt::format("what {} needs is installed{} and then its failures are cleaned up", change.id, where);
+      return fmt::format("what {} needs is installed{} and then its failures are cleaned up", change.id,
+                         where);
     case Fix::kPrivileges:
-      return fmt::format("{} gets the privileges it needs{} and then its failures are cleaned up", change.id, where);
+      return fmt::format("{} gets the privileges it needs{} and then its failures are cleaned up", change.id,
+                         where);
     case Fix::kNothing:
       break;
   }
@@ -23,8 +26,10 @@ std::string cleanup_text(const Change& change) {
 }
 
 std::string cleanup_command(const Change& change) {
-  const std::string edit = change.fix == Fix::kParameters ? fmt::format("crm configure edit {}; ", change.id) : "";
-  return fmt::format("{}crm resource cleanup {}{}", edit, change.id, change.node.empty() ? "" : " " + change.node);
+  const std::string edit =
+      change.fix == Fix::kParameters ? fmt::format("crm configure edit {}; ", change.id) : "";
+  return fmt::format("{}crm resource cleanup {}{}", edit, change.id,
+                     change.node.empty() ? "" : " " + change.node);
 }
 
 }  // namespace

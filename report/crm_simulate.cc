@@ -2,8 +2,8 @@
 
 #include <charconv>
 
-#include "report/explain_text.h"
 #include "cib/document/values.h"
+#include "report/explain_text.h"
 #include "report/simulation_lines.h"
 #include "report/status_text.h"
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "pengine/cluster_status.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/cluster_status.h"
 #include "report/report_line.h"
 
 namespace systole::report {
@@ -41,7 +41,7 @@ struct SimulationReport {
   std::string text;
   LocalTime now;  // The moment that was looked at.
   std::vector<ReportLine> changes, scores, decisions, steps;
-  pengine::PlanWithStatus made;                  // Only if anything was to be decided.
+  pengine::PlanWithStatus made;         // Only if anything was to be decided.
   std::optional<cib::Document> output;  // After execution; none when nothing was executed.
   const cib::Document& after() const { return output ? *output : input; }
 };

@@ -9,8 +9,8 @@
 
 #include "base/heap.h"
 #include "cib/saved.h"
+#include "pengine/config/rules.h"
 #include "report/crm_simulate.h"
-#include "pengine/rules.h"
 
 namespace {
 

@@ -9,7 +9,8 @@ namespace systole::report {
 namespace {
 
 using pengine::Action;
-using pengine::engine::Fate, pengine::engine::StepId, pengine::engine::Workings;
+using StepFate = pengine::engine::Fate;
+using pengine::engine::StepId, pengine::engine::Workings;
 
 std::string dot_string(const std::string& name) {
   std::string text = "\"";
@@ -40,13 +41,17 @@ void add_left_out(const Workings& workings, bool all, std::string& vertices, std
     return !transition.steps[id].resource || workings.cluster.observed[transition.steps[id].resource].managed;
   };
   const auto shown = [&](StepId id) {
-    return !transition.outcomes[id].in_graph() && (all || (transition.fate(id) == Fate::kBlocked && managed(id)));
+    return !transition.outcomes[id].in_graph() &&
+           (all || (transition.fate(id) == StepFate::kBlocked && managed(id)));
   };
-  const auto name = [&](StepId id) { return dot_name(name_step(workings.cluster, transition.steps[id], Fate::kBlocked)); };
+  const auto name = [&](StepId id) {
+    return dot_name(name_step(workings.cluster, transition.steps[id], StepFate::kBlocked));
+  };
   for (const StepId id : transition.steps.ids()) {
     if (!shown(id)) continue;
     const char* text = !managed(id) ? "purple" : transition.steps[id].is_milestone() ? "orange" : "black";
-    vertices += dot_vertex(name(id), "dashed", managed(id) && transition.fate(id) == Fate::kUnneeded ? "blue" : "red", text);
+    vertices += dot_vertex(name(id), "dashed",
+                           managed(id) && transition.fate(id) == StepFate::kUnneeded ? "blue" : "red", text);
     if (const StepId first = transition.outcomes[id].obstacle.step; first && shown(first))
       arrows += fmt::format("{} -> {} [ style = dashed]\n", name(first), name(id));
   }
@@ -60,11 +65,13 @@ std::string dot_text(const pengine::PlanWithStatus& made, bool all) {
   std::string vertices, arrows;
   for (const Action& action : graph.actions) {
     names.push_back(dot_name(action));
-    vertices += dot_vertex(names.back(), "bold", "green", action.kind == Action::Kind::kPseudo ? "orange" : "black");
+    vertices +=
+        dot_vertex(names.back(), "bold", "green", action.kind == Action::Kind::kPseudo ? "orange" : "black");
   }
   for (const pengine::Synapse& synapse : graph.synapses)
     for (const int input : synapse.inputs)
-      arrows += fmt::format("{} -> {} [ style = bold]\n", names[static_cast<std::size_t>(input)], names[static_cast<std::size_t>(synapse.action)]);
+      arrows += fmt::format("{} -> {} [ style = bold]\n", names[static_cast<std::size_t>(input)],
+                            names[static_cast<std::size_t>(synapse.action)]);
   add_left_out(*static_cast<const Workings*>(made.workings.get()), all, vertices, arrows);
   return "digraph \"g\" {\n" + vertices + arrows + "}\n";
 }

@@ -9,7 +9,7 @@ using namespace pengine;
 namespace {
 
 using State = NodeVerdict::State;
-using Choice = Placement::Choice;
+using Choice = InstancePlacement::Choice;
 
 const char* state_text(State state) {
   switch (state) {
@@ -39,7 +39,7 @@ const char* state_name(State state) {
   return kNames[static_cast<std::size_t>(state)];
 }
 
-std::string choice_text(const Placement& p) {
+std::string choice_text(const InstancePlacement& p) {
   switch (p.choice) {
     case Choice::kOnly:
       return "it is the only node that can run it";
@@ -77,28 +77,37 @@ std::string effect(int score) {
 
 // The OCF standard's meaning, in the words that crm_mon uses.
 const char* exit_code_text(int code) {
-  static constexpr const char* kNames[] = {"ok", "error", "invalid parameter", "unimplemented feature",
-      "insufficient privileges", "not installed", "not configured", "not running", "promoted", "promoted (failed)"};
+  static constexpr const char* kNames[] = {"ok",
+                                           "error",
+                                           "invalid parameter",
+                                           "unimplemented feature",
+                                           "insufficient privileges",
+                                           "not installed",
+                                           "not configured",
+                                           "not running",
+                                           "promoted",
+                                           "promoted (failed)"};
   return code >= 0 && code < static_cast<int>(std::size(kNames)) ? kNames[code] : "unknown";
 }
 
 // "start of web on n2 failed with exit code 6, 'not configured' (no such interface)"
 std::string failure_text(const FailedOperation& f) {
   const std::string how =
-      f.timed_out ? "timed out" : fmt::format("failed with exit code {}, '{}'", f.exit_code, exit_code_text(f.exit_code));
+      f.timed_out ? "timed out"
+                  : fmt::format("failed with exit code {}, '{}'", f.exit_code, exit_code_text(f.exit_code));
   return fmt::format("{} of {} on {} {}{}", f.operation, f.resource, f.node, how,
                      f.exit_reason.empty() ? "" : fmt::format(" ({})", f.exit_reason));
 }
 
 std::string consequence(const FailedOperation& f) {
   using Bars = FailedOperation::Bars;
-  using Fix = FailedOperation::Fix;
-  if (f.bars == Bars::kNoNode || f.fix == Fix::kNothing) return "";
-  const char* first = f.fix == Fix::kParameters     ? "Fix its parameters"
-                      : f.fix == Fix::kInstallation ? "Install what it needs there"
-                                                    : "Give it the privileges it needs there";
-  return fmt::format("This exit code bars {} from {}. {} first: after a cleanup alone it fails again.", f.resource,
-                     f.bars == Bars::kAllNodes ? "all nodes" : f.node, first);
+  if (f.bars == Bars::kNoNode || f.fix == FailedOperation::Fix::kNothing) return "";
+  const char* first = f.fix == FailedOperation::Fix::kParameters ? "Fix its parameters"
+                      : f.fix == FailedOperation::Fix::kInstallation
+                          ? "Install what it needs there"
+                          : "Give it the privileges it needs there";
+  return fmt::format("This exit code bars {} from {}. {} first: after a cleanup alone it fails again.",
+                     f.resource, f.bars == Bars::kAllNodes ? "all nodes" : f.node, first);
 }
 
 std::string changes_text(const std::vector<Change>& changes) {
@@ -148,7 +157,8 @@ class ExplanationPrinter {
   void failures() {
     for (const FailedOperation& failure : e_.failures) {
       text_ += fmt::format("The {}.\n", failure_text(failure));
-      if (const std::string meaning = consequence(failure); !meaning.empty()) text_ += fmt::format("  {}\n", meaning);
+      if (const std::string meaning = consequence(failure); !meaning.empty())
+        text_ += fmt::format("  {}\n", meaning);
     }
   }
 
@@ -241,7 +251,7 @@ class ExplanationPrinter {
   }
 
   void promotion(const InstanceExplanation& i) {
-    const Placement& p = i.placement;
+    const InstancePlacement& p = i.placement;
     std::vector<std::string> lines;
     for (const NodeExplanation& n : i.nodes)
       for (const Reason& r : n.reasons)
@@ -251,9 +261,9 @@ class ExplanationPrinter {
     say(promoted ? "Why promoted on" : "Why not promoted on", {p.to}, score_text(p.promotion_score), lines);
   }
 
-  std::string ahead_of(const Placement& p) const {
+  std::string ahead_of(const InstancePlacement& p) const {
     for (const InstanceExplanation& i : e_.instances) {
-      const Placement& other = i.placement;
+      const InstancePlacement& other = i.placement;
       if (other.next_role == "Promoted" && other.configured == p.configured &&
           other.promotion_score >= p.promotion_score)
         return fmt::format("{} on {} comes first, with {} (promoted-max is {})", other.resource, other.to,
@@ -264,7 +274,7 @@ class ExplanationPrinter {
         p.promoted_max);
   }
 
-  static std::string headline(const Placement& p) {
+  static std::string headline(const InstancePlacement& p) {
     const std::string from = fmt::format("{}", fmt::join(p.from, ", "));
     const bool role = p.next_role != "Started" && p.next_role != "Stopped";
     const std::string as = role ? fmt::format(" as {}", p.next_role) : "";
@@ -280,7 +290,8 @@ class ExplanationPrinter {
     else
       text = fmt::format("{} runs on {}, and is to run on {}{}", p.resource, from, p.to, as);
     if (p.failed) text += "; it failed";
-    if (p.blocked) text += "; it is blocked: the cluster does nothing with it until an administrator steps in";
+    if (p.blocked)
+      text += "; it is blocked: the cluster does nothing with it until an administrator steps in";
     if (!p.managed && !p.blocked) text += "; it is not managed";
     return text + ".";
   }
@@ -289,7 +300,7 @@ class ExplanationPrinter {
     return n.verdict.allowed ? score_text(n.verdict.score) : "-INFINITY";
   }
 
-  std::vector<std::string> lines(const Placement& p, const NodeExplanation& n) const {
+  std::vector<std::string> lines(const InstancePlacement& p, const NodeExplanation& n) const {
     const NodeVerdict& v = n.verdict;
     std::vector<std::string> out;
     if (v.state != State::kUsable) out.emplace_back(state_text(v.state));
@@ -312,13 +323,13 @@ class ExplanationPrinter {
     return out;
   }
 
-  std::string nowhere(const Placement& p) const {
+  std::string nowhere(const InstancePlacement& p) const {
     if (e_.stop_all) return "stop-all-resources is set";
     if (e_.fencing_without_device) return "nothing is started without a fencing device";
     return p.managed ? "nothing speaks against this node" : "it is not managed, so it is not started";
   }
 
-  static std::string rival(const Placement& p, const NodeVerdict& v) {
+  static std::string rival(const InstancePlacement& p, const NodeVerdict& v) {
     for (const NodeVerdict& other : p.nodes) {
       if (other.node != p.to) continue;
       if (other.score > v.score)
@@ -336,9 +347,9 @@ class ExplanationPrinter {
     for (const BlockedAction& b : e_.blocked) {
       // What follows a start goes without saying.
       if (b.task == "monitor" || b.task == "notify") continue;
-      std::string line = fmt::format("The {} of {}{} is not possible{}.\n", b.task, b.resource,
-                                     b.node.empty() ? "" : " on " + b.node,
-                                     b.reason.empty() ? "" : ": " + b.reason);
+      std::string line =
+          fmt::format("The {} of {}{} is not possible{}.\n", b.task, b.resource,
+                      b.node.empty() ? "" : " on " + b.node, b.reason.empty() ? "" : ": " + b.reason);
       if (std::find(said.begin(), said.end(), line) != said.end()) continue;
       text_ += line;
       said.push_back(std::move(line));
@@ -526,7 +537,7 @@ void explanation_tree(const Explanation& e, pugi::xml_node parent) {
                                     {"trials", std::to_string(e.trials)},
                                     {"complete", e.complete ? "true" : "false"}});
   for (const InstanceExplanation& i : e.instances) {
-    const Placement& p = i.placement;
+    const InstancePlacement& p = i.placement;
     pugi::xml_node instance =
         element_of(root, "instance",
                    {{"id", p.resource},
@@ -560,9 +571,14 @@ void explanation_tree(const Explanation& e, pugi::xml_node parent) {
   for (const Suggestion& s : e.decisive) suggestion_tree(s, root, "decisive");
   for (const Suggestion& s : e.together) suggestion_tree(s, root, "together");
   for (const FailedOperation& f : e.failures)
-    element_of(root, "failure", {{"resource", f.resource}, {"node", f.node}, {"operation", f.operation},
-      {"exit-code", std::to_string(f.exit_code)}, {"exit-reason", f.exit_reason}, {"text", failure_text(f)},
-      {"remedy", consequence(f)}});
+    element_of(root, "failure",
+               {{"resource", f.resource},
+                {"node", f.node},
+                {"operation", f.operation},
+                {"exit-code", std::to_string(f.exit_code)},
+                {"exit-reason", f.exit_reason},
+                {"text", failure_text(f)},
+                {"remedy", consequence(f)}});
   for (const std::string& id : e.cited) element_of(root, "cited", {{"constraint", id}});
   for (const BlockedAction& b : e.blocked)
     element_of(root, "blocked",

@@ -8,10 +8,12 @@ namespace systole::report {
 std::string explanation_text(const pengine::Explanation& e);
 // <explanation> below `parent`.
 void explanation_tree(const pengine::Explanation& e, pugi::xml_node parent);
-void actions_tree(const std::vector<pengine::ActionExplanation>& actions, pugi::xml_node parent);  // <action>s
+void actions_tree(const std::vector<pengine::ActionExplanation>& actions,
+                  pugi::xml_node parent);                // <action>s
 std::string reason_text(const pengine::Reason& reason);  // "location constraint c1 gives it 50"
-std::string change_text(const pengine::Change& change);     // "constraint web-not-on-n2 is removed"
-std::string change_command(const pengine::Change& change);  // "crm configure delete web-not-on-n2"; may be empty.
+std::string change_text(const pengine::Change& change);  // "constraint web-not-on-n2 is removed"
+std::string change_command(
+    const pengine::Change& change);  // "crm configure delete web-not-on-n2"; may be empty.
 std::string action_text(const pengine::ActionExplanation& a);  // "start of web on node1"
 std::string actions_text(const std::vector<pengine::ActionExplanation>& actions);
 

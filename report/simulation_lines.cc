@@ -29,7 +29,8 @@ ReportLine score_line(const Score& score) {
 // The lines of --show-utilization.
 class Capacities {
  public:
-  explicit Capacities(const engine::Workings& workings) : config_(workings.cluster.config), placement_(workings.placement) {
+  explicit Capacities(const engine::Workings& workings)
+      : config_(workings.cluster.config), placement_(workings.placement) {
     for (const engine::Node& node : config_.nodes) left_.push_back(named(node.capacity));
   }
 
@@ -63,7 +64,8 @@ class Capacities {
     return out;
   }
 
-  static ReportLine line(std::string text, const char* element, ReportLine::Pairs attributes, const Amounts& amounts) {
+  static ReportLine line(std::string text, const char* element, ReportLine::Pairs attributes,
+                         const Amounts& amounts) {
     ReportLine out{std::move(text), element, std::move(attributes), {}};
     for (const auto& [name, value] : amounts) {
       out.text += fmt::format(" {}={}", name, value);
@@ -133,25 +135,38 @@ ReportLine step_line(const SimulatedStep& s) {
     if (!value.empty()) pairs.emplace_back(name, value);
     return pairs;
   };
-  const auto after = [](const char* word, const std::string& value) { return value.empty() ? "" : word + value; };
+  const auto after = [](const char* word, const std::string& value) {
+    return value.empty() ? "" : word + value;
+  };
   switch (s.kind) {
     case SimulatedStep::Kind::kPseudo:
-      return {fmt::format("Pseudo action:   {}{}", s.name, after(" on ", s.node)), "pseudo_action",
-              with({{"task", s.name}}, "node", s.node), {}};
+      return {fmt::format("Pseudo action:   {}{}", s.name, after(" on ", s.node)),
+              "pseudo_action",
+              with({{"task", s.name}}, "node", s.node),
+              {}};
     case SimulatedStep::Kind::kFencing:
-      return {fmt::format("Fencing {} ({}){}", s.node, s.name, s.failed ? " fails" : ""), "fencing_action",
-              {{"target", s.node}, {"op", s.name}}, {}};
+      return {fmt::format("Fencing {} ({}){}", s.node, s.name, s.failed ? " fails" : ""),
+              "fencing_action",
+              {{"target", s.node}, {"op", s.name}},
+              {}};
     case SimulatedStep::Kind::kCluster:
-      return {fmt::format("Cluster action:  {}{} on {}", s.name, after(" for ", s.resource), s.node), "cluster_action",
-              with({{"task", s.name}, {"node", s.node}}, "id", s.resource), {}};
+      return {fmt::format("Cluster action:  {}{} on {}", s.name, after(" for ", s.resource), s.node),
+              "cluster_action",
+              with({{"task", s.name}, {"node", s.node}}, "id", s.resource),
+              {}};
     case SimulatedStep::Kind::kResource:
-      return {fmt::format("Resource action: {:<15} {}{} on {}", s.resource, s.name, after("=", s.value), s.node), "rsc_action",
-              with({{"resource", s.resource}, {"op", s.name}, {"node", s.node}}, "interval", s.value), {}};
+      return {
+          fmt::format("Resource action: {:<15} {}{} on {}", s.resource, s.name, after("=", s.value), s.node),
+          "rsc_action",
+          with({{"resource", s.resource}, {"op", s.name}, {"node", s.node}}, "interval", s.value),
+          {}};
     case SimulatedStep::Kind::kAttribute:
       break;
   }
-  return {fmt::format("Injecting attribute {}={} into /node_state '{}'", s.name, s.value, s.node), "inject_attr",
-          {{"name", s.name}, {"value", s.value}, {"node_path", "/node_state"}, {"cib_node", s.node}}, {}};
+  return {fmt::format("Injecting attribute {}={} into /node_state '{}'", s.name, s.value, s.node),
+          "inject_attr",
+          {{"name", s.name}, {"value", s.value}, {"node_path", "/node_state"}, {"cib_node", s.node}},
+          {}};
 }
 
 std::vector<ReportLine> decision_lines(const Plan& plan) {

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "pengine/cluster_status.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/cluster_status.h"
 #include "report/report_line.h"
 
 namespace systole::report {
@@ -13,7 +13,8 @@ namespace systole::report {
 // order in which they were placed. The plan has to have been made with its scores.
 std::vector<ReportLine> score_lines(const pengine::PlanWithStatus& made, bool scores, bool utilization);
 std::vector<ReportLine> decision_lines(const pengine::Plan& plan);
-ReportLine step_line(const pengine::SimulatedStep& step);  // "Resource action: web             start on node1"
+ReportLine step_line(
+    const pengine::SimulatedStep& step);  // "Resource action: web             start on node1"
 
 // The actions and their orders for Graphviz, in Pacemaker's colours: green is done, red cannot be, blue (only
 // with `all`) need not be.

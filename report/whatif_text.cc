@@ -93,9 +93,10 @@ void what_if_tree(const WhatIf& w, pugi::xml_node parent) {
 }
 
 std::string survey_text(const Survey& s, bool doubles) {
-  std::string text =
-      fmt::format("{} failures of {}, {} and {}: {}, {}\n", doubles ? "Double" : "Single", counted(s.nodes, "node"),
- counted(s.resources, "resource"), counted(s.devices, "fencing device"), counted(s.cases, "case"), counted(s.simulations, "simulation"));
+  std::string text = fmt::format("{} failures of {}, {} and {}: {}, {}\n", doubles ? "Double" : "Single",
+                                 counted(s.nodes, "node"), counted(s.resources, "resource"),
+                                 counted(s.devices, "fencing device"), counted(s.cases, "case"),
+                                 counted(s.simulations, "simulation"));
   if (!s.independent)
     text += "(The placement strategy ties all resources together, so every case was simulated.)\n";
   if (!s.never_run.empty()) text += fmt::format("Not running even now: {}\n", fmt::join(s.never_run, " "));

@@ -19,7 +19,7 @@ bool add(std::vector<Change>& list, Change change) {
   return true;
 }
 
-bool concerns(const Placement& p, const std::string& id) {
+bool concerns(const InstancePlacement& p, const std::string& id) {
   return p.resource == id || p.configured == id ||
          std::find(p.ancestors.begin(), p.ancestors.end(), id) != p.ancestors.end();
 }
@@ -27,11 +27,11 @@ bool concerns(const Placement& p, const std::string& id) {
 // Instances of anonymous clones are told apart by nobody.
 std::vector<std::string> signature(const Reasons& why, const std::string& resource) {
   std::vector<std::string> out;
-  for (const Placement& p : why.placements)
+  for (const InstancePlacement& p : why.placements)
     if (concerns(p, resource) && !p.to.empty()) out.push_back(p.configured + "@" + p.to + ":" + p.next_role);
   for (const BlockedAction& b : why.blocked) {
     if (b.task != "start" && b.task != "promote") continue;
-    for (const Placement& p : why.placements)
+    for (const InstancePlacement& p : why.placements)
       if (p.resource == b.resource && concerns(p, resource))
         out.push_back(p.configured + "@" + b.node + ":not " + b.task);
   }
@@ -41,11 +41,11 @@ std::vector<std::string> signature(const Reasons& why, const std::string& resour
 
 std::string outcome_of(const Reasons& why, const std::string& resource) {
   std::set<std::string> nodes;
-  for (const Placement& p : why.placements)
+  for (const InstancePlacement& p : why.placements)
     if (concerns(p, resource) && !p.to.empty()) nodes.insert(p.to);
   std::set<std::string> waiting;
   for (const BlockedAction& b : why.blocked)
-    for (const Placement& p : why.placements)
+    for (const InstancePlacement& p : why.placements)
       if (b.task == "start" && p.resource == b.resource && concerns(p, resource)) waiting.insert(p.to);
   if (nodes.empty()) return "nowhere";
   return fmt::format("on {}{}", fmt::join(nodes, ", "), waiting.empty() ? "" : " (its start is blocked)");
@@ -60,7 +60,7 @@ class Explainer {
     plan_ = run(document_);
     why_ = plan_.reasons.get();
     result_.resource = resource_;
-    for (const Placement& p : why_->placements)
+    for (const InstancePlacement& p : why_->placements)
       if (concerns(p, resource_)) result_.instances.push_back({p, {}});
     if (result_.instances.empty()) return fail(Errc::kNotFound, "resource '{}' is not configured", resource_);
     if (const auto known = node_names(); !options_.node.empty() && !known.contains(options_.node))
@@ -96,8 +96,9 @@ class Explainer {
   }
 
   bool is_mine(const std::string& id) const {
-    return std::any_of(why_->placements.begin(), why_->placements.end(),
-                       [&](const Placement& p) { return p.resource == id && concerns(p, resource_); });
+    return std::any_of(why_->placements.begin(), why_->placements.end(), [&](const InstancePlacement& p) {
+      return p.resource == id && concerns(p, resource_);
+    });
   }
 
   // Instances, members and ancestors of what was asked for, and what is tied to them by colocation.
@@ -128,7 +129,7 @@ class Explainer {
 
   bool link(std::set<std::string>& all, const std::string& id) const {
     bool more = all.insert(id).second;
-    for (const Placement& p : why_->placements) {
+    for (const InstancePlacement& p : why_->placements) {
       if (!concerns(p, id)) continue;
       more = all.insert(p.resource).second || more;
       more = all.insert(p.configured).second || more;
@@ -170,13 +171,13 @@ class Explainer {
   }
 
   // Of who is promoted, what counts for the group counts for its members.
-  static bool bears_on(const Reason& r, const Placement& p) {
+  static bool bears_on(const Reason& r, const InstancePlacement& p) {
     if (r.resource == p.resource) return true;
     return r.promotion && std::find(p.ancestors.begin(), p.ancestors.end(), r.resource) != p.ancestors.end();
   }
 
   // The id of the nvpair that says so, of the resource or what it is in; empty: it comes from elsewhere.
-  std::string target_role(const Placement& p) const {
+  std::string target_role(const InstancePlacement& p) const {
     std::vector<std::string> ids{p.configured};
     ids.insert(ids.end(), p.ancestors.begin(), p.ancestors.end());
     for (const std::string& id : ids) {
@@ -191,7 +192,7 @@ class Explainer {
   }
 
   std::string configured(const std::string& id) const {
-    for (const Placement& p : why_->placements)
+    for (const InstancePlacement& p : why_->placements)
       if (p.resource == id) return p.configured;
     return id;
   }
@@ -220,7 +221,8 @@ class Explainer {
         return Change{Kind::kHealthy, "", r.node};
       case Cause::kThreshold:
       case Cause::kFailure:
-        return r.failure ? cleanup(r.failure->resource, r.failure->node) : cleanup(configured(r.resource), r.node);
+        return r.failure ? cleanup(r.failure->resource, r.failure->node)
+                         : cleanup(configured(r.resource), r.node);
       case Cause::kUtilization:
         return capacity(r);
       case Cause::kTicket:
@@ -243,7 +245,7 @@ class Explainer {
     for (const std::string& other : linked_)
       if (other != configured(r.resource) && is_configured_primitive(other))
         for (const auto& [name, value] : utilization(other)) need[name] += value;
-    for (const Placement& p : why_->placements) {
+    for (const InstancePlacement& p : why_->placements) {
       if (p.to != r.node || linked_.contains(p.resource)) continue;
       for (const auto& [name, value] : utilization(p.configured)) need[name] += value;
     }
@@ -255,7 +257,7 @@ class Explainer {
 
   bool is_configured_primitive(const std::string& id) const {
     return std::any_of(why_->placements.begin(), why_->placements.end(),
-                       [&](const Placement& p) { return p.configured == id; });
+                       [&](const InstancePlacement& p) { return p.configured == id; });
   }
 
   std::map<std::string, std::int64_t> utilization(const std::string& id) const {
@@ -289,10 +291,11 @@ class Explainer {
     if (why_->stop_all) add(list, {Kind::kProperty, "stop-all-resources", "", "false"});
     if (why_->fencing_without_device) add(list, {Kind::kFencing});
     for (const InstanceExplanation& i : result_.instances) {
-      const Placement& p = i.placement;
+      const InstancePlacement& p = i.placement;
       if (!p.managed && !why_->maintenance_mode && !p.blocked) add(list, {Kind::kManage, p.configured});
       if (p.blocked || p.failed) add(list, cleanup(p.configured, ""));
-      if (p.to.empty() && p.choice == Placement::Choice::kNone) add(list, {Kind::kStart, p.configured});
+      if (p.to.empty() && p.choice == InstancePlacement::Choice::kNone)
+        add(list, {Kind::kStart, p.configured});
     }
   }
 
@@ -363,7 +366,7 @@ class Explainer {
     std::set<std::string> blocked;
     for (const BlockedAction& b : why.blocked)
       if (b.task == "start") blocked.insert(b.resource + "@" + b.node);
-    for (const Placement& p : why.placements) {
+    for (const InstancePlacement& p : why.placements) {
       if (!concerns(p, resource_) || p.removed) continue;
       const bool here = p.to == node && !blocked.contains(p.resource + "@" + node);
       any = any || here;
@@ -374,7 +377,7 @@ class Explainer {
 
   // A clone or bundle, or what is in one.
   bool is_collective() const {
-    const Placement& p = result_.instances.front().placement;
+    const InstancePlacement& p = result_.instances.front().placement;
     if (result_.instances.size() > 1 && p.resource != p.configured) return true;
     const pugi::xml_node r = document_.section("resources").find_node([&](pugi::xml_node n) {
       return resource_ == n.attribute("id").value();
@@ -396,7 +399,7 @@ class Explainer {
 
   // What speaks against this node, or for others, or ties it to a partner, as changes that take it away.
   void against(const Reasons& why, const std::string& node, std::vector<Change>& list) const {
-    for (const Placement& p : why.placements) {
+    for (const InstancePlacement& p : why.placements) {
       if (!concerns(p, resource_)) continue;
       for (const NodeVerdict& v : p.nodes)
         if (v.node == node)
@@ -453,7 +456,7 @@ class Explainer {
   }
 
   std::string outermost() const {
-    const Placement& p = result_.instances.front().placement;
+    const InstancePlacement& p = result_.instances.front().placement;
     return p.ancestors.empty() ? p.configured : p.ancestors.back();
   }
 
@@ -483,7 +486,7 @@ class Explainer {
 
   // How far the node is behind the one that has it.
   int gap(const std::string& node) const {
-    const Placement& p = result_.instances.front().placement;
+    const InstancePlacement& p = result_.instances.front().placement;
     int here = 0, there = 0;
     for (const NodeVerdict& v : p.nodes) {
       if (v.node == p.to) here = v.score;

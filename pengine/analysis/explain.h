@@ -52,7 +52,7 @@ struct NodeExplanation {
   std::vector<Suggestion> ways;  // To get it there; the simplest first. Empty: none was found.
 };
 struct InstanceExplanation {
-  Placement placement;
+  InstancePlacement placement;
   std::vector<NodeExplanation> nodes;
 };
 struct Wait {

@@ -48,15 +48,15 @@ class ActionReader {
     return order;
   }
 
-  const Placement* placement(const Action& a) const {
-    for (const Placement& p : plan_.reasons->placements)
+  const InstancePlacement* placement(const Action& a) const {
+    for (const InstancePlacement& p : plan_.reasons->placements)
       if (p.resource == a.long_id || (a.long_id.empty() && p.resource == a.resource)) return &p;
     return nullptr;
   }
 
   std::set<std::string> lineage(const Action& a) const {
     std::set<std::string> ids{a.resource, a.long_id};
-    if (const Placement* p = placement(a)) {
+    if (const InstancePlacement* p = placement(a)) {
       ids.insert(p->configured);
       ids.insert(p->ancestors.begin(), p->ancestors.end());
     }
@@ -102,7 +102,7 @@ class ActionReader {
   }
 
   std::string why(const Action& a, const std::string& reason) const {
-    const Placement* p = placement(a);
+    const InstancePlacement* p = placement(a);
     if (!reason.empty()) return reason;
     if (a.task == "monitor" && !recurring(a)) return "it is not known yet whether it runs there";
     if (a.task == "monitor") return "the configured operation watches it there";
@@ -129,13 +129,13 @@ class ActionReader {
     return "the cluster asks for it";
   }
 
-  static std::string promotion(const Placement& p) {
+  static std::string promotion(const InstancePlacement& p) {
     if (p.role == "Promoted") return "it is promoted again after its demotion";
     return fmt::format("it is the best of the instances, with a promotion score of {}; {} may be promoted",
                        score_text(p.promotion_score), p.promoted_max);
   }
 
-  static std::string demotion(const Placement& p) {
+  static std::string demotion(const InstancePlacement& p) {
     if (p.next_role == "Promoted")
       return p.failed ? "it failed, and is demoted and promoted again" : "it is restarted";
     if (p.to.empty()) return "it is to stop, and is demoted first";
@@ -201,7 +201,7 @@ class ActionReader {
     if (first.task == "monitor") return "first it must be known what runs where";
     if (first.task == "start" && first.resource == then.node)
       return fmt::format("{} is reached by it", then.node);
-    const Placement *a = placement(first), *b = placement(then);
+    const InstancePlacement *a = placement(first), *b = placement(then);
     if (a && b && !a->ancestors.empty() && !b->ancestors.empty() &&
         a->ancestors.front() == b->ancestors.front())
       return "both are members of " + a->ancestors.front();

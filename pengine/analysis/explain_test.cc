@@ -9,9 +9,9 @@
 #include <fstream>
 #include <iterator>
 
-#include "report/explain_text.h"
-#include "pengine/random_cluster.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/random_cluster.h"
+#include "report/explain_text.h"
 
 namespace systole::pengine {
 namespace {
@@ -31,7 +31,7 @@ std::vector<std::string> where(const cib::Document& document, const std::string&
   options.reasons = true;
   const Plan plan = schedule(document, options);
   std::vector<std::string> out;
-  for (const Placement& p : plan.reasons->placements)
+  for (const InstancePlacement& p : plan.reasons->placements)
     if (p.configured == resource) out.push_back(p.to + ":" + p.next_role);
   std::sort(out.begin(), out.end());
   return out;
@@ -306,7 +306,7 @@ void accounts_for_scores(const cib::Document& document, const std::string& what)
   options.now = kNow;
   options.reasons = true;
   const Plan plan = schedule(document, options);
-  for (const Placement& p : plan.reasons->placements) {
+  for (const InstancePlacement& p : plan.reasons->placements) {
     for (const NodeVerdict& v : p.nodes) {
       if (!v.allowed || v.state != NodeVerdict::State::kUsable) continue;
       std::int64_t sum = 0;

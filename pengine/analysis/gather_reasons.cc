@@ -10,14 +10,22 @@ namespace {
 using engine::Cluster, engine::FailureId, engine::NodeId, engine::ResourceId, engine::Term;
 
 FailedOperation failed_operation(const Cluster& cluster, FailureId id) {
-  constexpr int kTimedOut = 2, kInvalidParameter = 2, kNoPrivileges = 4, kNotInstalled = 5, kNotConfigured = 6;
+  constexpr int kTimedOut = 2, kInvalidParameter = 2, kNoPrivileges = 4, kNotInstalled = 5,
+                kNotConfigured = 6;
   const engine::Failure& failure = cluster.observed.failures[id];
-  FailedOperation out{cluster.config.definition(failure.resource).id, cluster.config[failure.node].name, failure.operation,
-                      failure.exit_code, failure.status == kTimedOut, failure.exit_reason};
+  FailedOperation out{cluster.config.definition(failure.resource).id,
+                      cluster.config[failure.node].name,
+                      failure.operation,
+                      failure.exit_code,
+                      failure.status == kTimedOut,
+                      failure.exit_reason};
   if (out.operation == "monitor" && failure.interval.count() == 0) out.operation = "probe";
   for (const engine::Ban& ban : cluster.observed[failure.resource].bans)
-    if (ban.failure == id) out.bars = std::max(out.bars, ban.node ? FailedOperation::Bars::kItsNode : FailedOperation::Bars::kAllNodes);
-  if (out.exit_code == kInvalidParameter || out.exit_code == kNotConfigured) out.fix = FailedOperation::Fix::kParameters;
+    if (ban.failure == id)
+      out.bars =
+          std::max(out.bars, ban.node ? FailedOperation::Bars::kItsNode : FailedOperation::Bars::kAllNodes);
+  if (out.exit_code == kInvalidParameter || out.exit_code == kNotConfigured)
+    out.fix = FailedOperation::Fix::kParameters;
   if (out.exit_code == kNotInstalled) out.fix = FailedOperation::Fix::kInstallation;
   if (out.exit_code == kNoPrivileges) out.fix = FailedOperation::Fix::kPrivileges;
   return out;
@@ -29,9 +37,12 @@ std::vector<FailedOperation> failed_operations(const Cluster& cluster) {
   std::map<std::tuple<std::string, std::string, std::string, int>, std::size_t> seen;
   for (const FailureId id : cluster.observed.failures.ids()) {
     FailedOperation failure = failed_operation(cluster, id);
-    const auto [at, fresh] = seen.try_emplace({failure.resource, failure.node, failure.operation, failure.exit_code}, all.size());
-    if (fresh) all.push_back(std::move(failure));
-    else if (failure.bars > all[at->second].bars) all[at->second] = std::move(failure);
+    const auto [at, fresh] =
+        seen.try_emplace({failure.resource, failure.node, failure.operation, failure.exit_code}, all.size());
+    if (fresh)
+      all.push_back(std::move(failure));
+    else if (failure.bars > all[at->second].bars)
+      all[at->second] = std::move(failure);
   }
   return all;
 }
@@ -47,42 +58,69 @@ NodeVerdict::State node_state_of(const engine::NodeState& node) {
   return NodeVerdict::State::kUsable;
 }
 
-Placement::Choice choice_of(engine::Choice choice) {
+InstancePlacement::Choice choice_of(engine::Choice choice) {
   switch (choice) {
-    case engine::Choice::kOnly: return Placement::Choice::kOnly;
-    case engine::Choice::kScore: return Placement::Choice::kScore;
-    case engine::Choice::kCurrent: return Placement::Choice::kCurrent;
-    case engine::Choice::kLoad: return Placement::Choice::kBalance;
-    case engine::Choice::kCapacity: return Placement::Choice::kCapacity;
-    case engine::Choice::kName: return Placement::Choice::kName;
-    case engine::Choice::kRequested: return Placement::Choice::kPreferred;
-    case engine::Choice::kNone: break;
+    case engine::Choice::kOnly:
+      return InstancePlacement::Choice::kOnly;
+    case engine::Choice::kScore:
+      return InstancePlacement::Choice::kScore;
+    case engine::Choice::kCurrent:
+      return InstancePlacement::Choice::kCurrent;
+    case engine::Choice::kLoad:
+      return InstancePlacement::Choice::kBalance;
+    case engine::Choice::kCapacity:
+      return InstancePlacement::Choice::kCapacity;
+    case engine::Choice::kName:
+      return InstancePlacement::Choice::kName;
+    case engine::Choice::kRequested:
+      return InstancePlacement::Choice::kPreferred;
+    case engine::Choice::kNone:
+      break;
   }
-  return Placement::Choice::kNone;
+  return InstancePlacement::Choice::kNone;
 }
 
 Cause cause_of(Term::Kind kind) {
   switch (kind) {
-    case Term::Kind::kStickiness: return Cause::kStickiness;
-    case Term::Kind::kHealth: return Cause::kHealth;
-    case Term::Kind::kThreshold: return Cause::kThreshold;
-    case Term::Kind::kFailure: return Cause::kFailure;
+    case Term::Kind::kStickiness:
+      return Cause::kStickiness;
+    case Term::Kind::kHealth:
+      return Cause::kHealth;
+    case Term::Kind::kThreshold:
+      return Cause::kThreshold;
+    case Term::Kind::kFailure:
+      return Cause::kFailure;
     case Term::Kind::kPrimary:
-    case Term::Kind::kDependent: return Cause::kColocation;
-    case Term::Kind::kUtilization: return Cause::kUtilization;
-    case Term::Kind::kTicket: return Cause::kTicket;
-    case Term::Kind::kShutdownLock: return Cause::kShutdownLock;
-    case Term::Kind::kStopped: return Cause::kStopped;
-    case Term::Kind::kRemoved: return Cause::kRemoved;
-    case Term::Kind::kUnmanaged: return Cause::kUnmanaged;
-    case Term::Kind::kMultiple: return Cause::kMultiple;
-    case Term::Kind::kExclusive: return Cause::kExclusive;
-    case Term::Kind::kInstances: return Cause::kInstances;
-    case Term::Kind::kNodeKind: return Cause::kNodeKind;
-    case Term::Kind::kPromotion: return Cause::kPromotion;
-    case Term::Kind::kNewcomer: return Cause::kNewcomer;
-    case Term::Kind::kGuestDown: return Cause::kConnection;
-    default: return Cause::kLocation;
+    case Term::Kind::kDependent:
+      return Cause::kColocation;
+    case Term::Kind::kUtilization:
+      return Cause::kUtilization;
+    case Term::Kind::kTicket:
+      return Cause::kTicket;
+    case Term::Kind::kShutdownLock:
+      return Cause::kShutdownLock;
+    case Term::Kind::kStopped:
+      return Cause::kStopped;
+    case Term::Kind::kRemoved:
+      return Cause::kRemoved;
+    case Term::Kind::kUnmanaged:
+      return Cause::kUnmanaged;
+    case Term::Kind::kMultiple:
+      return Cause::kMultiple;
+    case Term::Kind::kExclusive:
+      return Cause::kExclusive;
+    case Term::Kind::kInstances:
+      return Cause::kInstances;
+    case Term::Kind::kNodeKind:
+      return Cause::kNodeKind;
+    case Term::Kind::kPromotion:
+      return Cause::kPromotion;
+    case Term::Kind::kNewcomer:
+      return Cause::kNewcomer;
+    case Term::Kind::kGuestDown:
+      return Cause::kConnection;
+    default:
+      return Cause::kLocation;
   }
 }
 
@@ -91,7 +129,9 @@ class PlacementReader {
   explicit PlacementReader(const engine::Stages& stages)
       : cluster_(stages.cluster), config_(stages.cluster.config), placement_(stages.placement) {
     for (const NodeId node : config_.nodes.ids()) by_name_.push_back(node);
-    std::ranges::stable_sort(by_name_, [&](NodeId a, NodeId b) { return engine::compare_numeric(config_[a].name, config_[b].name) < 0; });
+    std::ranges::stable_sort(by_name_, [&](NodeId a, NodeId b) {
+      return engine::compare_numeric(config_[a].name, config_[b].name) < 0;
+    });
     for (const engine::Colocation& colocation : config_.colocations) colocation_ids_.insert(colocation.id);
     for (const FailureId id : cluster_.observed.failures.ids()) {
       const engine::Failure& failure = cluster_.observed.failures[id];
@@ -110,7 +150,8 @@ class PlacementReader {
 
   Quorum quorum() const {
     Quorum out{config_.policy.quorate, "stop", {}, {}};
-    if (const auto set = config_.policy.properties.find("no-quorum-policy"); set != config_.policy.properties.end())
+    if (const auto set = config_.policy.properties.find("no-quorum-policy");
+        set != config_.policy.properties.end())
       out.policy = set->second;
     for (const NodeId node : by_name_)
       if (config_[node].kind == engine::Node::Kind::kCluster)
@@ -119,13 +160,14 @@ class PlacementReader {
   }
 
  private:
-  Placement describe(ResourceId resource) const {
+  InstancePlacement describe(ResourceId resource) const {
     const engine::ResourceState& state = cluster_.observed[resource];
     const engine::Assignment& assignment = placement_[resource];
-    Placement p;
+    InstancePlacement p;
     p.resource = config_[resource].id;
     p.configured = config_.definition(resource).id;
-    for (ResourceId up = config_[resource].parent; up; up = config_[up].parent) p.ancestors.push_back(config_[up].id);
+    for (ResourceId up = config_[resource].parent; up; up = config_[up].parent)
+      p.ancestors.push_back(config_[up].id);
     for (const engine::Activity& activity : state.active) p.from.push_back(config_[activity.node].name);
     if (assignment.node) p.to = config_[assignment.node].name;
     p.role = role_name(state.role);
@@ -143,7 +185,8 @@ class PlacementReader {
     p.choice = choice_of(assignment.choice);
     const auto& entries = placement_.accounts[resource].nodes;
     for (const NodeId node : by_name_) {
-      const engine::Account::Entry entry = node.index() < entries.size() ? entries[node] : engine::Account::Entry{};
+      const engine::Account::Entry entry =
+          node.index() < entries.size() ? entries[node] : engine::Account::Entry{};
       p.nodes.push_back({config_[node].name, entry.enabled ? entry.score : -kInfinity, entry.enabled,
                          node_state_of(cluster_.observed[node]), entry.load});
     }
@@ -152,7 +195,7 @@ class PlacementReader {
 
   Reason reason_for(ResourceId resource, const Term& term) const {
     Reason r{config_[resource].id, term.node ? config_[term.node].name : "", cause_of(term.kind), term.score,
-             std::string(term.id), term.other ? config_[term.other].id : "", term.count, term.limit};
+             std::string(term.id), term.other ? config_[term.other].id : "", term.count,          term.limit};
     if (term.failure) r.failure = failed_operation(cluster_, term.failure);
     if (r.cause == Cause::kColocation && !colocation_ids_.contains(term.id)) r.id.insert(0, "#");
     if (r.cause == Cause::kStickiness && term.other == resource) r.other.clear();
@@ -164,7 +207,8 @@ class PlacementReader {
       r.other = r.failure->node;
     }
     if (r.cause == Cause::kThreshold) {
-      const auto latest = latest_failure_.find({config_[term.other ? term.other : resource].definition, term.node});
+      const auto latest =
+          latest_failure_.find({config_[term.other ? term.other : resource].definition, term.node});
       if (latest != latest_failure_.end()) r.failure = failed_operation(cluster_, latest->second);
     }
     return r;

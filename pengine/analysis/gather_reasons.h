@@ -10,6 +10,7 @@ namespace systole::pengine {
 Reasons gather_reasons(const engine::Stages& stages, const std::vector<engine::Source>& sources);
 
 // Fills Reasons::blocked and Reasons::actions; Reasons::quorum is read.
-void gather_step_reasons(const engine::Stages& stages, const std::vector<engine::Source>& sources, Reasons& reasons);
+void gather_step_reasons(const engine::Stages& stages, const std::vector<engine::Source>& sources,
+                         Reasons& reasons);
 
 }  // namespace systole::pengine

@@ -9,7 +9,7 @@ const char* cause_name(Cause cause) {
       "location",   "stickiness",  "health",          "migration-threshold", "failure",
       "colocation", "utilization", "ticket",          "shutdown-lock",       "stopped",
       "removed",    "unmanaged",   "multiple-active", "exclusive-discovery", "clone-limits",
-      "node-kind",  "promotion",   "newcomer", "connection"};
+      "node-kind",  "promotion",   "newcomer",        "connection"};
   return kNames[static_cast<std::size_t>(cause)];
 }
 
@@ -21,11 +21,12 @@ std::string quorum_lack(const Quorum& quorum) {
 
 std::string quorum_loss(const Quorum& quorum) {
   const std::string& policy = quorum.policy;
-  const char* effect = policy == "ignore"   ? "resources run all the same"
-                       : policy == "freeze" ? "what runs keeps running, and nothing is recovered from other nodes"
+  const char* effect = policy == "ignore" ? "resources run all the same"
+                       : policy == "freeze"
+                           ? "what runs keeps running, and nothing is recovered from other nodes"
                        : policy == "demote" ? "promoted instances are demoted and other resources stop"
                        : policy == "fence" || policy == "suicide" ? "its nodes are fenced"
-                                            : "resources stop and none is started";
+                                                                  : "resources stop and none is started";
   return fmt::format("{}: with no-quorum-policy={}, {}", quorum_lack(quorum), policy, effect);
 }
 

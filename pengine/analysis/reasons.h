@@ -75,7 +75,7 @@ struct NodeVerdict {
 };
 
 // One primitive instance.
-struct Placement {
+struct InstancePlacement {
   std::string resource;
   std::string configured;              // Its id in the configuration.
   std::vector<std::string> ancestors;  // Group, clone, bundle: innermost first.
@@ -119,7 +119,7 @@ std::string quorum_remedy(const Quorum& quorum);  // "Bring n1 back…"
 
 struct Reasons {
   std::vector<Reason> records;
-  std::vector<Placement> placements;
+  std::vector<InstancePlacement> placements;
   std::vector<BlockedAction> blocked;
   std::vector<FailedOperation> failures;
   std::vector<std::string> actions;  // Of each of Graph::actions, what made it necessary; may be empty.

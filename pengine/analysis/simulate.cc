@@ -4,7 +4,7 @@
 #include <charconv>
 #include <set>
 
-#include "pengine/digest.h"
+#include "pengine/config/digest.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {

@@ -12,7 +12,10 @@ using engine::Motive, engine::Step, engine::StepId, engine::Verb;
 class MotiveReader {
  public:
   MotiveReader(const engine::Stages& stages, const Quorum& quorum)
-      : cluster_(stages.cluster), placement_(stages.placement), transition_(stages.transition), quorum_(quorum),
+      : cluster_(stages.cluster),
+        placement_(stages.placement),
+        transition_(stages.transition),
+        quorum_(quorum),
         roots_(stages.transition.steps.size()) {}
 
   // Empty if the placement alone asks for it.
@@ -22,15 +25,23 @@ class MotiveReader {
     const Motive& due = transition_.outcomes[id].due;
     switch (due.kind) {
       case Motive::Kind::kNoQuorum:
-      case Motive::Kind::kFrozen: return quorum_lack(quorum_);
-      case Motive::Kind::kMultiple: return "it is active on several nodes";
-      case Motive::Kind::kChanged: return step.resource ? "its definition changed" : "a fencing device's definition changed";
-      case Motive::Kind::kPending: return "an earlier transition began it, and it has not finished";
-      case Motive::Kind::kRequired: return due.step ? words(due.step) + " requires it" : "";
-      case Motive::Kind::kNotLive: return "it cannot migrate live because of " + words(due.step);
+      case Motive::Kind::kFrozen:
+        return quorum_lack(quorum_);
+      case Motive::Kind::kMultiple:
+        return "it is active on several nodes";
+      case Motive::Kind::kChanged:
+        return step.resource ? "its definition changed" : "a fencing device's definition changed";
+      case Motive::Kind::kPending:
+        return "an earlier transition began it, and it has not finished";
+      case Motive::Kind::kRequired:
+        return due.step ? words(due.step) + " requires it" : "";
+      case Motive::Kind::kNotLive:
+        return "it cannot migrate live because of " + words(due.step);
       case Motive::Kind::kUnrunnable:
-      case Motive::Kind::kColocation: return because_of(due.step);
-      default: return "";
+      case Motive::Kind::kColocation:
+        return because_of(due.step);
+      default:
+        return "";
     }
   }
 
@@ -44,7 +55,8 @@ class MotiveReader {
     if (!id) return "";
     const StepId root = root_of(id);
     const std::string cause = own_obstacle(root);
-    return fmt::format("it depends on {}{}", words(root), cause.empty() ? ", which is not possible" : ", but " + cause);
+    return fmt::format("it depends on {}{}", words(root),
+                       cause.empty() ? ", which is not possible" : ", but " + cause);
   }
 
   // The end of the chain of obstacles. Chains are long and share their tails, so each is followed once.
@@ -65,23 +77,30 @@ class MotiveReader {
     const std::string resource = step.resource ? cluster_.config[step.resource].id : "it";
     switch (transition_.outcomes[id].obstacle.kind) {
       case Motive::Kind::kNoQuorum:
-      case Motive::Kind::kFrozen: return quorum_lack(quorum_);
+      case Motive::Kind::kFrozen:
+        return quorum_lack(quorum_);
       case Motive::Kind::kNoNode:
-        if (step.resource && placement_[step.resource].obstacle == engine::Obstacle::kNoQuorum) return quorum_lack(quorum_);
-        if (step.resource && placement_[step.resource].obstacle == engine::Obstacle::kTargetRole) return resource + " is to be stopped";
+        if (step.resource && placement_[step.resource].obstacle == engine::Obstacle::kNoQuorum)
+          return quorum_lack(quorum_);
+        if (step.resource && placement_[step.resource].obstacle == engine::Obstacle::kTargetRole)
+          return resource + " is to be stopped";
         return "no node can run " + resource;
       case Motive::Kind::kUnmanaged:
-        if (step.resource && cluster_.observed[step.resource].block != engine::Block::kNone) return resource + " is blocked";
+        if (step.resource && cluster_.observed[step.resource].block != engine::Block::kNone)
+          return resource + " is blocked";
         return resource + " is not managed";
-      case Motive::Kind::kUnreachable: return unreachable(step.node);
-      default: return "";
+      case Motive::Kind::kUnreachable:
+        return unreachable(step.node);
+      default:
+        return "";
     }
   }
 
   std::string unreachable(engine::NodeId node) const {
     if (!node) return "";
     const std::string& name = cluster_.config[node].name;
-    if (!cluster_.observed[node].unclean) return name + (cluster_.observed[node].pending ? " is still joining" : " is offline");
+    if (!cluster_.observed[node].unclean)
+      return name + (cluster_.observed[node].pending ? " is still joining" : " is offline");
     const engine::FencingPolicy& fencing = cluster_.config.policy.fencing;
     const std::string why = !fencing.enabled      ? "fencing is disabled"
                             : !fencing.has_device ? "no fencing device is configured"
@@ -96,7 +115,9 @@ class MotiveReader {
     const Step& step = transition_.steps[id];
     if (step.verb == Verb::kJoin) return "one of several resources";
     if (!step.resource) {
-      const char* what = step.verb == Verb::kFence ? "fencing" : step.verb == Verb::kUnfence ? "unfencing" : "shutdown";
+      const char* what = step.verb == Verb::kFence     ? "fencing"
+                         : step.verb == Verb::kUnfence ? "unfencing"
+                                                       : "shutdown";
       return fmt::format("the {} of {}", what, cluster_.config[step.node].name);
     }
     std::string_view what = step.is_milestone() ? task_name(step.task) : operation_of(step);
@@ -115,14 +136,19 @@ class MotiveReader {
 
 }  // namespace
 
-void gather_step_reasons(const engine::Stages& stages, const std::vector<engine::Source>& sources, Reasons& reasons) {
+void gather_step_reasons(const engine::Stages& stages, const std::vector<engine::Source>& sources,
+                         Reasons& reasons) {
   const engine::Configuration& config = stages.cluster.config;
   MotiveReader reader(stages, reasons.quorum);
-  for (const engine::Source& source : sources) reasons.actions.push_back(source.step ? reader.why_due(source.step) : "");
+  for (const engine::Source& source : sources)
+    reasons.actions.push_back(source.step ? reader.why_due(source.step) : "");
   for (const StepId id : stages.transition.steps.ids()) {
     const Step& step = stages.transition.steps[id];
-    if (stages.transition.fate(id) != engine::Fate::kBlocked || step.is_milestone() || !step.resource || !step.node) continue;
-    reasons.blocked.push_back({config[step.resource].id, std::string(operation_of(step)), config[step.node].name, reader.why_blocked(id)});
+    if (stages.transition.fate(id) != engine::Fate::kBlocked || step.is_milestone() || !step.resource ||
+        !step.node)
+      continue;
+    reasons.blocked.push_back({config[step.resource].id, std::string(operation_of(step)),
+                               config[step.node].name, reader.why_blocked(id)});
   }
 }
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <map>
 
-#include "pengine/cluster_status.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/whatif_events.h"
+#include "pengine/cluster_status.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {
@@ -220,7 +220,7 @@ void dead_ends(const Situation& s, LocalTime now, const FencingPaths& fencing, W
                     b.node.empty() ? "" : " on " + b.node, b.reason.empty() ? "" : ": " + b.reason);
     if (said.insert(text).second) out.dead_ends.push_back(text);
   }
-  for (const Placement& p : plan.reasons->placements) {
+  for (const InstancePlacement& p : plan.reasons->placements) {
     if (p.blocked && said.insert(p.configured).second)
       out.dead_ends.push_back(fmt::format(
           "{} is blocked: the cluster leaves it as it is until its failure is cleaned up", p.configured));

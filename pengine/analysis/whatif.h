@@ -9,9 +9,9 @@
 
 #include "base/time.h"
 #include "cib/document.h"
+#include "pengine/analysis/simulate.h"
 #include "pengine/fencing_paths.h"
 #include "pengine/scheduler.h"
-#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 
@@ -31,7 +31,7 @@ struct Situation {
   // Filled by settle():
   bool settled = true;                     // False: still at it after the last round.
   int rounds = 0;                          // Transitions that were needed.
-  std::vector<SimulatedStep> steps;  // What was done, in order.
+  std::vector<SimulatedStep> steps;        // What was done, in order.
   std::set<std::string> fenced, unfenced;  // Unfenced: to be fenced, but no device can.
   std::set<std::string> touched;           // Configured primitives of which something was stopped or demoted.
   bool node_effects = false;               // A node was fenced, or was to be.

@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <set>
 
-#include "pengine/random_cluster.h"
 #include "pengine/analysis/survey.h"
+#include "pengine/random_cluster.h"
 #include "report/whatif_text.h"
 
 namespace systole::pengine {

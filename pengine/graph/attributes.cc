@@ -23,7 +23,8 @@ void add_clone(const Configuration& config, const Resource& resource, AttributeM
   out["CRM_meta_globally_unique"] = clone.unique ? "true" : "false";
   out["CRM_meta_notify"] = clone.notify ? "true" : "false";
   if (!clone.promotable) return;
-  for (const char* name : {"CRM_meta_master_max", "CRM_meta_promoted_max"}) out[name] = std::to_string(clone.promoted_max);
+  for (const char* name : {"CRM_meta_master_max", "CRM_meta_promoted_max"})
+    out[name] = std::to_string(clone.promoted_max);
   for (const char* name : {"CRM_meta_master_node_max", "CRM_meta_promoted_node_max"})
     out[name] = std::to_string(clone.promoted_node_max);
 }
@@ -34,7 +35,8 @@ void add_surroundings(const Configuration& config, ResourceId id, AttributeMap& 
   if (resource.clone) add_clone(config, resource, out);
   if (resource.container) out["CRM_meta_container"] = config[resource.container].id;
   const AttributeMap& meta = config.definition(id).meta;
-  if (const auto guest = meta.find("remote-node"); guest != meta.end()) out["CRM_meta_remote_node"] = guest->second;
+  if (const auto guest = meta.find("remote-node"); guest != meta.end())
+    out["CRM_meta_remote_node"] = guest->second;
   if (resource.replica < 0) return;
   const Replica& replica = config[resource.top].replicas[static_cast<std::size_t>(resource.replica)];
   if (replica.inner == id && !replica.address.empty()) out.emplace("pcmk_external_ip", replica.address);
@@ -43,7 +45,8 @@ void add_surroundings(const Configuration& config, ResourceId id, AttributeMap& 
 AttributeMap call_attributes(const Stages& stages, const Call& call, bool downward) {
   const Configuration& config = stages.cluster.config;
   const NodeId provided = config[call.resource].connects;
-  AttributeMap out = call_parameters(config, call, provided ? container_host(stages, provided, false) : NodeId());
+  AttributeMap out =
+      call_parameters(config, call, provided ? container_host(stages, provided, false) : NodeId());
   const AttributeMap options = call_options(config, call);
   out.reserve(out.size() + options.size() + (config[call.resource].clone ? 12 : 3));
   for (const auto& [name, value] : options) out[variable_for(name)] = value;
@@ -83,18 +86,21 @@ void add_migration(const Configuration& config, const Step& step, AttributeMap& 
 }  // namespace
 
 bool is_downward(const Step& step) {
-  return step.verb == Verb::kStop || step.verb == Verb::kDemote || step.verb == Verb::kMigrateTo || step.verb == Verb::kCancel;
+  return step.verb == Verb::kStop || step.verb == Verb::kDemote || step.verb == Verb::kMigrateTo ||
+         step.verb == Verb::kCancel;
 }
 
 AttributeMap resource_attributes(const Stages& stages, const Step& step, const NotifyVariables& variables) {
   const Configuration& config = stages.cluster.config;
-  const Call call{step.resource, step.node, step.verb == Verb::kCancel ? step.name : operation_of(step), step.interval};
+  const Call call{step.resource, step.node, step.verb == Verb::kCancel ? step.name : operation_of(step),
+                  step.interval};
   AttributeMap out = call_attributes(stages, call, is_downward(step));
   switch (step.verb) {
     case Verb::kProbe:
     case Verb::kMonitor:
       if (step.expects == Role::kStopped || step.expects == Role::kPromoted)
-        out["CRM_meta_op_target_rc"] = std::to_string(step.expects == Role::kStopped ? kNotRunningCode : kPromotedCode);
+        out["CRM_meta_op_target_rc"] =
+            std::to_string(step.expects == Role::kStopped ? kNotRunningCode : kPromotedCode);
       break;
     case Verb::kStart:
     case Verb::kStop:
@@ -119,7 +125,8 @@ AttributeMap resource_attributes(const Stages& stages, const Step& step, const N
   return out;
 }
 
-AttributeMap notice_attributes(const Stages& stages, ResourceId instance, const Notice& notice, const NotifyVariables& variables) {
+AttributeMap notice_attributes(const Stages& stages, ResourceId instance, const Notice& notice,
+                               const NotifyVariables& variables) {
   AttributeMap out = call_attributes(stages, {instance, notice.node, "notify", {}}, is_downward(notice.task));
   add_lists(variables, stages.cluster.config[instance].clone, out);
   out["CRM_meta_notify_type"] = notice.post ? "post" : "pre";

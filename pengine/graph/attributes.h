@@ -8,7 +8,8 @@ namespace systole::pengine::engine {
 // Of a step that a node or the controller executes for a resource.
 AttributeMap resource_attributes(const Stages& stages, const Step& step, const NotifyVariables& variables);
 // Of a notification's call.
-AttributeMap notice_attributes(const Stages& stages, ResourceId instance, const Notice& notice, const NotifyVariables& variables);
+AttributeMap notice_attributes(const Stages& stages, ResourceId instance, const Notice& notice,
+                               const NotifyVariables& variables);
 // Of fencing, unfencing and shutdown.
 AttributeMap node_attributes(const Cluster& cluster, const Step& step);
 

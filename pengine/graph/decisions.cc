@@ -19,19 +19,28 @@ std::string step_words(const Stages& stages, StepId id) {
 // What follows "due to". Tools parse these words.
 std::string motive_words(const Stages& stages, const Motive& motive) {
   switch (motive.kind) {
-    case Motive::Kind::kNoNode: return "node availability";
-    case Motive::Kind::kNoQuorum: return "no quorum";
-    case Motive::Kind::kFrozen: return "quorum freeze";
-    case Motive::Kind::kMultiple: return "being multiply active";
-    case Motive::Kind::kChanged: return "resource definition change";
-    case Motive::Kind::kRequired: return "required " + step_words(stages, motive.step);
-    case Motive::Kind::kUnrunnable: return "unrunnable " + step_words(stages, motive.step);
-    case Motive::Kind::kNotLive: return "unmigrateable " + step_words(stages, motive.step);
+    case Motive::Kind::kNoNode:
+      return "node availability";
+    case Motive::Kind::kNoQuorum:
+      return "no quorum";
+    case Motive::Kind::kFrozen:
+      return "quorum freeze";
+    case Motive::Kind::kMultiple:
+      return "being multiply active";
+    case Motive::Kind::kChanged:
+      return "resource definition change";
+    case Motive::Kind::kRequired:
+      return "required " + step_words(stages, motive.step);
+    case Motive::Kind::kUnrunnable:
+      return "unrunnable " + step_words(stages, motive.step);
+    case Motive::Kind::kNotLive:
+      return "unmigrateable " + step_words(stages, motive.step);
     case Motive::Kind::kColocation:
       if (const ResourceId other = motive.step ? stages.transition.steps[motive.step].resource : ResourceId())
         return "colocation with " + stages.cluster.config[other].id;
       return "";
-    default: return "";
+    default:
+      return "";
   }
 }
 
@@ -48,8 +57,10 @@ Decision fencing_decision(const Stages& stages, StepId id) {
   else if (due.kind == Motive::Kind::kChanged)
     decision.reason = "a fencing device's definition changed";
   else
-    decision.reason = due.step ? "required by " + step_words(stages, due.step) : "the node has not been unfenced";
-  const std::string container = node.container ? fmt::format(" (resource: {})", stages.cluster.config[node.container].id) : "";
+    decision.reason =
+        due.step ? "required by " + step_words(stages, due.step) : "the node has not been unfenced";
+  const std::string container =
+      node.container ? fmt::format(" (resource: {})", stages.cluster.config[node.container].id) : "";
   decision.text = fmt::format("Fence ({}) {}{} '{}'", step.name, node.name, container, decision.reason);
   return decision;
 }
@@ -137,10 +148,14 @@ class Verdict {
     if (!state_.on(transition_.steps[stop].node) && !due(steps_.start)) return tell_role_change();
     const bool surplus = state_.active.size() > 1 && !state_.migration;
     const NodeId from = due(steps_.start) ? source() : target();
-    Decision& decision = add(state_.failed || (surplus && from == target()) ? "Recover" : from == target() ? "Restart" : "Move", from, target());
+    Decision& decision = add(state_.failed || (surplus && from == target()) ? "Recover"
+                             : from == target()                             ? "Restart"
+                                                                            : "Move",
+                             from, target());
     set_roles(decision, stages_.placement[resource_].role);
     set_reason(decision, stop);
-    if (decision.action == "Move" && transition_.outcomes[stop].due.kind != Motive::Kind::kNotLive) decision.reason.clear();
+    if (decision.action == "Move" && transition_.outcomes[stop].due.kind != Motive::Kind::kNotLive)
+      decision.reason.clear();
   }
 
   Decision& add_stop(StepId stop) {
@@ -181,7 +196,8 @@ std::string movement(const Decision& d) {
 std::vector<ResourceId> in_telling_order(const Configuration& config, ResourceId root) {
   if (config[root].kind != Resource::Kind::kBundle) return config.primitives(root);
   std::vector<ResourceId> all = config.primitives(root);
-  std::ranges::stable_sort(all, {}, [&](ResourceId id) { return std::pair(config[id].replica, bool(config[id].clone)); });
+  std::ranges::stable_sort(
+      all, {}, [&](ResourceId id) { return std::pair(config[id].replica, bool(config[id].clone)); });
   return all;
 }
 
@@ -197,7 +213,8 @@ std::vector<Decision> decisions_of(const Stages& stages) {
     const Outcome& outcome = stages.transition.outcomes[id];
     if (step.resource && outcome.fate != Fate::kUnneeded) busy[config[step.resource].top.index()] = true;
     if (!outcome.in_graph()) continue;
-    if (step.verb == Verb::kFence || step.verb == Verb::kUnfence) decisions.push_back(fencing_decision(stages, id));
+    if (step.verb == Verb::kFence || step.verb == Verb::kUnfence)
+      decisions.push_back(fencing_decision(stages, id));
     if (step.verb == Verb::kReload) reloaded[step.resource] = step.node;
   }
   for (const ResourceId root : config.roots) {
@@ -224,7 +241,8 @@ void write_texts(std::vector<Decision>& decisions) {
   }
   for (Decision& d : decisions) {
     if (d.action == "Fence") continue;
-    d.text = fmt::format("{:<8}   {:<{}}     ( {:>{}} )", d.action, d.resource, resource_width, d.text, movement_width);
+    d.text = fmt::format("{:<8}   {:<{}}     ( {:>{}} )", d.action, d.resource, resource_width, d.text,
+                         movement_width);
     if (!d.reason.empty()) d.text += "  due to " + d.reason;
     if (d.blocked) d.text += d.reason.empty() ? "  blocked" : " (blocked)";
   }

@@ -12,7 +12,8 @@ void set_node(const Cluster& cluster, NodeId node, Action& action) {
 }
 
 // An instance of an anonymous clone goes by the name that its history has.
-void set_keys(const Cluster& cluster, ResourceId resource, std::string_view operation, Milliseconds interval, Action& action) {
+void set_keys(const Cluster& cluster, ResourceId resource, std::string_view operation, Milliseconds interval,
+              Action& action) {
   const std::string &id = cluster.config[resource].id, &recorded = cluster.observed[resource].history_id;
   action.key = op_key(id, operation, interval);
   if (!recorded.empty() && recorded != id)
@@ -59,25 +60,42 @@ const char* state_after(Task task) {
 
 std::string_view operation_of(const Step& step) {
   switch (step.verb) {
-    case Verb::kProbe: return "monitor";
-    case Verb::kStart: return "start";
-    case Verb::kStop: return "stop";
-    case Verb::kPromote: return "promote";
-    case Verb::kDemote: return "demote";
-    case Verb::kMigrateTo: return "migrate_to";
-    case Verb::kMigrateFrom: return "migrate_from";
-    case Verb::kReload: return "reload-agent";
-    case Verb::kCancel: return "cancel";
-    case Verb::kClearFailures: return "clear_failcount";
-    case Verb::kClearLock: return "lrm_delete";
-    case Verb::kDeleteHistory: return "delete";
+    case Verb::kProbe:
+      return "monitor";
+    case Verb::kStart:
+      return "start";
+    case Verb::kStop:
+      return "stop";
+    case Verb::kPromote:
+      return "promote";
+    case Verb::kDemote:
+      return "demote";
+    case Verb::kMigrateTo:
+      return "migrate_to";
+    case Verb::kMigrateFrom:
+      return "migrate_from";
+    case Verb::kReload:
+      return "reload-agent";
+    case Verb::kCancel:
+      return "cancel";
+    case Verb::kClearFailures:
+      return "clear_failcount";
+    case Verb::kClearLock:
+      return "lrm_delete";
+    case Verb::kDeleteHistory:
+      return "delete";
     case Verb::kFence:
-    case Verb::kUnfence: return "stonith";
-    case Verb::kShutdown: return "do_shutdown";
-    case Verb::kBegin: return task_name(step.task);
-    case Verb::kEnd: return state_after(step.task);
+    case Verb::kUnfence:
+      return "stonith";
+    case Verb::kShutdown:
+      return "do_shutdown";
+    case Verb::kBegin:
+      return task_name(step.task);
+    case Verb::kEnd:
+      return state_after(step.task);
     case Verb::kMonitor:
-    case Verb::kJoin: break;
+    case Verb::kJoin:
+      break;
   }
   return step.name;
 }
@@ -97,7 +115,8 @@ Action name_step(const Cluster& cluster, const Step& step, Fate fate) {
     if (step.node) action.task += "_" + cluster.config[step.node].name;
     action.key = action.task;
   } else {
-    set_keys(cluster, step.resource, step.verb == Verb::kCancel ? step.name : action.task, step.interval, action);
+    set_keys(cluster, step.resource, step.verb == Verb::kCancel ? step.name : action.task, step.interval,
+             action);
     if (action.kind != Action::Kind::kPseudo) set_primitive(cluster, step.resource, action);
   }
   return action;
@@ -105,8 +124,9 @@ Action name_step(const Cluster& cluster, const Step& step, Fate fate) {
 
 Action name_notice(const Cluster& cluster, ResourceId resource, const Notice& notice) {
   const bool call = notice.part == Notice::Part::kCall, close = notice.part == Notice::Part::kClose;
-  const std::string operation = fmt::format("{}{}_notify_{}", close ? "confirmed-" : "", notice.post ? "post" : "pre",
-                                            notice.post && !call ? state_after(notice.task) : task_name(notice.task));
+  const std::string operation =
+      fmt::format("{}{}_notify_{}", close ? "confirmed-" : "", notice.post ? "post" : "pre",
+                  notice.post && !call ? state_after(notice.task) : task_name(notice.task));
   Action action;
   action.task = close ? "notified" : "notify";
   set_keys(cluster, resource, operation, {}, action);

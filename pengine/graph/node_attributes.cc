@@ -6,8 +6,8 @@
 namespace systole::pengine::engine {
 namespace {
 
-// The sum of the priorities of what is active on each node. A cluster node also counts what runs on the remote
-// nodes that it connects.
+// The sum of the priorities of what is active on each node. A cluster node also counts what runs on the
+// remote nodes that it connects.
 Table<NodeId, std::int64_t> node_priorities(const Cluster& cluster) {
   Table<NodeId, std::int64_t> sums(cluster.config.nodes.size());
   for (const ResourceId resource : cluster.config.resources.ids()) {
@@ -36,7 +36,8 @@ Milliseconds head_start(const Cluster& cluster, NodeId target) {
     ++members;
     if (cluster.observed[node].online) ++online;
   }
-  return above_another && online * 2 <= members ? cluster.config.policy.fencing.priority_delay : Milliseconds(0);
+  return above_another && online * 2 <= members ? cluster.config.policy.fencing.priority_delay
+                                                : Milliseconds(0);
 }
 
 // The controller records them with the node, so that a change of a device is noticed.
@@ -57,15 +58,19 @@ void add_device_digests(const Configuration& config, NodeId node, AttributeMap& 
 
 AttributeMap node_attributes(const Cluster& cluster, const Step& step) {
   const Configuration& config = cluster.config;
-  AttributeMap out{{"CRM_meta_on_node", config[step.node].name}, {"CRM_meta_on_node_uuid", config[step.node].id}};
+  AttributeMap out{{"CRM_meta_on_node", config[step.node].name},
+                   {"CRM_meta_on_node_uuid", config[step.node].id}};
   if (step.verb == Verb::kShutdown) {
     out["CRM_meta_op_no_wait"] = "true";
     return out;
   }
   out["CRM_meta_stonith_action"] = step.name;
-  if (config.policy.fencing.unfencing && config[step.node].kind != Node::Kind::kGuest) add_device_digests(config, step.node, out);
-  if (step.verb == Verb::kFence && config[step.node].kind != Node::Kind::kGuest && config.policy.fencing.priority_delay > Milliseconds(0))
-    out["CRM_meta_priority_fencing_delay"] = std::to_string(std::chrono::duration_cast<Seconds>(head_start(cluster, step.node)).count());
+  if (config.policy.fencing.unfencing && config[step.node].kind != Node::Kind::kGuest)
+    add_device_digests(config, step.node, out);
+  if (step.verb == Verb::kFence && config[step.node].kind != Node::Kind::kGuest &&
+      config.policy.fencing.priority_delay > Milliseconds(0))
+    out["CRM_meta_priority_fencing_delay"] =
+        std::to_string(std::chrono::duration_cast<Seconds>(head_start(cluster, step.node)).count());
   return out;
 }
 

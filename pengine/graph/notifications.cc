@@ -47,7 +47,8 @@ class Notifier {
   // Pacemaker also announces the stop of an instance on a node that cannot be fenced.
   bool is_announced(StepId step) const {
     if (in_graph(step)) return true;
-    return !options_.strict && transition_.fate(step) == Fate::kBlocked && transition_.steps[step].verb == Verb::kStop;
+    return !options_.strict && transition_.fate(step) == Fate::kBlocked &&
+           transition_.steps[step].verb == Verb::kStop;
   }
 
   std::vector<RoleChange> changes_of(const std::vector<ResourceId>& instances) const {
@@ -59,7 +60,8 @@ class Notifier {
     return changes;
   }
 
-  void announce(ResourceId clone, const std::vector<ResourceId>& instances, const std::vector<RoleChange>& changes) {
+  void announce(ResourceId clone, const std::vector<ResourceId>& instances,
+                const std::vector<RoleChange>& changes) {
     VertexId previous;
     for (const Task task : kRoundTasks) {
       if (std::ranges::find(changes, task, &RoleChange::task) == changes.end()) continue;

@@ -24,7 +24,8 @@ void put_list(AttributeMap& variables, std::string_view name, InstanceList list)
     nodes.push_back(node);
   }
   variables.emplace(fmt::format("CRM_meta_notify_{}_resource", name), blank_separated(instances));
-  if (name != "inactive") variables.emplace(fmt::format("CRM_meta_notify_{}_uname", name), blank_separated(nodes));
+  if (name != "inactive")
+    variables.emplace(fmt::format("CRM_meta_notify_{}_uname", name), blank_separated(nodes));
 }
 
 void put_states(const Cluster& cluster, ResourceId clone, AttributeMap& variables) {
@@ -67,7 +68,8 @@ void put_nodes(const Stages& stages, ResourceId clone, AttributeMap& variables) 
   const Configuration& config = stages.cluster.config;
   std::vector<NodeId> nodes;
   for (const NodeId node : config.nodes.ids()) nodes.push_back(node);
-  std::ranges::stable_sort(nodes, [&](NodeId a, NodeId b) { return compare_numeric(config[a].name, config[b].name) < 0; });
+  std::ranges::stable_sort(
+      nodes, [&](NodeId a, NodeId b) { return compare_numeric(config[a].name, config[b].name) < 0; });
   const NodeSet open = open_nodes(config, clone);
   std::vector<std::string_view> all, available, hosts;
   for (const NodeId node : nodes) {
@@ -78,12 +80,14 @@ void put_nodes(const Stages& stages, ResourceId clone, AttributeMap& variables) 
   }
   variables.emplace("CRM_meta_notify_all_uname", blank_separated(all));
   variables.emplace("CRM_meta_notify_available_uname", blank_separated(available));
-  if (config.settings(clone).attributes_of_host) variables.emplace("CRM_meta_notify_all_hosts", blank_separated(hosts));
+  if (config.settings(clone).attributes_of_host)
+    variables.emplace("CRM_meta_notify_all_hosts", blank_separated(hosts));
 }
 
 }  // namespace
 
-AttributeMap notify_variables(const Stages& stages, ResourceId clone, const std::vector<RoleChange>& changes) {
+AttributeMap notify_variables(const Stages& stages, ResourceId clone,
+                              const std::vector<RoleChange>& changes) {
   const Configuration& config = stages.cluster.config;
   AttributeMap variables;
   put_states(stages.cluster, clone, variables);

@@ -57,26 +57,31 @@ class ActionWriter {
     if (action.kind == Action::Kind::kPseudo) return action;
     route(vertex.notice.node, is_downward(vertex.notice.task), action);
     if (options_.attributes)
-      action.attributes = notice_attributes(stages_, vertex.source.resource, vertex.notice, variables_).release();
+      action.attributes =
+          notice_attributes(stages_, vertex.source.resource, vertex.notice, variables_).release();
     return action;
   }
 
   void route(NodeId node, bool downward, Action& action) const {
-    if (const NodeId host = connection_host(stages_, node, downward)) action.router_node = cluster_.config[host].name;
+    if (const NodeId host = connection_host(stages_, node, downward))
+      action.router_node = cluster_.config[host].name;
   }
 
   // No result may look older than the history that the plan was made from. A new migration is later than it.
   std::int64_t earliest_stamp(const Step& step) const {
     const std::int64_t latest = cluster_.observed[step.resource].latest_stamp;
     if (latest == 0 || step.interval > Milliseconds(0)) return 0;
-    return stages_.transition.fate(stages_.transition.of[step.resource].migrate_to) == Fate::kHappens ? latest + 1 : latest;
+    return stages_.transition.fate(stages_.transition.of[step.resource].migrate_to) == Fate::kHappens
+               ? latest + 1
+               : latest;
   }
 
   // What reports that a clone has finished a task goes on when the transition is aborted.
   int priority_of(const Vertex& vertex) const {
     const ResourceId resource = vertex.source.resource;
     if (!resource) return 0;
-    const bool ends = vertex.source.step ? stages_.transition.steps[vertex.source.step].verb == Verb::kEnd : vertex.notice.post;
+    const bool ends = vertex.source.step ? stages_.transition.steps[vertex.source.step].verb == Verb::kEnd
+                                         : vertex.notice.post;
     if (ends && cluster_.config[resource].kind != Resource::Kind::kGroup) return kInfinity;
     return std::max(0, cluster_.config.settings(resource).priority);
   }
@@ -97,7 +102,8 @@ Graph empty_graph(const Cluster& cluster) {
   graph.failed_stop_offset = "INFINITY";
   graph.failed_start_offset = policy.start_failure_fatal ? "INFINITY" : "1";
   graph.recheck_by = cluster.config.recheck_by;
-  if (const auto& expiry = cluster.observed.recheck_by; expiry && (!graph.recheck_by || *expiry < *graph.recheck_by))
+  if (const auto& expiry = cluster.observed.recheck_by;
+      expiry && (!graph.recheck_by || *expiry < *graph.recheck_by))
     graph.recheck_by = expiry;
   return graph;
 }
@@ -136,12 +142,14 @@ Plan make_plan(const Stages& stages, const Options& options, std::vector<Source>
   plan.graph = graph_of(stages, options, sources);
   plan.decisions = decisions_of(stages);
   plan.scores = stages.placement.scores;
-  for (const auto* problems : {&cluster.config.problems, &cluster.observed.problems, &stages.transition.problems})
+  for (const auto* problems :
+       {&cluster.config.problems, &cluster.observed.problems, &stages.transition.problems})
     plan.problems.insert(plan.problems.end(), problems->begin(), problems->end());
   plan.quorate = cluster.config.policy.quorate;
   for (const StepId id : stages.transition.steps.ids()) {
     const Step& step = stages.transition.steps[id];
-    if (step.verb == Verb::kFence && stages.transition.fate(id) == Fate::kHappens) plan.fence.push_back(cluster.config[step.node].name);
+    if (step.verb == Verb::kFence && stages.transition.fate(id) == Fate::kHappens)
+      plan.fence.push_back(cluster.config[step.node].name);
   }
   return plan;
 }

@@ -6,7 +6,9 @@
 
 namespace systole::pengine::engine {
 
-inline bool is_downward(Task task) { return task == Task::kStop || task == Task::kDemote || task == Task::kMigrateTo; }
+inline bool is_downward(Task task) {
+  return task == Task::kStop || task == Task::kDemote || task == Task::kMigrateTo;
+}
 
 // Whether the action goes through the connection as it is before the transition.
 bool uses_old_connection(const Stages& stages, NodeId node, bool downward);
