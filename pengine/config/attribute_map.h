@@ -39,6 +39,10 @@ class AttributeMap {
     const auto at = lower_bound(name);
     return at != end() && at->first == name ? at : end();
   }
+  std::string_view get(std::string_view name, std::string_view fallback = {}) const {
+    const auto at = find(name);
+    return at == end() ? fallback : std::string_view(at->second);
+  }
   bool contains(std::string_view name) const { return find(name) != end(); }
   std::string& operator[](std::string_view name) {
     const auto place = add(name, std::string_view()).first;

@@ -121,12 +121,14 @@ struct Definition {
   bool fence_device = false;
   bool unfences = false;  // A device with provides=unfencing.
   bool implicit = false;  // Made by the cluster for a guest node or a bundle.
+  bool cloned = false;    // It is a clone.
   Settings settings;
   Arrangement arrangement;
   AttributeMap meta;  // All meta-attributes in effect, as text.
   std::vector<Operation> operations;
   std::vector<NvSet> parameters;    // Its own. In effect: parameters() of operations.h.
   DefinitionId parent;              // From which it inherits parameters.
+  std::string image;                // Of a bundle.
   std::vector<Amount> utilization;  // A bundle's container has that of the primitive in it.
 };
 

@@ -1,137 +1,212 @@
-// Definitions: what the resources section says, read once, templates merged.
+// Definitions: what the configuration says of one resource, with its template and inherited options.
 #include <fmt/format.h>
 
-#include "pengine/engine.h"
+#include "cib/document/values.h"
+#include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
 namespace {
 
-void parse_operations(pugi::xml_node resource, std::vector<OpDef>& out) {
-  for (auto operations : resource.children("operations")) {
-    pugi::xml_node block = operations;
-    if (const char* ref = operations.attribute("id-ref").value(); *ref) {
-      const std::string id = ref;
-      block = operations.root().find_node([&](pugi::xml_node n) {
-        return std::string_view(n.name()) == "operations" && id == n.attribute("id").value();
-      });
-    }
-    for (auto xml : block.children("op")) {
-      OpDef op;
-      op.id = xml.attribute("id").value();
-      for (auto a : xml.attributes())
-        if (*a.value()) op.attributes[a.name()] = a.value();
-      parse_sets(xml, "meta_attributes", op.meta);
-      parse_sets(xml, "instance_attributes", op.parameters);
-      op.name = meta_or(op.attributes, "name", "");
-      op.interval_ms = std::max<std::int64_t>(0, parse_interval_ms(meta_or(op.attributes, "interval", "0")));
-      Meta meta;
-      evaluate_sets(op.meta, RuleInput{}, meta);
-      op.role = role_from(meta_or(op.attributes, "role", meta_or(meta, "role", "")));
-      op.enabled = !is_false(meta_or(op.attributes, "enabled", meta_or(meta, "enabled", "true")));
-      out.push_back(std::move(op));
-    }
+Operation read_operation(Reading& reading, pugi::xml_node xml) {
+  Operation op;
+  op.attributes.reserve(4);
+  for (const pugi::xml_attribute attribute : xml.attributes()) {
+    const std::string_view name = attribute.name();
+    if (name == "id")
+      op.id = attribute.value();
+    else if (*attribute.value() != '\0')
+      op.attributes.emplace(name, attribute.value());
   }
+  op.name = op.attributes.get("name");
+  op.task = task_from(op.name);
+  op.interval = Milliseconds(std::max<std::int64_t>(0, parse_interval_ms(op.attributes.get("interval"))));
+  AttributeMap meta;
+  if (xml.first_child()) {
+    op.meta = reading.sets(xml, "meta_attributes");
+    op.parameters = reading.sets(xml, "instance_attributes");
+    evaluate_sets(op.meta, reading.rule_input(), meta);
+  }
+  op.role = role_from(op.attributes.get("role", meta.get("role")));
+  op.enabled = !cib::is_false(op.attributes.get("enabled", meta.get("enabled")));
+  return op;
+}
+
+std::vector<Operation> read_operations(Reading& reading, pugi::xml_node resource) {
+  std::vector<Operation> operations;
+  for (const pugi::xml_node block : resource.children("operations"))
+    for (const pugi::xml_node xml : reading.references.resolve(block).children("op"))
+      operations.push_back(read_operation(reading, xml));
+  return operations;
+}
+
+// The resource's own operation stands for all of the template's that have its name and role.
+void inherit_operations(std::vector<Operation> inherited, std::vector<Operation>& own) {
+  const auto role = [](const Operation& op) {
+    return op.role == Role::kStarted || op.role == Role::kUnpromoted ? Role::kUnknown : op.role;
+  };
+  std::erase_if(inherited, [&](const Operation& op) {
+    return std::ranges::any_of(
+        own, [&](const Operation& mine) { return mine.name == op.name && role(mine) == role(op); });
+  });
+  own.insert(own.begin(), inherited.begin(), inherited.end());
+}
+
+bool may_recur(Task task) { return task == Task::kMonitor || task == Task::kNotify || task == Task::kOther; }
+
+// Results are recorded by name and interval, so only one operation can have each pair.
+void drop_unusable_operations(Reading& reading, Definition& definition) {
+  if (definition.operations.size() == 1 && may_recur(definition.operations.front().task)) return;
+  TextTable<std::string> first;
+  std::erase_if(definition.operations, [&](const Operation& op) {
+    if (op.interval.count() == 0 || !op.enabled) return false;
+    if (!may_recur(op.task)) {
+      reading.error(fmt::format("Operation {} of {} has an interval, but {} cannot recur", op.id,
+                                definition.id, op.name));
+      return false;
+    }
+    const auto [earlier, is_new] = first.emplace(op_key("", op.name, op.interval), op.id);
+    if (!is_new)
+      reading.error(fmt::format("Operation {} is a duplicate of {} and is ignored; give it another interval",
+                                op.id, earlier->second));
+    return !is_new;
+  });
+}
+
+Role read_target_role(Reading& reading, const Definition& definition, bool promotable) {
+  const std::string_view text = definition.meta.get("target-role");
+  if (text.empty() || text == "default") return Role::kUnknown;
+  const Role role = role_from(text);
+  if (role == Role::kUnknown)
+    reading.error(
+        fmt::format("Resource {}: target-role '{}' is not valid and is ignored", definition.id, text));
+  if (role >= Role::kUnpromoted && !promotable)
+    reading.error(fmt::format("Resource {}: target-role '{}' is ignored outside a promotable clone",
+                              definition.id, text));
+  return role == Role::kStopped || (role == Role::kUnpromoted && promotable) ? role : Role::kUnknown;
+}
+
+MultipleActive read_multiple_active(std::string_view text) {
+  if (text == "stop_only") return MultipleActive::kStopOnly;
+  if (text == "block") return MultipleActive::kBlock;
+  return text == "stop_unexpected" ? MultipleActive::kStopUnexpected : MultipleActive::kStopStart;
+}
+
+bool meta_flag(const AttributeMap& meta, std::string_view name, bool fallback) {
+  const std::string_view text = meta.get(name);
+  return text.empty() ? fallback : cib::parse_boolean(text).value_or(fallback);
+}
+
+Settings read_settings(const Policy& policy, const Definition& definition) {
+  const AttributeMap& meta = definition.meta;
+  Settings settings;
+  settings.priority = parse_score(meta.get("priority"));
+  const std::string_view stickiness = meta.get("resource-stickiness", "default");
+  settings.stickiness_set = stickiness != "default";
+  settings.stickiness = parse_score(stickiness);
+  settings.maintenance = policy.maintenance || meta_flag(meta, "maintenance", false);
+  settings.managed = !settings.maintenance && meta_flag(meta, "is-managed", true);
+  settings.critical = meta_flag(meta, "critical", true);
+  settings.allow_migrate =
+      meta_flag(meta, "allow-migrate", is_connection(definition.agent) && !meta.contains("container"));
+  settings.allow_unhealthy = meta_flag(meta, "allow-unhealthy-nodes", false);
+  settings.attributes_of_host = meta.get("container-attribute-target") == "host";
+  settings.multiple_active = read_multiple_active(meta.get("multiple-active"));
+  settings.migration_threshold = parse_score(meta.get("migration-threshold"), kInfinity);
+  if (settings.migration_threshold < 0) settings.migration_threshold = 1;
+  if (const std::string_view timeout = meta.get("failure-timeout"); !timeout.empty())
+    settings.failure_timeout = Seconds(std::max<std::int64_t>(0, parse_interval_ms(timeout) / 1000));
+  return settings;
+}
+
+// The clone that it is or is in, or null.
+const Definition* enclosing_clone(const Configuration& config, const Definition& definition) {
+  const Definition* at = &definition;
+  while (!at->cloned && at->parent) at = &config.definitions[at->parent];
+  return at->cloned ? at : nullptr;
 }
 
 }  // namespace
 
-std::unique_ptr<Definition> parse_definition(Cluster& c, pugi::xml_node xml) {
-  auto def = std::make_unique<Definition>();
-  def->tag = xml.name();
-  if (def->tag == "master") def->tag = "clone";
-  def->xml = xml;
-  std::string template_id = xml.attribute("template").value();
-  pugi::xml_node tmpl;
-  if (!template_id.empty()) {
-    auto it = c.template_xml.find(template_id);
-    if (it == c.template_xml.end())
-      c.error(fmt::format("No template named '{}' (needed by resource '{}')", template_id,
-                          xml.attribute("id").value()));
-    else {
-      tmpl = it->second;
-      c.template_users[template_id].push_back(xml.attribute("id").value());
-    }
-  }
-  if (tmpl)
-    for (auto a : tmpl.attributes()) def->attributes[a.name()] = a.value();
-  for (auto a : xml.attributes()) def->attributes[a.name()] = a.value();
-  if (std::string_view(xml.name()) == "master") def->attributes["\1master"] = "1";
-  def->id = meta_or(def->attributes, "id", "");
-  def->agent_class = meta_or(def->attributes, "class", "");
-  def->provider = meta_or(def->attributes, "provider", "");
-  def->type = meta_or(def->attributes, "type", "");
-  if (def->agent_class == "ocf" && def->provider.empty()) def->provider = "heartbeat";
-  for (auto source : {xml, tmpl}) {
-    if (!source) continue;
-    parse_sets(source, "meta_attributes", def->meta);
-    parse_sets(source, "instance_attributes", def->parameters);
-    parse_sets(source, "utilization", def->utilization);
-  }
-  parse_operations(xml, def->operations);
-  if (tmpl) {
-    std::vector<OpDef> more;
-    parse_operations(tmpl, more);
-    std::vector<OpDef> merged;
-    for (auto& op : more) {
-      // The resource's own stands for all of that name in that role.
-      auto role = [](const OpDef& o) {
-        return o.role == Role::kStarted || o.role == Role::kUnpromoted ? Role::kUnknown : o.role;
-      };
-      const bool own = std::any_of(def->operations.begin(), def->operations.end(),
-                                   [&](const OpDef& o) { return o.name == op.name && role(o) == role(op); });
-      if (!own) merged.push_back(std::move(op));
-    }
-    for (auto& op : def->operations) merged.push_back(std::move(op));
-    def->operations = std::move(merged);
-  }
-  if (def->tag == "group" || def->tag == "clone" || def->tag == "bundle")
-    for (auto child : xml.children()) {
-      const std::string_view tag = child.name();
-      if (tag == "primitive" || tag == "group" || tag == "clone" || tag == "master")
-        def->children.push_back(parse_definition(c, child));
-    }
-  return def;
+bool is_connection(const Agent& agent) {
+  return agent.type == "remote" && agent.provider == "pacemaker" && agent.agent_class == "ocf";
 }
 
-Definition implicit_remote_definition(const std::string& id, const std::string& container,
-                                      const Meta& options) {
-  Definition d;
-  d.tag = "primitive";
-  d.id = id;
-  d.agent_class = "ocf";
-  d.provider = "pacemaker";
-  d.type = "remote";
-  d.attributes = {{"id", id}, {"class", "ocf"}, {"provider", "pacemaker"}, {"type", "remote"}};
-  NvSet meta;
-  meta.id = id + "-meta_attributes";
-  meta.pairs.emplace_back("internal-rsc", "true");
-  if (!container.empty()) meta.pairs.emplace_back("container", container);
-  if (auto v = meta_of(options, "remote-allow-migrate"))
-    meta.pairs.emplace_back("allow-migrate", std::string(*v));
-  if (auto v = meta_of(options, "is-managed")) meta.pairs.emplace_back("is-managed", std::string(*v));
-  d.meta.push_back(std::move(meta));
-  NvSet parameters;
-  if (auto v = meta_of(options, "remote-addr")) parameters.pairs.emplace_back("addr", std::string(*v));
-  if (auto v = meta_of(options, "remote-port")) parameters.pairs.emplace_back("port", std::string(*v));
-  if (!parameters.pairs.empty()) d.parameters.push_back(std::move(parameters));
-  OpDef monitor;
-  monitor.id = id + "-monitor-interval-30s";
-  monitor.name = "monitor";
-  monitor.interval_ms = 30000;
-  monitor.attributes = {{"id", monitor.id}, {"name", "monitor"}, {"interval", "30s"}, {"timeout", "30s"}};
-  d.operations.push_back(std::move(monitor));
-  // Of a guest; a bundle's connection has no such option.
-  if (auto v = meta_of(options, "remote-node")) {
-    OpDef start;
-    start.id = id + "-start-interval-0";
-    start.name = "start";
-    start.attributes = {{"id", start.id},
-                        {"name", "start"},
-                        {"interval", "0"},
-                        {"timeout", meta_or(options, "remote-connect-timeout", "60s")}};
-    d.operations.push_back(std::move(start));
+void settle_options(Reading& reading, Definition& definition) {
+  const Configuration& config = reading.config;
+  if (definition.parent) {
+    const AttributeMap& inherited = config.definitions[definition.parent].meta;
+    if (definition.meta.empty()) definition.meta = inherited;
+    for (const auto& [name, value] : inherited) definition.meta.emplace(name, value);
   }
-  return d;
+  RuleInput input = reading.rule_input();
+  input.agent_class = &definition.agent.agent_class;
+  input.provider = &definition.agent.provider;
+  input.agent_type = &definition.agent.type;
+  evaluate_sets(reading.resource_defaults, input, definition.meta);
+  definition.settings = read_settings(config.policy, definition);
+  if (definition.cloned && meta_flag(definition.meta, "promotable", false))
+    definition.arrangement.promotable = true;
+  const Definition* clone = enclosing_clone(config, definition);
+  if (clone && !definition.settings.stickiness_set) definition.settings.stickiness = 1;
+  definition.settings.target_role =
+      read_target_role(reading, definition, clone && clone->arrangement.promotable);
+  if (!is_connection(definition.agent)) return;
+  AttributeMap parameters;
+  evaluate_sets(definition.parameters, input, parameters);
+  definition.settings.reconnect_interval =
+      Milliseconds(std::max<std::int64_t>(0, parse_interval_ms(parameters.get("reconnect_interval"))));
+  if (definition.settings.reconnect_interval.count() > 0)
+    definition.settings.failure_timeout = std::chrono::ceil<Seconds>(definition.settings.reconnect_interval);
+}
+
+Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId parent) {
+  const std::string_view tag = xml.name();
+  Definition definition{.id = xml.attribute("id").value(), .parent = parent};
+  definition.cloned = tag == "clone" || tag == "master";
+  definition.arrangement.promotable = tag == "master";
+  std::vector<NvSet> meta = reading.sets(xml, "meta_attributes"),
+                     utilization = reading.sets(xml, "utilization");
+  definition.parameters = reading.sets(xml, "instance_attributes");
+  definition.operations = read_operations(reading, xml);
+  pugi::xml_node model;
+  if (const auto found = reading.templates.find(std::string_view(xml.attribute("template").value()));
+      found != reading.templates.end()) {
+    model = found->second;
+    reading.aliases[found->first].push_back(definition.id);
+    parse_sets(model, "meta_attributes", meta, &reading.references);
+    parse_sets(model, "instance_attributes", definition.parameters, &reading.references);
+    parse_sets(model, "utilization", utilization, &reading.references);
+    inherit_operations(read_operations(reading, model), definition.operations);
+  }
+  const auto text = [&](const char* name) {
+    return xml.attribute(name).as_string(model.attribute(name).value());
+  };
+  if (tag == "primitive") definition.agent = {text("class"), text("provider"), text("type")};
+  if (definition.agent.agent_class == "ocf" && definition.agent.provider.empty())
+    definition.agent.provider = "heartbeat";
+  definition.fence_device = definition.agent.agent_class == "stonith";
+  drop_unusable_operations(reading, definition);
+  evaluate_sets(meta, reading.rule_input(), definition.meta);
+  AttributeMap amounts;
+  evaluate_sets(utilization, reading.rule_input(), amounts);
+  definition.utilization = reading.utilization(amounts);
+  settle_options(reading, definition);
+  return definition;
+}
+
+Definition implicit_definition(const std::string& id, Agent agent, const AttributeMap& parameters,
+                               Seconds interval) {
+  Definition definition{.id = id, .agent = std::move(agent), .implicit = true};
+  definition.parameters.push_back({.pairs = {parameters.begin(), parameters.end()}});
+  definition.operations.push_back(
+      {.id = id + "-monitor", .name = "monitor", .task = Task::kMonitor, .interval = interval});
+  return definition;
+}
+
+Definition connection_definition(const std::string& id, const AttributeMap& parameters) {
+  Definition definition = implicit_definition(id, {"ocf", "pacemaker", "remote"}, parameters, Seconds(30));
+  definition.operations.front().attributes.emplace("timeout", "30s");
+  return definition;
 }
 
 }  // namespace systole::pengine::engine

@@ -31,6 +31,7 @@ AttributeMap call_parameters(const Configuration& config, const Call& call, Node
 // own), "start-delay" in milliseconds (also from interval-origin), "interval" if it recurs, "name", "role",
 // "on-fail"…
 AttributeMap call_options(const Configuration& config, const Call& call);
+Milliseconds call_timeout(const Configuration& config, const Call& call);  // The same "timeout".
 
 enum class OnFail : std::uint8_t {  // In rising order of severity.
   kIgnore,

@@ -1,116 +1,87 @@
-// Cluster properties and defaults, under the names of all releases.
+// Cluster properties and defaults.
 #include <fmt/format.h>
 
 #include "base/mutation.h"
 #include "cib/document/check.h"
+#include "cib/document/values.h"
 #include "pengine/config/properties.h"
-#include "pengine/engine.h"
+#include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
+namespace {
 
-RuleInput rule_input(const Cluster& c) {
-  RuleInput in;
-  in.now = c.now;
-  in.next_change = const_cast<std::optional<WallTime>*>(&c.recheck_by);
-  return in;
+Milliseconds duration_property(const ClusterProperties& properties, std::string_view name) {
+  return Milliseconds(parse_interval_ms(properties.text(name), properties.duration(name).count()));
 }
 
-RuleInput rule_input(const Cluster& c, const Resource& r) {
-  RuleInput in = rule_input(c);
-  in.agent_class = &r.def->agent_class;
-  in.provider = &r.def->provider;
-  in.agent_type = &r.def->type;
-  return in;
+int limit_property(const ClusterProperties& properties, std::string_view name, int none) {
+  return static_cast<int>(
+      std::clamp<std::int64_t>(parse_int(properties.text(name)).value_or(none), none, INT32_MAX));
 }
 
-void unpack_config(Cluster& c) {
-  const auto root = c.document->root();
-  const auto configuration = root.child("configuration");
-  const ClusterProperties p(root, c.now, &c.recheck_by);
-  c.properties = p.all();
-  parse_sets(configuration.child("rsc_defaults"), "meta_attributes", c.rsc_defaults);
-  parse_sets(configuration.child("op_defaults"), "meta_attributes", c.op_defaults);
+FencingPolicy fencing_policy(const ClusterProperties& properties) {
+  const std::string_view action = properties.text("stonith-action");
+  return {.enabled = properties.flag("stonith-enabled"),
+          .has_device = properties.flag("have-watchdog"),
+          .at_startup = properties.flag("startup-fencing"),
+          .concurrent = properties.flag("concurrent-fencing"),
+          .remote_without_quorum = properties.flag("fence-remote-without-quorum"),
+          .action = action == "off" || action == "poweroff" ? "off" : "reboot",
+          .timeout = duration_property(properties, "stonith-timeout"),
+          .priority_delay = duration_property(properties, "priority-fencing-delay"),
+          .pending_timeout = duration_property(properties, "node-pending-timeout")};
+}
 
-  Config& k = c.config;
-  const auto ms = [&](std::string_view name) {
-    return parse_interval_ms(p.text(name), p.duration(name).count());
-  };
-  k.have_quorum = is_true(root.attribute("have-quorum").value());
-  c.dc_id = root.attribute("dc-uuid").value();
-  c.cluster_name = p.text("cluster-name");
-  k.fencing = p.flag("stonith-enabled");
-  // With a watchdog a node can fence itself, whatever devices there are.
-  k.have_stonith_resource = p.flag("have-watchdog");
-  k.fencing_action = p.text("stonith-action");
-  if (k.fencing_action == "poweroff") k.fencing_action = "off";
-  if (k.fencing_action != "off") k.fencing_action = "reboot";
-  k.fencing_timeout_ms = ms("stonith-timeout");
-  k.cluster_delay_ms = ms("cluster-delay");
-  k.priority_fencing_delay_ms = ms("priority-fencing-delay");
-  k.node_pending_timeout_ms = ms("node-pending-timeout");
-  k.startup_fencing = p.flag("startup-fencing");
-  k.concurrent_fencing = p.flag("concurrent-fencing");
-  k.fence_remote_without_quorum = p.flag("fence-remote-without-quorum");
-  k.symmetric = p.flag("symmetric-cluster");
-  k.stop_all = p.flag("stop-all-resources");
-  k.stop_removed = p.flag("stop-orphan-resources");
-  k.cancel_removed = p.flag("stop-orphan-actions");
-  k.remove_after_stop = p.flag("remove-after-stop");
-  k.maintenance = p.flag("maintenance-mode") && !mutation("maintenance-ignored");
-  k.start_failure_fatal = p.flag("start-failure-is-fatal");
-  k.startup_probes = p.flag("enable-startup-probes");
-  k.shutdown_lock = p.flag("shutdown-lock");
-  k.shutdown_lock_ms = ms("shutdown-lock-limit");
-  k.batch_limit_text = p.text("batch-limit");
-  k.migration_limit_text = p.text("migration-limit");
-  k.batch_limit =
-      static_cast<int>(std::clamp<std::int64_t>(parse_int(k.batch_limit_text).value_or(0), 0, INT32_MAX));
-  k.migration_limit = static_cast<int>(
-      std::clamp<std::int64_t>(parse_int(k.migration_limit_text).value_or(-1), -1, INT32_MAX));
+NoQuorum no_quorum_policy(Reading& reading, std::string_view name) {
+  const Policy& policy = reading.config.policy;
+  if (name == "ignore" || mutation("no-quorum-ignored")) return NoQuorum::kIgnore;
+  if (name == "freeze") return NoQuorum::kFreeze;
+  if (name == "demote") return NoQuorum::kDemote;
+  if (name != "fence" && name != "suicide") {
+    if (const auto problem = cib::check_option(cib::OptionScope::kCluster, "no-quorum-policy", name))
+      reading.error(problem->message);
+  } else if (!policy.fencing.enabled) {
+    reading.error(fmt::format("no-quorum-policy={} needs stonith-enabled=true; it acts as stop", name));
+  } else if (policy.quorate || cib::is_true(reading.cib.attribute("no-quorum-panic").value())) {
+    return NoQuorum::kFence;
+  }
+  return NoQuorum::kStop;
+}
 
-  const std::string policy{p.text("no-quorum-policy")};
-  using Q = Config::NoQuorum;
-  if (policy == "ignore" || mutation("no-quorum-ignored"))
-    k.no_quorum = Q::kIgnore;
-  else if (policy == "freeze")
-    k.no_quorum = Q::kFreeze;
-  else if (policy == "demote")
-    k.no_quorum = Q::kDemote;
-  else if (policy == "fence" || policy == "suicide") {
-    if (!k.fencing) {
-      c.error(fmt::format("no-quorum-policy={} needs stonith-enabled=true; it acts as stop", policy));
-      k.no_quorum = Q::kStop;
-    } else {
-      const bool panic = is_true(root.attribute("no-quorum-panic").value());
-      k.no_quorum = panic || k.have_quorum ? Q::kFence : Q::kStop;
-    }
-  } else if (const auto problem = cib::check_option(cib::OptionScope::kCluster, "no-quorum-policy", policy)) {
-    c.error(problem->message);
-  }
-  const std::string placement{p.text("placement-strategy")};
-  using P = Config::Placement;
-  k.placement = placement == "utilization" ? P::kUtilization
-                : placement == "minimal"   ? P::kMinimal
-                : placement == "balanced"  ? P::kBalanced
-                                           : P::kDefault;
-  k.health_strategy = p.text("node-health-strategy");
-  k.health_base = parse_score(p.text("node-health-base"));
-  const bool only_green = k.health_strategy == "only-green", migrate = k.health_strategy == "migrate-on-red";
-  if (k.health_strategy == "none") {
-    k.health_red = k.health_yellow = k.health_green = 0;
-  } else if (only_green) {
-    k.health_red = k.health_yellow = -kInfinity;
-    k.health_green = 0;
-  } else if (migrate) {
-    k.health_red = -kInfinity;
-    k.health_yellow = k.health_green = 0;
-  } else {
-    k.health_red = parse_score(p.text("node-health-red"));
-    k.health_yellow = parse_score(p.text("node-health-yellow"));
-    k.health_green = parse_score(p.text("node-health-green"));
-  }
-  if (!k.have_quorum && k.no_quorum != Q::kIgnore)
-    c.warning("The cluster has no quorum: it starts no resource and fences no lost node");
+Strategy strategy_from(std::string_view name) {
+  if (name == "utilization") return Strategy::kUtilization;
+  if (name == "minimal") return Strategy::kMinimal;
+  return name == "balanced" ? Strategy::kBalanced : Strategy::kDefault;
+}
+
+}  // namespace
+
+void read_policy(Reading& reading) {
+  const ClusterProperties properties(reading.cib, reading.config.now, &reading.config.recheck_by);
+  Policy& policy = reading.config.policy;
+  policy.properties = properties.all();
+  policy.fencing = fencing_policy(properties);
+  policy.quorate = cib::is_true(reading.cib.attribute("have-quorum").value());
+  policy.no_quorum = no_quorum_policy(reading, properties.text("no-quorum-policy"));
+  policy.strategy = strategy_from(properties.text("placement-strategy"));
+  policy.health_strategy = properties.text("node-health-strategy");
+  policy.symmetric = properties.flag("symmetric-cluster");
+  policy.maintenance = properties.flag("maintenance-mode") && !mutation("maintenance-ignored");
+  policy.stop_all = properties.flag("stop-all-resources");
+  policy.stop_removed = properties.flag("stop-orphan-resources");
+  policy.cancel_removed = properties.flag("stop-orphan-actions");
+  policy.remove_after_stop = properties.flag("remove-after-stop");
+  policy.start_failure_fatal = properties.flag("start-failure-is-fatal");
+  policy.probes = properties.flag("enable-startup-probes");
+  policy.shutdown_lock = properties.flag("shutdown-lock");
+  policy.shutdown_lock_limit = duration_property(properties, "shutdown-lock-limit");
+  policy.cluster_delay = duration_property(properties, "cluster-delay");
+  policy.batch_limit = limit_property(properties, "batch-limit", 0);
+  policy.migration_limit = limit_property(properties, "migration-limit", -1);
+  if (!policy.quorate && policy.no_quorum != NoQuorum::kIgnore)
+    reading.warning("The cluster has no quorum: it starts no resource and fences no lost node");
+  reading.resource_defaults = reading.sets(reading.configuration.child("rsc_defaults"), "meta_attributes");
+  reading.config.op_defaults = reading.sets(reading.configuration.child("op_defaults"), "meta_attributes");
 }
 
 }  // namespace systole::pengine::engine

@@ -7,7 +7,7 @@
 #include <cstdlib>
 #include <ctime>
 
-#include "pengine/model.h"
+#include "pengine/config/basics.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -275,16 +275,7 @@ int compare_typed(const std::string& type, const std::string& a, const std::stri
 
 bool attribute_holds(const Rule& r, const RuleInput& in) {
   if (!in.node_attributes) return false;
-  std::string attribute = r.attribute;
-  if (in.matches) {
-    for (std::size_t i = 0; i + 1 < attribute.size(); ++i) {
-      if (attribute[i] != '%' || attribute[i + 1] < '0' || attribute[i + 1] > '9') continue;
-      const auto k = static_cast<std::size_t>(attribute[i + 1] - '0');
-      const std::string with = k < in.matches->size() ? (*in.matches)[k] : "";
-      attribute.replace(i, 2, with);
-    }
-  }
-  auto it = in.node_attributes->find(attribute);
+  auto it = in.node_attributes->find(in.matches ? with_matches(r.attribute, *in.matches) : r.attribute);
   const std::string* have = it == in.node_attributes->end() ? nullptr : &it->second;
   if (r.operation == "defined") return have != nullptr;
   if (r.operation == "not_defined") return have == nullptr;
@@ -363,32 +354,17 @@ std::vector<std::pair<std::string, std::string>> all_attributes(xml_node node) {
   return out;
 }
 
-xml_node referenced(xml_node node) {
-  const char* ref = node.attribute("id-ref").value();
-  if (!*ref) return node;
-  for (int depth = 0; depth < 8; ++depth) {
-    const std::string id = ref;
-    const std::string tag = node.name();
-    xml_node found =
-        node.root().find_node([&](xml_node n) { return tag == n.name() && id == n.attribute("id").value(); });
-    if (!found) return {};
-    ref = found.attribute("id-ref").value();
-    if (!*ref) return found;
-  }
-  return {};
-}
+// References could make a rule endless, or double it at every level.
+struct RuleParse {
+  References& references;
+  int room = 10'000;  // For nested rules. Negative: exceeded.
+};
 
-}  // namespace
-
-std::optional<std::int64_t> parse_date(std::string_view text, Seconds utc_offset) {
-  const auto date = read_date(text, utc_offset);
-  return date ? std::optional(date->seconds) : std::nullopt;
-}
-
-Rule parse_rule(xml_node rule) {
-  rule = referenced(rule);
+Rule read_rule(xml_node rule, RuleParse& parse, int depth) {
+  rule = parse.references.resolve(rule);
+  parse.room = depth > cib::kMaxDepth ? -1 : parse.room - 1;
   Rule r;
-  if (!rule) {
+  if (!rule || parse.room < 0) {
     r.kind = Rule::Kind::kInvalid;
     return r;
   }
@@ -401,7 +377,7 @@ Rule parse_rule(xml_node rule) {
   for (auto child : rule.children()) {
     const std::string_view tag = child.name();
     if (tag == "rule") {
-      r.children.push_back(parse_rule(child));
+      r.children.push_back(read_rule(child, parse, depth + 1));
       continue;
     }
     Rule e;
@@ -439,6 +415,36 @@ Rule parse_rule(xml_node rule) {
   return r;
 }
 
+}  // namespace
+
+std::optional<std::int64_t> parse_date(std::string_view text, Seconds utc_offset) {
+  const auto date = read_date(text, utc_offset);
+  return date ? std::optional(date->seconds) : std::nullopt;
+}
+
+std::string with_matches(std::string_view text, const std::vector<std::string>& matches) {
+  std::string out;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    if (text[i] != '%' || i + 1 == text.size() || text[i + 1] < '0' || text[i + 1] > '9') {
+      out += text[i];
+    } else if (const auto k = static_cast<std::size_t>(text[++i] - '0'); k < matches.size()) {
+      out += matches[k];
+    }
+  }
+  return out;
+}
+
+Rule parse_rule(xml_node rule, References* references) {
+  References own;
+  RuleParse parse{references ? *references : own};
+  Rule parsed = read_rule(rule, parse, 0);
+  if (parse.room >= 0) return parsed;
+  parse.references.note("Rule '" + parsed.id + "' is never true: it refers to itself, or to too many others");
+  parsed.kind = Rule::Kind::kInvalid;
+  parsed.children.clear();
+  return parsed;
+}
+
 bool evaluate(const Rule& rule, const RuleInput& in) {
   switch (rule.kind) {
     case Rule::Kind::kAll:
@@ -466,10 +472,12 @@ bool evaluate(const Rule& rule, const RuleInput& in) {
   return false;
 }
 
-void parse_sets(xml_node parent, std::string_view tag, std::vector<NvSet>& out) {
+void parse_sets(xml_node parent, std::string_view tag, std::vector<NvSet>& out, References* references) {
+  References own;
+  if (!references) references = &own;
   for (auto child : parent.children()) {
     if (tag != child.name()) continue;
-    xml_node set = referenced(child);
+    xml_node set = references->resolve(child);
     if (!set) continue;
     NvSet s;
     s.id = set.attribute("id").value();
@@ -477,11 +485,11 @@ void parse_sets(xml_node parent, std::string_view tag, std::vector<NvSet>& out) 
     for (auto pair : set.children()) {
       const std::string_view name = pair.name();
       if (name == "rule") {
-        s.rules.push_back(parse_rule(pair));
+        s.rules.push_back(parse_rule(pair, references));
       } else if (name == "nvpair") {
         xml_node target = pair;
         if (*pair.attribute("id-ref").value()) {
-          target = referenced(pair);
+          target = references->resolve(pair);
           if (!target) continue;
         }
         std::string pair_name = pair.attribute("name").value();

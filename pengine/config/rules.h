@@ -12,6 +12,7 @@
 
 #include "base/local_time.h"
 #include "pengine/config/attribute_map.h"
+#include "pengine/config/references.h"
 
 namespace systole::pengine::engine {
 
@@ -31,7 +32,7 @@ struct Rule {
   // Of a location's rule.
   std::string score, score_attribute, role;
 };
-Rule parse_rule(pugi::xml_node rule);
+Rule parse_rule(pugi::xml_node rule, References* references = nullptr);
 
 struct RuleInput {
   LocalTime now{};
@@ -48,6 +49,8 @@ struct RuleInput {
   std::optional<WallTime>* next_change = nullptr;
 };
 bool evaluate(const Rule& rule, const RuleInput& input);
+std::string with_matches(std::string_view text,
+                         const std::vector<std::string>& matches);  // %0 to %9 replaced.
 
 // A set of name-value pairs: instance_attributes, meta_attributes, utilization, cluster_property_set.
 struct NvSet {
@@ -58,7 +61,8 @@ struct NvSet {
 };
 bool any_rules(const std::vector<NvSet>& sets);
 // Appends the sets below `parent` with the given tag, id-refs followed.
-void parse_sets(pugi::xml_node parent, std::string_view tag, std::vector<NvSet>& out);
+void parse_sets(pugi::xml_node parent, std::string_view tag, std::vector<NvSet>& out,
+                References* references = nullptr);
 // The pairs that hold, first come first served: by score, then in order. What `out` has already stays, unless
 // `overwrite`.
 void evaluate_sets(const std::vector<NvSet>& sets, const RuleInput& input, AttributeMap& out,

@@ -1,0 +1,1 @@
+component(pengine_config DIRECTORIES . USES pengine_score LINKS OpenSSL::Crypto)
