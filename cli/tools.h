@@ -4,10 +4,11 @@
 #include <span>
 #include <string_view>
 
-#include "cli/context.h"
+#include "cli/session/context.h"
 
 namespace systole::cli {
 
+int run_agent(Context& context);
 int run_attrd_updater(Context& context);
 int run_cibsecret(Context& context);
 int run_cibadmin(Context& context);

@@ -4,16 +4,16 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
-#include "base/loop_watch.h"
-#include "controller/attributes.h"
-#include "controller/cleanup.h"
-#include "controller/cluster_properties.h"
+#include "base/os/loop_watch.h"
+#include "controller/dc/cluster_properties.h"
 #include "controller/fencing/device_rules.h"
 #include "controller/fencing/fence_reaction.h"
 #include "controller/node_state.h"
-#include "controller/node_states.h"
-#include "controller/properties.h"
-#include "controller/results.h"
+#include "controller/records/attributes.h"
+#include "controller/records/cleanup.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+#include "controller/records/results.h"
 #include "pengine/cluster_status.h"
 
 namespace systole::controller {
@@ -91,7 +91,10 @@ Node::State::State(Parts p)
                 if (const auto sent = send(message); !sent)
                   log.warning("the DC does not hear what an action waits for: {}", sent.error().message);
               },
-              [this] { return attributes(); }}),
+              [this] { return attributes(); },
+              [this](const Recorded& op) {
+                for (const auto& observer : operation_observers) observer(op);
+              }}),
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),
       clocks(log),

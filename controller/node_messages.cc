@@ -1,9 +1,9 @@
 // What controllers say to each other, as every member applies it.
 #include "base/mutation.h"
 #include "controller/actions.h"
-#include "controller/cleanup.h"
 #include "controller/node_state.h"
-#include "controller/node_states.h"
+#include "controller/records/cleanup.h"
+#include "controller/records/node_states.h"
 
 namespace systole::controller {
 namespace {
@@ -163,6 +163,9 @@ Result<void> Node::share(const std::string& message) {
 
 void Node::on_shared(std::function<void(NodeId, ByteView)> receiver) {
   state_->shared_receiver = std::move(receiver);
+}
+void Node::on_operation(std::function<void(const Recorded&)> observer) {
+  state_->operation_observers.push_back(std::move(observer));
 }
 NodeLife Node::self() const { return state_->parts.self; }
 const Paths& Node::paths() const { return state_->parts.paths; }

@@ -11,14 +11,14 @@
 #include <cstdlib>
 #include <memory>
 
-#include "base/asio_runtime.h"
 #include "base/command_line.h"
-#include "base/log_writer.h"
-#include "cib/sqlite_journal.h"
-#include "controller/cluster_properties.h"
+#include "base/os/asio_runtime.h"
+#include "base/os/log_writer.h"
+#include "cib/journal/sqlite_journal.h"
+#include "controller/api/service.h"
+#include "controller/dc/cluster_properties.h"
 #include "controller/node.h"
-#include "controller/results.h"
-#include "controller/service.h"
+#include "controller/records/results.h"
 #include "daemon/agent_environment.h"
 #include "daemon/config_reader.h"
 #include "daemon/folders.h"
@@ -35,14 +35,14 @@
 #include "ipc/systole.pb.h"
 #include "lrmd/process_helper.h"
 #include "lrmd/remote_processes.h"
-#include "membership/corosync_access.h"
-#include "membership/corosync_node.h"
-#include "membership/life.h"
-#include "membership/ring_thread.h"
+#include "membership/corosync/corosync_access.h"
+#include "membership/corosync/corosync_node.h"
+#include "membership/node/ring_thread.h"
+#include "membership/totem/life.h"
 #include "qdevice/device_ring.h"
-#include "qdevice/disk_device.h"
-#include "qdevice/net_device.h"
-#include "qdevice/tcp_connection.h"
+#include "qdevice/disk/disk_device.h"
+#include "qdevice/net/net_device.h"
+#include "qdevice/net/tcp_connection.h"
 
 namespace systole::daemon {
 namespace {

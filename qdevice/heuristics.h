@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/ports.h"
-#include "membership/config.h"
-#include "qdevice/ballot.h"
+#include "membership/config/config.h"
+#include "qdevice/votes/ballot.h"
 
 namespace systole::qdevice {
 

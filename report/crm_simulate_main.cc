@@ -7,8 +7,8 @@
 #include <iostream>
 #include <iterator>
 
-#include "base/heap.h"
-#include "cib/saved.h"
+#include "base/os/heap.h"
+#include "cib/document/saved.h"
 #include "pengine/config/rules.h"
 #include "report/crm_simulate.h"
 

@@ -1,8 +1,8 @@
 // What administrators do meanwhile: configuration, attributes, maintenance, moves, upgrades.
 #include <algorithm>
 
-#include "controller/properties.h"
-#include "sim/faults.h"
+#include "controller/records/properties.h"
+#include "sim/faults/faults.h"
 
 namespace systole::sim {
 

@@ -24,7 +24,8 @@ MAY_USE = {
     "controller": {"base", "membership", "cib", "pengine", "lrmd", "stonith", "ipc"},
     "balancer": {"base", "cib"},
     "agents": {"base", "balancer", "lrmd"},
-    "cli": {"base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
+    "importers": {"base", "cib", "balancer"},
+    "cli": {"importers", "base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
     "web": {"base", "ipc", "cib", "pengine"},
     "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller", "web"},
     "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
@@ -43,11 +44,11 @@ WORLD = [
 # Pure folders: every source is checked, but for the port implementations named here with the port they implement.
 PURE = ["base", "membership", "qdevice", "cib", "pengine", "report", "lrmd", "stonith", "controller", "sim"]
 PORTS = {
-    "base/asio_runtime.cc": "Clock, Timers",
-    "base/asio_network.cc": "Network",
-    "base/posix_files.cc": "Files",
-    "base/system_random.cc": "Random",
-    "base/log_writer.cc": "the log's sink",
+    "base/os/asio_runtime.cc": "Clock, Timers",
+    "base/os/asio_network.cc": "Network",
+    "base/os/posix_files.cc": "Files",
+    "base/os/system_random.cc": "Random",
+    "base/os/log_writer.cc": "the log's sink",
 }
 ALLOW_FILE = ROOT / "tests" / "ports.txt"  # further "path: port" lines, one for each implementation
 

@@ -3,11 +3,11 @@
 #include "cib/document/agent_limits.h"
 #include "cib/document/check.h"
 #include "cib/document/nearest.h"
-#include "cib/ops.h"
-#include "cib/schema.h"
-#include "cli/crm/attributes.h"
-#include "cli/crm/merge.h"
-#include "cli/crm/xml.h"
+#include "cib/ops/ops.h"
+#include "cib/schema/schema.h"
+#include "cli/crm/edit/merge.h"
+#include "cli/crm/language/attributes.h"
+#include "cli/crm/language/xml.h"
 #include "pengine/verify.h"
 
 namespace systole::crm {

@@ -2,11 +2,11 @@
 // has.
 #include <algorithm>
 
-#include "cli/crm/cursor.h"
+#include "cli/crm/language/cursor.h"
+#include "cli/crm/language/xml.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
-#include "cli/crm/xml.h"
-#include "cli/host.h"
+#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -14,9 +14,9 @@
 #pragma GCC diagnostic ignored "-Wdeprecated-declarations"
 #include <openssl/md5.h>
 
-#include "base/fd.h"
-#include "cli/host.h"
-#include "cli/output.h"
+#include "base/os/fd.h"
+#include "cli/session/host.h"
+#include "cli/session/output.h"
 #include "lrmd/secrets/secret.h"
 
 namespace systole::cli {

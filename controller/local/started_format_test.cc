@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "controller/started.h"
-#include "membership/memory_files.h"
+#include "controller/local/started.h"
+#include "membership/testing/memory_files.h"
 #include "tests/fixtures/fixtures.h"
 
 namespace systole::controller {

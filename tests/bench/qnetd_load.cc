@@ -17,10 +17,10 @@
 #include <csignal>
 #include <iostream>
 
-#include "base/asio_runtime.h"
-#include "qdevice/net_device.h"
+#include "base/os/asio_runtime.h"
+#include "qdevice/net/net_device.h"
+#include "qdevice/net/tcp_connection.h"
 #include "qdevice/qdevice.pb.h"
-#include "qdevice/tcp_connection.h"
 
 namespace {
 

@@ -4,8 +4,8 @@
 
 #include <boost/asio/io_context.hpp>
 
-#include "base/asio_runtime.h"
-#include "membership/ring_thread.h"
+#include "base/os/asio_runtime.h"
+#include "membership/node/ring_thread.h"
 #include "tests/bench/load.h"
 
 namespace {

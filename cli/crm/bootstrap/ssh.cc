@@ -12,10 +12,10 @@
 #include <csignal>
 #include <cstring>
 
-#include "base/fd.h"
+#include "base/os/fd.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/wire.h"
-#include "cli/output.h"
+#include "cli/session/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -1,0 +1,392 @@
+#include "agents/ipaddr/ip_agent.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <chrono>
+#include <climits>
+#include <cstdio>
+#include <thread>
+
+#include "agents/ipaddr/announce.h"
+#include "agents/ipaddr/netlink.h"
+#include "agents/ipaddr/packet.h"
+#include "agents/shared_address/share_filter.h"
+
+namespace systole::agents {
+namespace {
+
+constexpr unsigned kMostAnnouncements = 1000, kMostIntervalMs = 60000, kMostConflictCheckMs = 10000;
+constexpr unsigned kMostLifetimeS = 0xfffffffeU;
+
+struct Settings {
+  Wish wish;
+  AddressOptions options;
+  AnnounceOptions announce;
+  unsigned conflict_check_ms = 20;
+  bool lvs_support = false;
+  bool check_link = true;
+};
+
+Ocf code_of(const Error& error) {
+  switch (error.code) {
+    case Errc::kInvalidArgument:
+      return Ocf::kNotConfigured;
+    case Errc::kNotFound:
+      return Ocf::kNotInstalled;
+    case Errc::kDenied:
+      return Ocf::kPermission;
+    default:
+      return Ocf::kGeneric;
+  }
+}
+
+Ocf report(const Error& error) {
+  exit_reason(error.message);
+  return code_of(error);
+}
+
+AnnounceOptions announce_options() {
+  // IPaddr's names are honoured where IPaddr2's are not given.
+  AnnounceOptions options;
+  options.count = number_parameter("arp_count", number_parameter("ARP_REPEAT", 5, kMostAnnouncements),
+                                   kMostAnnouncements);
+  options.interval_ms = number_parameter(
+      "arp_interval", number_parameter("ARP_INTERVAL_MS", 200, kMostIntervalMs), kMostIntervalMs);
+  options.background = boolean_parameter("arp_bg", boolean_parameter("ARP_BACKGROUND", true));
+  return options;
+}
+
+Result<Address> instance_address() {
+  const std::string ip = parameter("ip");
+  if (ip.empty())
+    return fail(Errc::kInvalidArgument, "the parameter ip is missing: which address is to float?");
+  const auto address = parse_address(ip);
+  if (!address) return fail(Errc::kInvalidArgument, "the parameter ip: {}", address.error().message);
+  const unsigned offset =
+      boolean_parameter("unique_clone_address", false) ? unique_instance().value_or(0) : 0;
+  if (const auto own = offset_address(*address, offset)) return *own;
+  return fail(Errc::kInvalidArgument, "the parameter ip: {} leaves no address for clone instance {}", ip,
+              offset);
+}
+
+// Fails only if the parameters name no address. Other bad values are left to check_parameters(), so that stop
+// and monitor still find an address that is set.
+Result<Settings> settings() {
+  const auto address = instance_address();
+  if (!address) return fail(address.error());
+  Settings s;
+  s.wish = {*address, parameter("nic"), std::nullopt, parameter("broadcast"), parameter("iflabel")};
+  if (const auto prefix = parse_prefix(parameter("cidr_netmask"), address->v6)) s.wish.prefix = *prefix;
+  s.options.no_prefix_route = boolean_parameter("noprefixroute", false);
+  s.options.no_dad =
+      true;  // Our own check comes before, and takes milliseconds where the kernel's takes a second.
+  if (const std::string life = parameter("preferred_lft", "forever"); life != "forever")
+    s.options.preferred_lft_s = number_parameter("preferred_lft", 0, kMostLifetimeS);
+  s.announce = announce_options();
+  s.conflict_check_ms = number_parameter("conflict_check", 20, kMostConflictCheckMs);
+  if (boolean_parameter("nodad", false)) s.conflict_check_ms = 0;
+  s.lvs_support = boolean_parameter("lvs_support", false);
+  s.check_link = boolean_parameter("check_link_status", true);
+  return s;
+}
+
+unsigned clone_max() { return number_parameter("CRM_meta_clone_max", 1, UINT_MAX); }
+
+Result<SharedAddress> shared_address(const Address& address) {
+  const auto hash = parse_share_hash(parameter("clusterip_hash"));
+  if (!hash) return fail(hash.error());
+  const auto mac = shared_mac(parameter("mac"), address);
+  if (!mac) return fail(mac.error());
+  return SharedAddress{address, *mac, *hash};
+}
+
+Result<void> check_clone(const Address& address) {
+  if (clone_max() <= 1) return {};
+  const bool unique = boolean_parameter("CRM_meta_globally_unique", false);
+  if (unique == boolean_parameter("unique_clone_address", false)) return {};
+  if (!unique)
+    return fail(Errc::kInvalidArgument,
+                "the parameter unique_clone_address needs a clone with globally-unique=true");
+  if (address.v6)
+    return fail(
+        Errc::kInvalidArgument,
+        "clone instances can share only an IPv4 address: set unique_clone_address=true, or use a load "
+        "balancer");
+  return shared_address(address).map([](const SharedAddress&) {});
+}
+
+// For start and validate-all.
+Result<void> check_parameters(const Settings& s) {
+  if (const std::string mask = parameter("cidr_netmask"); !mask.empty()) {
+    if (const auto prefix = parse_prefix(mask, s.wish.ip.v6); !prefix)
+      return fail(Errc::kInvalidArgument, "the parameter cidr_netmask: {}", prefix.error().message);
+  }
+  for (const auto& [name, most] :
+       {std::pair("arp_count", kMostAnnouncements), std::pair("ARP_REPEAT", kMostAnnouncements),
+        std::pair("arp_interval", kMostIntervalMs), std::pair("ARP_INTERVAL_MS", kMostIntervalMs),
+        std::pair("conflict_check", kMostConflictCheckMs)}) {
+    if (auto valid = check_number_parameter(name, most); !valid) return valid;
+  }
+  if (s.options.preferred_lft_s) {
+    if (auto valid = check_number_parameter("preferred_lft", kMostLifetimeS); !valid) return valid;
+  }
+  for (const char* name : {"arp_bg", "ARP_BACKGROUND", "check_link_status", "lvs_support", "nodad",
+                           "noprefixroute", "unique_clone_address"}) {
+    if (auto valid = check_boolean_parameter(name); !valid) return valid;
+  }
+  return check_clone(s.wish.ip);
+}
+
+// The whole agent may act in a named network namespace (ip-netns(8)).
+Result<void> enter_network_namespace() {
+  const std::string name = parameter("network_namespace");
+  if (name.empty()) return {};
+  if (name.find('/') != std::string::npos)
+    return fail(Errc::kInvalidArgument, "'{}' is no name of a network namespace", name);
+  const int fd = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
+  if (fd < 0)
+    return fail(Errc::kNotFound, "there is no network namespace {} (parameter network_namespace)", name);
+  const int problem = ::setns(fd, CLONE_NEWNET) == 0 ? 0 : errno;
+  ::close(fd);
+  if (problem == EINVAL)
+    return fail(Errc::kNotFound, "/run/netns/{} is not a network namespace (parameter network_namespace)",
+                name);
+  if (problem != 0) return fail(Errc::kDenied, "entering the network namespace {} is not permitted", name);
+  return {};
+}
+
+struct Holding {
+  std::optional<AddressEntry> entry;  // The address, where it counts as served.
+  std::optional<Link> link;
+  std::optional<AddressEntry> on_loopback;  // Of a director's real server, aside from the service.
+};
+
+Result<Holding> look(Netlink& netlink, const Settings& s) {
+  const auto links = netlink.links();
+  if (!links) return fail(links.error());
+  const auto entries = netlink.addresses(s.wish.ip.v6);
+  if (!entries) return fail(entries.error());
+  Holding holding;
+  const std::string nic = s.wish.nic.substr(0, s.wish.nic.find(':'));
+  for (const AddressEntry& entry : *entries) {
+    if (entry.address != s.wish.ip) continue;
+    const auto link =
+        std::find_if(links->begin(), links->end(), [&](const Link& l) { return l.index == entry.link; });
+    if (link == links->end()) continue;
+    // Real servers behind a director have its address on the loopback: that is not the service.
+    if (nic.empty() ? !link->loopback : link->name == nic) {
+      holding.entry = entry;
+      holding.link = *link;
+    } else if (link->loopback && s.lvs_support) {
+      holding.on_loopback = entry;
+    }
+  }
+  return holding;
+}
+
+std::string loopback_note(const Settings& s) {
+  return state_directory() + "/systole-ip-loopback-" + to_string(s.wish.ip);
+}
+
+void take_off_loopback(Netlink& netlink, const Settings& s, const AddressEntry& entry) {
+  if (!netlink.delete_address(entry)) return;
+  if (std::FILE* note = std::fopen(loopback_note(s).c_str(), "w"); note != nullptr) {
+    fmt::print(note, "{}\n", entry.prefix);
+    std::fclose(note);
+  }
+}
+
+void put_back_on_loopback(Netlink& netlink, const Settings& s) {
+  std::FILE* note = std::fopen(loopback_note(s).c_str(), "r");
+  if (note == nullptr) return;
+  unsigned prefix = s.wish.ip.bits();
+  if (std::fscanf(note, "%u", &prefix) == 1 && prefix <= s.wish.ip.bits())
+    if (const auto links = netlink.links())
+      for (const Link& link : *links)
+        if (link.loopback) (void)netlink.add_address(s.wish.ip, {link, prefix, std::nullopt, ""}, s.options);
+  std::fclose(note);
+  ::unlink(loopback_note(s).c_str());
+}
+
+Result<Placement> place_here(Netlink& netlink, const Settings& s) {
+  const auto links = netlink.links();
+  if (!links) return fail(links.error());
+  const auto routes = netlink.routes(s.wish.ip.v6);
+  if (!routes) return fail(routes.error());
+  return place(s.wish, *links, *routes);
+}
+
+// The link is up and has a carrier, or soon: a link that was down is given a moment.
+Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
+  if (!link.up) {
+    if (auto up = netlink.set_up(link.index); !up) return up;
+  }
+  for (int attempt = 0; s.check_link; ++attempt) {
+    const auto links = netlink.links();
+    if (!links) return fail(links.error());
+    for (const Link& now : *links)
+      if (now.index == link.index) link = now;
+    if (link.up && link.carrier) return {};
+    if (attempt == 40)
+      return fail(Errc::kIo, "{} has no carrier: its cable or switch port is dead", link.name);
+    std::this_thread::sleep_for(std::chrono::milliseconds(25));
+  }
+  return {};
+}
+
+Result<void> refuse_conflict(const Settings& s, const Link& link) {
+  if (s.conflict_check_ms == 0 || !link.ethernet) return {};
+  const auto other = find_other_holder(s.wish.ip, link, static_cast<int>(s.conflict_check_ms));
+  if (!other) return fail(other.error());
+  if (!*other) return {};
+  return fail(
+      Errc::kConflict,
+      "{} is already in use on the network of {}, by the host with hardware address {}: take it away there "
+      "first (conflict_check=0 would start without this check)",
+      to_string(s.wish.ip), link.name, to_string(**other));
+}
+
+Result<void> start(Netlink& netlink, const Settings& s) {
+  auto held = look(netlink, s);
+  if (!held) return fail(held.error());
+  if (held->entry) return announce(s.wish.ip, *held->link, s.announce);
+  auto placement = place_here(netlink, s);
+  if (!placement) return fail(placement.error());
+  if (auto up = await_link(netlink, s, placement->link); !up) return up;
+  if (auto clear = refuse_conflict(s, placement->link); !clear) return clear;
+  if (held->on_loopback) take_off_loopback(netlink, s, *held->on_loopback);
+  auto added = netlink.add_address(s.wish.ip, *placement, s.options);
+  if (!added && added.error().code != Errc::kExists)
+    return fail(added.error().code, "{} could not be set on {}: {}", to_string(s.wish.ip),
+                placement->link.name, added.error().message);
+  return announce(s.wish.ip, placement->link, s.announce);
+}
+
+Result<void> stop(Netlink& netlink, const Settings& s) {
+  const auto held = look(netlink, s);
+  if (!held) return fail(held.error());
+  if (held->entry) {
+    auto removed = netlink.delete_address(*held->entry);
+    if (!removed && removed.error().code != Errc::kNotFound)
+      return fail(removed.error().code, "{} could not be removed from {}: {}", to_string(s.wish.ip),
+                  held->link->name, removed.error().message);
+  }
+  if (s.lvs_support) put_back_on_loopback(netlink, s);
+  return {};
+}
+
+Ocf monitor(Netlink& netlink, const Settings& s) {
+  const auto held = look(netlink, s);
+  if (!held) return report(held.error());
+  if (!held->entry) return Ocf::kNotRunning;
+  if (held->entry->dad_failed) {
+    exit_reason(
+        fmt::format("{} on {} is a duplicate: another host has it", to_string(s.wish.ip), held->link->name));
+    return Ocf::kGeneric;
+  }
+  if (s.check_link && !held->link->up) {
+    exit_reason(fmt::format("{} is on {}, which is down", to_string(s.wish.ip), held->link->name));
+    return Ocf::kGeneric;
+  }
+  if (s.check_link && !held->link->carrier) {
+    exit_reason(fmt::format("{} is on {}, which has no carrier: its cable or switch port is dead",
+                            to_string(s.wish.ip), held->link->name));
+    return Ocf::kGeneric;
+  }
+  return Ocf::kSuccess;
+}
+
+Ocf validate(Netlink& netlink, const Settings& s) {
+  const auto placement = place_here(netlink, s);
+  return placement ? Ocf::kSuccess : report(placement.error());
+}
+
+Ocf done(const Result<void>& result) { return result ? Ocf::kSuccess : report(result.error()); }
+
+// The filter comes first: without it this node would claim the address, and all its traffic, for itself.
+Result<void> start_share(Netlink& netlink, Settings& s, ShareFilter& filter, unsigned instance) {
+  Shares shares = filter.shares();
+  if (!shares.here.empty() && shares.total != clone_max())
+    return fail(Errc::kConflict, "clone-max has changed from {} to {} while {} is served: restart the clone",
+                shares.total, clone_max(), to_string(s.wish.ip));
+  shares.here.insert(instance);
+  shares.total = clone_max();
+  const auto shared = shared_address(s.wish.ip);
+  if (!shared) return fail(shared.error());
+  const auto placement = place_here(netlink, s);
+  if (!placement) return fail(placement.error());
+  if (auto changed = filter.change(*shared, placement->link, shares); !changed) return changed;
+  s.conflict_check_ms = 0;
+  s.announce.shared = shared->mac;
+  return {};
+}
+
+// The address stays as long as another instance runs here.
+Result<void> stop_share(Netlink& netlink, const Settings& s, ShareFilter& filter, unsigned instance) {
+  Shares shares = filter.shares();
+  const bool ran = shares.here.erase(instance) > 0;
+  const auto held = look(netlink, s);
+  if (!held) return fail(held.error());
+  if (shares.here.empty()) {
+    if (auto stopped = stop(netlink, s); !stopped) return stopped;
+  }
+  if (!ran) return {};
+  const auto placement = place_here(netlink, s);
+  const Link link = held->link.value_or(placement ? placement->link : Link{});
+  return filter.change(shared_address(s.wish.ip).value_or(SharedAddress{s.wish.ip}), link, shares);
+}
+
+// Nothing: the resource is no instance of a shared address. A deleted clone's instances have no clone-max any
+// more, so the filter is asked too.
+std::optional<Ocf> share_action(std::string_view action, Netlink& netlink, Settings s) {
+  const std::optional<unsigned> instance = unique_instance();
+  if (!instance || s.wish.ip.v6 || boolean_parameter("unique_clone_address", false)) return std::nullopt;
+  {
+    auto filter = ShareFilter::open(s.wish.ip);
+    if (!filter) return report(filter.error());
+    if (clone_max() <= 1 && filter->shares().here.empty()) return std::nullopt;
+    if (action == "stop") return done(stop_share(netlink, s, *filter, *instance));
+    if (action != "start")
+      return filter->shares().here.contains(*instance) ? monitor(netlink, s) : Ocf::kNotRunning;
+    if (const auto begun = start_share(netlink, s, *filter, *instance); !begun) return report(begun.error());
+  }
+  // Without the lock, which the child that announces in the background would inherit.
+  return done(start(netlink, s));
+}
+
+// The parameters describe an address that cannot exist on this host. So it does not run, and stop has nothing
+// to do: a failed stop would get the node fenced.
+Ocf cannot_exist(std::string_view action, const Error& why) {
+  if (action == "stop") return Ocf::kSuccess;
+  return action == "monitor" || action == "status" ? Ocf::kNotRunning : report(why);
+}
+
+}  // namespace
+
+Ocf ip_action(std::string_view action) {
+  const bool checks = action == "start" || action == "validate-all";
+  if (!checks && action != "stop" && action != "monitor" && action != "status") {
+    exit_reason(fmt::format("the action {} is not one of start stop monitor validate-all meta-data", action));
+    return Ocf::kUnimplemented;
+  }
+  const auto s = settings();
+  if (!s) return cannot_exist(action, s.error());
+  if (const auto valid = checks ? check_parameters(*s) : Result<void>(); !valid) return report(valid.error());
+  if (const auto entered = enter_network_namespace(); !entered)
+    return entered.error().code == Errc::kDenied ? report(entered.error())
+                                                 : cannot_exist(action, entered.error());
+  auto netlink = Netlink::open();
+  if (!netlink) return report(netlink.error());
+  if (action != "validate-all") {
+    if (const auto code = share_action(action, *netlink, *s)) return *code;
+  }
+  if (action == "start") return done(start(*netlink, *s));
+  if (action == "stop") return done(stop(*netlink, *s));
+  return action == "validate-all" ? validate(*netlink, *s) : monitor(*netlink, *s);
+}
+
+}  // namespace systole::agents

@@ -1,0 +1,264 @@
+#include "base/os/log_writer.h"
+
+#include <fcntl.h>
+#include <pthread.h>
+#include <spdlog/details/log_msg_buffer.h>
+#include <spdlog/details/os.h>
+#include <spdlog/sinks/base_sink.h>
+#include <spdlog/sinks/syslog_sink.h>
+#include <spdlog/spdlog.h>
+#include <sys/stat.h>
+
+#include <atomic>
+#include <cerrno>
+#include <condition_variable>
+#include <csignal>
+#include <ctime>
+#include <deque>
+#include <mutex>
+#include <system_error>
+#include <thread>
+
+#include "base/os/fd.h"
+
+namespace systole {
+namespace {
+
+using Line = spdlog::details::log_msg;
+
+constexpr std::size_t kMostLines = 8192;      // That wait; errors find room beyond that.
+constexpr unsigned kLastMilliseconds = 1000;  // For what waits when the process ends.
+
+spdlog::level::level_enum to_spdlog(Level level) {
+  switch (level) {
+    case Level::kDebug:
+      return spdlog::level::debug;
+    case Level::kInfo:
+    case Level::kNotice:
+      return spdlog::level::info;
+    case Level::kWarning:
+      return spdlog::level::warn;
+    case Level::kError:
+      return spdlog::level::err;
+    case Level::kCritical:
+      return spdlog::level::critical;
+  }
+  return spdlog::level::info;
+}
+
+// Writes to a descriptor, where spdlog's own sinks use stdio: exit() flushes streams, and so would wait for
+// ever for one that stands still.
+class DescriptorSink : public spdlog::sinks::base_sink<std::mutex> {
+  virtual int descriptor() = 0;
+
+  void sink_it_(const Line& message) override {
+    spdlog::memory_buf_t line;
+    formatter_->format(message, line);
+    const int fd = descriptor();
+    for (std::size_t done = 0; done < line.size();) {
+      const ssize_t n = ::write(fd, line.data() + done, line.size() - done);
+      if (n < 0 && errno == EINTR) continue;
+      if (n < 0) throw std::system_error(errno, std::generic_category());
+      done += static_cast<std::size_t>(n);
+    }
+  }
+  void flush_() override {}
+};
+
+class StandardErrorSink : public DescriptorSink {
+  int descriptor() override { return STDERR_FILENO; }
+};
+
+// A file that may be moved away (logrotate): within a second of that, what comes goes to a new one. Where
+// that cannot be made the old one goes on.
+class FileSink : public DescriptorSink {
+ public:
+  explicit FileSink(std::string path) : path_(std::move(path)) {
+    if (!open()) throw std::system_error(errno, std::generic_category());
+  }
+
+ private:
+  using Identity = std::pair<dev_t, ino_t>;
+  using Clock = std::chrono::steady_clock;
+
+  Identity identity() const {
+    struct stat now {};
+    return ::stat(path_.c_str(), &now) == 0 ? Identity(now.st_dev, now.st_ino) : Identity();
+  }
+  bool open() {
+    spdlog::details::os::create_dir(spdlog::details::os::dir_name(path_));
+    const int fd = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+    if (fd < 0) return false;
+    file_.reset(fd);
+    known_ = identity();
+    return true;
+  }
+  int descriptor() override {
+    if (const auto now = Clock::now(); now >= check_at_) {
+      check_at_ = now + std::chrono::seconds(1);
+      if (identity() != known_) (void)open();
+    }
+    return file_.get();
+  }
+
+  std::string path_;
+  Fd file_;
+  Identity known_;
+  Clock::time_point check_at_;
+};
+
+}  // namespace
+
+struct LogWriter::State {
+  spdlog::sink_ptr target;
+  std::mutex mutex;
+  std::condition_variable wake;
+  enum class Mode { kDirect, kQueue, kEnded } mode = Mode::kDirect;
+  std::deque<spdlog::details::log_msg_buffer> lines;
+  std::size_t missing = 0;  // Lines for which there was no room, or that could not be written.
+  std::atomic<std::uint64_t> taken{0}, written{0};
+  std::thread thread;
+  const State* next = nullptr;  // The writer's next target.
+
+  void take(const Line& line);
+  void run();
+  void write(const Line& line);
+  bool wait(unsigned& milliseconds) const;
+};
+
+namespace {
+
+std::atomic<const LogWriter::State*> last_words_of{nullptr};
+
+// abort() ends the process when this returns. Nothing here but atomics and sleep: whoever aborts may hold any
+// lock.
+void let_last_words_out(int) {
+  unsigned milliseconds = kLastMilliseconds;
+  for (const LogWriter::State* state = last_words_of; state != nullptr; state = state->next)
+    (void)state->wait(milliseconds);
+}
+
+}  // namespace
+
+// Takes from `milliseconds` what it waits. False: what was logged before is not written yet, and will not be
+// soon.
+bool LogWriter::State::wait(unsigned& milliseconds) const {
+  const std::uint64_t all = taken;
+  for (; milliseconds > 0 && written < all; --milliseconds) {
+    const timespec millisecond{0, 1'000'000};
+    ::nanosleep(&millisecond, nullptr);
+  }
+  return written >= all;
+}
+
+void LogWriter::State::write(const Line& line) {
+  try {
+    target->log(line);
+  } catch (const std::exception&) {
+    const std::lock_guard lock(mutex);
+    ++missing;  // A full disk, mostly.
+  }
+}
+
+void LogWriter::State::take(const Line& line) {
+  std::unique_lock lock(mutex);
+  if (mode == Mode::kDirect) {
+    lock.unlock();
+    return write(line);
+  }
+  const std::size_t room = line.level >= spdlog::level::err ? 2 * kMostLines : kMostLines;
+  if (mode == Mode::kEnded || lines.size() >= room) {
+    ++missing;
+    return;
+  }
+  lines.emplace_back(line);
+  ++taken;
+  lock.unlock();
+  wake.notify_one();
+}
+
+void LogWriter::State::run() {
+  std::unique_lock lock(mutex);
+  for (;;) {
+    wake.wait(lock, [this] { return !lines.empty() || mode == Mode::kEnded; });
+    if (lines.empty()) return;
+    std::deque<spdlog::details::log_msg_buffer> some;
+    some.swap(lines);
+    const std::size_t gap = std::exchange(missing, 0);
+    lock.unlock();
+    for (const auto& line : some) write(line);
+    if (gap > 0) {
+      write({"", spdlog::level::warn,
+             fmt::format(
+                 "[log] warning: {} lines are missing here: they came faster than they could be written",
+                 gap)});
+    }
+    written += some.size();
+    lock.lock();
+  }
+}
+
+LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
+  const auto add = [&](spdlog::sink_ptr sink, State::Mode mode) {
+    sink->set_pattern("%b %d %H:%M:%S.%e " + node + " " + program_invocation_short_name + "[%P] %v");
+    auto state = std::make_shared<State>();
+    state->target = std::move(sink);
+    state->mode = mode;
+    if (!states_.empty()) states_.back()->next = state.get();
+    states_.push_back(std::move(state));
+  };
+  const bool file = !targets.file.empty();
+  if (file) add(std::make_shared<FileSink>(targets.file), State::Mode::kDirect);
+  if (targets.standard_error) {
+    add(std::make_shared<StandardErrorSink>(), file ? State::Mode::kQueue : State::Mode::kDirect);
+  }
+  if (targets.syslog) {
+    add(std::make_shared<spdlog::sinks::syslog_sink_mt>(program_invocation_short_name, LOG_PID, LOG_DAEMON,
+                                                        false),
+        State::Mode::kQueue);
+  }
+}
+
+LogWriter::~LogWriter() {
+  if (states_.empty() || !states_.front()->thread.joinable()) return;
+  const State* first = states_.front().get();
+  last_words_of.compare_exchange_strong(first, nullptr);
+  unsigned milliseconds = kLastMilliseconds;
+  for (const auto& state : states_) {
+    const bool written = state->wait(milliseconds);
+    {
+      const std::lock_guard lock(state->mutex);
+      state->mode = State::Mode::kEnded;
+    }
+    state->wake.notify_one();
+    // A disk that stands still must not keep the process from ending.
+    written ? state->thread.join() : state->thread.detach();
+  }
+}
+
+void LogWriter::start() {
+  if (states_.empty()) return;
+  for (const auto& state : states_) {
+    state->mode = State::Mode::kQueue;
+    state->thread = std::thread([state] {
+      pthread_setname_np(pthread_self(), "log");
+      state->run();
+    });
+  }
+  last_words_of = states_.front().get();
+  std::signal(SIGABRT, let_last_words_out);
+}
+
+Logger::Sink LogWriter::sink() const {
+  return [states = states_](Level level, std::string_view subsystem, std::string_view message) {
+    const std::string text = fmt::format("[{}] {}: {}", subsystem, level_name(level), message);
+    const Line line("", to_spdlog(level), text);
+    for (const auto& state : states) state->take(line);
+  };
+}
+
+Logger::Sink spdlog_sink(const std::string& file, const std::string& node) {
+  return LogWriter({file, file.empty()}, node).sink();
+}
+
+}  // namespace systole

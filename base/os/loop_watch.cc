@@ -1,0 +1,48 @@
+#include "base/os/loop_watch.h"
+
+namespace systole {
+
+LoopWatch::LoopWatch(Timers& own, Timers& watched, Logger log,
+                     std::function<void(const std::string& why)> give_up, WatchedLoop words,
+                     std::function<void(Seconds silent)> heard)
+    : own_(own),
+      watched_(watched),
+      log_(std::move(log)),
+      give_up_(std::move(give_up)),
+      words_(words),
+      heard_(std::move(heard)) {}
+
+LoopWatch::~LoopWatch() { own_.cancel(timer_); }
+
+void LoopWatch::start() {
+  ask();
+  timer_ = own_.after(kEvery, [this] { look(); });
+}
+
+void LoopWatch::ask() {
+  watched_.post([answered = answered_] { *answered = true; });
+}
+
+void LoopWatch::look() {
+  timer_ = own_.after(kEvery, [this] { look(); });
+  if (answered_->exchange(false)) {
+    if (silent_ >= kWarnAfter)
+      log_.warning("{} goes on, after it had not answered for {} s", words_.name, silent_.count());
+    silent_ = {};
+    ask();
+    if (heard_) heard_(silent_);
+    return;
+  }
+  silent_ += kEvery;
+  if (silent_ == kWarnAfter) {
+    log_.warning(
+        "{} has not answered for {} s: {}. If it does not go on within {} s more, this node gives up its "
+        "place",
+        words_.name, silent_.count(), words_.meanwhile, (kGiveUpAfter - kWarnAfter).count());
+  }
+  if (heard_) heard_(silent_);
+  if (silent_ == kGiveUpAfter)
+    give_up_(fmt::format("{} has not answered for {} s", words_.name, silent_.count()));
+}
+
+}  // namespace systole

@@ -1,0 +1,35 @@
+// Node attributes: transient ones in the status section, permanent ones in the nodes section. Pure: from a
+// wish and the document to one change.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/result.h"
+#include "cib/document.h"
+#include "cib/ops/ops.h"
+#include "membership/config/config.h"
+
+namespace systole::controller {
+
+// Empty `value` deletes. "++", "+=N", "--" and "-=N" count from the present value (scores, INFINITY sticks).
+// `is_private` is for a new transient one: as in Pacemaker, one that is there stays what it is.
+// Error: kNotFound when the node is not known.
+Result<cib::Op> attribute_op(const cib::Document& document, const membership::ClusterConfig& config,
+                             const std::string& node, const std::string& name, const std::string& value,
+                             bool permanent, bool is_private = false);
+// The nvpair, in whichever set of `in`, which is a <node> or <transient_attributes>.
+pugi::xml_node find_pair(pugi::xml_node in, const std::string& name);
+bool is_private_pair(pugi::xml_node pair);
+// Whether a change (cib::Change::patch) is of private attributes alone.
+bool changes_only_private(std::string_view patch);
+// What is set; nothing when it is not. Nodes by name.
+std::optional<std::string> attribute_value(const cib::Document& document, const std::string& node,
+                                           const std::string& name, bool permanent);
+// Of every node that has it, by name.
+std::map<std::string, std::string> attribute_values(const cib::Document& document, const std::string& name,
+                                                    bool permanent);
+std::string counted(const std::string& present, const std::string& expression);
+
+}  // namespace systole::controller

@@ -1,0 +1,27 @@
+// What a cleanup erases: one change of the status section, the same on every member. Pure.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "base/ids.h"
+#include "cib/document.h"
+#include "cib/ops/ops.h"
+
+namespace systole::controller {
+
+namespace wire {
+class Cleanup;  // controller/messages.pb.h
+}
+
+// Nothing when there is nothing to erase.
+std::optional<cib::Op> cleanup_op(const cib::Document& document, const wire::Cleanup& what);
+// The same as messages of which each is short enough for the XPath that members make of it.
+std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wire::Cleanup& what);
+// Resources of whose history on `node` a change has erased something, by its patch. True: all of it.
+std::map<std::string, bool> erased_histories(std::string_view patch, NodeId node);
+
+}  // namespace systole::controller

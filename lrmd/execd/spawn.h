@@ -1,0 +1,39 @@
+// spawn: starts one program as leader of a session and process group of its own, with nothing inherited but
+// what its specification says. Only the process helper calls this: it is small, so that fork is cheap.
+#pragma once
+
+#include <signal.h>
+#include <sys/resource.h>
+#include <sys/types.h>
+#include <unistd.h>
+
+#include <utility>
+
+#include "base/os/fd.h"
+#include "base/ports.h"
+
+namespace systole::lrmd {
+
+// Signals that the helper ignores and programs do not. All others are at their defaults from its start on.
+inline constexpr int kIgnoredSignals[] = {SIGTERM, SIGINT, SIGHUP, SIGPIPE, SIGUSR1, SIGUSR2};
+void restore_signals();  // All of them; whatever systoled was started with.
+
+// What the helper has changed for itself, and programs get back.
+struct Usual {
+  bool reset_oom_score = false;
+  rlimit open_files{};
+};
+
+struct Spawned {
+  pid_t pid = -1;
+  Fd input;   // Ours to write; closed when the specification has no input.
+  Fd output;  // Ours to read, as `errors`.
+  Fd errors;
+  Fd failure;  // Carries errno (int) if the program could not be executed; else just closes.
+};
+
+// All our descriptors are non-blocking. Returns errno on failure of pipes or fork; a program that cannot be
+// executed is told through `failure`, so that a hanging file system does not hang the caller.
+int spawn(const ProcessSpec& spec, const Usual& usual, Spawned& out);
+
+}  // namespace systole::lrmd

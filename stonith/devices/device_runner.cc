@@ -1,0 +1,250 @@
+#include "stonith/devices/device_runner.h"
+
+#include <cerrno>
+#include <csignal>
+#include <cstring>
+
+#include "lrmd/invocation.h"
+#include "stonith/watchdog/fallback.h"
+#include "stonith/watchdog/metadata.h"
+
+namespace systole::stonith {
+namespace {
+
+// A check waits so long for its turn, beyond its own time, as the DC does for its result.
+constexpr Milliseconds kTurnMost{60000};
+constexpr std::size_t kMostPlugins = 1024;
+
+std::string words_of(const ProcessResult& result) {
+  std::string said = lrmd::printable(result.errors.empty() ? result.output : result.errors, 300);
+  while (!said.empty() && said.back() == '\n') said.pop_back();
+  switch (result.end) {
+    case ProcessResult::End::kExited:
+      return fmt::format("ended with {}{}{}", result.code, said.empty() ? "" : ": ", said);
+    case ProcessResult::End::kFailedToStart:
+      if (result.code == ENOKEY) return "was not run: " + said;
+      return fmt::format("cannot be executed: {}", std::strerror(result.code));
+    case ProcessResult::End::kSignalled:
+      return fmt::format("died of signal {}", result.code);
+    case ProcessResult::End::kKilledByUs:
+      return "was killed";
+  }
+  return said;
+}
+
+}  // namespace
+
+DeviceRunner::DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name)
+    : ports_(ports),
+      log_(std::move(log)),
+      paths_(std::move(paths)),
+      node_name_(std::move(node_name)),
+      agents_(ports, log_, paths_) {}
+
+DeviceRunner::~DeviceRunner() {
+  *alive_ = false;
+  for (auto& [id, job] : jobs_) ports_.timers->cancel(job->timer);
+  for (auto& [device, lane] : lanes_) {
+    for (auto& job : lane.running) agents_.kill(job->process, SIGKILL);
+  }
+}
+
+DeviceRunner::Id DeviceRunner::run(const Device& device, const std::string& action, const std::string& target,
+                                   Milliseconds timeout, Done done) {
+  const Rank rank = action == "monitor" || action == "list" ? Rank::kCheck : Rank::kAction;
+  return submit(rank, device, action, target, timeout, std::move(done));
+}
+
+DeviceRunner::Id DeviceRunner::query(const Device& device, const std::string& action,
+                                     const std::string& target, Milliseconds timeout, Done done) {
+  return submit(Rank::kQuery, device, action, target, timeout, std::move(done));
+}
+
+DeviceRunner::Id DeviceRunner::submit(Rank rank, const Device& device, const std::string& action,
+                                      const std::string& target, Milliseconds timeout, Done done) {
+  auto job = std::make_shared<Job>();
+  job->id = ++last_;
+  job->device = device;
+  job->action = action;
+  job->target = target;
+  job->done = std::move(done);
+  job->timeout = timeout;
+  job->rank = rank;
+  jobs_[job->id] = job;
+  give_time(job, rank == Rank::kQuery ? timeout : timeout + kTurnMost);
+  enqueue(lanes_[device.id], job);
+  next(device.id);
+  return job->id;
+}
+
+DeviceRunner::Id DeviceRunner::refuse(std::string why, Done done) {
+  auto job = std::make_shared<Job>();
+  job->id = ++last_;
+  job->done = std::move(done);
+  jobs_[job->id] = job;
+  answer_later(job, {Answer::Kind::kFailed, 0, "", std::move(why)});
+  return job->id;
+}
+
+void DeviceRunner::enqueue(Lane& lane, const JobPtr& job) {
+  const auto place = std::ranges::find_if(lane.waiting, [&](const JobPtr& j) { return j->rank < job->rank; });
+  lane.waiting.insert(place, job);
+}
+
+void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
+  ports_.timers->cancel(job->timer);
+  job->timer = ports_.timers->after(time, [this, job, time] {
+    job->timer = 0;
+    const bool runs = job->process != 0;
+    if (runs) agents_.kill(job->process, SIGKILL);
+    answer(job, {Answer::Kind::kTimedOut, 0, "",
+                 runs ? fmt::format("did not answer within {} ms", time.count())
+                      : fmt::format("was not run within {} ms: the device was busy", time.count())});
+  });
+}
+
+void DeviceRunner::cancel(Id id) {
+  const auto found = jobs_.find(id);
+  if (found == jobs_.end()) return;
+  const JobPtr job = found->second;
+  job->done = nullptr;
+  if (job->process != 0) agents_.kill(job->process, SIGKILL);
+  answer(job, {});
+}
+
+bool DeviceRunner::has(const std::string& action) const {
+  return std::any_of(jobs_.begin(), jobs_.end(),
+                     [&](const auto& item) { return item.second->action == action; });
+}
+
+// Starts what the device has room for. Answered jobs that still wait are dropped.
+void DeviceRunner::next(const std::string& device) {
+  Lane& lane = lanes_[device];
+  while (!lane.waiting.empty()) {
+    const JobPtr job = lane.waiting.front();
+    if (jobs_.count(job->id) != 0) {
+      if (!make_room(lane, *job)) return;
+      lane.waiting.pop_front();
+      start(lane, job);
+    } else {
+      lane.waiting.pop_front();
+    }
+  }
+  if (lane.running.empty()) lanes_.erase(device);
+}
+
+bool DeviceRunner::make_room(Lane& lane, const Job& job) {
+  const int limit = job.device.action_limit;
+  if (limit < 0 || lane.running.size() < static_cast<std::size_t>(limit)) return true;
+  for (const auto& running : lane.running) {
+    if (running->rank >= job.rank || running->set_aside) continue;
+    running->set_aside = true;
+    if (running->rank == Rank::kCheck && jobs_.count(running->id) != 0)
+      give_time(running, running->timeout + kTurnMost);
+    agents_.kill(running->process, SIGKILL);
+    break;
+  }
+  return false;  // Its end will call next().
+}
+
+void DeviceRunner::start(Lane& lane, const JobPtr& job) {
+  Result<AgentProgram> program = AgentProgram{};
+  if (!job->device.type.starts_with("fence_"))
+    program = find_program(job->device.type, paths_, *ports_.files);
+  if (!program) return answer_later(job, {Answer::Kind::kFailed, 0, "", program.error().message});
+  auto spec = device_spec(job->device, known_facts(job->device), job->action, job->target, paths_, *program);
+  if (!spec) return answer_later(job, {Answer::Kind::kFailed, 0, "", spec.error().message});
+  job->set_aside = false;
+  if (job->rank != Rank::kQuery)
+    give_time(job, job->timeout);  // That it had to wait is not the device's fault.
+  lane.running.push_back(job);
+  log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
+  job->process = agents_.start_device(job->device.id, std::move(*spec),
+                                      [this, alive = alive_, job](const ProcessResult& result) {
+                                        if (*alive) ended(job, result);
+                                      });
+}
+
+void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
+  const std::string device = job->device.id;
+  Lane& lane = lanes_[device];
+  std::erase(lane.running, job);
+  job->process = 0;
+  const bool waiting_for_it = jobs_.count(job->id) != 0;
+  if (job->set_aside && waiting_for_it) {
+    enqueue(lane, job);
+  } else if (waiting_for_it) {
+    Answer a;
+    a.kind = result.end == ProcessResult::End::kExited ? Answer::Kind::kExited : Answer::Kind::kFailed;
+    a.code = result.code;
+    a.output = result.output;
+    a.words = words_of(result);
+    answer(job, a);
+  }
+  if (*alive_) next(device);
+}
+
+void DeviceRunner::answer(const JobPtr& job, const Answer& answer) {
+  if (jobs_.erase(job->id) == 0) return;
+  ports_.timers->cancel(job->timer);
+  const Done done = std::exchange(job->done, nullptr);
+  if (done) done(answer);
+}
+
+void DeviceRunner::answer_later(const JobPtr& job, Answer given) {
+  ports_.timers->post([this, alive = alive_, job, given = std::move(given)] {
+    if (*alive) answer(job, given);
+  });
+}
+
+void DeviceRunner::metadata(const std::string& type, std::function<void(Result<std::string>)> done) {
+  const auto later = [&](Result<std::string> result) {
+    ports_.timers->post([alive = alive_, done, result = std::move(result)] {
+      if (*alive) done(result);
+    });
+  };
+  if (type == kTestAgent) return later(test_metadata());
+  if (type == kWatchdogAgent) return later(std::string(kWatchdogMetadata));
+  const auto program = find_program(type, paths_, *ports_.files);
+  if (!program) return later(fail(program.error()));
+  if (metadata_.size() >= kMostPlugins && !program->plugin.empty() && !metadata_.contains(program->plugin))
+    return later(fail(Errc::kUnavailable, "more than {} cluster-glue plugins were asked for", kMostPlugins));
+  lrmd::MetadataCache& cache =
+      metadata_.try_emplace(program->plugin, ports_, paths_, node_name_).first->second;
+  cache.ask("stonith:" + type, program->path, metadata_spec(program->path, program->plugin), std::move(done));
+}
+
+void DeviceRunner::facts(const Device& device, std::function<void(const AgentFacts&)> done) {
+  if (device.type == kTestAgent || facts_.count(device.type) != 0) {
+    ports_.timers->post([this, alive = alive_, device, done = std::move(done)] {
+      if (*alive) done(known_facts(device));
+    });
+    return;
+  }
+  metadata(device.type, [this, device, done = std::move(done)](const Result<std::string>& xml) {
+    if (xml) {
+      const AgentFacts read = parse_facts(*xml);
+      if (read.known) facts_[device.type] = read;
+    } else {
+      log_.warning("device {}: {}", device.id, xml.error().message);
+    }
+    done(known_facts(device));
+  });
+}
+
+const AgentFacts& DeviceRunner::known_facts(const Device& device) const {
+  static const AgentFacts unknown;
+  if (device.type == kTestAgent) {
+    static const AgentFacts without_status = test_facts({});
+    static const AgentFacts with_status = [] {
+      Device d;
+      d.parameters["status_command"] = "";
+      return test_facts(d);
+    }();
+    return device.parameters.count("status_command") != 0 ? with_status : without_status;
+  }
+  const auto found = facts_.find(device.type);
+  return found == facts_.end() ? unknown : found->second;
+}
+
+}  // namespace systole::stonith
