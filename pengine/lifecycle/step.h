@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <string_view>
+#include <vector>
 
 #include "pengine/config/basics.h"
 
@@ -69,5 +70,48 @@ struct Step {
 
   bool is_milestone() const { return verb >= Verb::kBegin; }
 };
+
+enum class Fate : std::uint8_t {
+  kUnneeded,
+  kHappens,
+  // It counts as done once its prerequisites are: a stop or demotion on a node that is fenced, the start of a
+  // resource that migrates live, the fencing of a guest.
+  kImplied,
+  kBlocked,  // It is due, but cannot be taken.
+};
+
+struct Outcome {
+  Fate fate = Fate::kUnneeded;
+  Motive due;       // Why it is due.
+  Motive obstacle;  // Why it cannot be taken. Following `step` ends at the root cause.
+
+  bool in_graph() const { return fate == Fate::kHappens || fate == Fate::kImplied; }
+};
+
+// The steps of one resource that change its role, whatever their fate. For a collection they are its kBegin
+// milestones; the kEnd of each is the next step in the table.
+struct RoleSteps {
+  std::vector<StepId> demotes, stops;  // One for each node where it is promoted, or active.
+  StepId start, promote;
+  StepId migrate_to, migrate_from;
+};
+
+// Steps, and what becomes of each.
+struct Agenda {
+  Table<StepId, Step> steps;
+  Table<StepId, Outcome> outcomes;
+  Table<ResourceId, RoleSteps> of;
+
+  Fate fate(StepId step) const { return step ? outcomes[step].fate : Fate::kUnneeded; }
+  bool in_graph(StepId step) const { return step && outcomes[step].in_graph(); }
+  bool is_live(ResourceId id) const { return in_graph(of[id].migrate_from); }
+  StepId add(const Step& step, const Outcome& outcome = {Fate::kHappens}) {
+    outcomes.add(outcome);
+    return steps.add(step);
+  }
+};
+
+// The kEnd that belongs to a kBegin.
+inline StepId end_of(StepId begin) { return begin ? StepId(begin.index() + 1) : StepId(); }
 
 }  // namespace systole::pengine::engine

@@ -1,0 +1,1 @@
+component(pengine_dependencies DIRECTORIES . USES pengine_lifecycle)

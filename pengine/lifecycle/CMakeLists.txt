@@ -1,0 +1,1 @@
+component(pengine_lifecycle DIRECTORIES . USES pengine_placement)

@@ -1,0 +1,90 @@
+// Fencing, unfencing and shutdown of nodes.
+#include <algorithm>
+
+#include "pengine/lifecycle/parts.h"
+
+namespace systole::pengine::engine {
+namespace {
+
+// Without quorum a partition fences only its own members.
+bool may_fence(const Cluster& cluster, NodeId node) {
+  const Policy& policy = cluster.config.policy;
+  if (!policy.fencing.enabled || !policy.fencing.has_device) return false;
+  if (policy.quorate || policy.no_quorum == NoQuorum::kIgnore) return true;
+  if (cluster.config[node].kind == Node::Kind::kRemote) return policy.fencing.remote_without_quorum;
+  return cluster.observed[node].online;
+}
+
+// Nothing can be stopped on a remote node whose connection is lost and placed nowhere.
+bool is_cut_off(const Cluster& cluster, const Placement& placement, NodeId node) {
+  const ResourceId connection = cluster.config[node].connection;
+  if (!connection || placement[connection].node || cluster.observed[node].active.empty()) return false;
+  const ResourceState& state = cluster.observed[connection];
+  if (!state.managed) return false;
+  return state.failed || std::ranges::none_of(state.active, [&](const Activity& at) {
+           return cluster.observed[at.node].online && !cluster.observed[at.node].unclean;
+         });
+}
+
+// A guest is fenced by the stop of its container, or with its host.
+bool can_fence_guest(const Cluster& cluster, NodeId guest) {
+  const ResourceId container = cluster.config[guest].container;
+  return !container || std::ranges::all_of(cluster.observed[container].active, [&](const Activity& at) {
+    const NodeState& host = cluster.observed[at.node];
+    return (host.online && !host.unclean) || may_fence(cluster, at.node);
+  });
+}
+
+void add_fencing(const Cluster& cluster, const Placement& placement, NodeId id, Lifecycles& out) {
+  const Node& node = cluster.config[id];
+  const bool unclean = cluster.observed[id].unclean;
+  Step step{.verb = Verb::kFence, .node = id, .name = cluster.config.policy.fencing.action};
+  if (node.kind == Node::Kind::kGuest) {
+    if (!unclean || !can_fence_guest(cluster, id)) return;
+    step.name = "reboot";
+    out.nodes[id].fence = out.add(step, {.due = Motive::Kind::kNone, .if_taken = Fate::kImplied});
+  } else if ((unclean || is_cut_off(cluster, placement, id)) && may_fence(cluster, id)) {
+    out.nodes[id].fence = out.add(step, {.due = unclean ? Motive::Kind::kNone : Motive::Kind::kUnreachable});
+  }
+}
+
+// Unless a device has changed, it is due only once a probe or start needs it.
+void add_unfencing(const Cluster& cluster, NodeId id, Lifecycles& out) {
+  const NodeState& state = cluster.observed[id];
+  if (!cluster.config.policy.fencing.unfencing || cluster.config[id].kind == Node::Kind::kGuest) return;
+  if (state.unclean || (state.unfenced && state.stale_unfencing.empty())) return;
+  Demand demand;
+  if (!state.stale_unfencing.empty() && state.online && !state.shutting_down)
+    demand.due = Motive::Kind::kChanged;
+  out.nodes[id].unfence = out.add({.verb = Verb::kUnfence, .node = id, .name = "on"}, demand);
+}
+
+}  // namespace
+
+bool needs_unfencing(const Configuration& config, ResourceId id) {
+  const Definition& definition = config.definition(id);
+  return config.policy.fencing.unfencing &&
+         (definition.fence_device || definition.settings.needs == Requires::kUnfencing);
+}
+
+bool is_reachable(const Cluster& cluster, const Placement& placement, const Lifecycles& lifecycles,
+                  NodeId node) {
+  const NodeState& state = cluster.observed[node];
+  const ResourceId connection = cluster.config[node].connection;
+  const bool connects = connection && placement[connection].node;
+  if (cluster.config[node].kind == Node::Kind::kGuest) return connects || (state.online && !state.unclean);
+  return !state.unclean && !lifecycles.nodes[node].fence && (state.online || connects);
+}
+
+void add_node_steps(const Cluster& cluster, const Placement& placement, Lifecycles& out) {
+  for (const NodeId id : cluster.config.nodes.ids()) {
+    const NodeState& state = cluster.observed[id];
+    add_fencing(cluster, placement, id, out);
+    if (out.nodes[id].fence) continue;
+    add_unfencing(cluster, id, out);
+    if (state.online && state.shutting_down && cluster.config[id].kind == Node::Kind::kCluster)
+      out.nodes[id].shutdown = out.add({.verb = Verb::kShutdown, .node = id}, {.due = Motive::Kind::kNone});
+  }
+}
+
+}  // namespace systole::pengine::engine

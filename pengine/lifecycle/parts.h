@@ -1,0 +1,16 @@
+// The parts of plan_lifecycles(), in the order in which they run.
+#pragma once
+
+#include "pengine/lifecycle/lifecycles.h"
+
+namespace systole::pengine::engine {
+
+void add_node_steps(const Cluster& cluster, const Placement& placement, Lifecycles& out);
+void add_role_steps(const Cluster& cluster, const Placement& placement, bool strict, Lifecycles& out);
+void add_probes(const Cluster& cluster, const Placement& placement, Lifecycles& out);
+
+// Whether an agent can be run on the node in this transition, if need be once it is connected.
+bool is_reachable(const Cluster& cluster, const Placement& placement, const Lifecycles& lifecycles,
+                  NodeId node);
+
+}  // namespace systole::pengine::engine
