@@ -4,12 +4,12 @@
 #include <string>
 #include <string_view>
 
-#include "pengine/cluster_status.h"
-#include "report/explain_text.h"
-#include "pengine/incremental.h"
 #include "pengine/analysis/simulate.h"
-#include "report/status_text.h"
+#include "pengine/cluster_status.h"
+#include "pengine/incremental.h"
 #include "pengine/verify.h"
+#include "report/explain_text.h"
+#include "report/status_text.h"
 #include "report/whatif_text.h"
 
 namespace {
@@ -17,12 +17,12 @@ namespace {
 using namespace systole;
 
 void explain(const cib::Document& document, const pengine::Plan& plan) {
-  (void)pengine::actions_text(pengine::explain_actions(document, plan));
+  (void)report::actions_text(pengine::explain_actions(document, plan));
   if (plan.reasons->placements.empty()) return;
   // The first and the last: what is top-level, and what is deep inside.
   for (const auto* placement : {&plan.reasons->placements.front(), &plan.reasons->placements.back()})
     if (const auto why = pengine::explain(document, {}, placement->resource, {.max_trials = 3}))
-      (void)pengine::explanation_text(*why);
+      (void)report::explanation_text(*why);
 }
 
 void what_if(const cib::Document& document) {
@@ -30,7 +30,7 @@ void what_if(const cib::Document& document) {
   const std::string node = nodes.child("node").attribute("uname").value();
   if (node.empty()) return;
   if (const auto answer = pengine::what_if(document, {}, {node + " dies"}))
-    (void)pengine::what_if_text(*answer);
+    (void)report::what_if_text(*answer);
 }
 
 std::string text_of(const pengine::Plan& plan) {
@@ -69,7 +69,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   explain(*document, plan);
   (void)pengine::verify(*document, {});
   (void)pengine::simulate(*document, plan, {});
-  (void)pengine::status_text(pengine::cluster_status(*document, {}));
+  (void)report::status_text(pengine::cluster_status(*document, {}));
   what_if(*document);
   plan_again(*document);
   return 0;

@@ -168,11 +168,11 @@ TEST(Explain, EveryKindOfCauseIsCitedAndDecides) {
     bool cited = false;
     for (const NodeExplanation& n : e->instances[0].nodes)
       for (const Reason& r : n.reasons) cited |= r.cause == row.cause && (!*row.id || r.id == row.id);
-    EXPECT_TRUE(cited) << explanation_text(*e);
+    EXPECT_TRUE(cited) << report::explanation_text(*e);
     const Suggestion* decisive = nullptr;
     for (const Suggestion& s : e->decisive)
       if (s.changes[0].kind == row.decides) decisive = &s;
-    ASSERT_NE(decisive, nullptr) << explanation_text(*e);
+    ASSERT_NE(decisive, nullptr) << report::explanation_text(*e);
     EXPECT_NE(where(changed(document, decisive->changes), "web"), where(document, "web"));
   }
 }
@@ -184,7 +184,8 @@ TEST(Explain, NodeStatesAreReasonsAndRemedies) {
   EXPECT_EQ(e->instances[0].placement.to, "n2");
   EXPECT_EQ(e->instances[0].nodes[0].verdict.state, NodeVerdict::State::kStandby);
   ASSERT_FALSE(e->instances[0].nodes[0].ways.empty());
-  EXPECT_NE(explanation_text(*e).find("crm node online n1"), std::string::npos) << explanation_text(*e);
+  EXPECT_NE(report::explanation_text(*e).find("crm node online n1"), std::string::npos)
+      << report::explanation_text(*e);
 }
 
 TEST(Explain, TheLeastScoreIsExact) {
@@ -221,8 +222,8 @@ TEST(Explain, TwoBansAreLiftedTogether) {
   const auto e = explain(document, kNow, "web");
   ASSERT_TRUE(e);
   ASSERT_EQ(e->instances[0].nodes[1].ways.size(), 1u);
-  const std::string text = change_text(e->instances[0].nodes[1].ways[0].changes[0]) +
-                           change_text(e->instances[0].nodes[1].ways[0].changes[1]);
+  const std::string text = report::change_text(e->instances[0].nodes[1].ways[0].changes[0]) +
+                           report::change_text(e->instances[0].nodes[1].ways[0].changes[1]);
   EXPECT_NE(text.find("ban-a"), std::string::npos);
   EXPECT_NE(text.find("ban-b"), std::string::npos);
 }
@@ -240,7 +241,7 @@ TEST(Explain, ActionsSayWhyAndWhatTheyWaitFor) {
   EXPECT_FALSE(start->why.empty());
   const bool waits = std::any_of(start->waits.begin(), start->waits.end(),
                                  [](const Wait& w) { return w.constraint == "db-then-web"; });
-  EXPECT_TRUE(waits) << actions_text(e->actions);
+  EXPECT_TRUE(waits) << report::actions_text(e->actions);
 }
 
 TEST(Explain, UnknownResourceIsAnError) {
@@ -261,7 +262,7 @@ TEST(Explain, IsTrueInRandomClusters) {
       ASSERT_TRUE(e);
       const auto before = where(document, resource);
       for (const Suggestion& s : e->decisive) {
-        EXPECT_NE(where(changed(document, s.changes), resource), before) << change_text(s.changes[0]);
+        EXPECT_NE(where(changed(document, s.changes), resource), before) << report::change_text(s.changes[0]);
         ++decisive;
       }
       for (const NodeExplanation& n : e->instances[0].nodes) {
@@ -276,7 +277,7 @@ TEST(Explain, IsTrueInRandomClusters) {
         if (std::find(e->cited.begin(), e->cited.end(), id) != e->cited.end()) continue;
         EXPECT_EQ(where(changed(document, {{Change::Kind::kRemoveConstraint, id}}), resource), before)
             << id << " is not cited and moves " << resource << "\n"
-            << explanation_text(*e);
+            << report::explanation_text(*e);
         ++uncited;
       }
     }

@@ -48,7 +48,7 @@ const char* kOnN2 = "<rsc_location id=\"l\" rsc=\"r0\" node=\"n2\" score=\"INFIN
 TEST(WhatIf, AFencedNodesServicesMove) {
   const WhatIf w = what(cluster(kOnN2), {"n2 dies"});
   EXPECT_EQ(fate(w, "r0"), Fate::kMoves);
-  EXPECT_TRUE(w.dead_ends.empty()) << what_if_text(w);
+  EXPECT_TRUE(w.dead_ends.empty()) << report::what_if_text(w);
   EXPECT_TRUE(w.settled);
 }
 
@@ -215,7 +215,7 @@ TEST(Survey, DevicesMatterWhereSomebodyIsToBeFenced) {
   const std::vector<Fault> pair{{Fault::Kind::kNode, "n2"}, {Fault::Kind::kDevice, "dev2"}};
   const auto found = std::find_if(s.casualties.begin(), s.casualties.end(),
                                   [&](const Casualty& c) { return c.faults == pair; });
-  ASSERT_NE(found, s.casualties.end()) << survey_text(s, true);
+  ASSERT_NE(found, s.casualties.end()) << report::survey_text(s, true);
   EXPECT_NE(std::find(found->lost.begin(), found->lost.end(), "r0"), found->lost.end());
   EXPECT_EQ(found->unfenced, std::vector<std::string>{"n2"});
 }
