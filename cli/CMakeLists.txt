@@ -9,7 +9,7 @@ compile_apart(status/ring_view_test.cc status/status_test.cc tools_test.cc)
 component(cli
   DIRECTORIES . session status fencing findings pacemaker corosync agent
   WITHOUT main.cc
-  USES ipc pengine cib lrmd_agents base
+  USES ipc report pengine cib lrmd_agents base
   LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)
 

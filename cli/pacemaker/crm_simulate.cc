@@ -13,7 +13,6 @@
 #include "cli/session/output.h"
 #include "cli/status/simulation_tree.h"
 #include "cli/tools.h"
-#include "pengine/model.h"
 #include "pengine/rules.h"
 #include "report/simulation_lines.h"
 
@@ -107,8 +106,8 @@ std::string indented(const std::string& sections) {
   return out;
 }
 
-Result<pengine::SimulationRequest> request_of(const Context& context, const Parsed& parsed) {
-  pengine::SimulationRequest request;
+Result<report::SimulationRequest> request_of(const Context& context, const Parsed& parsed) {
+  report::SimulationRequest request;
   request.clock = context.now();
   request.zone = local_time;
   if (parsed.has("set-datetime")) {
@@ -151,11 +150,12 @@ Result<void> save(const Parsed& parsed, const char* key, Render render) {
   return write_file(parsed.value(key), render(), 0644);
 }
 
-Result<void> save_all(const Parsed& parsed, const pengine::SimulationReport& r) {
+Result<void> save_all(const Parsed& parsed, const report::SimulationReport& r) {
   const auto output = [&] { return r.after().serialize(true); };
   return save(parsed, "save-graph", [&] { return r.made.plan.graph.to_xml(0); })
       .and_then([&] {
-        return save(parsed, "save-dotfile", [&] { return dot_text(r.made, parsed.has("all-actions")); });
+        return save(parsed, "save-dotfile",
+                    [&] { return report::dot_text(r.made, parsed.has("all-actions")); });
       })
       .and_then([&] { return save(parsed, "save-input", [&] { return r.input.serialize(true); }); })
       .and_then([&] { return save(parsed, "save-output", output); })
@@ -174,7 +174,7 @@ bool as_xml(const Parsed& parsed) { return parsed.value("output-as") == "xml"; }
 // Processor time.
 double seconds_for(const cib::Document& document, WallTime clock, int times) {
   pengine::Options options;
-  options.now = pengine::execution_date(document).value_or(clock);
+  options.now = report::execution_date(document).value_or(clock);
   const std::clock_t begun = std::clock();
   for (int i = 0; i < times; ++i) (void)pengine::schedule(document, options);
   return static_cast<double>(std::clock() - begun) / CLOCKS_PER_SEC;
@@ -229,10 +229,10 @@ int run_crm_simulate(Context& context) {
   XmlResult xml(context);
   // Never taken apart: the process ends, and its memory with it. (Nor is the list, by which leak checkers
   // find it.)
-  static auto& kept = *new std::vector<Result<pengine::SimulationReport>*>;
+  static auto& kept = *new std::vector<Result<report::SimulationReport>*>;
   kept.push_back(new auto(
       as_xml(parsed) ? add_simulation(xml.root(), std::move(*document), *request, more_sections(parsed))
-                     : pengine::run_simulation(std::move(*document), *request)));
+                     : report::run_simulation(std::move(*document), *request)));
   const auto& simulated = *kept.back();
   if (!simulated) return report(context, simulated.error(), as_xml(parsed));
   context.console->out(as_xml(parsed) ? xml.finish(0) : simulated->text);

@@ -184,7 +184,7 @@ std::string why_one(const ResourceCall& call, const ResourceView& resource,
     for (const pengine::NodeExplanation& n : i.nodes) {
       if (!call.node.empty() && n.verdict.node != call.node) continue;
       for (const pengine::Reason& r : n.reasons)
-        text += fmt::format("  * {}: {}\n", printable(n.verdict.node), printable(pengine::reason_text(r)));
+        text += fmt::format("  * {}: {}\n", printable(n.verdict.node), printable(report::reason_text(r)));
     }
   }
   for (const pengine::BlockedAction& b : explanation.blocked)
@@ -211,7 +211,7 @@ int why(const ResourceCall& call, const cib::Document& document, const ClusterVi
         pengine::explain(document, local_time(call.context.now()), resource->id, options);
     if (!explanation) continue;  // A removed one that left no trace.
     if (call.xml)
-      pengine::explanation_tree(*explanation, result.root());
+      report::explanation_tree(*explanation, result.root());
     else
       text += why_one(call, *resource, *explanation);
   }

@@ -76,7 +76,7 @@ std::string resource_line(const ResourceStatus& resource, bool with_node) {
     safe.nodes.clear();
     safe.pending_node.clear();
   }
-  return pengine::resource_line(safe);
+  return report::resource_line(safe);
 }
 
 std::string resources_text(const std::vector<ResourceStatus>& resources, const StatusOptions& options,
@@ -93,7 +93,7 @@ std::string resources_text(const std::vector<ResourceStatus>& resources, const S
     make_safe(safe);
     if (options.inactive || only_active(safe)) shown.push_back(std::move(safe));
   }
-  return brief_text(loose, options.inactive, indent) + pengine::resource_list_text(shown, indent);
+  return brief_text(loose, options.inactive, indent) + report::resource_list_text(shown, indent);
 }
 
 }  // namespace systole::cli

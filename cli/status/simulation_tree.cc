@@ -7,7 +7,7 @@
 namespace systole::cli {
 namespace {
 
-using pengine::ReportLine;
+using report::ReportLine;
 
 // What a user called something, as the name of an element.
 std::string element_name(std::string_view text) {
@@ -30,15 +30,15 @@ void add_lines(pugi::xml_node root, const char* title, const std::vector<ReportL
   }
 }
 
-const char* scores_title(const pengine::SimulationRequest& request) {
+const char* scores_title(const report::SimulationRequest& request) {
   if (!request.show_utilization) return "allocations";
   return request.show_scores ? "allocations_utilizations" : "utilizations";
 }
 
 }  // namespace
 
-Result<pengine::SimulationReport> add_simulation(pugi::xml_node root, cib::Document document,
-                                                 pengine::SimulationRequest request, StatusOptions show) {
+Result<report::SimulationReport> add_simulation(pugi::xml_node root, cib::Document document,
+                                                report::SimulationRequest request, StatusOptions show) {
   const auto status = [&](const char* title, const cib::Document& d, WallTime now, pengine::Pending pending) {
     add_state(add(root, title), gather({&d, {}, {}, now, pending}, show));
   };
@@ -53,10 +53,10 @@ Result<pengine::SimulationReport> add_simulation(pugi::xml_node root, cib::Docum
   for (const std::string& id : explain) {
     const auto explanation = pengine::explain(report->input, report->now, id);
     if (!explanation) return fail(explanation.error());
-    explanation_tree(*explanation, root);
+    report::explanation_tree(*explanation, root);
   }
   if (request.explain_actions)
-    actions_tree(explain_actions(report->input, report->made.plan), add(root, "explained_actions"));
+    report::actions_tree(explain_actions(report->input, report->made.plan), add(root, "explained_actions"));
   if (report->output) {
     add_lines(root, "transition", report->steps);
     status("revised_cluster_status", *report->output, report->now, pengine::Pending::kLeftOut);

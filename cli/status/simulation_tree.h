@@ -9,7 +9,7 @@
 namespace systole::cli {
 
 // Adds <cluster_status> and all that follows from it to `root`. `show` says what of a status, as for text.
-Result<pengine::SimulationReport> add_simulation(pugi::xml_node root, cib::Document document,
-                                                 pengine::SimulationRequest request, StatusOptions show);
+Result<report::SimulationReport> add_simulation(pugi::xml_node root, cib::Document document,
+                                                report::SimulationRequest request, StatusOptions show);
 
 }  // namespace systole::cli

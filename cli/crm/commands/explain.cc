@@ -42,7 +42,7 @@ Result<cib::Document> chosen_document(Shell& shell, const DocumentChoice& choice
 
 LocalTime moment(Shell& shell, const DocumentChoice& choice, const cib::Document& document) {
   const WallTime now = shell.context().now();
-  return local_time(choice.file.empty() ? now : pengine::execution_date(document).value_or(now));
+  return local_time(choice.file.empty() ? now : report::execution_date(document).value_or(now));
 }
 
 void show(Shell& shell, const DocumentChoice& choice, const std::string& text, pugi::xml_node tree) {
@@ -59,8 +59,8 @@ bool explain_transition(Shell& shell, const DocumentChoice& choice, const cib::D
   options.reasons = true;
   const auto actions = pengine::explain_actions(document, pengine::schedule(document, options));
   pugi::xml_document tree;
-  pengine::actions_tree(actions, tree.append_child("transition"));
-  show(shell, choice, actions.empty() ? "The cluster has nothing to do.\n" : pengine::actions_text(actions),
+  report::actions_tree(actions, tree.append_child("transition"));
+  show(shell, choice, actions.empty() ? "The cluster has nothing to do.\n" : report::actions_text(actions),
        tree.first_child());
   return true;
 }
@@ -82,8 +82,8 @@ bool run_explain(Shell& shell, const Invocation& call) {
   const auto explanation = pengine::explain(*document, now, words[0], options);
   if (!explanation) return shell.error(explanation.error());
   pugi::xml_document tree;
-  pengine::explanation_tree(*explanation, tree);
-  show(shell, *choice, pengine::explanation_text(*explanation), tree.first_child());
+  report::explanation_tree(*explanation, tree);
+  show(shell, *choice, report::explanation_text(*explanation), tree.first_child());
   return true;
 }
 

@@ -78,8 +78,8 @@ bool run_survey(Shell& shell, const DocumentChoice& choice, const cib::Document&
   const pengine::Survey survey = pengine::survey(document, moment(shell, choice, document), options);
   if (shown > 0) shell.context().console->err("\r                                        \r");
   pugi::xml_document tree;
-  pengine::survey_tree(survey, doubles, tree);
-  show(shell, choice, pengine::survey_text(survey, doubles), tree.first_child());
+  report::survey_tree(survey, doubles, tree);
+  show(shell, choice, report::survey_text(survey, doubles), tree.first_child());
   return true;
 }
 
@@ -101,8 +101,8 @@ bool run_whatif(Shell& shell, const Invocation& call) {
                                        votes_of(shell, *choice));
   if (!result) return shell.error(result.error());
   pugi::xml_document tree;
-  pengine::what_if_tree(*result, tree);
-  show(shell, *choice, pengine::what_if_text(*result, all), tree.first_child());
+  report::what_if_tree(*result, tree);
+  show(shell, *choice, report::what_if_text(*result, all), tree.first_child());
   return true;
 }
 
