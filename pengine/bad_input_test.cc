@@ -5,7 +5,7 @@
 #include <chrono>
 
 #include "pengine/analysis/simulate.h"
-#include "pengine/verify.h"
+#include "pengine/analysis/verify.h"
 
 namespace systole::pengine {
 namespace {

@@ -14,6 +14,9 @@
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {
+namespace engine {
+struct Cluster;
+}
 
 struct NodeStatus {
   enum class Kind { kMember, kRemote, kGuest } kind = Kind::kMember;
@@ -91,6 +94,7 @@ enum class Pending : std::uint8_t { kShown, kLeftOut };
 
 // `now` decides which failures have expired and which rules apply.
 ClusterStatus cluster_status(const cib::Document& document, LocalTime now, Pending pending = Pending::kShown);
+ClusterStatus cluster_status(const engine::Cluster& cluster, Pending pending = Pending::kShown);
 
 // schedule(), and the state that it began from: the document is read once. What it worked with is taken apart
 // with the last `workings`, which is for programs that end before that.

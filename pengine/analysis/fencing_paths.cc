@@ -1,4 +1,4 @@
-#include "pengine/fencing_paths.h"
+#include "pengine/analysis/fencing_paths.h"
 
 #include <algorithm>
 #include <regex>

@@ -1,8 +1,8 @@
-#include "pengine/verify.h"
+#include "pengine/analysis/verify.h"
 
 #include <fmt/format.h>
 
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 
 namespace systole::pengine {
 namespace {

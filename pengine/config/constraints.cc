@@ -53,10 +53,23 @@ class ConstraintReader {
       return true;
     }
     const auto alias = reading_.aliases.find(name);
-    if (alias == reading_.aliases.end()) return false;
+    if (alias == reading_.aliases.end()) return expand_cloned(name, out);
     for (const std::string& each : alias->second)
       if (const auto found = config_.resource_ids.find(each); found != config_.resource_ids.end())
         out.push_back(found->second);
+    return true;
+  }
+
+  // Once an anonymous clone has run, the history knows its instances by the name of what is cloned.
+  bool expand_cloned(std::string_view name, Members& out) {
+    const ResourceId instance = config_.find_resource(name);
+    if (!instance || !config_.anonymous(instance)) return false;
+    const std::string id(name);
+    const auto has_history = [&](pugi::xml_node state) {
+      return state.child("lrm").child("lrm_resources").find_child_by_attribute("id", id.c_str());
+    };
+    if (!reading_.cib.child("status").find_child(has_history)) return false;
+    out.push_back(config_[instance].clone);
     return true;
   }
 

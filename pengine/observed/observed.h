@@ -31,6 +31,9 @@ struct NodeState {
   std::string fence_reason;  // For people: "it left the cluster unexpectedly".
   FailureId failure;         // That has it fenced or put in standby.
   bool unseen = false;       // The status section has nothing about it.
+  // A remote node that is not connected while resources may be active there. It is not unclean as long as its
+  // connection can be started: that will tell their state.
+  bool out_of_touch = false;
   // It asked to leave; or it is a remote or guest node whose connection is to stay stopped.
   bool shutting_down = false;
   bool standby = false, standby_on_fail = false;  // The second implies the first.
@@ -73,7 +76,8 @@ struct Activity {
   // and as before a stop or a demotion.
   std::optional<Task> pending;
   Change change = Change::kNone;
-  FailureId failure;  // The failure from which it has not recovered there.
+  FailureId failure;      // The failure from which it has not recovered there.
+  bool checking = false;  // A recurring monitor has not given its first result.
 };
 
 // A recurring operation that a node runs now. One that failed is not listed, so it is started anew.
@@ -121,6 +125,7 @@ struct ResourceState {
   std::vector<Activity> active;  // In the order of the status section.
   // Nodes where its state is known, so that no probe is needed. Shared by an anonymous clone's instances.
   NodeSet known;
+  NodeSet recorded;     // Nodes whose history was attributed to this very instance.
   NodeSet probing;      // Nodes where a probe is under way. Shared likewise.
   bool managed = true;  // False also in maintenance (its own, its node's, the cluster's) and when blocked.
   bool maintenance = false;
@@ -138,8 +143,8 @@ struct ResourceState {
   std::vector<NodeId> left_behind;  // It has migrated away from these; only their stop is missing.
   NodeId locked_to;                 // Shutdown lock, since `locked_at` (Unix seconds).
   std::int64_t locked_at = 0;
-  std::int64_t earliest_stamp =
-      0;  // If it has migrated: Action::earliest_stamp of what is done with it next.
+  // If it may migrate or has migrated: the newest time (Unix seconds) in its history on any node.
+  std::int64_t latest_stamp = 0;
   // What the history calls it, if that is not its id: "web" for the anonymous instance "web:1".
   std::string history_id;
 
@@ -179,7 +184,7 @@ struct Cluster {
 };
 Cluster observe(Configuration config, const cib::Document& document);
 
-// Both stages.
+// Both stages. A document of an obsolete schema is read as if it had been upgraded.
 Cluster read_cluster(const cib::Document& document, LocalTime now);
 
 // The attribute master-ID that the instance's agent has set on a node, if any. For an anonymous instance it

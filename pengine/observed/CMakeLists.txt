@@ -1,0 +1,1 @@
+component(pengine_observed DIRECTORIES . USES pengine_config)

@@ -1,0 +1,49 @@
+// The operation history of the status section, typed and in order of time. The texts point into the document.
+#pragma once
+
+#include <cstdint>
+#include <pugixml.hpp>
+#include <string_view>
+#include <vector>
+
+#include "pengine/config/basics.h"
+
+namespace systole::pengine::engine {
+
+// Exit codes of OCF agents, and the executor's own verdicts (op-status).
+namespace ocf {
+constexpr int kOk = 0, kBadArguments = 2, kUnimplemented = 3, kNoPermission = 4, kNotInstalled = 5,
+              kNotConfigured = 6, kNotRunning = 7, kPromoted = 8, kFailedPromoted = 9, kDegraded = 190,
+              kDegradedPromoted = 191;
+}
+namespace op_status {
+constexpr int kPending = -1, kDone = 0, kCancelled = 1, kNotSupported = 3, kError = 4, kErrorHard = 5,
+              kErrorFatal = 6, kNotInstalled = 7, kNotConnected = 8, kNoDevice = 10, kNoSecrets = 11;
+}
+
+// One lrm_rsc_op.
+struct Entry {
+  pugi::xml_node xml;
+  std::string_view operation;
+  Task task = Task::kOther;
+  Milliseconds interval{0};
+  int call = -1, exit_code = 0, status = op_status::kDone;
+  std::int64_t time = 0;  // Unix seconds by the node's clock; 0: unknown.
+  const char* key = "";   // transition-key: "action:transition:expected exit code:DC".
+  const char* digest = "";
+
+  bool pending() const { return status == op_status::kPending; }
+  bool recurring() const { return interval.count() > 0; }
+  bool probe() const { return task == Task::kMonitor && !recurring(); }
+  int expected() const;  // The exit code that the DC expected.
+  std::string_view text(const char* attribute) const { return xml.attribute(attribute).value(); }
+};
+
+// Replaces `entries` by those of an lrm_resource, oldest first, without notifications and what was cancelled.
+void read_entries(pugi::xml_node history, std::vector<Entry>& entries);
+
+// Whether `a` happened after `b`, which may be of another node. One DC's transitions tell that for certain;
+// between two DCs only the clocks do.
+bool is_later(const Entry& a, const Entry& b);
+
+}  // namespace systole::pengine::engine

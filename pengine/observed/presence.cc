@@ -1,0 +1,226 @@
+#include "pengine/observed/presence.h"
+
+namespace systole::pengine::engine {
+namespace {
+
+// The agent or its software is missing there, so the resource cannot be active either.
+bool finds_nothing_installed(const Entry& entry) {
+  if (!entry.probe()) return false;
+  return entry.exit_code == ocf::kNotInstalled || entry.exit_code == ocf::kBadArguments ||
+         entry.status == op_status::kNotInstalled ||
+         (entry.status == op_status::kNotSupported && entry.exit_code == ocf::kUnimplemented);
+}
+
+Reach reach_of(const Entry& entry) {
+  if (entry.status == op_status::kErrorFatal) return Reach::kCluster;
+  for (const int status :
+       {op_status::kErrorHard, op_status::kNotInstalled, op_status::kNoDevice, op_status::kNoSecrets})
+    if (entry.status == status) return Reach::kNode;
+  const bool agent_answered = entry.status == op_status::kDone || entry.status == op_status::kError;
+  if (agent_answered && entry.exit_code == ocf::kNotConfigured) return Reach::kCluster;
+  const int code = agent_answered ? entry.exit_code : ocf::kOk;
+  const bool incurable = code == ocf::kBadArguments || code == ocf::kNoPermission ||
+                         code == ocf::kNotInstalled || (code == ocf::kUnimplemented && !entry.recurring());
+  return incurable || entry.task == Task::kStop ? Reach::kNode : Reach::kNowhere;
+}
+
+class Fold {
+ public:
+  explicit Fold(const Setting& setting)
+      : setting_(setting), settings_(setting.config.settings(setting.resource)) {}
+
+  void take(const Entry& entry) {
+    if (entry.pending()) return begin(entry);
+    if (!is_failure(entry, settings_.managed)) return succeed(entry, entry.exit_code);
+    const OnFail policy = policy_for(entry);
+    if (expired(entry, policy)) return forget(entry);
+    if (finds_nothing_installed(entry)) {
+      state_.incidents.push_back({&entry, policy, Reach::kNode, true});
+      return succeed(entry, ocf::kNotRunning);
+    }
+    if (policy != OnFail::kIgnore) return fail(entry, policy);
+    state_.incidents.push_back({&entry, policy});
+    state_.ignored_failure = true;
+    succeed(entry, entry.expected());
+  }
+
+  Presence result() && { return std::move(state_); }
+
+ private:
+  const Incident* unhealed() const { return state_.unhealed ? &state_.incidents[*state_.unhealed] : nullptr; }
+
+  OnFail policy_for(const Entry& entry) const {
+    const OnFail policy =
+        on_fail(setting_.config, {setting_.resource, setting_.node, entry.operation, entry.interval});
+    return policy == OnFail::kFence && entry.task == Task::kStop && setting_.stop_blocks ? OnFail::kBlock
+                                                                                         : policy;
+  }
+
+  bool expired(const Entry& entry, OnFail policy) const {
+    const std::int64_t timeout = settings_.failure_timeout.count();
+    if (!setting_.may_expire || timeout == 0 || entry.time == 0 ||
+        epoch_seconds(setting_.config.now) < entry.time + timeout)
+      return false;
+    if (setting_.tally.count == 0) return true;
+    // A block that the administrator asked for waits for the administrator.
+    const bool asked_to_block =
+        policy == OnFail::kBlock &&
+        call_options(setting_.config, {setting_.resource, setting_.node, entry.operation, entry.interval})
+                .get("on-fail") == "block";
+    return !asked_to_block && has_expired(setting_.config, setting_.resource, setting_.tally);
+  }
+
+  void forget(const Entry& entry) {
+    if (entry.recurring()) drop_recurring(entry);
+    if (entry.probe()) state_.role = state_.active() ? state_.role : Role::kUnknown;
+  }
+
+  void drop_recurring(const Entry& entry) {
+    std::erase_if(state_.recurring, [&](const Entry* e) {
+      return e->interval == entry.interval && e->operation == entry.operation;
+    });
+  }
+
+  void keep_recurring(const Entry& entry) {
+    drop_recurring(entry);
+    state_.recurring.push_back(&entry);
+  }
+
+  // Stopping it, fencing and standby are not undone by a later success.
+  void heal() {
+    const Incident* incident = unhealed();
+    if (!incident || incident->policy >= OnFail::kStop) return;
+    if (incident->policy == OnFail::kReconnect && settings_.reconnect_interval.count() > 0) return;
+    state_.unhealed.reset();
+    state_.ceiling = Role::kUnknown;
+  }
+
+  void change_life(Role role) {
+    state_.role = role;
+    state_.recurring.clear();
+    state_.definitive.clear();
+    state_.checking = false;
+  }
+
+  void begin(const Entry& entry) {
+    if (entry.probe()) {
+      state_.probing = true;
+    } else if (entry.recurring()) {
+      keep_recurring(entry);
+      state_.checking = entry.task == Task::kMonitor;
+    } else if (entry.task <= Task::kMigrateFrom) {
+      state_.pending = entry.task;
+      if (entry.task == Task::kStart || entry.task == Task::kMigrateFrom) change_life(Role::kStarted);
+      state_.role = entry.task == Task::kPromote || entry.task == Task::kDemote
+                        ? Role::kPromoted
+                        : std::max(state_.role, Role::kStarted);
+      // The recovery from an earlier failure has come this far.
+      if (entry.task == Task::kStart || entry.task == Task::kPromote) heal();
+      if (entry.task == Task::kStart) state_.definitive.push_back(&entry);
+    }
+  }
+
+  void succeed(const Entry& entry, int exit_code) {
+    if (!entry.recurring()) {
+      state_.pending.reset();
+      state_.probing = false;
+    }
+    switch (entry.task) {
+      case Task::kStop:
+        change_life(Role::kStopped);
+        return heal();
+      case Task::kStart:
+      case Task::kMigrateFrom:
+        change_life(Role::kStarted);
+        state_.definitive.push_back(&entry);
+        return heal();
+      case Task::kPromote:
+        state_.role = Role::kPromoted;
+        state_.definitive.push_back(&entry);
+        return heal();
+      case Task::kDemote:
+        state_.role = Role::kStarted;
+        if (unhealed() && unhealed()->policy == OnFail::kDemote) heal();
+        return;
+      case Task::kMonitor:
+        return report(entry, exit_code);
+      default:
+        state_.role =
+            state_.role == Role::kUnknown || entry.task == Task::kMigrateTo ? Role::kStarted : state_.role;
+        if (entry.recurring()) keep_recurring(entry);
+    }
+  }
+
+  // A monitor's result.
+  void report(const Entry& entry, int exit_code) {
+    const Incident* incident = unhealed();
+    const bool same_monitor =
+        incident && incident->entry->task == Task::kMonitor && incident->entry->interval == entry.interval;
+    if (exit_code == ocf::kNotRunning) {
+      if (entry.probe() || state_.active()) change_life(Role::kStopped);
+      state_.role = Role::kStopped;
+    } else {
+      state_.role = exit_code == ocf::kPromoted ? Role::kPromoted : std::max(state_.role, Role::kStarted);
+      if (entry.probe()) state_.definitive.push_back(&entry);
+    }
+    if (same_monitor || exit_code == ocf::kNotRunning) heal();
+    if (entry.recurring()) keep_recurring(entry);
+  }
+
+  Role role_after_failure(const Entry& entry, OnFail policy) const {
+    // What cannot be stopped inside a container ends with the container.
+    if (entry.task == Task::kStop && policy == OnFail::kRestartContainer) return Role::kStopped;
+    // A demotion that failed is not tried again: the stop follows.
+    if (entry.task == Task::kDemote) return policy == OnFail::kBlock ? Role::kPromoted : Role::kStarted;
+    const bool promoted = entry.task == Task::kPromote || entry.exit_code == ocf::kPromoted ||
+                          entry.exit_code == ocf::kFailedPromoted;
+    return promoted ? Role::kPromoted : std::max(state_.role, Role::kStarted);
+  }
+
+  void fail(const Entry& entry, OnFail policy) {
+    if (!entry.recurring()) state_.pending.reset();
+    if (entry.task == Task::kStart || entry.task == Task::kMigrateFrom) change_life(state_.role);
+    state_.role = role_after_failure(entry, policy);
+    if (!unhealed() || unhealed()->policy <= policy) state_.unhealed = state_.incidents.size();
+    state_.incidents.push_back({&entry, policy, reach_of(entry)});
+    const bool waits_to_reconnect = policy == OnFail::kReconnect && settings_.reconnect_interval.count() > 0;
+    if (policy == OnFail::kStop || waits_to_reconnect ||
+        (entry.task == Task::kDemote && policy == OnFail::kBlock))
+      state_.ceiling = Role::kStopped;
+    else if (entry.task == Task::kPromote && state_.ceiling == Role::kUnknown)
+      state_.ceiling = Role::kUnpromoted;
+    if (!entry.recurring()) return;
+    // Where nothing will be done about the failure, the monitor just goes on.
+    if (policy == OnFail::kBlock || !settings_.managed)
+      keep_recurring(entry);
+    else
+      drop_recurring(entry);
+  }
+
+  const Setting& setting_;
+  const Settings& settings_;
+  Presence state_;
+};
+
+}  // namespace
+
+bool is_failure(const Entry& entry, bool managed) {
+  if (entry.pending()) return false;
+  if (entry.status != op_status::kDone && entry.status != op_status::kError) return true;
+  const int code = entry.exit_code;
+  if (entry.probe()) return code != ocf::kOk && code != ocf::kNotRunning && code != ocf::kPromoted;
+  return code != entry.expected() && (managed || code != ocf::kNotRunning || entry.task != Task::kMonitor);
+}
+
+bool has_expired(const Configuration& config, ResourceId resource, const Tally& tally) {
+  const std::int64_t timeout = config.settings(resource).failure_timeout.count();
+  return timeout > 0 && tally.last > 0 && epoch_seconds(config.now) > tally.last + timeout;
+}
+
+Presence fold(const Setting& setting, std::span<const Entry> entries) {
+  Fold state(setting);
+  for (const Entry& entry : entries) state.take(entry);
+  return std::move(state).result();
+}
+
+}  // namespace systole::pengine::engine

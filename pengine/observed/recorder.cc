@@ -1,0 +1,284 @@
+#include "pengine/observed/recorder.h"
+
+#include <fmt/format.h>
+
+#include "pengine/observed/consequences.h"
+#include "pengine/observed/membership.h"
+#include "pengine/observed/migrations.h"
+#include "pengine/observed/stop_records.h"
+
+namespace systole::pengine::engine {
+namespace {
+
+Failure failure_from(const Incident& incident, ResourceId resource, NodeId node) {
+  const Entry& entry = *incident.entry;
+  return {.resource = resource,
+          .node = node,
+          .operation = std::string(entry.operation),
+          .interval = entry.interval,
+          .exit_code = entry.exit_code,
+          .status = entry.status,
+          .exit_reason = std::string(entry.text("exit-reason")),
+          .time = entry.time,
+          .policy = incident.policy,
+          .not_installed = incident.not_installed,
+          .history_id = entry.xml.parent().attribute("id").value(),
+          .entry = std::string(entry.text("id"))};
+}
+
+// Nearly all histories are this: a probe that found nothing.
+bool is_idle(const std::vector<Entry>& entries) {
+  return entries.size() == 1 && entries[0].probe() && entries[0].status == op_status::kDone &&
+         entries[0].exit_code == ocf::kNotRunning;
+}
+
+}  // namespace
+
+Recorder::Recorder(Configuration& config, const cib::Document& document, Observed& observed)
+    : config_(config), document_(document), observed_(observed), changes_(config) {
+  for (const NodeId node : config.nodes.ids()) tallies_.push_back(read_tallies(config, node));
+}
+
+Tally Recorder::tally(NodeId node, ResourceId resource) const {
+  if (tallies_[node].empty()) return {};
+  const auto found = tallies_[node].find(tally_name(config_, resource));
+  return found == tallies_[node].end() ? Tally() : found->second;
+}
+
+// A connection that is retried at intervals waits until its node has been fenced.
+bool Recorder::may_expire(ResourceId resource) const {
+  const NodeId remote = config_[resource].connects;
+  return !remote || config_.settings(resource).reconnect_interval.count() == 0 ||
+         !config_.policy.fencing.enabled || observed_[remote].was_fenced;
+}
+
+Setting Recorder::setting(NodeId node, const History& history) const {
+  const bool stop_failed = std::ranges::any_of(
+      entries_, [](const Entry& e) { return e.task == Task::kStop && is_failure(e, true); });
+  return {
+      config_,
+      history.owner,
+      node,
+      tally(node, history.owner),
+      may_expire(history.owner),
+      stop_failed && stop_failure_blocks(document_, config_[node].name, history.xml.attribute("id").value())};
+}
+
+void Recorder::record(NodeId node, const History& history) {
+  read_entries(history.xml, entries_);
+  if (entries_.empty()) return;
+  const ResourceId owner = history.owner;
+  const bool anonymous = config_.anonymous(owner);
+  if (is_idle(entries_) && !anonymous && !history.other_agent && !config_[owner].removed) {
+    observed_.resources[owner].known.insert(node);
+    observed_.resources[owner].recorded.insert(node);
+    return;
+  }
+  const Presence presence = fold(setting(node, history), entries_);
+  Visit visit{node,
+              history,
+              presence,
+              anonymous ? numbering_.assign(config_, owner, node, presence.active()) : owner,
+              {}};
+  for (std::size_t i = observed_.resources.size(); i < config_.resources.size(); ++i)
+    observed_.resources.push_back(initial_state(config_, ResourceId(i)));
+  if (presence.role != Role::kUnknown) observed_.resources[owner].known.insert(node);
+  if (presence.probing) observed_.resources[owner].probing.insert(node);
+  enter_failures(visit);
+  if (visit.unhealed) enter_policy(visit);
+  if (!visit.resource) return;
+  enter_activity(visit);
+  enter_recurring(visit);
+  enter_cleanups(visit);
+}
+
+void Recorder::enter_failures(Visit& visit) {
+  const ResourceId owner = visit.history.owner;
+  const std::size_t first = observed_.failures.size();
+  for (std::size_t i = 0; i < visit.presence.incidents.size(); ++i) {
+    const Incident& incident = visit.presence.incidents[i];
+    // The last failure is kept beside the last result, so one failure is often there twice.
+    FailureId id(first);
+    while (id.index() < observed_.failures.size() &&
+           (observed_.failures[id].operation != incident.entry->operation ||
+            observed_.failures[id].interval != incident.entry->interval))
+      id = FailureId(id.index() + 1);
+    Failure failure = failure_from(incident, visit.resource ? visit.resource : owner, visit.node);
+    if (id.index() == observed_.failures.size())
+      observed_.failures.add(std::move(failure));
+    else if (failure.entry.ends_with("_last_failure_0"))
+      observed_.failures[id] = std::move(failure);
+    if (visit.presence.unhealed == i) visit.unhealed = id;
+    if (incident.reach != Reach::kNowhere)
+      observed_.resources[owner].bans.push_back({incident.reach == Reach::kNode ? visit.node : NodeId(), id});
+    if (incident.policy == OnFail::kBlock && visit.presence.unhealed == i)
+      kept_counts_.emplace(owner, visit.node);
+  }
+}
+
+void Recorder::enter_policy(const Visit& visit) {
+  const Failure& failure = observed_.failures[visit.unhealed];
+  NodeState& node = observed_.nodes[visit.node];
+  if (failure.policy == OnFail::kFence || failure.policy == OnFail::kStandby) node.failure = visit.unhealed;
+  if (failure.policy == OnFail::kStandby) node.standby = node.standby_on_fail = true;
+  if (failure.policy == OnFail::kFence)
+    mark_unclean(node, FenceCause::kFailure,
+                 fmt::format("the {} of {} failed there", failure.operation, failure.history_id));
+  if (!visit.resource) return;
+  ResourceState& state = observed_.resources[visit.resource];
+  const Role ceiling = visit.presence.ceiling;
+  if (ceiling != Role::kUnknown && state.ceiling != Role::kStopped) state.ceiling = ceiling;
+  if (!state.failure || observed_.failures[state.failure].policy < failure.policy)
+    state.failure = visit.unhealed;
+  if (failure.policy == OnFail::kBlock) {
+    state.block = Block::kFailure;
+    state.managed = false;
+  }
+  if (failure.policy == OnFail::kRestartContainer) {
+    ResourceState& container = observed_.resources[config_[visit.resource].container];
+    container.recovery = Recovery::kRestart;
+    if (!container.failure) container.failure = visit.unhealed;
+    state.failure_ignored |= !visit.presence.active();
+  }
+  if (!visit.presence.active() && failure.policy != OnFail::kRestartContainer &&
+      failure.policy != OnFail::kReconnect)
+    return;
+  state.failed = true;
+  state.recovery =
+      std::max(state.recovery, failure.policy == OnFail::kDemote ? Recovery::kDemote : Recovery::kRestart);
+}
+
+Change Recorder::change(const Visit& visit, const Entry& entry) {
+  const Resource& resource = config_[visit.resource];
+  if (resource.removed && !resource.clone) return Change::kNone;
+  // Containers are not always read before their connections; a connection follows its container in any case.
+  NodeId host = visit.node;
+  if (resource.container && !observed_[resource.container].active.empty())
+    host = observed_[resource.container].active.front().node;
+  return changes_.change(visit.resource, visit.node, entry, host);
+}
+
+void Recorder::enter_activity(const Visit& visit) {
+  const Presence& presence = visit.presence;
+  ResourceState& state = observed_.resources[visit.resource];
+  const std::string_view name = visit.history.xml.attribute("id").value();
+  state.recorded.insert(visit.node);
+  state.failure_ignored |= presence.ignored_failure;
+  if (name != config_[visit.resource].id && (presence.active() || state.history_id.empty()))
+    state.history_id = name;
+  const bool departed = std::ranges::count(entries_, Task::kMigrateTo, &Entry::task) > 0;
+  if (departed) departures_.emplace_back(visit.resource, visit.node);
+  if (departed || config_.settings(visit.resource).allow_migrate ||
+      entries_.back().task == Task::kMigrateFrom)
+    for (const Entry& entry : entries_)
+      if (!entry.recurring()) state.latest_stamp = std::max(state.latest_stamp, entry.time);
+  if (!presence.active()) return;
+  Activity activity{.node = visit.node,
+                    .role = presence.role,
+                    .pending = presence.pending,
+                    .failure = visit.unhealed,
+                    .checking = presence.checking};
+  if (activity.role == Role::kStarted && config_.promotable(visit.resource))
+    activity.role = Role::kUnpromoted;
+  if (visit.history.other_agent) activity.change = Change::kRestart;
+  if (observed_[visit.node].online && !observed_[visit.node].unclean)
+    for (const Entry* entry : presence.definitive)
+      activity.change = std::max(activity.change, change(visit, *entry));
+  state.active.push_back(activity);
+}
+
+void Recorder::enter_recurring(const Visit& visit) {
+  for (const Entry* entry : visit.presence.recurring) {
+    const Operation* op =
+        find_operation(config_.definition(visit.resource), entry->operation, entry->interval);
+    const bool removed = !op || !op->enabled;
+    observed_.resources[visit.resource].recurring.push_back(
+        {visit.node, std::string(entry->operation), entry->interval, entry->call, entry->pending(),
+         !removed && change(visit, *entry) != Change::kNone, removed});
+  }
+}
+
+void Recorder::enter_cleanups(const Visit& visit) {
+  const NodeState& node = observed_[visit.node];
+  const Resource& resource = config_[visit.resource];
+  if (!node.online || node.unclean) return;
+  if (resource.removed && !resource.clone)
+    observed_.cleanups.push_back(
+        {Cleanup::Kind::kHistory, visit.resource, visit.node, "it is no longer configured"});
+  else if (visit.history.other_agent)
+    observed_.cleanups.push_back(
+        {Cleanup::Kind::kHistory, visit.resource, visit.node, "its agent has changed"});
+  if (tally(visit.node, visit.resource).count == 0) return;
+  bearers_[{visit.history.owner, visit.node}] = visit.resource;
+  // New parameters may be the cure, so they get a new chance.
+  const auto differs = [&](const Entry* entry) { return change(visit, *entry) != Change::kNone; };
+  const auto failed_otherwise = [&](const Incident& i) {
+    return (i.entry->task == Task::kStart || i.entry->task == Task::kMonitor) && differs(i.entry);
+  };
+  if (std::ranges::any_of(visit.presence.incidents, failed_otherwise) ||
+      std::ranges::any_of(visit.presence.definitive, differs))
+    outdated_.emplace(visit.history.owner, visit.node);
+}
+
+void Recorder::record_lock(NodeId node, const History& history) {
+  const std::int64_t since =
+      std::min(parse_int(history.xml.attribute("shutdown-lock").value()).value_or(0), std::int64_t{1} << 32);
+  if (since <= 0 || !is_lockable(config_, history.owner) || observed_[node].unclean) return;
+  ResourceState& state = observed_.resources[history.owner];
+  const std::int64_t limit = config_.policy.shutdown_lock_limit.count() / 1000;
+  if (limit > 0 && epoch_seconds(config_.now) > since + limit) {
+    observed_.cleanups.push_back(
+        {Cleanup::Kind::kLock, history.owner, node, "its shutdown lock has expired"});
+  } else if (!state.active.empty()) {
+    observed_.cleanups.push_back({Cleanup::Kind::kLock, history.owner, node, "it is active again"});
+  } else {
+    state.locked_to = node;
+    state.locked_at = since;
+    if (limit > 0) recheck_at(config_, since + limit + 1, observed_.recheck_by);
+  }
+}
+
+void Recorder::count_failures(NodeId node, ResourceId owner, const Tally& tally) {
+  const bool removed = config_[owner].removed && !config_[owner].clone;
+  const bool expired = has_expired(config_, owner, tally) && !kept_counts_.contains({owner, node});
+  const char* reason = removed                             ? "it is no longer configured"
+                       : expired                           ? "its failures have expired"
+                       : outdated_.contains({owner, node}) ? "its parameters have changed"
+                                                           : nullptr;
+  const auto bearer = bearers_.find({owner, node});
+  if (reason && bearer != bearers_.end())
+    observed_.cleanups.push_back({Cleanup::Kind::kFailures, bearer->second, node, reason});
+  if (reason) return;
+  observed_.resources[owner].fail_counts.push_back({node, tally.count});
+  if (const std::int64_t timeout = config_.settings(owner).failure_timeout.count();
+      timeout > 0 && tally.last > 0)
+    recheck_at(config_, tally.last + timeout + 1, observed_.recheck_by);
+}
+
+void Recorder::account_for_migrations(const Table<NodeId, std::vector<History>>& histories) {
+  for (const auto& departure : departures_) {
+    const ResourceId resource = departure.first;
+    const HistoryOn history = [&](NodeId node) {
+      std::vector<Entry> entries;
+      const auto found = std::ranges::find(histories[node], resource, &History::owner);
+      if (found != histories[node].end() && observed_[resource].recorded.contains(node))
+        read_entries(found->xml, entries);
+      return entries;
+    };
+    account_for_migration(config_, departure.second, history, observed_.resources[resource]);
+  }
+  departures_.clear();
+}
+
+void Recorder::count_failures() {
+  for (const NodeId node : config_.nodes.ids())
+    for (const auto& [name, tally] : tallies_[node])
+      if (const ResourceId owner = configured_owner(config_, name); owner && tally.count > 0)
+        count_failures(node, owner, tally);
+}
+
+ResourceState initial_state(const Configuration& config, ResourceId id) {
+  return {.managed = config.settings(id).managed, .maintenance = config.settings(id).maintenance};
+}
+
+}  // namespace systole::pengine::engine
