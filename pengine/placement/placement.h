@@ -28,12 +28,12 @@ struct Term {
     kUnmanaged,     // It is left where it is.
     kMultiple,      // It is active on several nodes, and multiple-active=stop_only.
     kExclusive,     // resource-discovery=exclusive names other nodes.
-    kInstances,     // The node has `limit` instances of the clone `other`; id "clone-max": the cluster has.
+    kInstances,     // The node has or awaits `limit` instances of the clone `other`. id "clone-max": the
+                    // cluster has them. id "clone": the clone's own score there is negative.
     kNodeKind,      // It never runs on such a node. id: "cluster-node", "own-guest" or "bundle".
     kPromotion,     // The promotion score that the agent has set.
     kNewcomer,      // no-quorum-policy=freeze, and the node has had no quorum since it started.
     kNotEnabled,    // symmetric-cluster=false, and no location constraint names the node.
-    kGuestDown,     // The node's connection or container, `other`, is placed nowhere.
   };
   Kind kind = Kind::kLocation;
   NodeId node;  // None: a colocation that changes nothing as things are.
@@ -79,6 +79,8 @@ struct Assignment {
   bool lacks_quorum = false;
   Choice choice = Choice::kNone;
   int promotion_score = 0;  // In a promotable clone. Negative: it cannot be promoted.
+  NodeSet enabled;          // The nodes that it is meant for: all, or those that an opt-in cluster names.
+  NodeSet viable;           // Those of them on which its final score is 0 or more.
 };
 
 // With Options::reasons: how one primitive's scores came about.
@@ -102,7 +104,8 @@ struct LoadTie {
 
 struct Placement {
   Table<ResourceId, Assignment> resources;  // Of collections nothing is filled.
-  std::vector<ResourceId> sequence;         // The primitives, in the order in which they were placed.
+  NodeSet usable;  // Nodes that can take resources, with remote and guest nodes whose connection is placed.
+  std::vector<ResourceId> sequence;  // The primitives, in the order in which they were placed.
   // For each of Configuration::roots, where its turn ends in `sequence`. A turn also places the primaries.
   std::vector<std::size_t> turn_ends;
   std::vector<LoadTie> ties;            // With PlacementOptions::ties; in the order of `sequence`.
@@ -114,6 +117,7 @@ struct Placement {
 
 struct PlacementOptions {
   bool scores = false, reasons = false, ties = false;
+  bool strict = true;  // Options::strict
   // For plans of a part of the resources. Called before the turn of each root, and at the end with no root:
   // it adds to the number of resources on each node those that were left out and come before this root.
   std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;

@@ -1,0 +1,106 @@
+#include "pengine/placement/capacity.h"
+
+#include <optional>
+#include <unordered_set>
+
+#include "pengine/placement/tree.h"
+
+namespace systole::pengine::engine::placing {
+namespace {
+
+// By the index of the capacity's name; nothing where it is not asked for.
+using Demand = std::vector<std::optional<std::int64_t>>;
+
+void add_demand(const Board& board, ResourceId primitive, Demand& demand) {
+  if (board.decided(primitive)) return;
+  for (const Amount& amount : board.config().definition(primitive).utilization) {
+    std::int64_t total = 0;
+    if (__builtin_add_overflow(demand[amount.name].value_or(0), amount.value, &total))
+      total = amount.value > 0 ? INT64_MAX : INT64_MIN;
+    demand[amount.name] = total;
+  }
+}
+
+// Follows the mandatory colocations in both directions. Of a clone or bundle, one copy counts.
+class Company {
+ public:
+  Company(const Board& board, ResourceId primitive)
+      : board_(board), config_(board.config()), own_top_(config_[primitive].top) {
+    meet(primitive);
+    for (std::size_t next = 0; next < members_.size(); ++next) {
+      const ResourceId id = members_[next];
+      for (const Link* link : board.links().primaries(id))
+        if (link->binds()) meet_all(link->primary, id);
+      for (const Link* link : board.links().dependents(id))
+        if (link->binds()) meet_all(link->dependent, id);
+    }
+  }
+
+  Demand demand() const {
+    Demand total(config_.utilization_names.size());
+    for (const ResourceId id : members_) add_demand(board_, id, total);
+    return total;
+  }
+
+ private:
+  void meet(ResourceId primitive) {
+    if (seen_.insert(primitive.index()).second) members_.push_back(primitive);
+  }
+
+  void meet_all(ResourceId id, ResourceId from) {
+    const Resource& resource = config_[id];
+    if (has_instances(resource)) {
+      if (resource.top == own_top_ || resource.top == config_[from].top || resource.children.empty()) return;
+      id = resource.replicas.empty() ? resource.children.front() : resource.replicas.front().container;
+    }
+    each_primitive(config_, id, [&](ResourceId primitive) { meet(primitive); });
+  }
+
+  const Board& board_;
+  const Configuration& config_;
+  const ResourceId own_top_;
+  std::vector<ResourceId> members_;
+  std::unordered_set<std::size_t> seen_;
+};
+
+// The name of the first capacity of which the node has too little.
+const std::string* shortage(const Board& board, NodeId node, const Demand& demand) {
+  for (std::size_t name = 0; name < demand.size(); ++name)
+    if (demand[name] && *demand[name] > board.room(node)[name])
+      return &board.config().utilization_names[name];
+  return nullptr;
+}
+
+}  // namespace
+
+NodeId require_room(const Board& board, ResourceId primitive, Sheet& sheet) {
+  if (board.config().utilization_names.empty()) return {};
+  Demand demand = Company(board, primitive).demand();
+  NodeId roomiest;
+  bool all_fit = false;
+  for (const NodeId node : board.nodes_by_name()) {
+    if (!board.usable(node) || sheet[node] < 0) continue;
+    all_fit = all_fit || shortage(board, node, demand) == nullptr;
+    if (!roomiest || compare_room(board, node, roomiest) > 0) roomiest = node;
+  }
+  if (!all_fit) {
+    demand.assign(demand.size(), std::nullopt);
+    add_demand(board, primitive, demand);
+  }
+  for (const NodeId node : board.nodes_by_name())
+    if (const std::string* name =
+            board.usable(node) && sheet[node] >= 0 ? shortage(board, node, demand) : nullptr)
+      sheet.ban({.kind = Term::Kind::kUtilization, .id = *name}, node);
+  return all_fit ? NodeId() : roomiest;
+}
+
+int compare_room(const Board& board, NodeId a, NodeId b) {
+  int lead = 0;
+  for (std::size_t name = 0; name < board.room(a).size(); ++name) {
+    if (board.room(a)[name] > board.room(b)[name]) ++lead;
+    if (board.room(a)[name] < board.room(b)[name]) --lead;
+  }
+  return lead;
+}
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,11 @@
+// The choice of a primitive's node, once its colocations are in its scores.
+#pragma once
+
+#include "pengine/placement/board.h"
+
+namespace systole::pengine::engine::placing {
+
+// `wanted`, if it is given, wins where no node has a higher score.
+Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wanted = {});
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,117 @@
+#include "pengine/placement/links.h"
+
+#include <tuple>
+
+#include "pengine/placement/tree.h"
+
+namespace systole::pengine::engine::placing {
+namespace {
+
+// A bundle's connection prefers its container's host, but can be elsewhere: the host may be a remote node.
+constexpr int kConnectionWithContainer = 10'000;
+
+}  // namespace
+
+Links::Links(const Configuration& config) : config_(config), lists_(config.resources.size()) {
+  for (const Colocation& colocation : config.colocations)
+    add({.id = colocation.id,
+         .dependent = constrained(config, colocation.dependent),
+         .primary = constrained(config, colocation.primary),
+         .score = colocation.score,
+         .dependent_role = colocation.dependent_role,
+         .primary_role = colocation.primary_role,
+         .attribute = colocation.attribute,
+         .influence = colocation.influence});
+  for (const ResourceId id : config.resources.ids()) {
+    if (is_group(config[id])) share_with_group(id);
+    if (is_group(config[id])) add_group(id);
+    if (config[id].container) add_container(id);
+    for (const Replica& replica : config[id].replicas)
+      if (replica.ip) add({.id = config[id].id, .dependent = replica.ip, .primary = replica.container});
+  }
+  for (const ResourceId id : config.resources.ids()) {
+    inherit(id);
+    sort(lists_[id].primaries, &Link::primary);
+    sort(lists_[id].dependents, &Link::dependent);
+    sort(lists_[id].direct_dependents, &Link::dependent);
+  }
+}
+
+void Links::add(const Link& link) {
+  if (link.dependent == link.primary) return;
+  const Link* stored = &links_.emplace_back(link);
+  lists_[link.dependent].primaries.push_back(stored);
+  lists_[link.primary].dependents.push_back(stored);
+  lists_[link.primary].direct_dependents.push_back(stored);
+}
+
+void Links::add_group(ResourceId group) {
+  if (!config_.arrangement(group).colocated) return;
+  const auto& members = config_[group].children;
+  bool critical = true;
+  for (std::size_t i = 1; i < members.size(); ++i) {
+    critical = critical && config_.settings(members[i]).critical;
+    add({.id = config_.definition(group).id,
+         .dependent = members[i],
+         .primary = members[i - 1],
+         .influence = critical,
+         .in_group = true});
+  }
+}
+
+void Links::add_container(ResourceId id) {
+  const Resource& resource = config_[id];
+  // What is "in" a remote connection runs on that connection's node, not beside the connection.
+  if (config_[resource.container].connects || runs_in_bundle(config_, id)) return;
+  const bool of_bundle = resource.connects && config_[resource.connects].bundle;
+  add({.id = config_[resource.container].id,
+       .dependent = id,
+       .primary = resource.container,
+       .score = of_bundle ? kConnectionWithContainer : kInfinity});
+}
+
+// A group moves as a whole, so a colocation with a later member concerns the group.
+void Links::share_with_group(ResourceId group) {
+  if (!config_.arrangement(group).colocated) return;
+  const auto& members = config_[group].children;
+  const auto outside = [&](ResourceId other) { return !config_.contains(group, other); };
+  for (const ResourceId member : members) {
+    if (member != members.front())
+      for (const Link* link : lists_[member].primaries)
+        if (outside(link->primary)) lists_[members.front()].primaries.push_back(link);
+    if (member != members.back())
+      for (const Link* link : lists_[member].dependents)
+        if (outside(link->dependent)) lists_[group].dependents.push_back(link);
+  }
+}
+
+// Parents come first, so theirs are complete.
+void Links::inherit(ResourceId id) {
+  const Resource& resource = config_[id];
+  if (!resource.parent) return;
+  const Resource& parent = config_[resource.parent];
+  if (is_bundle(parent)) {
+    const bool container =
+        resource.replica >= 0 && parent.replicas[static_cast<std::size_t>(resource.replica)].container == id;
+    if (!container) return;
+  }
+  const Lists& from = lists_[resource.parent];
+  Lists& to = lists_[id];
+  // A later member needs only those that would hold even if the one before it were left where it is.
+  const bool follows = follows_in_group(config_, id);
+  for (const Link* link : from.primaries)
+    if (!follows || link->mandatory()) to.primaries.push_back(link);
+  to.dependents.insert(to.dependents.end(), from.dependents.begin(), from.dependents.end());
+}
+
+void Links::sort(List& list, ResourceId Link::*other) const {
+  if (list.size() < 2) return;
+  const auto key = [&](const Link* link) {
+    const ResourceId id = link->*other;
+    return std::tuple(-config_.settings(id).priority, -static_cast<int>(config_[id].kind),
+                      !config_.arrangement(id).promotable, std::string_view(config_[id].id), link->id);
+  };
+  std::stable_sort(list.begin(), list.end(), [&](const Link* a, const Link* b) { return key(a) < key(b); });
+}
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,59 @@
+// Links: all colocations, those that are configured and those that groups, bundles and containers imply,
+// listed for each resource that they bear on.
+#pragma once
+
+#include <deque>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "pengine/config/configuration.h"
+
+namespace systole::pengine::engine::placing {
+
+struct Link {
+  std::string_view id;  // Of the constraint, or of what implies it.
+  ResourceId dependent, primary;
+  int score = kInfinity;
+  Role dependent_role = Role::kUnknown, primary_role = Role::kUnknown;
+  std::string_view attribute;
+  bool influence = true;
+  bool in_group = false;  // Between neighbours in a group.
+
+  bool mandatory() const { return score >= kInfinity || score <= -kInfinity; }
+  bool binds() const { return score >= kInfinity; }  // The two must be together.
+};
+
+using LinkList = std::span<const Link* const>;
+
+// Each list is sorted by the resource at the other end: by priority, then clones before groups before
+// primitives, then by id.
+class Links {
+ public:
+  explicit Links(const Configuration& config);
+
+  // With those that the resource has from its group, clone or bundle.
+  LinkList primaries(ResourceId id) const { return lists_[id].primaries; }
+  LinkList dependents(ResourceId id) const { return lists_[id].dependents; }
+  // Only those that name the resource itself.
+  LinkList direct_dependents(ResourceId id) const { return lists_[id].direct_dependents; }
+
+ private:
+  using List = std::vector<const Link*>;
+  struct Lists {
+    List primaries, dependents, direct_dependents;
+  };
+
+  void add(const Link& link);
+  void add_group(ResourceId group);
+  void add_container(ResourceId id);
+  void share_with_group(ResourceId group);
+  void inherit(ResourceId id);
+  void sort(List& list, ResourceId Link::*other) const;
+
+  const Configuration& config_;
+  std::deque<Link> links_;
+  Table<ResourceId, Lists> lists_;
+};
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,168 @@
+#include "pengine/placement/primaries.h"
+
+#include "pengine/placement/tree.h"
+
+namespace systole::pengine::engine::placing {
+namespace {
+
+Position position_of(const Board& board, ResourceId copy) {
+  Position position{.primitive = head_of(board.config(), copy)};
+  position.node = board[position.primitive].node;
+  any_primitive(board.config(), copy, [&](ResourceId id) {
+    if (!board[id].node) position.missing = id;
+    return bool(position.missing);
+  });
+  return position;
+}
+
+class Follower {
+ public:
+  Follower(const Board& board, ResourceId subject, const Link& link, Sheet& sheet)
+      : board_(board),
+        config_(board.config()),
+        subject_(subject),
+        link_(link),
+        sheet_(sheet),
+        term_{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary},
+        positions_(positions(board, subject, link)) {}
+
+  void run() {
+    if (interleaved()) keep_partner();
+    // A colocation of the promoted role is about promotion, except that an interleaved instance needs a
+    // partner.
+    if (about_role() &&
+        !(interleaved() && link_.binds() && link_.primary_role == Role::kUnknown && positions_.empty()))
+      return;
+    if (link_.binds())
+      require();
+    else if (link_.mandatory())
+      avoid();
+    else
+      for (const Position& position : positions_) prefer(position);
+  }
+
+ private:
+  bool about_role() const {
+    if (link_.dependent_role == Role::kUnpromoted && config_.promotable(subject_))
+      return link_.primary_role == Role::kUnknown;
+    return link_.dependent_role != Role::kUnknown;
+  }
+
+  bool interleaved() const {
+    const Resource& primary = config_[link_.primary];
+    if (!has_instances(primary) || !has_instances(config_[link_.dependent])) return false;
+    if (link_.score < 0 && board_.options().strict) return false;
+    return is_bundle(primary) || config_.arrangement(link_.dependent).interleave;
+  }
+
+  // An interleaved instance is colocated with one complete instance of the primary: the one on its own node,
+  // or else the one on its best node.
+  void keep_partner() {
+    const ResourceId group = group_of(config_, subject_);
+    const NodeId home = follows_in_group(config_, subject_)
+                            ? board_[head_of(config_, group)].node
+                            : home_of(board_.cluster(), group ? group : subject_);
+    std::erase_if(positions_, [](const Position& position) { return bool(position.missing); });
+    if (positions_.empty()) return;
+    const auto rank = [&](const Position& position) {
+      return std::tuple(position.node != home, -sheet_[position.node],
+                        std::string_view(config_[position.node].name));
+    };
+    positions_ = {*std::ranges::min_element(positions_, {}, rank)};
+  }
+
+  bool at(NodeId node, const Position& position) const {
+    return board_.same_place(
+        runs_in_bundle(config_, subject_) && !config_[position.node].bundle ? board_.host(node) : node,
+        position.node, link_.attribute);
+  }
+
+  void require() {
+    ResourceId missing;
+    const bool whole = !has_instances(config_[link_.primary]);
+    std::erase_if(positions_, [&](const Position& position) {
+      if (!missing) missing = position.missing;
+      return !position.node || (whole && position.missing);
+    });
+    if (positions_.empty()) return sheet_.rule_out(term_, Obstacle::kPrimary, root_cause(missing));
+    Row amounts(config_.nodes.size(), -kInfinity);
+    for (const Position& position : positions_)
+      for (const NodeId node : amounts.ids())
+        if (at(node, position)) amounts[node] = std::max(amounts[node], attraction(position));
+    sheet_.add(term_, amounts);
+  }
+
+  // Of several instances in the role that is asked for, the one with the higher score is preferred.
+  int attraction(const Position& position) const {
+    if (link_.primary_role == Role::kUnknown || is_bundle(config_[link_.primary])) return 0;
+    const int score = board_.sheet(position.primitive)[position.node];
+    return score >= kInfinity ? 0 : std::max(0, score);
+  }
+
+  ResourceId root_cause(ResourceId missing) const {
+    if (!missing) return link_.primary;
+    return board_[missing].blocker ? board_[missing].blocker : missing;
+  }
+
+  void avoid() {
+    Row amounts(config_.nodes.size());
+    for (const Position& position : positions_)
+      for (const NodeId node : amounts.ids())
+        if (position.node && at(node, position)) amounts[node] = -kInfinity;
+    sheet_.add(term_, amounts);
+    if (std::ranges::count(amounts, -kInfinity) == 0) sheet_.mention(term_);
+  }
+
+  // A preference never takes the last node away. One for a stopped primary counts against every node.
+  void prefer(const Position& position) {
+    Row amounts(config_.nodes.size(), position.node ? 0 : std::min(0, -link_.score));
+    for (const NodeId node : amounts.ids())
+      if (position.node && at(node, position)) amounts[node] = link_.score;
+    if (board_.leaves_a_node(sheet_, amounts) && (position.node || link_.score > 0))
+      sheet_.add(term_, amounts);
+    else
+      sheet_.mention(term_);
+  }
+
+  const Board& board_;
+  const Configuration& config_;
+  const ResourceId subject_;
+  const Link& link_;
+  Sheet& sheet_;
+  const Term term_;
+  std::vector<Position> positions_;
+};
+
+}  // namespace
+
+std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link) {
+  const Configuration& config = board.config();
+  const Resource& primary = config[link.primary];
+  std::vector<Position> found;
+  if (!board.decided(link.primary)) return found;
+  const auto add = [&](ResourceId copy, ResourceId with_role) {
+    const bool any_role = link.primary_role == Role::kUnknown;
+    if (any_role || (with_role && board[head_of(config, with_role)].role == link.primary_role))
+      found.push_back(position_of(board, copy));
+  };
+  if (is_bundle(primary)) {
+    for (const Replica& replica : primary.replicas) add(replica.container, replica.inner);
+  } else if (has_instances(primary) || (is_group(primary) && !config.arrangement(link.primary).colocated)) {
+    for (const ResourceId child : primary.children) add(child, child);
+  } else {
+    add(link.primary, link.primary);
+  }
+  if (runs_in_bundle(config, link.primary) && !runs_in_bundle(config, subject))
+    for (Position& position : found) position.node = board.host(position.node);
+  return found;
+}
+
+void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet) {
+  if (!board.decided(link.primary)) return;  // In a loop of colocations, one of them has to go first.
+  const ResourceId clone = clone_in(board.config(), link.primary);
+  const bool has_roles = clone && board.config().arrangement(clone).promotable;
+  if (link.primary_role != Role::kUnknown && !has_roles && !board.config().promotable(link.primary)) return;
+  Follower(board, subject, link, sheet).run();
+}
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,24 @@
+// What the place of a primary means for a resource that is colocated with it.
+#pragma once
+
+#include <vector>
+
+#include "pengine/placement/board.h"
+
+namespace systole::pengine::engine::placing {
+
+// Where one copy of a primary is to be: the primitive, the group, an instance of a clone or a replica.
+struct Position {
+  NodeId node;           // None: it is stopped.
+  ResourceId primitive;  // The one that chose the node.
+  ResourceId missing;    // Its first primitive that has no node, if any.
+};
+
+// The copies of the link's primary that have the role that it names, as `subject` sees them: from outside, a
+// bundle is on its hosts. Empty while the primary is not decided.
+std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link);
+
+// Adds the terms that the link's primary gives to the primitive `subject`.
+void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet);
+
+}  // namespace systole::pengine::engine::placing

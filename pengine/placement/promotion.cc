@@ -1,0 +1,229 @@
+#include "pengine/placement/promotion.h"
+
+#include <tuple>
+
+#include "pengine/placement/primaries.h"
+#include "pengine/placement/standing.h"
+#include "pengine/placement/tree.h"
+#include "pengine/placement/wishes.h"
+
+namespace systole::pengine::engine::placing {
+namespace {
+
+// What the agents of an instance have set for a node. The members of a group add up. A score counts only
+// where the instance has a history, unless it has none at all.
+std::optional<int> agent_score(const Board& board, ResourceId instance, NodeId node) {
+  std::optional<int> total;
+  each_primitive(board.config(), instance, [&](ResourceId id) {
+    const ResourceState& state = board.cluster().observed[id];
+    if (!state.recorded.empty() && !state.recorded.contains(node) && !state.on(node)) return;
+    const NodeId holder = board.config().settings(id).attributes_of_host ? board.host(node) : node;
+    if (const auto score = holder ? promotion_attribute(board.cluster(), id, holder) : std::nullopt)
+      total = sum(total.value_or(0), *score);
+  });
+  return total;
+}
+
+template <class Visit>
+void each_attraction(const Board& board, ResourceId instance, const Visit& visit) {
+  if (!board.config().promotable(instance)) return;
+  const Sheet& sheet = board.sheet(instance);
+  for (const NodeId node : board.nodes_by_name())
+    if (board.usable(node) && sheet[node] >= 0)
+      if (const int score = agent_score(board, instance, node).value_or(0); score > 0) visit(node, score);
+}
+
+struct Candidate {
+  ResourceId instance;
+  NodeId node;
+  int merit = 0;  // Its own claim. Negative: it cannot be promoted.
+  int score = 0;  // With what the clone and its dependents make of the node.
+  bool promoted_now = false, managed = true;
+  std::vector<Term> terms;
+};
+
+class Election {
+ public:
+  Election(Board& board, ResourceId clone)
+      : board_(board), config_(board.config()), clone_(clone), top_(config_[clone].top) {}
+
+  void run(std::span<const ResourceId> instances) {
+    for (const ResourceId instance : instances)
+      if (const NodeId node = board_[head_of(config_, instance)].node)
+        candidates_.push_back(nominate(instance, node));
+    rate_nodes();
+    std::ranges::stable_sort(candidates_, {}, [](const Candidate& candidate) {
+      return std::tuple(-candidate.score, !candidate.promoted_now);
+    });
+    const Arrangement& limits = config_.arrangement(clone_);
+    Table<NodeId, int> on_node(config_.nodes.size());
+    int promoted = 0;
+    for (const Candidate& candidate : candidates_) {
+      const bool room = promoted < limits.promoted_max && on_node[candidate.node] < limits.promoted_node_max;
+      const bool elected = candidate.managed ? room && eligible(candidate) : candidate.promoted_now;
+      promoted += elected ? 1 : 0;
+      on_node[candidate.node] += elected ? 1 : 0;
+      announce(candidate, elected);
+    }
+  }
+
+ private:
+  // The constraints on a bundle count for the primitive in it.
+  template <class Visit>
+  void each_link(LinkList (Links::*list)(ResourceId) const, const Visit& visit) const {
+    for (const Link* link : (board_.links().*list)(clone_)) visit(*link);
+    if (top_ != clone_)
+      for (const Link* link : (board_.links().*list)(top_)) visit(*link);
+  }
+
+  bool names(ResourceId named, ResourceId instance) const {
+    return config_.contains(constrained(config_, named), instance);
+  }
+
+  void credit(Candidate& candidate, Term term, int score) const {
+    candidate.merit = sum(candidate.merit, score);
+    term.node = candidate.node;
+    term.score = score;
+    if (board_.options().reasons && score != 0) candidate.terms.push_back(term);
+  }
+
+  Candidate nominate(ResourceId instance, NodeId node) const {
+    Candidate candidate{.instance = instance, .node = node};
+    const Observed& observed = board_.cluster().observed;
+    candidate.promoted_now =
+        any_primitive(config_, instance, [&](ResourceId id) { return observed[id].role == Role::kPromoted; });
+    candidate.managed = observed[head_of(config_, instance)].managed;
+    if (!candidate.managed && candidate.promoted_now) {
+      credit(candidate, {.kind = Term::Kind::kUnmanaged}, kInfinity);
+      return candidate;
+    }
+    credit(candidate, {.kind = Term::Kind::kPromotion}, agent_score(board_, instance, node).value_or(-1));
+    add_locations(candidate);
+    add_limits(candidate);
+    each_link(&Links::primaries, [&](const Link& link) { add_primary(candidate, link); });
+    return candidate;
+  }
+
+  void add_locations(Candidate& candidate) const {
+    for (const Location* location : board_.promotion_locations(top_)) {
+      if (!names(location->resource, candidate.instance)) continue;
+      for (const auto& [node, score] : location->scores)
+        if (node == candidate.node) credit(candidate, location_term(*location), score);
+    }
+  }
+
+  void add_limits(Candidate& candidate) const {
+    each_primitive(config_, candidate.instance, [&](ResourceId id) {
+      const ResourceState& state = board_.cluster().observed[id];
+      if (config_.settings(id).target_role == Role::kUnpromoted)
+        credit(candidate, {.kind = Term::Kind::kStopped, .id = "target-role"}, -kInfinity);
+      if (state.ceiling == Role::kUnpromoted)
+        credit(candidate, {.kind = Term::Kind::kFailure, .failure = state.failure}, -kInfinity);
+    });
+    for (std::size_t index = 0; index < config_.tickets.size(); ++index) {
+      const TicketDependency& ticket = config_.tickets[index];
+      if (ticket.role == Role::kPromoted && names(ticket.resource, candidate.instance) &&
+          ticket_withheld(board_.cluster(), ticket))
+        credit(candidate, {.kind = Term::Kind::kTicket, .id = ticket.id, .count = static_cast<int>(index)},
+               -kInfinity);
+    }
+  }
+
+  // A mandatory colocation with a clone in any role: the nodes are rated as that clone rates them.
+  bool shares_rating(const Link& link) const {
+    return link.dependent_role == Role::kPromoted && link.binds() && link.primary_role == Role::kUnknown &&
+           config_[link.primary].kind == Resource::Kind::kClone &&
+           !config_.arrangement(link.dependent).interleave;
+  }
+
+  void add_primary(Candidate& candidate, const Link& link) const {
+    if (link.dependent_role == Role::kUnknown || !board_.decided(link.primary)) return;
+    if (link.dependent_role == Role::kUnpromoted && link.primary_role != Role::kUnknown) return;
+    const NodeId node = runs_in_bundle(config_, link.primary) ? candidate.node : board_.host(candidate.node);
+    const bool whole = link.binds() && !has_instances(config_[link.primary]);
+    bool together = false, anywhere = false;
+    for (const Position& position : positions(board_, candidate.instance, link)) {
+      anywhere = anywhere || position.node;
+      together = together ||
+                 (!(whole && position.missing) && board_.same_place(node, position.node, link.attribute));
+    }
+    const Term term{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary};
+    if (link.dependent_role == Role::kUnpromoted)
+      credit(candidate, term, together ? -link.score : 0);
+    else if (together)
+      credit(candidate, term, shares_rating(link) ? 0 : link.score);
+    else if (link.binds() && (!shares_rating(link) || (anywhere && !candidate.promoted_now)))
+      credit(candidate, term, -kInfinity);
+  }
+
+  // The candidates' merits are added to the clone's own scores, and those that need the promoted role are
+  // heard.
+  void rate_nodes() {
+    Sheet nodes = board_.sheet(clone_);
+    for (const Candidate& candidate : candidates_)
+      if (candidate.merit >= 0) nodes.add({.kind = Term::Kind::kPromotion}, candidate.node, candidate.merit);
+    each_link(&Links::primaries, [&](const Link& link) {
+      if (shares_rating(link))
+        nodes.add({.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary},
+                  rating_by(link.primary));
+    });
+    each_link(&Links::dependents, [&](const Link& link) {
+      if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, Force::kGentle, nodes);
+    });
+    for (Candidate& candidate : candidates_) {
+      const bool fixed = candidate.merit < 0 || (!candidate.managed && candidate.promoted_now);
+      candidate.score = fixed ? candidate.merit : nodes[candidate.node];
+      if (fixed) continue;
+      for (const Term& term : nodes.terms())
+        if (term.node == candidate.node && term.kind != Term::Kind::kPromotion)
+          candidate.terms.push_back(term);
+    }
+  }
+
+  Row rating_by(ResourceId primary) const {
+    Row rating(config_.nodes.size(), -kInfinity);
+    for (const NodeId node : rating.ids())
+      if (const NodeId host = board_.host(node)) rating[node] = board_.sheet(primary)[host];
+    return rating;
+  }
+
+  // While the cluster is frozen, only what is promoted can be so.
+  bool eligible(const Candidate& candidate) const {
+    const bool frozen = !config_.policy.quorate && config_.policy.no_quorum == NoQuorum::kFreeze;
+    return candidate.score >= 0 && (candidate.promoted_now || !frozen);
+  }
+
+  void announce(const Candidate& candidate, bool elected) {
+    board_.report_promotion(candidate.instance, candidate.node, candidate.score);
+    each_primitive(config_, candidate.instance, [&](ResourceId id) {
+      const ResourceState& state = board_.cluster().observed[id];
+      const bool promoted = state.managed ? elected : state.role == Role::kPromoted;
+      board_.set_role(id, promoted ? Role::kPromoted : Role::kUnpromoted, candidate.score, candidate.terms);
+    });
+  }
+
+  Board& board_;
+  const Configuration& config_;
+  const ResourceId clone_, top_;
+  std::vector<Candidate> candidates_;
+};
+
+}  // namespace
+
+void add_promotion_scores(const Board& board, ResourceId instance, Sheet& sheet) {
+  if (!board.config()[instance].is_primitive()) return;
+  each_attraction(board, instance,
+                  [&](NodeId node, int score) { sheet.add({.kind = Term::Kind::kPromotion}, node, score); });
+}
+
+int best_promotion_score(const Board& board, ResourceId instance) {
+  int best = 0;
+  each_attraction(board, instance, [&](NodeId, int score) { best = std::max(best, score); });
+  return best;
+}
+
+void promote(Board& board, ResourceId clone, std::span<const ResourceId> instances) {
+  Election(board, clone).run(instances);
+}
+
+}  // namespace systole::pengine::engine::placing

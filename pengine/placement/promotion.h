@@ -1,0 +1,18 @@
+// Promotion: which instances of a promotable clone get the promoted role.
+#pragma once
+
+#include <span>
+
+#include "pengine/placement/board.h"
+
+namespace systole::pengine::engine::placing {
+
+// Draws an instance to the nodes on which its agent says that it could be promoted.
+void add_promotion_scores(const Board& board, ResourceId instance, Sheet& sheet);
+// The highest of these scores; 0 without any.
+int best_promotion_score(const Board& board, ResourceId instance);
+
+// Gives the placed instances their roles. Of equal candidates, the earlier one in `instances` wins.
+void promote(Board& board, ResourceId clone, std::span<const ResourceId> instances);
+
+}  // namespace systole::pengine::engine::placing

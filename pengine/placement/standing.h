@@ -1,0 +1,18 @@
+// Standing scores: the terms that do not depend on where anything else is placed.
+#pragma once
+
+#include "pengine/placement/sheet.h"
+
+namespace systole::pengine::engine::placing {
+
+// Location, health, stickiness, failures, tickets, locks and kinds of node, for primitives and collections.
+Sheets standing_scores(const Cluster& cluster, bool itemised);
+
+// Whether the resource may not have the role that the dependency names, or any role if it names none.
+bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency);
+
+inline Term location_term(const Location& location) {
+  return {.kind = Term::Kind::kLocation, .id = location.rule.empty() ? location.id : location.rule};
+}
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,25 @@
+// Wishes: what the resources that are colocated with a primary would like its node to be.
+#pragma once
+
+#include "pengine/placement/board.h"
+
+namespace systole::pengine::engine::placing {
+
+// How far a wish can lower a score.
+enum class Force : std::uint8_t {
+  kFull,
+  kGentle,  // It makes no score negative: a positive one stays 1 at least.
+};
+
+// Adds to the sheet of `subject` the scores of the link's dependent, and of all that depend on that in turn.
+// Each counts in proportion to the scores of the colocations on the way. A wish that would leave the subject
+// no node is passed over, with those behind it.
+void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet);
+
+// What `partner` scores at the subject's `node`, weighted by the link's score, without what depends on it.
+int single_wish(const Board& board, const Link& link, ResourceId partner, NodeId node);
+
+// Whether the dependent has a say: not with influence=false while the primary is active.
+bool has_influence(const Board& board, const Link& link);
+
+}  // namespace systole::pengine::engine::placing
