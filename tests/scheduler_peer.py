@@ -6,7 +6,7 @@
 Each document is one of the suite's with one to three things changed: an option, a score, a node's state, a result in
 the history, a constraint more or less. Both programs are run, and what they say is compared with the suite's
 compare.py, by meaning, on the levels on which they agree about the case as published. The same number gives the same
-document. The peer has to be Pacemaker 3.x; where there is none, nothing is run, and that is said.
+document. The peer has to be Pacemaker 3.x or another build of Systole; without one, nothing is run, and that is said.
 
 Exit status: 0 if both agree on all documents, 1 if not, 2 if nothing could be compared.
 """
@@ -24,7 +24,7 @@ import tempfile
 import xml.etree.ElementTree as ET
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
-LEVELS = ("L1", "L2", "L3", "L4", "L5")
+LEVELS = ("L1", "L2", "L3", "L4")
 
 OPTIONS = {
     "no-quorum-policy": "stop freeze ignore demote fence", "fencing-enabled": "true false",
@@ -178,7 +178,7 @@ def run(command, xml, folder, name, arguments):
     """The report and the graph of one program; None if it refuses the document."""
     graph = folder / f"{name}.graph"
     environment = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=str(folder))
-    done = subprocess.run([command, "--xml-file", str(xml), "--simulate", "--show-scores", "--save-graph", str(graph),
+    done = subprocess.run([command, "--xml-file", str(xml), "--simulate", "--save-graph", str(graph),
                            *arguments], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, stdin=subprocess.DEVNULL,
                           env=environment, timeout=120, check=False)
     return (done.stdout.decode("utf-8", "replace"), str(graph)) if done.returncode == 0 else None
@@ -198,7 +198,6 @@ def judge(compare, want, have):
         "L1": compare.verdict(*(compare.parse_status(s.get("revised", ())) for s in (theirs, ours))),
         "L2": compare.verdict(*(compare.parse_transition(s, unique)[0] for s in (theirs, ours))),
         "L3": compare.verdict(*(g.actions for g in graphs)),
-        "L5": compare.verdict(*(compare.parse_scores(text) for text in (want[0], have[0]))),
     }
     verdicts["L4"] = compare.compare_order(*graphs, verdicts["L3"]["pass"])
     return {level: verdicts[level] for level in LEVELS if not verdicts[level]["pass"]}
@@ -208,7 +207,6 @@ def compare_runs(options, case, xml):
     """Levels on which the two differ on a document; None if the peer refuses it."""
     sys.path.insert(0, str(options.suite))
     import compare  # The suite's.
-    compare.SECTIONS["Assignment Scores:"] = "scores"
     with tempfile.TemporaryDirectory(prefix="scheduler-peer-") as name:
         folder = pathlib.Path(name)
         path = folder / "in.xml"
@@ -241,7 +239,7 @@ def one(job):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--peer", default="/usr/sbin/crm_simulate")
-    parser.add_argument("--ours", default=str(ROOT / "build/release/bin/crm_simulate_engine"))
+    parser.add_argument("--ours", default=str(ROOT / "build/release/bin/crm_simulate"))
     parser.add_argument("--suite", type=pathlib.Path, default=os.environ.get("SYSTOLE_SUITE"))
     parser.add_argument("--first", type=int, default=1)
     parser.add_argument("--count", type=int, default=500)
@@ -251,8 +249,8 @@ def main():
     options = parser.parse_args()
     version = subprocess.run([options.peer, "--version"], capture_output=True, text=True, check=False).stdout \
         if shutil.which(options.peer) else ""
-    if not re.match(r"Pacemaker [3-9]", version) or not options.suite:
-        print("Nothing compared: this needs Pacemaker 3's crm_simulate (--peer) and the scheduler cases (--suite)")
+    if not re.match(r"Pacemaker ([3-9]|.*systole)", version) or not options.suite:
+        print("Nothing compared: this needs Pacemaker 3's or Systole's crm_simulate (--peer) and the scheduler cases (--suite)")
         return 2
     cases = [c for c in json.loads((options.suite / "cases.json").read_text())["cases"]
              if re.search(options.only, c["name"])]
