@@ -48,7 +48,8 @@ class Placing : public testing::Test {
     history_[node] += fmt::format(
         R"(<lrm_resource id="{0}" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op id="{0}_last_0" )"
         R"(operation_key="{0}_{1}_0" operation="{1}" transition-key="1:1:0:x" transition-magic="0:0;1:1:0:x" )"
-        R"(call-id="5" rc-code="0" op-status="0" interval="0"/></lrm_resource>)",
+        R"(call-id="5" rc-code="0" op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>)"
+        R"(</lrm_resource>)",
         id, task);
   }
   // The clone "db-clone", active everywhere and promoted on n1.
