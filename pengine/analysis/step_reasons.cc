@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "pengine/analysis/gather_reasons.h"
+#include "pengine/graph/decisions.h"
 #include "pengine/graph/names.h"
 
 namespace systole::pengine {
@@ -21,7 +22,8 @@ class MotiveReader {
   // Empty if the placement alone asks for it.
   std::string why_due(StepId id) {
     const Step& step = transition_.steps[id];
-    if (step.verb == Verb::kFence) return cluster_.observed[step.node].fence_reason;
+    if (step.verb == Verb::kFence || step.verb == Verb::kUnfence)
+      return fencing_reason({cluster_, placement_, transition_}, id);
     const Motive& due = transition_.outcomes[id].due;
     switch (due.kind) {
       case Motive::Kind::kNoQuorum:
@@ -30,7 +32,7 @@ class MotiveReader {
       case Motive::Kind::kMultiple:
         return "it is active on several nodes";
       case Motive::Kind::kChanged:
-        return step.resource ? "its definition changed" : "a fencing device's definition changed";
+        return "its definition changed";
       case Motive::Kind::kPending:
         return "an earlier transition began it, and it has not finished";
       case Motive::Kind::kRequired:

@@ -51,14 +51,7 @@ Decision fencing_decision(const Stages& stages, StepId id) {
   decision.action = "Fence";
   decision.from = node.name;
   decision.fence_action = step.name;
-  const Motive& due = stages.transition.outcomes[id].due;
-  if (step.verb == Verb::kFence)
-    decision.reason = stages.cluster.observed[step.node].fence_reason;
-  else if (due.kind == Motive::Kind::kChanged)
-    decision.reason = "a fencing device's definition changed";
-  else
-    decision.reason =
-        due.step ? "required by " + step_words(stages, due.step) : "the node has not been unfenced";
+  decision.reason = fencing_reason(stages, id);
   const std::string container =
       node.container ? fmt::format(" (resource: {})", stages.cluster.config[node.container].id) : "";
   decision.text = fmt::format("Fence ({}) {}{} '{}'", step.name, node.name, container, decision.reason);
@@ -93,7 +86,7 @@ class Verdict {
 
  private:
   bool due(StepId step) const { return transition_.fate(step) != Fate::kUnneeded; }
-  bool taken(StepId step) const { return step && transition_.outcomes[step].in_graph(); }
+  bool taken(StepId step) const { return transition_.in_graph(step); }
   StepId first_due(const std::vector<StepId>& steps) const {
     const auto found = std::ranges::find_if(steps, [&](StepId step) { return due(step); });
     return found == steps.end() ? StepId() : *found;
@@ -202,6 +195,18 @@ std::vector<ResourceId> in_telling_order(const Configuration& config, ResourceId
 }
 
 }  // namespace
+
+std::string fencing_reason(const Stages& stages, StepId id) {
+  const Step& step = stages.transition.steps[id];
+  const Motive& due = stages.transition.outcomes[id].due;
+  if (step.verb == Verb::kFence) {
+    const std::string& observed = stages.cluster.observed[step.node].fence_reason;
+    return observed.empty() ? "its connection cannot be restored, and resources may be active there"
+                            : observed;
+  }
+  if (due.kind == Motive::Kind::kChanged) return "a fencing device's definition changed";
+  return due.step ? "required by " + step_words(stages, due.step) : "the node has not been unfenced";
+}
 
 std::vector<Decision> decisions_of(const Stages& stages) {
   const Configuration& config = stages.cluster.config;

@@ -6,5 +6,7 @@
 namespace systole::pengine::engine {
 
 std::vector<Decision> decisions_of(const Stages& stages);
+// Of a step that fences or unfences a node.
+std::string fencing_reason(const Stages& stages, StepId id);
 
 }  // namespace systole::pengine::engine

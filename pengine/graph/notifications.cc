@@ -42,7 +42,7 @@ class Notifier {
   }
 
  private:
-  bool in_graph(StepId step) const { return step && transition_.outcomes[step].in_graph(); }
+  bool in_graph(StepId step) const { return transition_.in_graph(step); }
 
   // Pacemaker also announces the stop of an instance on a node that cannot be fenced.
   bool is_announced(StepId step) const {
@@ -67,7 +67,7 @@ class Notifier {
       if (std::ranges::find(changes, task, &RoleChange::task) == changes.end()) continue;
       const std::vector<StepId> begins = steps_for(transition_.of[clone], task);
       if (begins.empty() || !in_graph(begins.front())) continue;
-      const StepId begin = begins.front(), end(begin.index() + 1);
+      const StepId begin = begins.front(), end = end_of(begin);
       const Round pre = add_round(clone, instances, task, false);
       outline_.vertices[outline_.of_step[begin]].inputs.push_back(pre.close);
       if (previous) edges_.push_back({previous, pre.open});
