@@ -14,7 +14,7 @@
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
-#include "pengine/cluster_status.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
 namespace {

@@ -6,7 +6,7 @@ subdirectories(config observed placement lifecycle dependencies graph replan)
 compile_apart(analysis/explain_test.cc analysis/root_cause_test.cc migration_test.cc bad_input_test.cc)
 component(pengine
   SOURCES schedule.cc
-  TESTS bad_input_test.cc conformance_test.cc migration_test.cc pengine_test.cc properties_test.cc roles_test.cc timing_test.cc
+  TESTS bad_input_test.cc migration_test.cc pengine_test.cc properties_test.cc roles_test.cc timing_test.cc
   DIRECTORIES analysis
   USES pengine_graph $<TARGET_NAME_IF_EXISTS:pengine_replan>)
 

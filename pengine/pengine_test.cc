@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <set>
 
-#include "report/crm_simulate.h"
-#include "pengine/digest.h"
+#include "pengine/analysis/simulate.h"
+#include "pengine/config/digest.h"
+#include "pengine/config/rules.h"
 #include "pengine/engine.h"
 #include "pengine/plan_fixtures.h"
-#include "pengine/rules.h"
 #include "pengine/scheduler.h"
-#include "pengine/analysis/simulate.h"
+#include "report/crm_simulate.h"
 
 namespace systole::pengine {
 namespace {

@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/simulate.h"
-#include "pengine/cluster_status.h"
+#include "pengine/analysis/verify.h"
 #include "pengine/incremental.h"
-#include "pengine/verify.h"
 #include "report/explain_text.h"
 #include "report/status_text.h"
 #include "report/whatif_text.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "pengine/cluster_status.h"
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/random_documents.h"
 
 namespace systole::pengine {

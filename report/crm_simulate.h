@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/simulate.h"
-#include "pengine/cluster_status.h"
 #include "report/report_line.h"
 
 namespace systole::report {

@@ -456,7 +456,7 @@ std::string reason_text(const Reason& r) {
       if (r.id == "clone-max")
         return r.limit == 1 ? "the one instance that there may be is placed"
                             : fmt::format("all {} instances that there may be are placed", r.limit);
-      if (r.count < r.limit) return "what it is an instance of is not allowed there";
+      if (r.id == "clone") return "what it is an instance of is not allowed there";
       return r.limit == 1 ? "another instance is there"
                           : fmt::format("{} instances are there, as many as may be", r.limit);
     case Cause::kNodeKind:
@@ -473,8 +473,6 @@ std::string reason_text(const Reason& r) {
     case Cause::kNewcomer:
       return "the node has had no quorum since it started: a part that has it may count on the node being "
              "down";
-    case Cause::kConnection:
-      return fmt::format("the node depends on {}, which runs nowhere", r.other);
   }
   return "";
 }

@@ -3,8 +3,8 @@
 
 #include <vector>
 
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/simulate.h"
-#include "pengine/cluster_status.h"
 #include "report/report_line.h"
 
 namespace systole::report {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "pengine/cluster_status.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::report {
 

@@ -8,7 +8,7 @@
 #include "cli/crm/edit/merge.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
-#include "pengine/verify.h"
+#include "pengine/analysis/verify.h"
 
 namespace systole::crm {
 namespace {

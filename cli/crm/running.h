@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cib/document.h"
-#include "pengine/cluster_status.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::crm {
 

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "cli/session/output.h"
+#include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/watchdogs.h"
-#include "pengine/fencing_paths.h"
 
 namespace systole::cli {
 namespace {

@@ -13,7 +13,7 @@
 #include "cli/session/output.h"
 #include "cli/status/simulation_tree.h"
 #include "cli/tools.h"
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 #include "report/simulation_lines.h"
 
 namespace systole::cli {

@@ -5,7 +5,7 @@
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
-#include "pengine/verify.h"
+#include "pengine/analysis/verify.h"
 
 namespace systole::cli {
 namespace {

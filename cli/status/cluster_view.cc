@@ -3,7 +3,7 @@
 #include "cib/document/values.h"
 #include "cli/session/host.h"
 #include "cli/status/cluster_view_parts.h"
-#include "pengine/analysis/properties.h"
+#include "pengine/config/properties.h"
 
 namespace systole::cli {
 namespace {

@@ -13,7 +13,7 @@
 #include "base/time.h"
 #include "cib/document.h"
 #include "cli/session/session.h"
-#include "pengine/cluster_status.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::cli {
 

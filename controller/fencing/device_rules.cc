@@ -1,7 +1,7 @@
 #include "controller/fencing/device_rules.h"
 
 #include "controller/records/properties.h"
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 
 namespace systole::controller {
 namespace {

@@ -1,6 +1,6 @@
 #include "controller/records/digest.h"
 
-#include "pengine/digest.h"
+#include "pengine/config/digest.h"
 
 namespace systole::controller {
 

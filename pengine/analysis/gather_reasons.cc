@@ -117,8 +117,6 @@ Cause cause_of(Term::Kind kind) {
       return Cause::kPromotion;
     case Term::Kind::kNewcomer:
       return Cause::kNewcomer;
-    case Term::Kind::kGuestDown:
-      return Cause::kConnection;
     default:
       return Cause::kLocation;
   }

@@ -9,7 +9,7 @@ const char* cause_name(Cause cause) {
       "location",   "stickiness",  "health",          "migration-threshold", "failure",
       "colocation", "utilization", "ticket",          "shutdown-lock",       "stopped",
       "removed",    "unmanaged",   "multiple-active", "exclusive-discovery", "clone-limits",
-      "node-kind",  "promotion",   "newcomer",        "connection"};
+      "node-kind",  "promotion",   "newcomer"};
   return kNames[static_cast<std::size_t>(cause)];
 }
 

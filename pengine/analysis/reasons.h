@@ -30,7 +30,6 @@ enum class Cause : std::uint8_t {
   kPromotion,  // The agent's promotion score for this instance, or (other: the clone) what the clone is worth
                // there.
   kNewcomer,   // no-quorum-policy=freeze, and the node has had no quorum since it started.
-  kConnection,  // other: the node's connection or container, which runs nowhere.
 };
 const char* cause_name(Cause cause);  // "location", "stickiness"…
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/whatif_events.h"
-#include "pengine/cluster_status.h"
 #include "pengine/xml.h"
 
 namespace systole::pengine {

@@ -9,8 +9,8 @@
 
 #include "base/time.h"
 #include "cib/document.h"
+#include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/simulate.h"
-#include "pengine/fencing_paths.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {

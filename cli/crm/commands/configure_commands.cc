@@ -9,7 +9,7 @@
 #include "cli/crm/language/xml.h"
 #include "cli/crm/select.h"
 #include "cli/crm/simulate.h"
-#include "pengine/analysis/properties.h"
+#include "pengine/config/properties.h"
 
 namespace systole::crm {
 namespace {
