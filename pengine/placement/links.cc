@@ -61,8 +61,7 @@ void Links::add_group(ResourceId group) {
 
 void Links::add_container(ResourceId id) {
   const Resource& resource = config_[id];
-  // What is "in" a remote connection runs on that connection's node, not beside the connection.
-  if (config_[resource.container].connects || runs_in_bundle(config_, id)) return;
+  if (node_around(config_, id) || runs_in_bundle(config_, id)) return;
   const bool of_bundle = resource.connects && config_[resource.connects].bundle;
   add({.id = config_[resource.container].id,
        .dependent = id,

@@ -18,9 +18,7 @@ namespace {
 auto urgency(const Board& board, ResourceId root) {
   const ResourceId head = head_of(board.config(), root);
   Sheet sheet = board.sheet(head);
-  for (const Link* link : board.links().dependents(head))
-    add_wishes(board, head, *link, has_instances(board.config()[head]) ? Force::kGentle : Force::kFull,
-               sheet);
+  add_outlook(board, head, has_instances(board.config()[head]) ? Force::kGentle : Force::kFull, sheet);
   const NodeId home = board.host(home_of(board.cluster(), root));
   std::vector<int> scores;
   scores.reserve(board.nodes_by_name().size());

@@ -15,6 +15,11 @@ Position position_of(const Board& board, ResourceId copy) {
   return position;
 }
 
+// An instance that failed and cannot be recovered is nothing to be with.
+bool blocked(const Cluster& cluster, ResourceId instance) {
+  return any_primitive(cluster.config, instance, [&](ResourceId id) { return cluster.observed[id].block != Block::kNone; });
+}
+
 class Follower {
  public:
   Follower(const Board& board, ResourceId subject, const Link& link, Sheet& sheet)
@@ -94,9 +99,10 @@ class Follower {
 
   // Of several instances in the role that is asked for, the one with the higher score is preferred.
   int attraction(const Position& position) const {
-    if (link_.primary_role == Role::kUnknown || is_bundle(config_[link_.primary])) return 0;
-    const int score = board_.sheet(position.primitive)[position.node];
-    return score >= kInfinity ? 0 : std::max(0, score);
+    const ResourceId instance = position.primitive;
+    if (link_.primary_role == Role::kUnknown || is_bundle(config_[config_[instance].top])) return 0;
+    if (follows_in_group(config_, subject_) || !board_.cluster().observed[instance].managed) return 0;
+    return std::max(0, board_.sheet(instance)[position.node]);
   }
 
   ResourceId root_cause(ResourceId missing) const {
@@ -148,7 +154,8 @@ std::vector<Position> positions(const Board& board, ResourceId subject, const Li
   if (is_bundle(primary)) {
     for (const Replica& replica : primary.replicas) add(replica.container, replica.inner);
   } else if (has_instances(primary) || (is_group(primary) && !config.arrangement(link.primary).colocated)) {
-    for (const ResourceId child : primary.children) add(child, child);
+    for (const ResourceId child : primary.children)
+      if (!blocked(board.cluster(), child)) add(child, child);
   } else {
     add(link.primary, link.primary);
   }

@@ -65,13 +65,12 @@ class Spreader {
 
   // How much the clone's partners like the node.
   int affinity(ResourceId instance, NodeId node) const {
-    int total = config_.settings(instance).stickiness;
-    const auto add = [&](int wish) { total = sum(total, wish) < 0 ? total : sum(total, wish); };
-    for (const Link* link : board_.links().primaries(collection_))
-      add(single_wish(board_, *link, link->primary, node));
-    for (const Link* link : board_.links().dependents(collection_))
-      if (has_influence(board_, *link)) add(single_wish(board_, *link, link->dependent, node));
-    return total;
+    NodeSet only;
+    only.insert(node);
+    Sheet sheet(config_.nodes.size(), only, false);
+    sheet.add({}, node, std::max(0, config_.settings(instance).stickiness));
+    add_outlook(board_, collection_, Force::kFull, sheet);
+    return sheet[node];
   }
 
   // The smaller goes first.
@@ -146,6 +145,14 @@ class Spreader {
   int placed_ = 0;
 };
 
+// A container on a remote node is reached from the cluster node that connects to that one.
+void route_connection(Board& board, const Replica& replica) {
+  const NodeId host = board[replica.container].node;
+  if (!replica.connection || !host || !board.config()[host].connection) return;
+  const Link link{.id = board.config()[host].name, .dependent = replica.connection, .primary = board.config()[host].connection};
+  follow(board, replica.connection, link, board.sheet(replica.connection));
+}
+
 void spread_clone(Board& board, ResourceId clone) {
   std::vector<ResourceId> instances = board.config()[clone].children;
   std::erase_if(instances, [&](ResourceId id) { return board.decided(id); });  // Groups without members.
@@ -162,6 +169,7 @@ void spread(Board& board, ResourceId collection) {
     containers.reserve(resource.replicas.size());
     for (const Replica& replica : resource.replicas) containers.push_back(replica.container);
     Spreader(board, collection, std::move(containers)).run();
+    for (const Replica& replica : resource.replicas) route_connection(board, replica);
     for (const ResourceId child : resource.children)
       if (board.config()[child].is_primitive()) place_rest(board, child);
   }

@@ -8,7 +8,10 @@ namespace {
 class Standing {
  public:
   Standing(const Cluster& cluster, bool itemised)
-      : cluster_(cluster), config_(cluster.config), locations_(config_.resources.size()) {
+      : cluster_(cluster), config_(cluster.config), locations_(config_.resources.size()), contents_(config_.resources.size()) {
+    for (const ResourceId id : config_.resources.ids())
+      if (config_[id].container && !is_bundle(config_[config_[id].top])) contents_[config_[id].container].push_back(id);
+
     for (const Location& location : config_.locations)
       if (location.role != Role::kPromoted)
         locations_[constrained(config_, location.resource)].push_back(&location);
@@ -112,20 +115,35 @@ class Standing {
     if (runs_in_bundle(config_, id))
       for (const NodeId node : config_.nodes.ids())
         sheets_[id].add({.kind = Term::Kind::kLocation, .id = config_[config_[id].top].id}, node, kInfinity);
-    if (state.active.size() != 1) return;
-    const NodeId node = state.active.front().node;
-    if (!state.managed)
-      sheets_[id].add({.kind = Term::Kind::kUnmanaged}, node, kInfinity);
-    else
-      sheets_[id].add({.kind = Term::Kind::kStickiness, .other = id}, node,
-                      std::max(0, config_.settings(id).stickiness));
+    for (const Activity& activity : state.active) {
+      if (!state.managed && state.block == Block::kNone)
+        sheets_[id].add({.kind = Term::Kind::kUnmanaged}, activity.node, kInfinity);
+      else if (state.active.size() == 1)
+        sheets_[id].add({.kind = Term::Kind::kStickiness, .other = id}, activity.node,
+                        std::max(0, config_.settings(id).stickiness));
+    }
+  }
+
+  // A container answers for the failures of what is in it.
+  std::vector<FailCount> fail_counts(ResourceId id) const {
+    std::vector<FailCount> counts = cluster_.observed[id].fail_counts;
+    for (const ResourceId content : contents_[id]) {
+      for (const FailCount& more : cluster_.observed[content].fail_counts) {
+        const auto known = std::ranges::find(counts, more.node, &FailCount::node);
+        if (known == counts.end())
+          counts.push_back(more);
+        else
+          known->count = sum(known->count, more.count);
+      }
+    }
+    return counts;
   }
 
   void add_failures(ResourceId id) {
     const ResourceState& state = cluster_.observed[id];
     const int threshold = config_.settings(id).migration_threshold;
-    for (const auto& [node, count] : state.fail_counts) {
-      if (threshold <= 0 || count < threshold) continue;
+    for (const auto& [node, count] : fail_counts(id)) {
+      if (threshold <= 0 || count < threshold || state.failure_ignored) continue;
       const Term term{.kind = Term::Kind::kThreshold, .other = id, .count = count, .limit = threshold};
       sheets_[id].ban(term, node);
       if (config_.anonymous(id)) sheets_[config_[id].clone].ban(term, node);
@@ -148,6 +166,9 @@ class Standing {
       for (const NodeId node : remote_nodes_)
         sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "cluster-node"}, node);
     if (resource.hosts) sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "own-guest"}, resource.hosts);
+    if (const NodeId inside = node_around(config_, id))
+      for (const NodeId node : config_.nodes.ids())
+        if (node != inside) sheets_[id].ban({.kind = Term::Kind::kPrimary, .id = config_[resource.container].id, .other = resource.container}, node);
   }
 
   void add_lock(ResourceId id) {
@@ -181,6 +202,7 @@ class Standing {
   const Cluster& cluster_;
   const Configuration& config_;
   Table<ResourceId, std::vector<const Location*>> locations_;  // By the resource that they name.
+  Table<ResourceId, std::vector<ResourceId>> contents_;  // By their container.
   NodeSet ordinary_nodes_;                                     // All but those of bundles.
   std::vector<NodeId> rated_nodes_, remote_nodes_;
   Sheets sheets_;

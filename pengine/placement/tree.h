@@ -42,6 +42,14 @@ inline bool runs_in_bundle(const Configuration& config, ResourceId id) {
   return resource.top != id && is_bundle(config[resource.top]) && (resource.clone || has_instances(resource));
 }
 
+// If the resource's container is a node (a guest, or a remote connection), the resource runs on that node.
+inline NodeId node_around(const Configuration& config, ResourceId id) {
+  const Resource& resource = config[id];
+  if (!resource.container || resource.connects) return {};
+  const Resource& container = config[resource.container];
+  return container.connects ? container.connects : container.hosts;
+}
+
 // What a constraint that names the resource applies to: instances of an anonymous clone cannot be told apart.
 inline ResourceId constrained(const Configuration& config, ResourceId id) {
   return config.anonymous(id) ? config[id].clone : id;

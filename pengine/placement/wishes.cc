@@ -12,6 +12,10 @@ namespace {
 // chains, after so many wishes each resource is heard only once more.
 constexpr int kRepeatLimit = 4096;
 
+bool has_influence(const Board& board, const Link& link) {
+  return link.influence || !home_of(board.cluster(), link.primary);
+}
+
 double weight_of(const Link& link) { return static_cast<double>(link.score) / kInfinity; }
 
 // However small the weight, a score other than 0 counts 1 in the direction of the colocation.
@@ -43,11 +47,15 @@ int best_at(const Board& board, const Row& voice, NodeId node, std::string_view 
   return best;
 }
 
+// Whose wishes are heard: those of the dependents, or those of the primaries.
+enum class Side : std::uint8_t { kDependents, kPrimaries };
+
 class Hearing {
  public:
-  Hearing(const Board& board, ResourceId subject, Force force, Sheet& sheet)
+  Hearing(const Board& board, ResourceId subject, Side side, Force force, Sheet& sheet)
       : board_(board),
         in_bundle_(runs_in_bundle(board.config(), subject)),
+        side_(side),
         force_(force),
         sheet_(sheet),
         amounts_(sheet.scores().size()) {}
@@ -56,13 +64,13 @@ class Hearing {
     hear(first, 1);
     while (!chain_.empty()) {
       Speaker& last = chain_.back();
-      if (last.dependents.empty()) {
+      if (last.behind.empty()) {
         if (heard_ < kRepeatLimit) silenced_.erase(last.id.index());
         chain_.pop_back();
         continue;
       }
-      const Link& next = *last.dependents.front();
-      last.dependents = last.dependents.subspan(1);
+      const Link& next = *last.behind.front();
+      last.behind = last.behind.subspan(1);
       hear(next, last.weight);
     }
   }
@@ -71,40 +79,57 @@ class Hearing {
   struct Speaker {
     ResourceId id;
     double weight = 1;
-    LinkList dependents;  // That are yet to be heard.
+    LinkList behind;  // That are yet to be heard.
   };
 
   void hear(const Link& link, double outer_weight) {
-    const ResourceId id = head_of(board_.config(), link.dependent);
-    if (!has_influence(board_, link) || silenced_.contains(id.index())) return;
+    const ResourceId named = side_ == Side::kDependents ? link.dependent : link.primary;
+    const ResourceId id = head_of(board_.config(), named);
+    if ((side_ == Side::kDependents && !has_influence(board_, link)) || silenced_.contains(id.index())) return;
     const double weight = outer_weight * weight_of(link);
     ++heard_;
-    weigh(link, id, weight);
-    const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = link.dependent};
+    weigh(link, named, weight);
+    const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = named};
     if (!board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
+    if (force_ == Force::kGentle) soften();
     sheet_.add(term, amounts_);
-    const Links& links = board_.links();
-    const LinkList dependents = link.in_group ? links.direct_dependents(id) : links.dependents(id);
-    if (dependents.empty()) return;
+    const LinkList behind = links_behind(link, id);
+    if (behind.empty()) return;
     silenced_.insert(id.index());
-    chain_.push_back({id, weight, dependents});
+    chain_.push_back({id, weight, behind});
   }
 
-  void weigh(const Link& link, ResourceId id, double weight) {
-    voice_of(board_, link, id, voice_);
-    // What avoids the subject does not draw it to the nodes that it dislikes, unless it has only one other.
-    const bool only_likes = weight < 0 && std::ranges::count_if(voice_, [](int s) { return s >= 0; }) != 1;
-    const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), id);
+  LinkList links_behind(const Link& link, ResourceId id) const {
+    if (side_ == Side::kPrimaries) return board_.links().primaries(id);
+    return link.in_group ? board_.links().direct_dependents(id) : board_.links().dependents(id);
+  }
+
+  // What avoids the subject does not draw it to the nodes that it dislikes, unless it has only one other node
+  // and its primary's stickiness is finite.
+  bool cornered(const Link& link, ResourceId named) const {
+    const Row& scores = is_group(board_.config()[named]) ? board_.sheet(named).scores() : voice_;
+    return std::ranges::count_if(scores, [](int score) { return score >= 0; }) == 1 &&
+           board_.config().settings(link.primary).stickiness < kInfinity;
+  }
+
+  void weigh(const Link& link, ResourceId named, double weight) {
+    voice_of(board_, link, head_of(board_.config(), named), voice_);
+    const bool only_likes = weight < 0 && !cornered(link, named);
+    const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), named);
     for (const NodeId node : amounts_.ids()) {
       const int score = best_at(board_, voice_, by_host ? board_.host(node) : node, link.attribute);
-      int& amount = amounts_[node] = only_likes && score < 0 ? 0 : weighted(score, weight);
-      const int now = sheet_[node];
-      if (force_ == Force::kGentle && now >= 0 && sum(now, amount) < 0) amount = now > 0 ? 1 - now : 0;
+      amounts_[node] = only_likes && score < 0 ? 0 : weighted(score, weight);
     }
+  }
+
+  void soften() {
+    for (const NodeId node : amounts_.ids())
+      if (const int now = sheet_[node]; now >= 0 && sum(now, amounts_[node]) < 0) amounts_[node] = std::min(0, 1 - now);
   }
 
   const Board& board_;
   const bool in_bundle_;
+  const Side side_;
   const Force force_;
   Sheet& sheet_;
   Row voice_, amounts_;
@@ -115,18 +140,13 @@ class Hearing {
 
 }  // namespace
 
-bool has_influence(const Board& board, const Link& link) {
-  return link.influence || !home_of(board.cluster(), link.primary);
-}
-
 void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet) {
-  Hearing(board, subject, force, sheet).run(link);
+  Hearing(board, subject, Side::kDependents, force, sheet).run(link);
 }
 
-int single_wish(const Board& board, const Link& link, ResourceId partner, NodeId node) {
-  const Row& voice = board.sheet(head_of(board.config(), partner)).scores();
-  const int score = best_at(board, voice, node, link.attribute);
-  return link.score < 0 && score < 0 ? 0 : weighted(score, weight_of(link));
+void add_outlook(const Board& board, ResourceId subject, Force force, Sheet& sheet) {
+  for (const Link* link : board.links().primaries(subject)) Hearing(board, subject, Side::kPrimaries, force, sheet).run(*link);
+  for (const Link* link : board.links().dependents(subject)) add_wishes(board, subject, *link, force, sheet);
 }
 
 }  // namespace systole::pengine::engine::placing

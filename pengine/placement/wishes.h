@@ -16,10 +16,7 @@ enum class Force : std::uint8_t {
 // no node is passed over, with those behind it.
 void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet);
 
-// What `partner` scores at the subject's `node`, weighted by the link's score, without what depends on it.
-int single_wish(const Board& board, const Link& link, ResourceId partner, NodeId node);
-
-// Whether the dependent has a say: not with influence=false while the primary is active.
-bool has_influence(const Board& board, const Link& link);
+// An estimate for putting resources in order: adds the wishes of all of the subject's primaries and dependents.
+void add_outlook(const Board& board, ResourceId subject, Force force, Sheet& sheet);
 
 }  // namespace systole::pengine::engine::placing
