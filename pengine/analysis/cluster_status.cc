@@ -188,8 +188,8 @@ class StatusReader {
   static const std::string* quiet_home(const ResourceStatus& instance) {
     const ResourceStatus& head = instance.children.empty() ? instance : instance.children.front();
     const auto remarkable = [&](const ResourceStatus& p) {
-      return p.nodes.size() != 1 || p.nodes != head.nodes || p.failed || !p.managed || p.on_unclean ||
-             p.orphaned || !p.pending.empty() || p.disabled;
+      return !p.alive || p.nodes.size() != 1 || p.nodes != head.nodes || p.failed || !p.managed ||
+             p.on_unclean || p.orphaned || !p.pending.empty();
     };
     return head.nodes.empty() || any_primitive(instance, remarkable) ? nullptr : &head.nodes.front();
   }
@@ -205,7 +205,9 @@ class StatusReader {
       const std::string* home = s.unique ? nullptr : quiet_home(instance);
       const bool troubled =
           any_primitive(instance, [](const ResourceStatus& p) { return p.failed || p.blocked; });
-      instance.in_list = home || (!instance.active() && (instance.orphaned || (!s.unique && !troubled)));
+      const bool alive = any_primitive(instance, [](const ResourceStatus& p) { return p.alive; });
+      instance.in_list =
+          home || (!alive && (instance.orphaned || (!s.unique && (!troubled || instance.active()))));
       if (!home) continue;
       const bool promoted =
           any_primitive(instance, [](const ResourceStatus& p) { return p.role == "Promoted"; });
@@ -223,6 +225,9 @@ class StatusReader {
       known.insert(observed_[each].known);
     }
     for (const NodeId node : config_.nodes.ids()) {
+      // As clients know it: without the nodes of later bundles, and those that only the history has.
+      const engine::Node& n = config_[node];
+      if ((n.bundle && n.bundle > id) || (n.connection && config_[n.connection].removed)) continue;
       if (busy.contains(node) || primitives.empty() || (!config_.policy.symmetric && !known.contains(node)))
         continue;
       const std::string why = probe_failure(primitives.front(), node);
@@ -269,11 +274,12 @@ std::string NodeStatus::state_text() const {
       {maintenance, "maintenance", "OFFLINE (maintenance)"},
       {true, "online", "OFFLINE"}};
   const auto* row = std::ranges::find_if(rows, [](const auto& each) { return each.applies; });
-  return online ? row->if_online : row->if_offline;
+  const std::string state = online ? row->if_online : row->if_offline;
+  return health_text.empty() ? state : state + " (health is " + health_text + ")";
 }
 
 bool NodeStatus::plain() const {
-  return !unclean && !pending && !standby && !standby_on_fail && !maintenance;
+  return !unclean && !pending && !standby && !standby_on_fail && !maintenance && health_text.empty();
 }
 
 bool ResourceStatus::active() const {

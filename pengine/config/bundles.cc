@@ -94,7 +94,8 @@ class BundleReader {
 
   void arrange(Definition& definition, bool has_addresses) const {
     Arrangement& a = definition.arrangement;
-    a.promoted_max = count("promoted-max", count("masters", 0));
+    const int by_meta = cib::is_true(definition.meta.get("promotable")) ? 1 : 0;
+    a.promoted_max = count("promoted-max", count("masters", by_meta));
     a.promotable = a.promoted_max > 0;
     a.promoted_node_max = a.promotable ? 1 : 0;
     a.max = count("replicas", std::max(1, a.promoted_max));

@@ -62,7 +62,7 @@ std::optional<OnFail> on_fail_from(std::string_view text) {
 // What is configured, if it makes sense for this operation.
 std::optional<OnFail> configured_policy(const Configuration& config, const Call& call) {
   const Operation* op = find_operation(config.definition(call.resource), call.name, call.interval);
-  if (op && !op->enabled) op = nullptr;
+
   const auto policy = on_fail_from(configured_options(config, call, op).get("on-fail"));
   if (!policy) return policy;
   if (call.name == "stop" && (policy == OnFail::kStandby || policy == OnFail::kStop)) return std::nullopt;

@@ -123,13 +123,27 @@ class TreeReader {
     }
   }
 
+  // Only agents that take parameters can be told which instance they are.
+  void check_uniqueness(Definition& clone, const std::vector<DefinitionId>& model) {
+    for (const DefinitionId id : model) {
+      const Definition& member = config_.definitions[id];
+      if (member.agent.type.empty() || member.agent.agent_class == "ocf" || member.fence_device) continue;
+      reading_.warning(
+          fmt::format("Clone {} is taken as anonymous: the {} resource {} cannot tell instances apart",
+                      clone.id, member.agent.agent_class, member.id));
+      clone.arrangement.unique = false;
+      clone.arrangement.node_max = 1;
+    }
+  }
+
   void add_clone(pugi::xml_node xml) {
     const DefinitionId id = config_.definitions.add(read_definition(reading_, xml, {}));
     arrange_clone(config_.definitions[id]);
     const pugi::xml_node child =
         xml.find_child([](pugi::xml_node n) { return is_tag(n, "primitive") || is_tag(n, "group"); });
     const std::vector<DefinitionId> model = child ? define(child, id) : std::vector<DefinitionId>();
-    const Definition& definition = config_.definitions[id];
+    Definition& definition = config_.definitions[id];
+    if (definition.arrangement.unique) check_uniqueness(definition, model);
     if (model.empty())
       return reading_.error(fmt::format("Clone {} has nothing to clone and is ignored", definition.id));
     if (!has_room(reading_, definition.id,

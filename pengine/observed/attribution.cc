@@ -49,26 +49,25 @@ ResourceId add_removed(Configuration& config, pugi::xml_node history) {
   return id;
 }
 
-ResourceId Numbering::assign(Configuration& config, ResourceId like, NodeId node, bool occupies) {
+ResourceId Numbering::assign(Configuration& config, ResourceId like, NodeId node, Claim claim) {
   const ResourceId clone = config[like].clone;
   const DefinitionId definition = config[like].definition;
   const std::vector<Replica>& replicas = config[config[like].top].replicas;
   if (const auto home = std::ranges::find(replicas, node, &Replica::node); home != replicas.end())
     return home->inner;
-  const auto seat = seats_.find({clone, node});
-  const bool seated = seat != seats_.end();
-  if (seated && !(occupies && std::ranges::count(seat->second.taken, definition) > 0)) {
-    if (occupies) seat->second.taken.push_back(definition);
-    return member_of(config, config[clone].children[seat->second.instance], definition);
+  std::vector<Seat>& seats = seats_[{clone, node}];
+  for (Seat& seat : seats) {
+    if (claim.occupies && std::ranges::count(seat.taken, definition) > 0) continue;
+    if (claim.occupies) seat.taken.push_back(definition);
+    return member_of(config, seat.instance, definition);
   }
   std::size_t& next = next_[clone];
-  const auto wanted = static_cast<std::size_t>(config.arrangement(clone).max);
-  const bool vacant = !seated && replicas.empty() && next < std::max<std::size_t>(wanted, 1);
-  if (!vacant && !occupies) return {};
+  const auto wanted = static_cast<std::size_t>(std::max(config.arrangement(clone).max, 1));
+  const bool vacant = seats.empty() && replicas.empty() && next < wanted && !claim.surplus;
+  if (!vacant && !claim.occupies) return {};
   const ResourceId instance = vacant ? config[clone].children[next] : add_surplus_instance(config, clone);
-  if (occupies && !seated)
-    seats_[{clone, node}] = {static_cast<std::size_t>(config[instance].instance), {definition}};
-  if (occupies && vacant) ++next;
+  if (claim.occupies) seats.push_back({instance, {definition}});
+  if (claim.occupies && vacant) ++next;
   return member_of(config, instance, definition);
 }
 

@@ -21,17 +21,21 @@ ResourceId add_removed(Configuration& config, pugi::xml_node history);
 // the next instance.
 class Numbering {
  public:
-  // The instance, or member of an instance, that has the definition of `like`. `occupies`: it is active on
-  // the node. An instance is added when all are taken; none if one would be added for what is not active.
-  ResourceId assign(Configuration& config, ResourceId like, NodeId node, bool occupies);
+  struct Claim {
+    bool occupies = false;  // It is active on the node.
+    bool surplus = false;   // It does not count as one of the clone's instances.
+  };
+  // The instance, or member of an instance, that has the definition of `like`. An instance is added when all
+  // are taken; none is returned instead if the claim does not occupy it.
+  ResourceId assign(Configuration& config, ResourceId like, NodeId node, Claim claim);
 
  private:
   struct Seat {
-    std::size_t instance = 0;
+    ResourceId instance;
     std::vector<DefinitionId> taken;  // Its members that are active there.
   };
-  std::map<std::pair<ResourceId, NodeId>, Seat> seats_;  // By clone and node.
-  std::map<ResourceId, std::size_t> next_;               // By clone: the first instance that no node has.
+  std::map<std::pair<ResourceId, NodeId>, std::vector<Seat>> seats_;  // By clone and node.
+  std::map<ResourceId, std::size_t> next_;  // By clone: the first instance that no node has.
 };
 
 }  // namespace systole::pengine::engine

@@ -98,10 +98,15 @@ void read_entries(pugi::xml_node history, std::vector<Entry>& entries) {
 }
 
 bool is_later(const Entry& a, const Entry& b) {
-  const auto one = parse_int(key_field(a.key, 1)), other = parse_int(key_field(b.key, 1));
-  const bool same_dc = one && other && key_field(a.key, 3) == key_field(b.key, 3);
-  if (same_dc && *one != *other) return *one > *other;
-  return a.time > b.time;
+  const std::int64_t one = parse_int(key_field(a.key, 1)).value_or(-1),
+                     other = parse_int(key_field(b.key, 1)).value_or(-1);
+  const bool same_dc = one >= 0 && other >= 0 && key_field(a.key, 3) == key_field(b.key, 3);
+  if (same_dc && one != other) return one > other;
+  return b.time > 0 && a.time > b.time;
+}
+
+bool in_one_transition(const Entry& a, const Entry& b) {
+  return key_field(a.key, 1) == key_field(b.key, 1) && key_field(a.key, 3) == key_field(b.key, 3);
 }
 
 }  // namespace systole::pengine::engine

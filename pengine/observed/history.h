@@ -45,5 +45,6 @@ void read_entries(pugi::xml_node history, std::vector<Entry>& entries);
 // Whether `a` happened after `b`, which may be of another node. One DC's transitions tell that for certain;
 // between two DCs only the clocks do.
 bool is_later(const Entry& a, const Entry& b);
+bool in_one_transition(const Entry& a, const Entry& b);
 
 }  // namespace systole::pengine::engine

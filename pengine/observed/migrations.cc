@@ -37,7 +37,7 @@ Sequel sequel_of(std::span<const Entry> after, const Entry& departure, const std
   for (const Entry& entry : at_target) {
     const bool answers =
         entry.task == Task::kMigrateFrom && entry.text("migrate_source") == departure.text("migrate_source");
-    if (answers && !is_later(departure, entry))
+    if (answers && (in_one_transition(departure, entry) || !is_later(departure, entry)))
       sequel.arrival = &entry;
     else if (settles(entry) && !entry.pending() && (sequel.arrival || is_later(entry, departure)))
       sequel.target_settled = true;

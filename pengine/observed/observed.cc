@@ -117,7 +117,7 @@ class Observer {
   bool history_counts(NodeId id) const {
     const Node& node = config_[id];
     if (node.kind == Node::Kind::kCluster) return observed_[id].online || config_.policy.fencing.enabled;
-    if (!node.connection) return false;
+    if (!node.connection) return config_.policy.fencing.enabled;
     const bool connected = !observed_[node.connection].active.empty() &&
                            (!node.container || !observed_[node.container].active.empty());
     return connected || config_.policy.fencing.enabled;

@@ -32,6 +32,9 @@ class Fold {
   void take(const Entry& entry) {
     if (entry.pending()) return begin(entry);
     if (!is_failure(entry, settings_.managed)) return succeed(entry, entry.exit_code);
+    // Fencing will do what the stop could not.
+    if (entry.task == Task::kStop && setting_.doomed)
+      return change_life(std::max(state_.role, Role::kStarted));
     const OnFail policy = policy_for(entry);
     if (expired(entry, policy)) return forget(entry);
     if (finds_nothing_installed(entry)) {
@@ -52,8 +55,9 @@ class Fold {
   OnFail policy_for(const Entry& entry) const {
     const OnFail policy =
         on_fail(setting_.config, {setting_.resource, setting_.node, entry.operation, entry.interval});
-    return policy == OnFail::kFence && entry.task == Task::kStop && setting_.stop_blocks ? OnFail::kBlock
-                                                                                         : policy;
+    if (policy == OnFail::kFence && entry.task == Task::kStop && setting_.stop_blocks) return OnFail::kBlock;
+    // Without its agent a resource cannot be left as it is.
+    return policy == OnFail::kIgnore && entry.status == op_status::kNotInstalled ? OnFail::kRestart : policy;
   }
 
   bool expired(const Entry& entry, OnFail policy) const {
@@ -125,7 +129,7 @@ class Fold {
       state_.pending.reset();
       state_.probing = false;
     }
-    switch (entry.task) {
+    switch (exit_code == ocf::kNotRunning ? Task::kMonitor : entry.task) {
       case Task::kStop:
         change_life(Role::kStopped);
         return heal();
@@ -182,7 +186,7 @@ class Fold {
     if (entry.task == Task::kStart || entry.task == Task::kMigrateFrom) change_life(state_.role);
     state_.role = role_after_failure(entry, policy);
     if (!unhealed() || unhealed()->policy <= policy) state_.unhealed = state_.incidents.size();
-    state_.incidents.push_back({&entry, policy, reach_of(entry)});
+    state_.incidents.push_back({&entry, policy, state_.active() ? reach_of(entry) : Reach::kNowhere});
     const bool waits_to_reconnect = policy == OnFail::kReconnect && settings_.reconnect_interval.count() > 0;
     if (policy == OnFail::kStop || waits_to_reconnect ||
         (entry.task == Task::kDemote && policy == OnFail::kBlock))
@@ -208,7 +212,8 @@ bool is_failure(const Entry& entry, bool managed) {
   if (entry.pending()) return false;
   if (entry.status != op_status::kDone && entry.status != op_status::kError) return true;
   const int code = entry.exit_code;
-  if (entry.probe()) return code != ocf::kOk && code != ocf::kNotRunning && code != ocf::kPromoted;
+  const bool tells_state = code == ocf::kOk || code == ocf::kNotRunning || code == ocf::kPromoted;
+  if (entry.probe() || !tells_state) return !tells_state;
   return code != entry.expected() && (managed || code != ocf::kNotRunning || entry.task != Task::kMonitor);
 }
 

@@ -61,7 +61,8 @@ Setting Recorder::setting(NodeId node, const History& history) const {
       node,
       tally(node, history.owner),
       may_expire(history.owner),
-      stop_failed && stop_failure_blocks(document_, config_[node].name, history.xml.attribute("id").value())};
+      stop_failed && stop_failure_blocks(document_, config_[node].name, history.xml.attribute("id").value()),
+      observed_[node].cause == FenceCause::kLost && config_[node].kind == Node::Kind::kCluster};
 }
 
 void Recorder::record(NodeId node, const History& history) {
@@ -75,11 +76,7 @@ void Recorder::record(NodeId node, const History& history) {
     return;
   }
   const Presence presence = fold(setting(node, history), entries_);
-  Visit visit{node,
-              history,
-              presence,
-              anonymous ? numbering_.assign(config_, owner, node, presence.active()) : owner,
-              {}};
+  Visit visit{node, history, presence, anonymous ? instance_for(owner, node, presence.active()) : owner, {}};
   for (std::size_t i = observed_.resources.size(); i < config_.resources.size(); ++i)
     observed_.resources.push_back(initial_state(config_, ResourceId(i)));
   if (presence.role != Role::kUnknown) observed_.resources[owner].known.insert(node);
@@ -90,6 +87,14 @@ void Recorder::record(NodeId node, const History& history) {
   enter_activity(visit);
   enter_recurring(visit);
   enter_cleanups(visit);
+}
+
+// What needs no fencing is as good as stopped on a lost node, and keeps no instance from running elsewhere.
+ResourceId Recorder::instance_for(ResourceId owner, NodeId node, bool active) {
+  const bool written_off = !config_.definition(owner).fence_device && observed_[node].unclean &&
+                           !observed_[node].online && config_.settings(owner).needs < Requires::kFencing &&
+                           config_[node].kind == Node::Kind::kCluster;
+  return numbering_.assign(config_, owner, node, {.occupies = active, .surplus = written_off});
 }
 
 void Recorder::enter_failures(Visit& visit) {
@@ -124,13 +129,21 @@ void Recorder::enter_policy(const Visit& visit) {
   if (failure.policy == OnFail::kFence)
     mark_unclean(node, FenceCause::kFailure,
                  fmt::format("the {} of {} failed there", failure.operation, failure.history_id));
+  if (const ResourceId guest = config_[visit.node].container; guest && failure.policy == OnFail::kFence) {
+    ResourceState& container = observed_.resources[guest];
+    container.failed = true;
+    container.recovery = Recovery::kRestart;
+    container.failure = visit.unhealed;
+  }
   if (!visit.resource) return;
   ResourceState& state = observed_.resources[visit.resource];
   const Role ceiling = visit.presence.ceiling;
   if (ceiling != Role::kUnknown && state.ceiling != Role::kStopped) state.ceiling = ceiling;
   if (!state.failure || observed_.failures[state.failure].policy < failure.policy)
     state.failure = visit.unhealed;
-  if (failure.policy == OnFail::kBlock) {
+  const bool beyond_fencing =
+      !node.online && !config_.policy.quorate && config_.policy.no_quorum != NoQuorum::kIgnore;
+  if (failure.policy == OnFail::kBlock || (failure.operation == "stop" && beyond_fencing)) {
     state.block = Block::kFailure;
     state.managed = false;
   }
@@ -164,8 +177,7 @@ void Recorder::enter_activity(const Visit& visit) {
   const std::string_view name = visit.history.xml.attribute("id").value();
   state.recorded.insert(visit.node);
   state.failure_ignored |= presence.ignored_failure;
-  if (name != config_[visit.resource].id && (presence.active() || state.history_id.empty()))
-    state.history_id = name;
+  if (state.active.empty()) state.history_id = name == config_[visit.resource].id ? "" : name;
   const bool departed = std::ranges::count(entries_, Task::kMigrateTo, &Entry::task) > 0;
   if (departed) departures_.emplace_back(visit.resource, visit.node);
   if (departed || config_.settings(visit.resource).allow_migrate ||

@@ -44,6 +44,7 @@ class Recorder {
 
   Tally tally(NodeId node, ResourceId resource) const;
   Setting setting(NodeId node, const History& history) const;
+  ResourceId instance_for(ResourceId owner, NodeId node, bool active);
   void enter_failures(Visit& visit);
   void enter_policy(const Visit& visit);
   void enter_activity(const Visit& visit);
