@@ -62,6 +62,16 @@ AttributeMap call_attributes(const Stages& stages, const Call& call, bool downwa
   return out;
 }
 
+// The name of the <op> that has the step's options. One named "migrate" serves both halves of a migration.
+std::string_view configured_name(const Configuration& config, const Step& step) {
+  if (step.verb == Verb::kCancel) return step.name;
+  const std::string_view name = operation_of(step);
+  if (step.verb != Verb::kMigrateTo && step.verb != Verb::kMigrateFrom) return name;
+  const Definition& definition = config.definition(step.resource);
+  return !find_operation(definition, name, {}) && find_operation(definition, "migrate", {}) ? "migrate"
+                                                                                            : name;
+}
+
 void add_lists(const NotifyVariables& variables, ResourceId clone, AttributeMap& out) {
   const auto lists = variables.find(clone);
   if (lists == variables.end()) return;
@@ -92,8 +102,7 @@ bool is_downward(const Step& step) {
 
 AttributeMap resource_attributes(const Stages& stages, const Step& step, const NotifyVariables& variables) {
   const Configuration& config = stages.cluster.config;
-  const Call call{step.resource, step.node, step.verb == Verb::kCancel ? step.name : operation_of(step),
-                  step.interval};
+  const Call call{step.resource, step.node, configured_name(config, step), step.interval};
   AttributeMap out = call_attributes(stages, call, is_downward(step));
   switch (step.verb) {
     case Verb::kProbe:

@@ -137,18 +137,21 @@ class Verdict {
       if (!decision.blocked && obstacle.step) decision.reason = motive_words(stages_, obstacle);
       return;
     }
-    // What has migrated away is only cleaned up where it came from.
-    if (!state_.on(transition_.steps[stop].node) && !due(steps_.start)) return tell_role_change();
-    const bool surplus = state_.active.size() > 1 && !state_.migration;
+    const bool surplus =
+        state_.active.size() > 1 &&
+        stages_.cluster.config.settings(resource_).multiple_active == MultipleActive::kStopUnexpected;
+    // It stays, and only another node is cleaned up.
+    if (!due(steps_.start) && !surplus) return tell_role_change();
     const NodeId from = due(steps_.start) ? source() : target();
-    Decision& decision = add(state_.failed || (surplus && from == target()) ? "Recover"
-                             : from == target()                             ? "Restart"
-                                                                            : "Move",
+    Decision& decision = add(state_.failed || surplus ? "Recover"
+                             : from == target()       ? "Restart"
+                                                      : "Move",
                              from, target());
     set_roles(decision, stages_.placement[resource_].role);
     set_reason(decision, stop);
-    if (decision.action == "Move" && transition_.outcomes[stop].due.kind != Motive::Kind::kNotLive)
-      decision.reason.clear();
+    const Motive& start = transition_.outcomes[steps_.start].due;
+    if (decision.action == "Move")
+      decision.reason = start.kind == Motive::Kind::kNotLive ? motive_words(stages_, start) : "";
   }
 
   Decision& add_stop(StepId stop) {

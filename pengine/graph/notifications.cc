@@ -44,39 +44,35 @@ class Notifier {
  private:
   bool in_graph(StepId step) const { return transition_.in_graph(step); }
 
-  // Pacemaker also announces the stop of an instance on a node that cannot be fenced.
-  bool is_announced(StepId step) const {
-    if (in_graph(step)) return true;
-    return !options_.strict && transition_.fate(step) == Fate::kBlocked &&
-           transition_.steps[step].verb == Verb::kStop;
-  }
-
   std::vector<RoleChange> changes_of(const std::vector<ResourceId>& instances) const {
     std::vector<RoleChange> changes;
     for (const ResourceId instance : instances)
       for (const Task task : kRoundTasks)
         for (const StepId step : steps_for(transition_.of[instance], task))
-          if (is_announced(step)) changes.push_back({instance, transition_.steps[step].node, task});
+          if (in_graph(step)) changes.push_back({instance, transition_.steps[step].node, task});
     return changes;
   }
 
   void announce(ResourceId clone, const std::vector<ResourceId>& instances,
                 const std::vector<RoleChange>& changes) {
-    VertexId previous;
+    std::vector<VertexId> earlier;  // The ends of the tasks and rounds so far.
     for (const Task task : kRoundTasks) {
-      if (std::ranges::find(changes, task, &RoleChange::task) == changes.end()) continue;
       const std::vector<StepId> begins = steps_for(transition_.of[clone], task);
       if (begins.empty() || !in_graph(begins.front())) continue;
       const StepId begin = begins.front(), end = end_of(begin);
+      if (std::ranges::find(changes, task, &RoleChange::task) == changes.end()) {
+        if (in_graph(end)) earlier.push_back(outline_.of_step[end]);
+        continue;
+      }
       const Round pre = add_round(clone, instances, task, false);
       outline_.vertices[outline_.of_step[begin]].inputs.push_back(pre.close);
-      if (previous) edges_.push_back({previous, pre.open});
-      previous = pre.close;
+      for (const VertexId first : earlier) edges_.push_back({first, pre.open});
+      earlier = {pre.close};
       if (!in_graph(end)) continue;
       const Round post = add_round(clone, instances, task, true);
       outline_.vertices[post.open].inputs = {outline_.of_step[end], pre.close};
       closes_.emplace(outline_.of_step[end], post.close);
-      previous = post.close;
+      earlier = {post.close};
     }
   }
 

@@ -47,19 +47,16 @@ void put_states(const Cluster& cluster, ResourceId clone, AttributeMap& variable
   for (const char* name : {"unpromoted", "slave"}) put_list(variables, name, unpromoted);
 }
 
-// The nodes that the clone's location constraints leave open to it.
+// The nodes that the clone is meant for, whatever their scores: in an opt-in cluster, those that are named.
 NodeSet open_nodes(const Configuration& config, ResourceId clone) {
-  Table<NodeId, std::optional<int>> scores(config.nodes.size());
-  for (const Location& location : config.locations) {
-    if (location.resource != clone || location.role == Role::kPromoted) continue;
-    for (const NodeScore& entry : location.scores)
-      scores[entry.node] = add_scores(scores[entry.node].value_or(0), entry.score);
-  }
   NodeSet open;
+  for (const Location& location : config.locations)
+    if (location.resource == clone || location.resource == config[clone].top)
+      for (const NodeScore& entry : location.scores)
+        if (!config[entry.node].bundle) open.insert(entry.node);
   for (const NodeId node : config.nodes.ids()) {
     const ResourceId bundle = config[node].bundle;
-    const bool unnamed = bundle ? bundle == config[clone].top : config.policy.symmetric;
-    if (scores[node] ? *scores[node] >= 0 : unnamed) open.insert(node);
+    if (bundle ? bundle == config[clone].top : config.policy.symmetric) open.insert(node);
   }
   return open;
 }

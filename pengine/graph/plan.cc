@@ -76,13 +76,13 @@ class ActionWriter {
                : latest;
   }
 
-  // What reports that a clone has finished a task goes on when the transition is aborted.
+  // What reports that a collection has finished a task goes on when the transition is aborted.
   int priority_of(const Vertex& vertex) const {
     const ResourceId resource = vertex.source.resource;
     if (!resource) return 0;
     const bool ends = vertex.source.step ? stages_.transition.steps[vertex.source.step].verb == Verb::kEnd
                                          : vertex.notice.post;
-    if (ends && cluster_.config[resource].kind != Resource::Kind::kGroup) return kInfinity;
+    if (ends) return kInfinity;
     return std::max(0, cluster_.config.settings(resource).priority);
   }
 
