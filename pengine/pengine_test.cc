@@ -8,7 +8,6 @@
 #include "pengine/analysis/simulate.h"
 #include "pengine/config/digest.h"
 #include "pengine/config/rules.h"
-#include "pengine/engine.h"
 #include "pengine/plan_fixtures.h"
 #include "pengine/scheduler.h"
 #include "report/crm_simulate.h"
@@ -76,10 +75,10 @@ TEST(Rules, SpeakOfTheLocalTimeOfWhoSimulates) {
           R"(operation="date_spec"><date_spec id="s" hours="2"/></date_expression></rule></rsc_location>)",
           online("1", started("a")));
   for (const bool east : {false, true}) {
-    SimulationRequest request;
+    report::SimulationRequest request;
     request.run = true;
     if (east) request.zone = [](WallTime t) { return LocalTime(t, Seconds(7200)); };
-    const auto report = run_simulation(*cib::Document::parse(document), request);
+    const auto report = report::run_simulation(*cib::Document::parse(document), request);
     ASSERT_TRUE(report);
     EXPECT_EQ(has_action(report->made.plan, "a_stop_0", "n1"), east);
   }

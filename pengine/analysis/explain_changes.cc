@@ -7,6 +7,8 @@
 namespace systole::pengine {
 namespace {
 
+using Kind = Change::Kind;
+
 pugi::xml_node by_id(pugi::xml_node below, const std::string& id) {
   return below.find_node([&](pugi::xml_node n) { return id == n.attribute("id").value(); });
 }
@@ -148,7 +150,6 @@ void set_property(cib::Document& d, const std::string& name, const std::string& 
 }  // namespace
 
 void apply(const Change& change, cib::Document& d) {
-  using Kind = Change::Kind;
   switch (change.kind) {
     case Kind::kRemoveConstraint:
       return remove_constraint(d, change.id);
