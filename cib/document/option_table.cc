@@ -172,6 +172,7 @@ constexpr Option kResourceOptions[] = {
 constexpr Option kOperationOptions[] = {
     {"enabled", kBoolean, "true", "Whether a recurring operation is run"},
     {"interval", kDuration, "0", "Time between two runs; 0: it does not recur"},
+    {"interval-origin", kText, "", "A date and time from which the intervals are counted"},
     {"on-fail", kChoiceAnyCase, "", "What follows a failure; by default restart, after a stop fence or block",
      "ignore block stop demote restart standby fence restart-container migrate nothing"},
     {"role", kChoiceAnyCase, "", "The role in which a recurring operation is run",
@@ -179,7 +180,6 @@ constexpr Option kOperationOptions[] = {
     {"start-delay", kDuration, "0", "Wait before the first run"},
     {"timeout", kDuration, "20s", "Time after which it has failed"},
 
-    missing({"interval-origin", kText, "", "intervals count from the start of the resource"}),
     missing({"record-pending", kBoolean, "true", "pending operations are always recorded"}, "true"),
     missing({"requires", kChoice, "", "set the resource's meta attribute requires",
              "nothing quorum fencing unfencing"}),

@@ -5,7 +5,7 @@
 #include "cib/document/options.h"
 #include "cib/document/values.h"
 #include "controller/dc/cluster_properties.h"
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 
 namespace systole::controller {
 namespace {
