@@ -5,7 +5,7 @@
 namespace systole::pengine::engine {
 
 Lifecycles plan_lifecycles(const Cluster& cluster, const Placement& placement, bool strict) {
-  Lifecycles out;
+  Lifecycles out{.strict = strict};
   const std::size_t resources = cluster.config.resources.size();
   out.steps.reserve(3 * resources);
   out.demands.reserve(3 * resources);

@@ -27,6 +27,7 @@ struct Lifecycles {
   Table<ResourceId, RoleSteps> of;
   Table<ResourceId, std::vector<StepId>> probes;
   Table<NodeId, NodeSteps> nodes;
+  bool strict = true;
 
   StepId add(const Step& step, const Demand& demand) {
     demands.add(demand);

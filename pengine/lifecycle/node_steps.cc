@@ -15,15 +15,18 @@ bool may_fence(const Cluster& cluster, NodeId node) {
   return cluster.observed[node].online;
 }
 
-// Nothing can be stopped on a remote node whose connection is lost and placed nowhere.
-bool is_cut_off(const Cluster& cluster, const Placement& placement, NodeId node) {
+// Nothing can be stopped or probed on a remote node whose connection is lost and placed nowhere.
+bool is_cut_off(const Cluster& cluster, const Placement& placement, Lifecycles& lifecycles, NodeId node) {
   const ResourceId connection = cluster.config[node].connection;
-  if (!connection || placement[connection].node || cluster.observed[node].active.empty()) return false;
+  if (!connection || placement[connection].node) return false;
   const ResourceState& state = cluster.observed[connection];
-  if (!state.managed) return false;
-  return state.failed || std::ranges::none_of(state.active, [&](const Activity& at) {
-           return cluster.observed[at.node].online && !cluster.observed[at.node].unclean;
-         });
+  const auto works = [&](const Activity& at) {
+    return cluster.observed[at.node].online && !cluster.observed[at.node].unclean;
+  };
+  if (!state.managed || (!state.failed && std::ranges::any_of(state.active, works))) return false;
+  if (!cluster.observed[node].active.empty()) return true;
+  return !state.active.empty() && !cluster.observed[node].was_fenced &&
+         has_unknown_resources(cluster, placement, lifecycles, node);
 }
 
 // A guest is fenced by the stop of its container, or with its host.
@@ -41,9 +44,9 @@ void add_fencing(const Cluster& cluster, const Placement& placement, NodeId id, 
   Step step{.verb = Verb::kFence, .node = id, .name = cluster.config.policy.fencing.action};
   if (node.kind == Node::Kind::kGuest) {
     if (!unclean || !can_fence_guest(cluster, id)) return;
-    step.name = "reboot";
+    step.name = node.container && !placement[node.container].node ? "off" : "reboot";
     out.nodes[id].fence = out.add(step, {.due = Motive::Kind::kNone, .if_taken = Fate::kImplied});
-  } else if ((unclean || is_cut_off(cluster, placement, id)) && may_fence(cluster, id)) {
+  } else if ((unclean || is_cut_off(cluster, placement, out, id)) && may_fence(cluster, id)) {
     out.nodes[id].fence = out.add(step, {.due = unclean ? Motive::Kind::kNone : Motive::Kind::kUnreachable});
   }
 }

@@ -9,6 +9,9 @@ void add_node_steps(const Cluster& cluster, const Placement& placement, Lifecycl
 void add_role_steps(const Cluster& cluster, const Placement& placement, bool strict, Lifecycles& out);
 void add_probes(const Cluster& cluster, const Placement& placement, Lifecycles& out);
 
+// Whether something has yet to be probed on the node.
+bool has_unknown_resources(const Cluster& cluster, const Placement& placement, Lifecycles& lifecycles,
+                           NodeId node);
 // Whether an agent can be run on the node in this transition, if need be once it is connected.
 bool is_reachable(const Cluster& cluster, const Placement& placement, const Lifecycles& lifecycles,
                   NodeId node);

@@ -33,7 +33,17 @@ class ProbePlanner {
     }
   }
 
+  bool has_unknown(NodeId node) const {
+    for (const ResourceId id : config_.resources.ids())
+      if (config_[id].is_primitive() && is_wanted(id, node)) return cluster_.observed[node].probes;
+    return false;
+  }
+
  private:
+  bool is_wanted(ResourceId id, NodeId node) const {
+    return !cluster_.observed[id].known.contains(node) && !config_[id].removed && could_run(id, node);
+  }
+
   void note(const Location& location) {
     if (location.discovery == Discovery::kAlways) return;
     rules_.resize(config_.resources.size());
@@ -47,7 +57,8 @@ class ProbePlanner {
   bool takes_probes(NodeId id) const {
     const NodeState& state = cluster_.observed[id];
     const Node& node = config_[id];
-    if (!state.probes || state.pending || state.unclean || node.votes_only) return false;
+    if (!state.probes || state.unclean || node.votes_only) return false;
+    if (state.pending) return state.online;
     if (node.kind == Node::Kind::kGuest && node.container && !stays_up(node.container)) return false;
     return is_reachable(cluster_, placement_, out_, id);
   }
@@ -85,21 +96,21 @@ class ProbePlanner {
     }
     // A bundle's connection is looked for once its container is up, wherever that is.
     if (resource.connects && top.kind == Resource::Kind::kBundle)
-      return placement_[resource.container].node && cluster_.observed[id].managed;
+      return placement_[resource.container].node || !cluster_.observed[resource.container].active.empty();
     return is_discovered(id, node_id);
   }
 
   void probe(ResourceId id, NodeId node) {
-    const ResourceState& state = cluster_.observed[id];
-    if (state.known.contains(node) || state.probing.contains(node)) return;
-    if (config_[id].removed || !could_run(id, node)) return;
-    const Activity* at = state.on(node);
+    if (!is_wanted(id, node)) return;
+    const Activity* at = cluster_.observed[id].on(node);
     const Step step{.verb = Verb::kProbe,
                     .task = Task::kMonitor,
                     .resource = id,
                     .node = node,
                     .expects = at != nullptr ? at->role : Role::kStopped};
-    out_.probes[id].push_back(out_.add(step, {.due = Motive::Kind::kNone}));
+    Demand demand{.due = Motive::Kind::kNone};
+    if (cluster_.observed[node].pending) demand.obstacle = Motive::Kind::kUnreachable;
+    out_.probes[id].push_back(out_.add(step, demand));
   }
 
   // One instance stands for all on a node: the one that is active there, or else placed there, or the first.
@@ -135,6 +146,11 @@ class ProbePlanner {
 };
 
 }  // namespace
+
+bool has_unknown_resources(const Cluster& cluster, const Placement& placement, Lifecycles& lifecycles,
+                           NodeId node) {
+  return cluster.config.policy.probes && ProbePlanner(cluster, placement, lifecycles).has_unknown(node);
+}
 
 void add_probes(const Cluster& cluster, const Placement& placement, Lifecycles& out) {
   if (cluster.config.policy.probes) ProbePlanner(cluster, placement, out).plan();

@@ -82,7 +82,8 @@ class InstancePlanner {
   }
 
   void add_demote(const Activity& at) {
-    if (at.role != Role::kPromoted || repeats(at, Task::kStop)) return;
+    // Active on several nodes and promoted on one, it is demoted on all.
+    if (state_.role != Role::kPromoted || repeats(at, Task::kStop)) return;
     std::optional<Why> due;
     if (wanted_.role != Role::kPromoted)
       due = wanted_.obstacle == Obstacle::kNoQuorum ? Why::kNoQuorum : Why::kNone;
@@ -132,7 +133,7 @@ class InstancePlanner {
       source = state_.migration->source;
     } else if (state_.active.size() == 1 && here_ == nullptr) {
       const Activity& at = state_.active.front();
-      if (at.pending == Task::kStart || repeats(at, Task::kStop) || at.change == Change::kRestart) return {};
+      if (at.pending == Task::kStart || repeats(at, Task::kStop)) return {};
       source = at.node;
     }
     if (!source || cluster_.observed[source].unclean || out_.nodes[source].fence) return {};

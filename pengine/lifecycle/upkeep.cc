@@ -14,7 +14,7 @@ bool is_recurring(const Operation& op) {
 // An operation without a role watches what is started but not promoted.
 bool watches(const Operation& op, Role role) {
   if (op.role == Role::kUnknown) return role == Role::kStarted || role == Role::kUnpromoted;
-  return op.role == role || (op.role == Role::kStarted && role == Role::kUnpromoted);
+  return op.role == role;
 }
 
 class UpkeepPlanner {
@@ -33,16 +33,17 @@ class UpkeepPlanner {
   void plan() {
     const Role role = final_role();
     const bool reloads = role != Role::kStopped && add_reload();
-    const bool renewed = reloads || agenda_.in_graph(steps_.start) || agenda_.in_graph(steps_.promote) ||
-                         has(steps_.demotes, node_);
+    const bool renewed = reloads || agenda_.in_graph(steps_.start) || role != state_.role || reconnects();
     for (const Recurring& running : state_.recurring)
       if (is_unwanted(running)) cancel(running);
     if (state_.maintenance || cluster_.config[id_].removed) return;
-    for (const Operation& op : cluster_.config.definition(id_).operations) {
-      if (!is_recurring(op)) continue;
+    const Definition& definition = cluster_.config.definition(id_);
+    for (const Operation& op : definition.operations) {
+      // Of two with one name and interval the first counts.
+      if (!is_recurring(op) || find_operation(definition, op.name, op.interval) != &op) continue;
       if (op.role == Role::kStopped)
         watch_stopped(op);
-      else if (node_)
+      else if (node_ && (lifecycles_.strict || !is_blocked_in_role()))
         watch_active(op, role, renewed);
     }
   }
@@ -54,6 +55,16 @@ class UpkeepPlanner {
   }
   bool reachable(NodeId node) const { return is_reachable(cluster_, placement_, lifecycles_, node); }
 
+  // Recurring operations end with the connection to their node.
+  bool reconnects() const {
+    const ResourceId connection = node_ ? cluster_.config[node_].connection : ResourceId();
+    return connection && agenda_.fate(agenda_.of[connection].start) == Fate::kHappens;
+  }
+  // Changed definitions do not matter on a node that is being emptied.
+  bool is_leaving(NodeId node) const {
+    return cluster_.observed[node].standby || cluster_.observed[node].shutting_down;
+  }
+
   // The role that it will have on its node, given what is blocked.
   Role final_role() const {
     if (!node_ || agenda_.fate(steps_.start) == Fate::kBlocked || !reachable(node_)) return Role::kStopped;
@@ -63,6 +74,10 @@ class UpkeepPlanner {
     const Activity* at = state_.on(node_);
     if (at == nullptr) return agenda_.in_graph(steps_.start) ? lowest : Role::kStopped;
     return has(steps_.demotes, node_) ? lowest : at->role;
+  }
+
+  bool is_blocked_in_role() const {
+    return agenda_.fate(steps_.promote) == Fate::kBlocked && agenda_.fate(steps_.start) != Fate::kBlocked;
   }
 
   bool add_reload() {
@@ -76,7 +91,8 @@ class UpkeepPlanner {
 
   bool is_unwanted(const Recurring& running) const {
     if (state_.maintenance || cluster_.observed[running.node].maintenance) return true;
-    return running.removed && cluster_.config.policy.cancel_removed && !cluster_.config[id_].removed;
+    return running.removed && cluster_.config.policy.cancel_removed && !cluster_.config[id_].removed &&
+           !is_leaving(running.node);
   }
 
   const Recurring* find(const Operation& op, NodeId node) const {
@@ -87,11 +103,15 @@ class UpkeepPlanner {
   }
 
   void watch_active(const Operation& op, Role role, bool renewed) {
-    if (role == Role::kStopped) return;
     const Recurring* running = find(op, node_);
-    if (!watches(op, role)) {
+    if (role == Role::kStopped) {
+      const bool is_demoted =
+          op.role == Role::kPromoted && placement_[id_].role != Role::kPromoted && has(steps_.demotes, node_);
+      if (running != nullptr && is_demoted) cancel(*running);
+    } else if (!watches(op, role)) {
       if (running != nullptr) cancel(*running);
-    } else if (running == nullptr || running->changed || renewed) {
+    } else if (running == nullptr || running->pending || (running->changed && !is_leaving(node_)) ||
+               renewed) {
       // What is unmanaged goes on being watched, but not after a failure.
       if (state_.managed || !state_.failed) begin(op, node_, role);
     }
