@@ -14,7 +14,8 @@ Board::Board(const Cluster& cluster, const PlacementOptions& options)
       sheets_(standing_scores(cluster, options.reasons)),
       promotion_locations_(cluster.config.resources.size()),
       load_(cluster.config.nodes.size()),
-      undecided_(cluster.config.resources.size()) {
+      undecided_(cluster.config.resources.size()),
+      rankings_(cluster.config.resources.size()) {
   for (const NodeId node : config().nodes.ids()) {
     nodes_by_name_.push_back(node);
     usable_.add(cluster.observed[node].usable() && !config()[node].votes_only);

@@ -49,6 +49,12 @@ class Board {
   bool decided(ResourceId id) const { return undecided_[id] == 0; }  // A collection: all of its primitives.
   const Assignment& operator[](ResourceId id) const { return result_.resources[id]; }
 
+  // The instances of a clone, or the containers of a bundle, in the order of their claims.
+  std::span<const ResourceId> ranking(ResourceId collection) const { return rankings_[collection]; }
+
+  void set_ranking(ResourceId collection, std::vector<ResourceId> instances) {
+    rankings_[collection] = std::move(instances);
+  }
   void begin_turn(ResourceId root);
   void end_turn();
   void accept(ResourceId primitive, Verdict verdict);
@@ -71,6 +77,7 @@ class Board {
   Table<NodeId, int> load_;
   Table<NodeId, std::vector<std::int64_t>> room_;
   Table<ResourceId, int> undecided_;  // How many primitives in it.
+  Table<ResourceId, std::vector<ResourceId>> rankings_;
   Placement result_;
 };
 

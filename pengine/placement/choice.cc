@@ -23,46 +23,70 @@ void add_stop_orders(const Cluster& cluster, ResourceId id, Sheet& sheet) {
     sheet.rule_out({.kind = Term::Kind::kMultiple}, Obstacle::kNoNode);
 }
 
-// Narrows down the usable nodes by one criterion after the other. They stay in the order of their names.
-class Shortlist {
+// Compares nodes for one resource.
+class Judge {
  public:
-  Shortlist(const Board& board, const Sheet& sheet) {
-    nodes_.reserve(board.nodes_by_name().size());
-    for (const NodeId node : board.nodes_by_name())
-      if (board.usable(node) && sheet[node] >= 0) nodes_.push_back(node);
-    if (nodes_.size() == 1) decided_by_ = Choice::kOnly;
+  Judge(const Board& board, const Row& scores, NodeId home, NodeId wanted)
+      : board_(board),
+        scores_(scores),
+        home_(home),
+        wanted_(wanted),
+        strategy_(board.config().policy.strategy) {}
+
+  bool eligible(NodeId node) const { return board_.usable(node) && scores_[node] >= 0; }
+
+  struct Lead {
+    int amount = 0;  // Above 0 if the first node is better, below 0 if the second is.
+    Choice criterion = Choice::kName;
+  };
+
+  Lead compare(NodeId a, NodeId b) const {
+    const auto is = [&](NodeId node) { return int{a == node} - int{b == node}; };
+    if (!eligible(a) || !eligible(b)) return {int{eligible(a)} - int{eligible(b)}, Choice::kOnly};
+    if (scores_[a] != scores_[b]) return {scores_[a] - scores_[b], Choice::kScore};
+    if (is(wanted_) != 0) return {is(wanted_), wanted_ == home_ ? Choice::kCurrent : Choice::kRequested};
+    if (is(home_) != 0 && scores_[a] > 0) return {is(home_), Choice::kCurrent};
+    if (strategy_ == Strategy::kMinimal) return {};
+    if (const int room = strategy_ == Strategy::kBalanced ? compare_room(board_, a, b) : 0)
+      return {room, Choice::kCapacity};
+    if (board_.load(a) != board_.load(b)) return {board_.load(b) - board_.load(a), Choice::kLoad};
+    return {is(home_), is(home_) != 0 ? Choice::kCurrent : Choice::kName};
   }
 
-  const std::vector<NodeId>& nodes() const { return nodes_; }
-  bool open() const { return nodes_.size() > 1; }
-  Choice decided_by() const { return open() ? Choice::kName : decided_by_; }
-
-  // Keeps the best. `lead(a, b)` is above 0 if a is better than b, and below 0 if it is worse.
-  template <class Lead>
-  void keep_best(Choice criterion, const Lead& lead) {
-    if (!open()) return;
-    NodeId best = nodes_.front();
-    for (const NodeId node : nodes_)
-      if (lead(node, best) > 0) best = node;
-    std::erase_if(nodes_, [&](NodeId node) { return lead(node, best) < 0; });
-    decided_by_ = criterion;
+  // With several capacities, three nodes can beat each other in a circle, so the winner is found by a
+  // knock-out.
+  NodeId winner(std::span<const NodeId> nodes) const {
+    if (nodes.size() < 2) return nodes.empty() ? NodeId() : nodes.front();
+    const NodeId a = winner(nodes.first(nodes.size() / 2)), b = winner(nodes.subspan(nodes.size() / 2));
+    return compare(a, b).amount >= 0 ? a : b;
   }
 
-  void keep_if_listed(Choice criterion, NodeId node) {
-    if (!open() || std::ranges::find(nodes_, node) == nodes_.end()) return;
-    nodes_ = {node};
-    decided_by_ = criterion;
+  // What decided against the closest of the other nodes.
+  Choice criterion(NodeId chosen) const {
+    Choice closest = Choice::kOnly;
+    for (const NodeId node : board_.nodes_by_name())
+      if (node != chosen) closest = std::max(closest, compare(chosen, node).criterion);
+    return closest;
+  }
+
+  // LoadTie::rivals
+  std::vector<NodeId> rivals(NodeId chosen) const {
+    std::vector<NodeId> nodes;
+    const bool settled = chosen == wanted_ || (chosen == home_ && scores_[chosen] > 0);
+    if (settled || strategy_ == Strategy::kMinimal) return nodes;
+    for (const NodeId node : board_.nodes_by_name())
+      if (eligible(node) && scores_[node] == scores_[chosen])
+        nodes.insert(node == home_ ? nodes.begin() : nodes.end(), node);
+    if (nodes.size() < 2) nodes.clear();
+    return nodes;
   }
 
  private:
-  std::vector<NodeId> nodes_;
-  Choice decided_by_ = Choice::kNone;
+  const Board& board_;
+  const Row& scores_;
+  const NodeId home_, wanted_;
+  const Strategy strategy_;
 };
-
-std::vector<NodeId> home_first(std::vector<NodeId> nodes, NodeId home) {
-  std::ranges::stable_partition(nodes, [&](NodeId node) { return node == home; });
-  return nodes;
-}
 
 }  // namespace
 
@@ -70,7 +94,7 @@ Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wan
   const ResourceState& state = board.cluster().observed[primitive];
   const NodeId home = home_of(board.cluster(), primitive);
   if (!state.managed) {
-    if (!home) sheet.rule_out({.kind = Term::Kind::kUnmanaged}, Obstacle::kNoNode);
+    if (!home) sheet.mention({.kind = Term::Kind::kUnmanaged});
     return {.sheet = std::move(sheet), .node = home};
   }
   add_stop_orders(board.cluster(), primitive, sheet);
@@ -81,21 +105,26 @@ Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wan
     if (!wanted) wanted = roomiest;
   }
 
+  const Judge judge(board, sheet.scores(), home, wanted);
   Verdict verdict;
-  Shortlist list(board, sheet);
-  list.keep_best(Choice::kScore, [&](NodeId a, NodeId b) { return sheet[a] - sheet[b]; });
-  list.keep_if_listed(wanted == home ? Choice::kCurrent : Choice::kRequested, wanted);
-  if (strategy == Strategy::kBalanced)
-    list.keep_best(Choice::kCapacity, [&](NodeId a, NodeId b) { return compare_room(board, a, b); });
-  if (strategy != Strategy::kMinimal) {
-    if (board.options().ties && list.open()) verdict.rivals = home_first(list.nodes(), home);
-    list.keep_best(Choice::kLoad, [&](NodeId a, NodeId b) { return board.load(b) - board.load(a); });
-    list.keep_if_listed(Choice::kCurrent, home);
+  if (const NodeId best = judge.winner(board.nodes_by_name()); best && judge.eligible(best)) {
+    verdict.node = best;
+    if (board.options().reasons) verdict.choice = judge.criterion(best);
+    if (board.options().ties) verdict.rivals = judge.rivals(best);
   }
-  if (!list.nodes().empty()) verdict.node = list.nodes().front();
-  verdict.choice = list.decided_by();
   verdict.sheet = std::move(sheet);
   return verdict;
+}
+
+std::vector<NodeId> nodes_by_preference(const Board& board) {
+  const Row no_scores(board.config().nodes.size());
+  const Judge judge(board, no_scores, {}, {});
+  std::vector<NodeId> left(board.nodes_by_name().begin(), board.nodes_by_name().end()), sorted;
+  while (!left.empty()) {
+    sorted.push_back(judge.winner(left));
+    std::erase(left, sorted.back());
+  }
+  return sorted;
 }
 
 }  // namespace systole::pengine::engine::placing

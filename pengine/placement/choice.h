@@ -8,4 +8,7 @@ namespace systole::pengine::engine::placing {
 // `wanted`, if it is given, wins where no node has a higher score.
 Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wanted = {});
 
+// The nodes in the order in which a resource without any scores would take them.
+std::vector<NodeId> nodes_by_preference(const Board& board);
+
 }  // namespace systole::pengine::engine::placing

@@ -33,7 +33,6 @@ Links::Links(const Configuration& config) : config_(config), lists_(config.resou
     inherit(id);
     sort(lists_[id].primaries, &Link::primary);
     sort(lists_[id].dependents, &Link::dependent);
-    sort(lists_[id].direct_dependents, &Link::dependent);
   }
 }
 
@@ -42,19 +41,16 @@ void Links::add(const Link& link) {
   const Link* stored = &links_.emplace_back(link);
   lists_[link.dependent].primaries.push_back(stored);
   lists_[link.primary].dependents.push_back(stored);
-  lists_[link.primary].direct_dependents.push_back(stored);
 }
 
 void Links::add_group(ResourceId group) {
   if (!config_.arrangement(group).colocated) return;
   const auto& members = config_[group].children;
-  bool critical = true;
   for (std::size_t i = 1; i < members.size(); ++i) {
-    critical = critical && config_.settings(members[i]).critical;
     add({.id = config_.definition(group).id,
          .dependent = members[i],
          .primary = members[i - 1],
-         .influence = critical,
+         .influence = config_.settings(members[i]).critical,
          .in_group = true});
   }
 }
@@ -100,6 +96,9 @@ void Links::inherit(ResourceId id) {
   const bool follows = follows_in_group(config_, id);
   for (const Link* link : from.primaries)
     if (!follows || link->mandatory()) to.primaries.push_back(link);
+  // The wishes of a group's dependents reach the other members through the last one.
+  if (is_group(parent) && config_.arrangement(resource.parent).colocated && id != parent.children.back())
+    return;
   to.dependents.insert(to.dependents.end(), from.dependents.begin(), from.dependents.end());
 }
 

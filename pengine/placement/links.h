@@ -35,13 +35,11 @@ class Links {
   // With those that the resource has from its group, clone or bundle.
   LinkList primaries(ResourceId id) const { return lists_[id].primaries; }
   LinkList dependents(ResourceId id) const { return lists_[id].dependents; }
-  // Only those that name the resource itself.
-  LinkList direct_dependents(ResourceId id) const { return lists_[id].direct_dependents; }
 
  private:
   using List = std::vector<const Link*>;
   struct Lists {
-    List primaries, dependents, direct_dependents;
+    List primaries, dependents;
   };
 
   void add(const Link& link);

@@ -15,14 +15,14 @@ namespace {
 
 // Where capacity counts, who comes first gets it: by priority, then by the score on the node where the
 // resource is active, then by its scores on all nodes. The greater goes first.
-auto urgency(const Board& board, ResourceId root) {
+auto urgency(const Board& board, ResourceId root, std::span<const NodeId> nodes) {
   const ResourceId head = head_of(board.config(), root);
   Sheet sheet = board.sheet(head);
-  add_outlook(board, head, has_instances(board.config()[head]) ? Force::kGentle : Force::kFull, sheet);
+  add_outlook(board, head, sheet);
   const NodeId home = board.host(home_of(board.cluster(), root));
   std::vector<int> scores;
-  scores.reserve(board.nodes_by_name().size());
-  for (const NodeId node : board.nodes_by_name()) scores.push_back(sheet[node]);
+  scores.reserve(nodes.size());
+  for (const NodeId node : nodes) scores.push_back(sheet[node]);
   return std::tuple(board.config().settings(root).priority, home ? sheet[home] : -kInfinity,
                     std::move(scores));
 }
@@ -32,8 +32,9 @@ std::vector<ResourceId> order_of_turns(const Board& board) {
   const Configuration& config = board.config();
   std::vector<ResourceId> roots = config.roots;
   if (config.policy.strategy != Strategy::kDefault) {
-    Table<ResourceId, decltype(urgency(board, {}))> urgencies(config.resources.size());
-    for (const ResourceId root : roots) urgencies[root] = urgency(board, root);
+    Table<ResourceId, decltype(urgency(board, {}, {}))> urgencies(config.resources.size());
+    const std::vector<NodeId> nodes = nodes_by_preference(board);
+    for (const ResourceId root : roots) urgencies[root] = urgency(board, root, nodes);
     std::ranges::stable_sort(roots, [&](ResourceId a, ResourceId b) { return urgencies[a] > urgencies[b]; });
   }
   std::ranges::stable_partition(roots, [&](ResourceId root) { return bool(config[root].connects); });

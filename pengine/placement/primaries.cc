@@ -17,7 +17,8 @@ Position position_of(const Board& board, ResourceId copy) {
 
 // An instance that failed and cannot be recovered is nothing to be with.
 bool blocked(const Cluster& cluster, ResourceId instance) {
-  return any_primitive(cluster.config, instance, [&](ResourceId id) { return cluster.observed[id].block != Block::kNone; });
+  return any_primitive(cluster.config, instance,
+                       [&](ResourceId id) { return cluster.observed[id].block != Block::kNone; });
 }
 
 class Follower {
@@ -33,24 +34,22 @@ class Follower {
 
   void run() {
     if (interleaved()) keep_partner();
-    // A colocation of the promoted role is about promotion, except that an interleaved instance needs a
-    // partner.
-    if (about_role() &&
-        !(interleaved() && link_.binds() && link_.primary_role == Role::kUnknown && positions_.empty()))
-      return;
-    if (link_.binds())
+    // An interleaved instance needs a partner in whichever role it has.
+    const bool needs_partner = interleaved() && link_.binds() && link_.primary_role == Role::kUnknown;
+    if (about_promotion(config_, link_) && !needs_partner) {
+      if (link_.primary_role != Role::kUnknown && !link_.binds()) prefer_all();
+    } else if (link_.binds()) {
       require();
-    else if (link_.mandatory())
+    } else if (link_.mandatory()) {
       avoid();
-    else
-      for (const Position& position : positions_) prefer(position);
+    } else {
+      prefer_all();
+    }
   }
 
  private:
-  bool about_role() const {
-    if (link_.dependent_role == Role::kUnpromoted && config_.promotable(subject_))
-      return link_.primary_role == Role::kUnknown;
-    return link_.dependent_role != Role::kUnknown;
+  void prefer_all() {
+    for (const Position& position : positions_) prefer(position);
   }
 
   bool interleaved() const {
@@ -60,8 +59,8 @@ class Follower {
     return is_bundle(primary) || config_.arrangement(link_.dependent).interleave;
   }
 
-  // An interleaved instance is colocated with one complete instance of the primary: the one on its own node,
-  // or else the one on its best node.
+  // Only complete instances of the primary count for an interleaved one. If there is one on its own node, the
+  // others do not. It avoids only one in any case.
   void keep_partner() {
     const ResourceId group = group_of(config_, subject_);
     const NodeId home = follows_in_group(config_, subject_)
@@ -69,11 +68,11 @@ class Follower {
                             : home_of(board_.cluster(), group ? group : subject_);
     std::erase_if(positions_, [](const Position& position) { return bool(position.missing); });
     if (positions_.empty()) return;
-    const auto rank = [&](const Position& position) {
+    const Position best = *std::ranges::min_element(positions_, {}, [&](const Position& position) {
       return std::tuple(position.node != home, -sheet_[position.node],
                         std::string_view(config_[position.node].name));
-    };
-    positions_ = {*std::ranges::min_element(positions_, {}, rank)};
+    });
+    if (best.node == home || link_.score < 0) positions_ = {best};
   }
 
   bool at(NodeId node, const Position& position) const {
@@ -141,6 +140,11 @@ class Follower {
 
 }  // namespace
 
+bool about_promotion(const Configuration& config, const Link& link) {
+  if (link.dependent_role != Role::kUnpromoted) return link.dependent_role == Role::kPromoted;
+  return link.primary_role == Role::kUnknown && !has_instances(config[link.primary]);
+}
+
 std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link) {
   const Configuration& config = board.config();
   const Resource& primary = config[link.primary];
@@ -153,9 +157,11 @@ std::vector<Position> positions(const Board& board, ResourceId subject, const Li
   };
   if (is_bundle(primary)) {
     for (const Replica& replica : primary.replicas) add(replica.container, replica.inner);
-  } else if (has_instances(primary) || (is_group(primary) && !config.arrangement(link.primary).colocated)) {
-    for (const ResourceId child : primary.children)
-      if (!blocked(board.cluster(), child)) add(child, child);
+  } else if (has_instances(primary)) {
+    for (const ResourceId instance : board.ranking(link.primary))
+      if (!blocked(board.cluster(), instance)) add(instance, instance);
+  } else if (is_group(primary) && !config.arrangement(link.primary).colocated) {
+    for (const ResourceId member : primary.children) add(member, member);
   } else {
     add(link.primary, link.primary);
   }

@@ -14,6 +14,9 @@ struct Position {
   ResourceId missing;    // Its first primitive that has no node, if any.
 };
 
+// Whether the link decides which of the dependent's instances is promoted, rather than where they are.
+bool about_promotion(const Configuration& config, const Link& link);
+
 // The copies of the link's primary that have the role that it names, as `subject` sees them: from outside, a
 // bundle is on its hosts. Empty while the primary is not decided.
 std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link);

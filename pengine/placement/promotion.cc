@@ -47,8 +47,8 @@ class Election {
   Election(Board& board, ResourceId clone)
       : board_(board), config_(board.config()), clone_(clone), top_(config_[clone].top) {}
 
-  void run(std::span<const ResourceId> instances) {
-    for (const ResourceId instance : instances)
+  void run() {
+    for (const ResourceId instance : board_.ranking(clone_))
       if (const NodeId node = board_[head_of(config_, instance)].node)
         candidates_.push_back(nominate(instance, node));
     rate_nodes();
@@ -122,7 +122,7 @@ class Election {
     });
     for (std::size_t index = 0; index < config_.tickets.size(); ++index) {
       const TicketDependency& ticket = config_.tickets[index];
-      if (ticket.role == Role::kPromoted && names(ticket.resource, candidate.instance) &&
+      if (only_demotes(ticket) && names(ticket.resource, candidate.instance) &&
           ticket_withheld(board_.cluster(), ticket))
         credit(candidate, {.kind = Term::Kind::kTicket, .id = ticket.id, .count = static_cast<int>(index)},
                -kInfinity);
@@ -137,8 +137,7 @@ class Election {
   }
 
   void add_primary(Candidate& candidate, const Link& link) const {
-    if (link.dependent_role == Role::kUnknown || !board_.decided(link.primary)) return;
-    if (link.dependent_role == Role::kUnpromoted && link.primary_role != Role::kUnknown) return;
+    if (!about_promotion(config_, link) || !board_.decided(link.primary)) return;
     const NodeId node = runs_in_bundle(config_, link.primary) ? candidate.node : board_.host(candidate.node);
     const bool whole = link.binds() && !has_instances(config_[link.primary]);
     bool together = false, anywhere = false;
@@ -222,8 +221,6 @@ int best_promotion_score(const Board& board, ResourceId instance) {
   return best;
 }
 
-void promote(Board& board, ResourceId clone, std::span<const ResourceId> instances) {
-  Election(board, clone).run(instances);
-}
+void promote(Board& board, ResourceId clone) { Election(board, clone).run(); }
 
 }  // namespace systole::pengine::engine::placing

@@ -1,8 +1,6 @@
 // Promotion: which instances of a promotable clone get the promoted role.
 #pragma once
 
-#include <span>
-
 #include "pengine/placement/board.h"
 
 namespace systole::pengine::engine::placing {
@@ -12,7 +10,7 @@ void add_promotion_scores(const Board& board, ResourceId instance, Sheet& sheet)
 // The highest of these scores; 0 without any.
 int best_promotion_score(const Board& board, ResourceId instance);
 
-// Gives the placed instances their roles. Of equal candidates, the earlier one in `instances` wins.
-void promote(Board& board, ResourceId clone, std::span<const ResourceId> instances);
+// Gives the placed instances their roles. Of equal candidates, the earlier one in the clone's ranking wins.
+void promote(Board& board, ResourceId clone);
 
 }  // namespace systole::pengine::engine::placing

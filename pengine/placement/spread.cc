@@ -41,8 +41,7 @@ class Spreader {
         instances_(std::move(instances)),
         counts_(config_.nodes.size()) {}
 
-  // Returns the instances in the order of their claims.
-  std::vector<ResourceId> run() && {
+  void run() && {
     for (const Link* link : board_.links().dependents(collection_))
       add_wishes(board_, collection_, *link, Force::kGentle, board_.sheet(collection_));
     sort_by_claim();
@@ -52,7 +51,7 @@ class Spreader {
     for (const ResourceId instance : instances_) try_to_stay(instance, share);
     for (const ResourceId instance : instances_)
       if (!board_.decided(instance)) settle(instance, appraise_head(instance, {}, {}));
-    return std::move(instances_);
+    board_.set_ranking(collection_, std::move(instances_));
   }
 
  private:
@@ -64,24 +63,24 @@ class Spreader {
   }
 
   // How much the clone's partners like the node.
-  int affinity(ResourceId instance, NodeId node) const {
+  int affinity(NodeId node) const {
     NodeSet only;
     only.insert(node);
     Sheet sheet(config_.nodes.size(), only, false);
-    sheet.add({}, node, std::max(0, config_.settings(instance).stickiness));
-    add_outlook(board_, collection_, Force::kFull, sheet);
+    add_outlook(board_, collection_, sheet);
     return sheet[node];
   }
 
   // The smaller goes first.
   auto claim(ResourceId instance) const {
     const NodeId home = home_of(board_.cluster(), instance);
-    const bool expelled = home && board_.sheet(collection_)[home] < 0;
+    const bool expelled =
+        home && any_primitive(config_, instance, [&](ResourceId id) { return board_.sheet(id)[home] < 0; });
     const bool scattered = any_primitive(
         config_, instance, [&](ResourceId id) { return board_.cluster().observed[id].active.size() > 1; });
     const bool settled = home && board_.usable(home);
     return std::tuple(scattered, expelled, -best_promotion_score(board_, instance), !home, !settled,
-                      failed(instance), settled ? -affinity(instance, home) : 0, instance);
+                      failed(instance), settled ? -affinity(home) : 0, instance);
   }
 
   void sort_by_claim() {
@@ -149,15 +148,17 @@ class Spreader {
 void route_connection(Board& board, const Replica& replica) {
   const NodeId host = board[replica.container].node;
   if (!replica.connection || !host || !board.config()[host].connection) return;
-  const Link link{.id = board.config()[host].name, .dependent = replica.connection, .primary = board.config()[host].connection};
+  const Link link{.id = board.config()[host].name,
+                  .dependent = replica.connection,
+                  .primary = board.config()[host].connection};
   follow(board, replica.connection, link, board.sheet(replica.connection));
 }
 
 void spread_clone(Board& board, ResourceId clone) {
   std::vector<ResourceId> instances = board.config()[clone].children;
   std::erase_if(instances, [&](ResourceId id) { return board.decided(id); });  // Groups without members.
-  instances = Spreader(board, clone, std::move(instances)).run();
-  if (board.config().arrangement(clone).promotable) promote(board, clone, instances);
+  Spreader(board, clone, std::move(instances)).run();
+  if (board.config().arrangement(clone).promotable) promote(board, clone);
 }
 
 }  // namespace

@@ -8,9 +8,13 @@ namespace {
 class Standing {
  public:
   Standing(const Cluster& cluster, bool itemised)
-      : cluster_(cluster), config_(cluster.config), locations_(config_.resources.size()), contents_(config_.resources.size()) {
+      : cluster_(cluster),
+        config_(cluster.config),
+        locations_(config_.resources.size()),
+        contents_(config_.resources.size()) {
     for (const ResourceId id : config_.resources.ids())
-      if (config_[id].container && !is_bundle(config_[config_[id].top])) contents_[config_[id].container].push_back(id);
+      if (config_[id].container && !is_bundle(config_[config_[id].top]))
+        contents_[config_[id].container].push_back(id);
 
     for (const Location& location : config_.locations)
       if (location.role != Role::kPromoted)
@@ -79,9 +83,9 @@ class Standing {
     if (node) nodes.insert(node);
   }
 
-  // A group's score counts once, for its first member. Its bans hold for all.
+  // A group's score counts once, for its first member.
   void add_inherited(ResourceId id, const Term& term, NodeId node, int score) {
-    if (score <= -kInfinity || !follows_in_group(config_, id)) sheets_[id].add(term, node, score);
+    if (!follows_in_group(config_, id)) sheets_[id].add(term, node, score);
   }
 
   void add_locations(ResourceId id) {
@@ -159,16 +163,21 @@ class Standing {
     node ? sheets_[id].ban(term, node) : sheets_[id].rule_out(term, Obstacle::kFailure);
   }
 
-  // Connections and fence devices need the cluster's daemons, and no guest runs inside itself.
+  // Connections, guests and fence devices need the cluster's daemons.
   void add_node_kinds(ResourceId id) {
     const Resource& resource = config_[id];
-    if (resource.connects || config_.definition(id).fence_device)
+    const bool makes_guest = resource.hosts && !config_[resource.hosts].bundle;
+    if (resource.connects || makes_guest || config_.definition(id).fence_device)
       for (const NodeId node : remote_nodes_)
         sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "cluster-node"}, node);
-    if (resource.hosts) sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "own-guest"}, resource.hosts);
+
     if (const NodeId inside = node_around(config_, id))
       for (const NodeId node : config_.nodes.ids())
-        if (node != inside) sheets_[id].ban({.kind = Term::Kind::kPrimary, .id = config_[resource.container].id, .other = resource.container}, node);
+        if (node != inside)
+          sheets_[id].ban({.kind = Term::Kind::kPrimary,
+                           .id = config_[resource.container].id,
+                           .other = resource.container},
+                          node);
   }
 
   void add_lock(ResourceId id) {
@@ -191,7 +200,7 @@ class Standing {
   void add_tickets() {
     for (std::size_t index = 0; index < config_.tickets.size(); ++index) {
       const TicketDependency& dependency = config_.tickets[index];
-      if (dependency.role == Role::kPromoted || !ticket_withheld(cluster_, dependency)) continue;
+      if (only_demotes(dependency) || !ticket_withheld(cluster_, dependency)) continue;
       const Term term{.kind = Term::Kind::kTicket, .id = dependency.id, .count = static_cast<int>(index)};
       const ResourceId named = constrained(config_, dependency.resource);
       if (!config_[named].is_primitive()) sheets_[named].rule_out(term, Obstacle::kTicket);
@@ -202,7 +211,7 @@ class Standing {
   const Cluster& cluster_;
   const Configuration& config_;
   Table<ResourceId, std::vector<const Location*>> locations_;  // By the resource that they name.
-  Table<ResourceId, std::vector<ResourceId>> contents_;  // By their container.
+  Table<ResourceId, std::vector<ResourceId>> contents_;        // By their container.
   NodeSet ordinary_nodes_;                                     // All but those of bundles.
   std::vector<NodeId> rated_nodes_, remote_nodes_;
   Sheets sheets_;
@@ -216,7 +225,7 @@ bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency)
   if (dependency.granted && !dependency.standby) return false;
   // With loss-policy=freeze, what is active when the ticket is lost is left alone.
   const bool frozen = !dependency.granted && dependency.loss_policy == LossPolicy::kFreeze &&
-                      dependency.ever_granted && home_of(cluster, dependency.resource);
+                      home_of(cluster, dependency.resource);
   return !frozen;
 }
 

@@ -8,7 +8,13 @@ namespace systole::pengine::engine::placing {
 // Location, health, stickiness, failures, tickets, locks and kinds of node, for primitives and collections.
 Sheets standing_scores(const Cluster& cluster, bool itemised);
 
-// Whether the resource may not have the role that the dependency names, or any role if it names none.
+// Whether the lack of the ticket only keeps the resource from being promoted.
+inline bool only_demotes(const TicketDependency& dependency) {
+  return dependency.role == Role::kPromoted &&
+         (dependency.loss_policy == LossPolicy::kDemote || dependency.loss_policy == LossPolicy::kFreeze);
+}
+
+// Whether the resource lacks the ticket, and is not frozen for that.
 bool ticket_withheld(const Cluster& cluster, const TicketDependency& dependency);
 
 inline Term location_term(const Location& location) {

@@ -85,23 +85,20 @@ class Hearing {
   void hear(const Link& link, double outer_weight) {
     const ResourceId named = side_ == Side::kDependents ? link.dependent : link.primary;
     const ResourceId id = head_of(board_.config(), named);
-    if ((side_ == Side::kDependents && !has_influence(board_, link)) || silenced_.contains(id.index())) return;
+    if ((side_ == Side::kDependents && !has_influence(board_, link)) || silenced_.contains(id.index()))
+      return;
     const double weight = outer_weight * weight_of(link);
     ++heard_;
     weigh(link, named, weight);
     const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = named};
-    if (!board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
+    if (side_ == Side::kDependents && !board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
     if (force_ == Force::kGentle) soften();
     sheet_.add(term, amounts_);
-    const LinkList behind = links_behind(link, id);
+    const LinkList behind =
+        side_ == Side::kDependents ? board_.links().dependents(id) : board_.links().primaries(id);
     if (behind.empty()) return;
     silenced_.insert(id.index());
     chain_.push_back({id, weight, behind});
-  }
-
-  LinkList links_behind(const Link& link, ResourceId id) const {
-    if (side_ == Side::kPrimaries) return board_.links().primaries(id);
-    return link.in_group ? board_.links().direct_dependents(id) : board_.links().dependents(id);
   }
 
   // What avoids the subject does not draw it to the nodes that it dislikes, unless it has only one other node
@@ -124,7 +121,8 @@ class Hearing {
 
   void soften() {
     for (const NodeId node : amounts_.ids())
-      if (const int now = sheet_[node]; now >= 0 && sum(now, amounts_[node]) < 0) amounts_[node] = std::min(0, 1 - now);
+      if (const int now = sheet_[node]; now >= 0 && sum(now, amounts_[node]) < 0)
+        amounts_[node] = std::min(0, 1 - now);
   }
 
   const Board& board_;
@@ -144,9 +142,11 @@ void add_wishes(const Board& board, ResourceId subject, const Link& link, Force 
   Hearing(board, subject, Side::kDependents, force, sheet).run(link);
 }
 
-void add_outlook(const Board& board, ResourceId subject, Force force, Sheet& sheet) {
-  for (const Link* link : board.links().primaries(subject)) Hearing(board, subject, Side::kPrimaries, force, sheet).run(*link);
-  for (const Link* link : board.links().dependents(subject)) add_wishes(board, subject, *link, force, sheet);
+void add_outlook(const Board& board, ResourceId subject, Sheet& sheet) {
+  for (const Link* link : board.links().primaries(subject))
+    Hearing(board, subject, Side::kPrimaries, Force::kFull, sheet).run(*link);
+  for (const Link* link : board.links().dependents(subject))
+    add_wishes(board, subject, *link, Force::kGentle, sheet);
 }
 
 }  // namespace systole::pengine::engine::placing

@@ -16,7 +16,8 @@ enum class Force : std::uint8_t {
 // no node is passed over, with those behind it.
 void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet);
 
-// An estimate for putting resources in order: adds the wishes of all of the subject's primaries and dependents.
-void add_outlook(const Board& board, ResourceId subject, Force force, Sheet& sheet);
+// An estimate for putting resources in order: adds the scores of all of the subject's primaries in full, and
+// the wishes of its dependents gently.
+void add_outlook(const Board& board, ResourceId subject, Sheet& sheet);
 
 }  // namespace systole::pengine::engine::placing
