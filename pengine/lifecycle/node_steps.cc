@@ -55,10 +55,14 @@ void add_fencing(const Cluster& cluster, const Placement& placement, NodeId id, 
 void add_unfencing(const Cluster& cluster, NodeId id, Lifecycles& out) {
   const NodeState& state = cluster.observed[id];
   if (!cluster.config.policy.fencing.unfencing || cluster.config[id].kind == Node::Kind::kGuest) return;
-  if (state.unclean || (state.unfenced && state.stale_unfencing.empty())) return;
+  const bool changed =
+      !state.stale_unfencing.empty() || std::ranges::any_of(state.active, [&](ResourceId device) {
+        const Activity* at = cluster.observed[device].on(id);
+        return cluster.config.definition(device).unfences && at != nullptr && at->change != Change::kNone;
+      });
+  if (state.unclean || (state.unfenced && !changed)) return;
   Demand demand;
-  if (!state.stale_unfencing.empty() && state.online && !state.shutting_down)
-    demand.due = Motive::Kind::kChanged;
+  if (changed && state.online && !state.shutting_down) demand.due = Motive::Kind::kChanged;
   out.nodes[id].unfence = out.add({.verb = Verb::kUnfence, .node = id, .name = "on"}, demand);
 }
 

@@ -126,7 +126,9 @@ class InstancePlanner {
 
   // The node from which it can move live, if it moves.
   NodeId migration_source() const {
-    if (!settings_.allow_migrate || !state_.managed || state_.failed || !wanted_.node) return {};
+    if (!settings_.allow_migrate || !state_.managed || state_.failed || !wanted_.node ||
+        !state_.left_behind.empty())
+      return {};
     NodeId source;
     if (state_.migration) {
       if (state_.migration->target != wanted_.node || state_.active.size() > 2) return {};

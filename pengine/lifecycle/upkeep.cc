@@ -11,6 +11,13 @@ bool is_recurring(const Operation& op) {
          (op.task == Task::kMonitor || op.task == Task::kOther);
 }
 
+// The history could not tell two with one name and interval apart, so neither runs.
+bool is_ambiguous(const Definition& definition, const Operation& op) {
+  return std::ranges::any_of(definition.operations, [&](const Operation& other) {
+    return &other != &op && other.interval == op.interval && other.name == op.name;
+  });
+}
+
 // An operation without a role watches what is started but not promoted.
 bool watches(const Operation& op, Role role) {
   if (op.role == Role::kUnknown) return role == Role::kStarted || role == Role::kUnpromoted;
@@ -39,8 +46,7 @@ class UpkeepPlanner {
     if (state_.maintenance || cluster_.config[id_].removed) return;
     const Definition& definition = cluster_.config.definition(id_);
     for (const Operation& op : definition.operations) {
-      // Of two with one name and interval the first counts.
-      if (!is_recurring(op) || find_operation(definition, op.name, op.interval) != &op) continue;
+      if (!is_recurring(op) || is_ambiguous(definition, op)) continue;
       if (op.role == Role::kStopped)
         watch_stopped(op);
       else if (node_ && (lifecycles_.strict || !is_blocked_in_role()))
@@ -105,9 +111,11 @@ class UpkeepPlanner {
   void watch_active(const Operation& op, Role role, bool renewed) {
     const Recurring* running = find(op, node_);
     if (role == Role::kStopped) {
-      const bool is_demoted =
-          op.role == Role::kPromoted && placement_[id_].role != Role::kPromoted && has(steps_.demotes, node_);
-      if (running != nullptr && is_demoted) cancel(*running);
+      const ResourceId container = cluster_.config[node_].container;
+      const bool loses_role =
+          placement_[id_].role != Role::kPromoted || (container && !placement_[container].node);
+      if (running != nullptr && op.role == Role::kPromoted && loses_role && has(steps_.demotes, node_))
+        cancel(*running);
     } else if (!watches(op, role)) {
       if (running != nullptr) cancel(*running);
     } else if (running == nullptr || running->pending || (running->changed && !is_leaving(node_)) ||
