@@ -6,10 +6,10 @@
 #include <algorithm>
 #include <random>
 
-#include "pengine/incremental.h"
-#include "pengine/random_documents.h"
-#include "pengine/scheduler.h"
 #include "pengine/analysis/simulate.h"
+#include "pengine/random_documents.h"
+#include "pengine/replan/incremental.h"
+#include "pengine/scheduler.h"
 
 namespace systole::pengine {
 namespace {

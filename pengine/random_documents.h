@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "pengine/digest.h"
+#include "pengine/config/digest.h"
 
 namespace systole::pengine::test {
 

@@ -7,7 +7,7 @@
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/analysis/simulate.h"
 #include "pengine/analysis/verify.h"
-#include "pengine/incremental.h"
+#include "pengine/replan/incremental.h"
 #include "report/explain_text.h"
 #include "report/status_text.h"
 #include "report/whatif_text.h"

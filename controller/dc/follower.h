@@ -1,5 +1,5 @@
 // Follower: a document of its own that follows another one patch by patch, and plans of it. What the patches
-// touch decides how much of a plan is computed anew (pengine/incremental.h). It belongs to one thread.
+// touch decides how much of a plan is computed anew (pengine/replan/incremental.h). It belongs to one thread.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 
 #include "base/result.h"
 #include "cib/document.h"
-#include "pengine/incremental.h"
+#include "pengine/replan/incremental.h"
 
 namespace systole::controller {
 

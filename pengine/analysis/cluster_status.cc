@@ -225,9 +225,9 @@ class StatusReader {
       known.insert(observed_[each].known);
     }
     for (const NodeId node : config_.nodes.ids()) {
-      // As clients know it: without the nodes of later bundles, and those that only the history has.
+      // As clients know it: without the nodes that bundles add, and those that only the history has.
       const engine::Node& n = config_[node];
-      if ((n.bundle && n.bundle > id) || (n.connection && config_[n.connection].removed)) continue;
+      if ((n.bundle && !n.listed) || (n.connection && config_[n.connection].removed)) continue;
       if (busy.contains(node) || primitives.empty() || (!config_.policy.symmetric && !known.contains(node)))
         continue;
       const std::string why = probe_failure(primitives.front(), node);

@@ -135,8 +135,9 @@ NodeId connect_node(Configuration& config, ResourceId connection, ResourceId con
   return id;
 }
 
-Configuration read_configuration(const cib::Document& document, LocalTime now) {
+Configuration read_configuration(const cib::Document& document, LocalTime now, const LeftOut& left_out) {
   Reading reading{.cib = document.root(), .configuration = document.root().child("configuration")};
+  reading.left_out = left_out;
   reading.config.now = now;
   read_policy(reading);
   read_nodes(reading);

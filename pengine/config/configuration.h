@@ -2,6 +2,7 @@
 // references, tags and resource sets resolved, and clones and bundles turned into their instances.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -57,6 +58,7 @@ struct Node {
   enum class Kind : std::uint8_t { kCluster, kRemote, kGuest };  // A bundle's node is a guest.
   std::string name, id;
   Kind kind = Kind::kCluster;
+  bool listed = false;      // It has an entry in the nodes section.
   bool votes_only = false;  // type="ping": it runs nothing.
   ResourceId connection;    // Of a remote or guest node.
   ResourceId container;     // Of a guest node: the resource that it runs in.
@@ -243,6 +245,7 @@ struct Configuration {
   std::vector<NvSet> op_defaults;
   std::vector<Problem> problems;
   std::optional<WallTime> recheck_by;  // When a rule changes next.
+  bool reads_history = false;          // A constraint names a resource as only the history does.
   TextTable<ResourceId> resource_ids;  // By Resource::id.
   TextTable<NodeId> node_names;        // In lower case.
 
@@ -265,8 +268,12 @@ struct Configuration {
   bool contains(ResourceId outer, ResourceId inner) const;  // Also if they are the same.
 };
 
+// For a plan of some resources only (pengine/replan): whether the resource of this id is read as if it were
+// not there, with all that is said about it.
+using LeftOut = std::function<bool(std::string_view id)>;
+
 // Never fails: what cannot be used is left out and told in `problems`.
-Configuration read_configuration(const cib::Document& document, LocalTime now);
+Configuration read_configuration(const cib::Document& document, LocalTime now, const LeftOut& left_out = {});
 
 // Options::now, or else the document's execution-date, or else the epoch.
 LocalTime planning_time(const cib::Document& document, const Options& options);

@@ -31,6 +31,9 @@ class ConstraintReader {
   explicit ConstraintReader(Reading& reading) : reading_(reading), config_(reading.config) {}
 
   void read(pugi::xml_node xml) {
+    if (reading_.left_out &&
+        reading_.leaves_out(xml.attribute("rsc").as_string(xml.attribute("first").value())))
+      return;
     xml_ = xml;
     id_ = xml.attribute("id").value();
     const std::string_view tag = xml.name();
@@ -53,7 +56,7 @@ class ConstraintReader {
       return true;
     }
     const auto alias = reading_.aliases.find(name);
-    if (alias == reading_.aliases.end()) return expand_cloned(name, out);
+    if (alias == reading_.aliases.end()) return reading_.leaves_out(name) || expand_cloned(name, out);
     for (const std::string& each : alias->second)
       if (const auto found = config_.resource_ids.find(each); found != config_.resource_ids.end())
         out.push_back(found->second);
@@ -64,6 +67,7 @@ class ConstraintReader {
   bool expand_cloned(std::string_view name, Members& out) {
     const ResourceId instance = config_.find_resource(name);
     if (!instance || !config_.anonymous(instance)) return false;
+    config_.reads_history = true;
     const std::string id(name);
     const auto has_history = [&](pugi::xml_node state) {
       return state.child("lrm").child("lrm_resources").find_child_by_attribute("id", id.c_str());

@@ -62,6 +62,7 @@ void read_nodes(Reading& reading) {
       continue;
     }
     Node& added = reading.config.nodes[node];
+    added.listed = true;
     added.votes_only = type == "ping";
     added.attributes = reading.values(xml, "instance_attributes");
     added.capacity = reading.utilization(reading.values(xml, "utilization"));

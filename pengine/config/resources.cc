@@ -26,8 +26,13 @@ class TreeReader {
       reading_.templates.emplace(xml.attribute("id").value(), xml);
       reading_.aliases.try_emplace(xml.attribute("id").value());
     }
-    for (const pugi::xml_node xml : section.children()) announce_nodes(xml);
-    for (const pugi::xml_node xml : section.children()) add(xml);
+    std::vector<pugi::xml_node> elements;
+    for (const pugi::xml_node xml : section.children())
+      if (!reading_.leaves_out(xml.attribute("id").value())) elements.push_back(xml);
+    config_.definitions.reserve(elements.size());
+    config_.resources.reserve(elements.size());
+    for (const pugi::xml_node xml : elements) announce_nodes(xml);
+    for (const pugi::xml_node xml : elements) add(xml);
     link_containers();
     add_connections();
   }

@@ -32,7 +32,8 @@ struct Heading {
 
 class Observer {
  public:
-  Observer(Configuration& config, const cib::Document& document) : config_(config), document_(document) {}
+  Observer(Configuration& config, const cib::Document& document, const LeftOut& left_out)
+      : config_(config), document_(document), left_out_(left_out) {}
 
   Observed observe() && {
     find_histories();
@@ -77,6 +78,7 @@ class Observer {
     if (std::exchange(states_[node], state).empty()) sequence_.push_back(node);
     histories_[node].reserve(config_.resources.size());
     for (const pugi::xml_node xml : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
+      if (left_out_ && left_out_(xml.attribute("id").value())) continue;
       const Heading heading(xml);
       if (*heading.id == '\0') continue;
       const ResourceId owner = owner_of(heading.id, xml);
@@ -151,6 +153,7 @@ class Observer {
 
   Configuration& config_;
   const cib::Document& document_;
+  const LeftOut& left_out_;
   Observed observed_;
   Table<NodeId, pugi::xml_node> states_;
   Table<NodeId, std::vector<History>> histories_;
@@ -171,8 +174,8 @@ int ResourceState::fail_count(NodeId node) const {
   return found == fail_counts.end() ? 0 : found->count;
 }
 
-Cluster observe(Configuration config, const cib::Document& document) {
-  Observed observed = Observer(config, document).observe();
+Cluster observe(Configuration config, const cib::Document& document, const LeftOut& left_out) {
+  Observed observed = Observer(config, document, left_out).observe();
   return {std::move(config), std::move(observed)};
 }
 

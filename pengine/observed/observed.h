@@ -80,7 +80,8 @@ struct Activity {
   bool checking = false;  // A recurring monitor has not given its first result.
 };
 
-// A recurring operation that a node runs now. One that failed is not listed, so it is started anew.
+// A recurring operation that a node runs now. One whose failure has expired is not listed, so it is started
+// anew.
 struct Recurring {
   NodeId node;
   std::string name;
@@ -182,7 +183,7 @@ struct Cluster {
   Configuration config;
   Observed observed;
 };
-Cluster observe(Configuration config, const cib::Document& document);
+Cluster observe(Configuration config, const cib::Document& document, const LeftOut& left_out = {});
 
 // Both stages. A document of an obsolete schema is read as if it had been upgraded.
 Cluster read_cluster(const cib::Document& document, LocalTime now);

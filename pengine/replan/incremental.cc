@@ -1,72 +1,117 @@
-#include "pengine/incremental.h"
+#include "pengine/replan/incremental.h"
 
-#include <algorithm>
+#include <tuple>
 
-#include "pengine/engine.h"
-#include "pengine/pieces.h"
-#include "pengine/scope.h"
+#include "cib/schema/upgrade.h"
+#include "pengine/graph/plan.h"
+#include "pengine/replan/turns.h"
 
 namespace systole::pengine {
-
-using engine::Cluster;
-using engine::Config;
-using engine::Node;
-using engine::Parts;
-using engine::Pieces;
-using engine::Resource;
-using engine::Scope;
-using engine::Turn;
-
-struct Scheduler::Memory {
-  const void* document = nullptr;  // Its root element.
-  Parts parts;
-  std::vector<bool> busy;   // By part: has to be looked at in every plan.
-  std::vector<Turn> turns;  // By rank.
-  Pieces pieces;
-  std::vector<Problem> problems;
-};
-
 namespace {
 
-// Does what the parts do show in nothing but their own resources, and in what all have in common?
-bool separable(const Cluster& c) {
-  const Config& k = c.config;
-  if (k.have_remote_nodes || k.placement != Config::Placement::kDefault || k.shutdown_lock || k.unfencing ||
-      k.priority_fencing_delay_ms > 0 || c.other_problems || c.options.scores || c.options.reasons)
-    return false;
-  for (const auto& r : c.resource_store)
-    if (is_bundle(&r)) return false;
-  // No resource's failure has taken a node along.
-  return std::none_of(c.nodes.begin(), c.nodes.end(),
-                      [](const Node* n) { return n->unclean != n->unclean_by_state || n->standby_on_fail; });
+using engine::Cluster;
+using engine::ResourceId;
+
+// What of a node's state depends on resources or on time.
+using NodeSummary = std::tuple<bool, bool, bool, bool, std::string>;
+
+std::vector<NodeSummary> summarize_nodes(const Cluster& cluster) {
+  std::vector<NodeSummary> nodes;
+  for (const engine::NodeState& node : cluster.observed.nodes)
+    nodes.emplace_back(node.online, node.pending, node.unclean, node.standby, node.fence_reason);
+  return nodes;
 }
 
-bool has_dates(pugi::xml_node configuration) {
-  return static_cast<bool>(configuration.find_node(
-      [](pugi::xml_node n) { return std::string_view(n.name()) == "date_expression"; }));
+// Whether it reads the clock, or an attribute that is recorded for a resource.
+bool reads_what_changes(pugi::xml_node xml) {
+  const std::string_view tag = xml.name();
+  if (tag == "date_expression") return true;
+  const char* attribute = tag == "expression"       ? "attribute"
+                          : tag == "rule"           ? "score-attribute"
+                          : tag == "rsc_colocation" ? "node-attribute"
+                                                    : nullptr;
+  if (attribute == nullptr) return false;
+  const std::string_view name = xml.attribute(attribute).value();
+  return name.starts_with("fail-count-") || name.starts_with("last-failure-") ||
+         name.starts_with("master-") || name.find('%') != std::string_view::npos;
 }
 
-// Whatever happens elsewhere, it has to be looked at again.
-bool always_busy(const Resource& r) {
-  return r.by_count || r.by_time || r.fence_device || (r.removed && !r.parent);
+// Whether each part's plan depends on nothing but the part, the nodes' states and their load.
+bool is_separable(const Cluster& cluster) {
+  const engine::Configuration& config = cluster.config;
+  const engine::Policy& policy = config.policy;
+  const bool has_quorum = policy.quorate || policy.no_quorum == engine::NoQuorum::kIgnore;
+  return has_quorum && policy.strategy == engine::Strategy::kDefault && !policy.shutdown_lock &&
+         !policy.fencing.unfencing && policy.fencing.priority_delay.count() == 0 && !config.reads_history &&
+         std::ranges::count(config.problems, Problem::Severity::kError, &Problem::severity) == 0 &&
+         std::ranges::all_of(config.nodes,
+                             [](const auto& node) { return node.kind == engine::Node::Kind::kCluster; }) &&
+         std::ranges::count(config.resources, engine::Resource::Kind::kBundle, &engine::Resource::kind) == 0;
 }
 
-void note_busy(const Cluster& c, const Parts& parts, std::vector<bool>& busy) {
-  const auto mark = [&](std::string_view id) {
-    if (const int part = parts.find(id); part >= 0) busy[static_cast<std::size_t>(part)] = true;
-  };
-  for (const auto& r : c.resource_store)
-    if (always_busy(r)) mark(r.id);
-  // Actions of no resource that only some parts have to do with.
-  for (const engine::Action* a : c.actions) {
-    if (!a->in_graph || a->resource || is_common(a)) continue;
-    for (const auto* list : {&a->before, &a->after})
-      for (const auto& rel : *list)
-        if (rel.action->resource) mark(rel.action->resource->id);
-  }
+// Whether a primitive has a part in plans even while nothing is done with it.
+bool always_matters(const Cluster& cluster, ResourceId id) {
+  const engine::ResourceState& state = cluster.observed[id];
+  const bool expires = cluster.config.settings(id).failure_timeout.count() > 0 && !state.fail_counts.empty();
+  return expires || cluster.config.definition(id).fence_device ||
+         std::ranges::any_of(state.active, [&](const engine::Activity& at) {
+           return cluster.observed[at.node].unclean || cluster.observed[at.node].shutting_down;
+         });
 }
+
+// One run of the stages after the first two.
+struct Attempt {
+  Attempt(const Cluster& cluster, const Options& options, const engine::PlacementOptions& placing)
+      : placement(place(cluster, placing)),
+        plan(make_plan({cluster, placement, plan_transition(cluster, placement, options)}, options,
+                       &sources)) {}
+
+  engine::Placement placement;
+  std::vector<engine::Source> sources;
+  Plan plan;
+};
 
 }  // namespace
+
+struct Scheduler::Memory {
+  Memory(const Cluster& cluster, const cib::Document& planned, const Options& options)
+      : document(planned.root().internal_object()),
+        strict(options.strict),
+        parts(cluster.config),
+        turns(cluster.config, parts),
+        busy(parts.count()),
+        nodes(summarize_nodes(cluster)),
+        problems(cluster.config.problems) {}
+
+  // Of the parts that the attempt has looked at.
+  void note(const Cluster& cluster, const Attempt& attempt) {
+    const engine::Configuration& config = cluster.config;
+    const auto mark = [&](std::string_view id) {
+      if (const auto part = parts.find(id)) busy[*part] = true;
+    };
+    now = config.now;
+    turns.remember(config, attempt.placement);
+    busy.assign(busy.size(), false);
+    for (const ResourceId id : config.resources.ids())
+      if (config[id].removed || always_matters(cluster, id)) mark(config[id].id);
+    for (const engine::Failure& failure : cluster.observed.failures)
+      if (config.settings(failure.resource).failure_timeout.count() > 0) mark(config[failure.resource].id);
+    ResourceId last;
+    for (const engine::Source& source : attempt.sources)
+      if (source.resource && std::exchange(last, source.resource) != source.resource)
+        mark(config[source.resource].id);
+    for (const Decision& decision : attempt.plan.decisions) mark(decision.resource);
+  }
+
+  const void* document;  // Its root element.
+  bool strict;
+  WallTime now;
+  engine::Parts parts;
+  engine::Turns turns;
+  std::vector<bool> busy;  // By part: it has to be in the next plan.
+  std::vector<NodeSummary> nodes;
+  std::vector<Problem> problems;
+};
 
 Scheduler::Scheduler() = default;
 Scheduler::~Scheduler() = default;
@@ -75,59 +120,60 @@ Scheduler& Scheduler::operator=(Scheduler&&) noexcept = default;
 
 Plan Scheduler::all(const cib::Document& document, const Options& options) {
   memory_.reset();
-  Cluster c;
-  c.keep_turns = true;
-  unpack(c, document, options);
-  Plan plan = make_plan(c);
-  planned_ = c.resources.size();
-  if (!separable(c) || has_dates(document.root().child("configuration"))) return plan;
-  Parts parts = parts_of(c);
-  std::vector<bool> busy(static_cast<std::size_t>(parts.count));
-  note_busy(c, parts, busy);
-  memory_ =
-      std::make_unique<Memory>(Memory{document.root().internal_object(), std::move(parts), std::move(busy),
-                                      std::move(c.turns), Pieces(c, plan), plan.problems});
-  return plan;
+  const Cluster cluster = engine::read_cluster(document, engine::planning_time(document, options));
+  Attempt attempt(cluster, options, {.ties = true, .strict = options.strict});
+  planned_ = cluster.config.roots.size();
+  if (is_separable(cluster) && attempt.plan.problems.size() == cluster.config.problems.size() &&
+      !document.root().child("configuration").find_node(reads_what_changes) && !cib::upgraded(document)) {
+    memory_ = std::make_unique<Memory>(cluster, document, options);
+    memory_->note(cluster, attempt);
+  }
+  return std::move(attempt.plan);
 }
 
-// The plan, if no more than the scope has to be looked at; else the scope grows.
-std::optional<Plan> Scheduler::some(const cib::Document& document, const Options& options, Scope& scope) {
-  Memory& m = *memory_;
-  Cluster c;
-  c.keep_turns = true;
-  c.scope = &scope;
-  unpack(c, document, options);
-  Plan plan = make_plan(c);
-  for (const int part : *scope.overturned) scope.looked_at[static_cast<std::size_t>(part)] = true;
-  if (!std::exchange(*scope.overturned, {}).empty()) return std::nullopt;
-  if (!separable(c) || !m.pieces.update(c, plan, scope)) return all(document, options);
-  planned_ = c.resources.size();
-  m.pieces.complete(plan);
-  plan.problems = m.problems;
-  for (std::size_t i = 0; i < scope.looked_at.size(); ++i)
-    if (scope.looked_at[i]) m.busy[i] = false;
-  note_busy(c, m.parts, m.busy);
-  for (std::size_t i = 0; i < c.resources.size(); ++i)
-    m.turns[static_cast<std::size_t>(m.parts.rank_of.find(c.resources[i]->id)->second)] =
-        std::move(c.turns[i]);
-  if (!within(c, m.parts)) memory_.reset();
-  return plan;
+// The plan, if no more than the selected parts have to be looked at; else more are selected.
+std::optional<Plan> Scheduler::some(const cib::Document& document, const Options& options,
+                                    std::vector<bool>& selected) {
+  Memory& memory = *memory_;
+  const engine::LeftOut left_out = [&](std::string_view id) {
+    const auto part = memory.parts.find(id);
+    return part && !selected[*part];
+  };
+  const Cluster cluster =
+      observe(engine::read_configuration(document, engine::planning_time(document, options), left_out),
+              document, left_out);
+  if (summarize_nodes(cluster) != memory.nodes) return all(document, options);
+  engine::Turns::Replay replay(memory.turns, selected);
+  const auto before_turn = [&](ResourceId root, engine::Table<engine::NodeId, int>& load) {
+    replay.advance(root ? std::string_view(cluster.config[root].id) : std::string_view(), load);
+  };
+  Attempt attempt(cluster, options, {.ties = true, .strict = options.strict, .before_turn = before_turn});
+  for (const std::size_t part : replay.overturned()) selected[part] = true;
+  if (!replay.overturned().empty()) return std::nullopt;
+  if (attempt.plan.problems.size() != cluster.config.problems.size()) return all(document, options);
+  planned_ = cluster.config.roots.size();
+  memory.note(cluster, attempt);
+  attempt.plan.problems = memory.problems;
+  return std::move(attempt.plan);
 }
 
 Plan Scheduler::plan(const cib::Document& document, const Changes& changes, const Options& options) {
-  if (!memory_ || changes.anything || options.scores || options.reasons ||
-      memory_->document != document.root().internal_object())
+  if (options.scores || options.reasons) {
+    memory_.reset();
+    return schedule(document, options);
+  }
+  if (!memory_ || changes.anything || memory_->document != document.root().internal_object() ||
+      memory_->strict != options.strict || engine::planning_time(document, options) < memory_->now)
     return all(document, options);
-  const Memory& m = *memory_;
-  std::vector<int> overturned;
-  Scope scope{&m.parts, m.busy, &m.turns, &overturned};
-  for (const auto& id : changes.resources)
-    if (const int part = m.parts.find(id); part >= 0) scope.looked_at[static_cast<std::size_t>(part)] = true;
-  constexpr int kAttempts = 4;
-  for (int i = 0; i < kAttempts; ++i) {
-    const auto many = std::count(scope.looked_at.begin(), scope.looked_at.end(), true);
-    if (static_cast<std::size_t>(many) > scope.looked_at.size() / 2) break;
-    if (auto plan = some(document, options, scope)) return std::move(*plan);
+  std::vector<bool> selected = memory_->busy;
+  for (const std::string& id : changes.resources)
+    if (const auto part = memory_->parts.find(id)) selected[*part] = true;
+  // Each attempt is cheaper than a whole plan only while it is small; so much may be spent on all together.
+  auto allowance = static_cast<std::ptrdiff_t>(selected.size());
+  for (int attempts = 0; attempts < 4; ++attempts) {
+    allowance -= std::ranges::count(selected, true);
+    if (allowance <= 0) break;
+    if (auto plan = some(document, options, selected)) return std::move(*plan);
   }
   return all(document, options);
 }

@@ -1,23 +1,20 @@
-// Scheduler: schedule() again and again, of one document that changes a little at a time. What has been
-// planned is remembered by parts: the sets of resources that constraints, groups and containers tie together.
-// A part of which nothing has changed since is left out of the next plan, and what was to be done there is
-// taken over from the last one. It is looked at again where it chose the emptier of two nodes, and that would
-// be another one now. Where more hangs together than that (a node to be fenced for a resource's failure,
-// remote nodes, utilization, rules with dates), all is computed anew.
+// Scheduler: schedule() again and again, of one document that changes a little at a time. A part (parts.h)
+// for which the last plan had nothing to do, and of which nothing has changed since, is left out of the next
+// one. It is looked at again where it chose the emptier of two nodes, and that would be another one now.
+// Where more hangs together than that (remote nodes, utilization, unfencing, rules with dates), or a node's
+// state changes, all is planned anew.
 #pragma once
 
 #include <memory>
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "cib/document.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine {
-namespace engine {
-struct Scope;
-}
 
 class Scheduler {
  public:
@@ -42,7 +39,8 @@ class Scheduler {
  private:
   struct Memory;
   Plan all(const cib::Document& document, const Options& options);
-  std::optional<Plan> some(const cib::Document& document, const Options& options, engine::Scope& scope);
+  std::optional<Plan> some(const cib::Document& document, const Options& options,
+                           std::vector<bool>& selected);
   std::unique_ptr<Memory> memory_;  // Null: nothing that could be used.
   std::size_t planned_ = 0;
 };

@@ -1,31 +1,48 @@
-// Turns: what the assignment of each top-level resource did to the number of resources on each node, and
-// where that number decided. With a scope, what is left out counts as if it had had its turn.
+// Turns: what the placement of each top-level resource added to the load on the nodes, and where that load
+// decided. A plan of some parts replays the turns of the others.
 #pragma once
 
 #include <vector>
 
-#include "pengine/model.h"
+#include "pengine/placement/placement.h"
+#include "pengine/replan/parts.h"
 
 namespace systole::pengine::engine {
 
 class Turns {
  public:
-  explicit Turns(Cluster& c) : c_(c) {}
-  void begin(const Resource* r);  // Null: the rest of what is left out.
-  void end();
+  // From a configuration of all resources.
+  Turns(const Configuration& config, const Parts& parts);
+
+  // Notes the turns of a placement of all or some resources, made with PlacementOptions::ties.
+  void remember(const Configuration& config, const Placement& placement);
+
+  class Replay {
+   public:
+    Replay(const Turns& turns, const std::vector<bool>& selected) : turns_(turns), selected_(selected) {}
+    // Adds the load of the parts that are not selected, up to the turn of `root` (empty: to the end).
+    void advance(std::string_view root, Table<NodeId, int>& load);
+    // The parts among them that would choose another node now.
+    const std::vector<std::size_t>& overturned() const { return overturned_; }
+
+   private:
+    const Turns& turns_;
+    const std::vector<bool>& selected_;
+    std::size_t next_ = 0;
+    std::vector<std::size_t> overturned_;
+  };
 
  private:
-  void count_left_out(const Resource* r);
-  int winner(const Turn& turn, const Tie& tie) const;
-  void repeat(const Turn& turn, int part);
-
-  Cluster& c_;
-  std::size_t rank_ = 0;
-  std::vector<int> before_;  // By slot: how many there were when the turn began.
+  struct Pick {
+    NodeId node;
+    std::vector<NodeId> rivals;  // LoadTie::rivals
+  };
+  struct Turn {
+    std::size_t part = 0;
+    std::vector<Pick> picks;
+  };
+  std::vector<Turn> turns_;
+  TextTable<std::size_t> rank_;  // By the id of the top-level resource.
 };
-
-// The first of the nodes was taken, because there were fewer resources on it than on others that were as
-// good.
-void note_tie(Cluster& c, const std::vector<Place>& nodes, const Node* active);
 
 }  // namespace systole::pengine::engine

@@ -8,7 +8,7 @@
 #include <algorithm>
 
 #include "cib/document/saved.h"
-#include "pengine/incremental.h"
+#include "pengine/replan/incremental.h"
 #include "pengine/scheduler.h"
 
 namespace {

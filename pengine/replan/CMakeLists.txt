@@ -1,0 +1,1 @@
+component(pengine_replan DIRECTORIES . USES pengine_graph)
