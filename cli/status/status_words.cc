@@ -6,28 +6,19 @@
 #include "cli/session/document_session.h"
 #include "cli/session/output.h"
 #include "cli/session/resource_tree.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::cli {
 
-namespace {
-
-std::string membership_state(const NodeView& node) {
-  if (node.unclean)
-    return node.online ? (node.pending ? "UNCLEAN (pending)" : "UNCLEAN (online)") : "UNCLEAN (offline)";
-  if (node.pending) return "pending";
-  if (node.standby_on_fail && node.online) return "standby (on-fail)";
-  if (node.standby) {
-    if (!node.online) return "OFFLINE (standby)";
-    return node.resources_running > 0 ? "standby (with active resources)" : "standby";
-  }
-  if (node.maintenance) return node.online ? "maintenance" : "OFFLINE (maintenance)";
-  return node.online ? "online" : "OFFLINE";
-}
-
-}  // namespace
-
 std::string node_state(const NodeView& node) {
-  std::string state = membership_state(node);
+  std::string state = pengine::NodeStatus{.online = node.online,
+                                          .standby = node.standby,
+                                          .standby_on_fail = node.standby_on_fail,
+                                          .maintenance = node.maintenance,
+                                          .pending = node.pending,
+                                          .unclean = node.unclean,
+                                          .resources_running = node.resources_running}
+                          .state_text();
   if (node.health == "green") return state;
   return fmt::format("{} (health is {})", state, node.health == "red" ? "RED" : "YELLOW");
 }
