@@ -54,22 +54,21 @@ void inherit_operations(std::vector<Operation> inherited, std::vector<Operation>
 bool may_recur(Task task) { return task == Task::kMonitor || task == Task::kNotify || task == Task::kOther; }
 
 // Results are recorded by name and interval, so only one operation can have each pair.
-void drop_unusable_operations(Reading& reading, Definition& definition) {
+void check_operations(Reading& reading, const Definition& definition) {
   if (definition.operations.size() == 1 && may_recur(definition.operations.front().task)) return;
   TextTable<std::string> first;
-  std::erase_if(definition.operations, [&](const Operation& op) {
-    if (op.interval.count() == 0 || !op.enabled) return false;
+  for (const Operation& op : definition.operations) {
+    if (op.interval.count() == 0) continue;
     if (!may_recur(op.task)) {
       reading.error(fmt::format("Operation {} of {} has an interval, but {} cannot recur", op.id,
                                 definition.id, op.name));
-      return false;
+    } else if (const auto [earlier, is_new] = first.emplace(op_key("", op.name, op.interval), op.id);
+               !is_new) {
+      reading.error(
+          fmt::format("Operation {} is a duplicate of {}, so neither recurs; give it another interval", op.id,
+                      earlier->second));
     }
-    const auto [earlier, is_new] = first.emplace(op_key("", op.name, op.interval), op.id);
-    if (!is_new)
-      reading.error(fmt::format("Operation {} is a duplicate of {} and is ignored; give it another interval",
-                                op.id, earlier->second));
-    return !is_new;
-  });
+  }
 }
 
 Role read_target_role(Reading& reading, const Definition& definition, bool promotable) {
@@ -185,7 +184,7 @@ Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId pa
   if (definition.agent.agent_class == "ocf" && definition.agent.provider.empty())
     definition.agent.provider = "heartbeat";
   definition.fence_device = definition.agent.agent_class == "stonith";
-  drop_unusable_operations(reading, definition);
+  check_operations(reading, definition);
   evaluate_sets(meta, reading.rule_input(), definition.meta);
   AttributeMap amounts;
   evaluate_sets(utilization, reading.rule_input(), amounts);

@@ -140,10 +140,12 @@ class Fold {
         return heal();
       case Task::kPromote:
         state_.role = Role::kPromoted;
+        state_.recurring.clear();  // A change of role ends them.
         state_.definitive.push_back(&entry);
         return heal();
       case Task::kDemote:
         state_.role = Role::kStarted;
+        state_.recurring.clear();
         if (unhealed() && unhealed()->policy == OnFail::kDemote) heal();
         return;
       case Task::kMonitor:
@@ -193,12 +195,7 @@ class Fold {
       state_.ceiling = Role::kStopped;
     else if (entry.task == Task::kPromote && state_.ceiling == Role::kUnknown)
       state_.ceiling = Role::kUnpromoted;
-    if (!entry.recurring()) return;
-    // Where nothing will be done about the failure, the monitor just goes on.
-    if (policy == OnFail::kBlock || !settings_.managed)
-      keep_recurring(entry);
-    else
-      drop_recurring(entry);
+    if (entry.recurring()) keep_recurring(entry);
   }
 
   const Setting& setting_;
