@@ -111,7 +111,7 @@ TEST(Schedule, WithoutFencingDeviceNothingStartsAndTheRemedyIsNamed) {
   EXPECT_FALSE(has_action(plan, "a_start_0", "n1"));
   ASSERT_FALSE(plan.problems.empty());
   EXPECT_EQ(plan.problems.front().message,
-            "Resource start-up disabled since no STONITH resources have been defined");
+            "No resource can start: fencing is enabled, but no fencing device is configured");
 }
 
 TEST(Schedule, LostNodeIsFencedBeforeItsResourceStartsElsewhere) {

@@ -61,10 +61,11 @@ Decision fencing_decision(const Stages& stages, StepId id) {
 // Names what the steps of one primitive amount to.
 class Verdict {
  public:
-  Verdict(const Stages& stages, ResourceId resource, std::vector<Decision>& out)
+  Verdict(const Stages& stages, ResourceId resource, bool reloads, std::vector<Decision>& out)
       : stages_(stages),
         transition_(stages.transition),
         resource_(resource),
+        reloads_(reloads),
         state_(stages.cluster.observed[resource]),
         steps_(stages.transition.of[resource]),
         out_(out) {}
@@ -120,9 +121,13 @@ class Verdict {
 
   void tell_start() {
     if (!target() || !due(steps_.start)) return;
-    if (taken(steps_.promote)) return set_roles(add("Promote", {}, target()), Role::kPromoted);
-    Decision& decision = add("Start", {}, target());
-    if (!taken(steps_.start)) set_reason(decision, steps_.start);
+    const bool promotes = due(steps_.promote);
+    Decision& decision = add(promotes ? "Promote" : "Start", {}, target());
+    if (promotes) set_roles(decision, Role::kPromoted);
+    if (!taken(steps_.start))
+      set_reason(decision, steps_.start);
+    else if (promotes && !taken(steps_.promote))
+      set_reason(decision, steps_.promote);
   }
 
   void tell_stop(StepId stop) {
@@ -163,7 +168,9 @@ class Verdict {
 
   void tell_role_change() {
     const StepId demote = first_due(steps_.demotes);
-    if (!demote && !due(steps_.promote)) return;
+    if (!demote && reloads_)
+      return set_roles(add("Reload", source(), source()), stages_.placement[resource_].role);
+    if (!demote && (!due(steps_.promote) || state_.role == Role::kPromoted)) return;
     const char* action = !demote ? "Promote" : due(steps_.promote) ? "Re-promote" : "Demote";
     Decision& decision = add(action, source(), source());
     set_roles(decision, due(steps_.promote) ? Role::kPromoted : Role::kUnpromoted);
@@ -173,17 +180,19 @@ class Verdict {
   const Stages& stages_;
   const Transition& transition_;
   ResourceId resource_;
+  bool reloads_;
   const ResourceState& state_;
   const RoleSteps& steps_;
   std::vector<Decision>& out_;
 };
 
-// "Promoted n1 -> n2"
+// "n1 -> n2", "Unpromoted -> Promoted n1"
 std::string movement(const Decision& d) {
   const bool moves = !d.from.empty() && !d.to.empty() && d.from != d.to;
   const std::string& node = d.to.empty() ? d.from : d.to;
   const std::string role = d.role.empty() ? "" : d.role + " ";
   const std::string next = d.next_role.empty() ? "" : d.next_role + " ";
+  if (moves && next.empty() && !role.empty()) return fmt::format("{} -> {} {}", d.from, d.to, d.role);
   if (moves) return fmt::format("{}{} -> {}{}", role, d.from, next, d.to);
   return next.empty() ? role + node : fmt::format("{}-> {}{}", role, next, node);
 }
@@ -214,8 +223,7 @@ std::string fencing_reason(const Stages& stages, StepId id) {
 std::vector<Decision> decisions_of(const Stages& stages) {
   const Configuration& config = stages.cluster.config;
   std::vector<Decision> decisions;
-  Table<ResourceId, NodeId> reloaded(config.resources.size());
-  std::vector<bool> busy(config.resources.size());
+  std::vector<bool> busy(config.resources.size()), reloads(config.resources.size());
   for (const StepId id : stages.transition.steps.ids()) {
     const Step& step = stages.transition.steps[id];
     const Outcome& outcome = stages.transition.outcomes[id];
@@ -223,17 +231,13 @@ std::vector<Decision> decisions_of(const Stages& stages) {
     if (!outcome.in_graph()) continue;
     if (step.verb == Verb::kFence || step.verb == Verb::kUnfence)
       decisions.push_back(fencing_decision(stages, id));
-    if (step.verb == Verb::kReload) reloaded[step.resource] = step.node;
+    if (step.verb == Verb::kReload) reloads[step.resource.index()] = true;
   }
   for (const ResourceId root : config.roots) {
     if (!busy[root.index()]) continue;
-    for (const ResourceId resource : in_telling_order(config, root)) {
-      const std::size_t before = decisions.size();
-      if (stages.cluster.observed[resource].managed) Verdict(stages, resource, decisions).tell();
-      if (!reloaded[resource] || decisions.size() > before) continue;
-      const std::string& node = config[reloaded[resource]].name;
-      decisions.push_back({.resource = config[resource].id, .action = "Reload", .from = node, .to = node});
-    }
+    for (const ResourceId resource : in_telling_order(config, root))
+      if (stages.cluster.observed[resource].managed)
+        Verdict(stages, resource, reloads[resource.index()], decisions).tell();
   }
   write_texts(decisions);
   return decisions;

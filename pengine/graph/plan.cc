@@ -67,13 +67,10 @@ class ActionWriter {
       action.router_node = cluster_.config[host].name;
   }
 
-  // No result may look older than the history that the plan was made from. A new migration is later than it.
+  // Every result is later than the history that the plan was made from.
   std::int64_t earliest_stamp(const Step& step) const {
     const std::int64_t latest = cluster_.observed[step.resource].latest_stamp;
-    if (latest == 0 || step.interval > Milliseconds(0)) return 0;
-    return stages_.transition.fate(stages_.transition.of[step.resource].migrate_to) == Fate::kHappens
-               ? latest + 1
-               : latest;
+    return latest == 0 || step.interval > Milliseconds(0) ? 0 : latest + 1;
   }
 
   // What reports that a collection has finished a task goes on when the transition is aborted.
