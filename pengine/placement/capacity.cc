@@ -12,7 +12,6 @@ namespace {
 using Demand = std::vector<std::optional<std::int64_t>>;
 
 void add_demand(const Board& board, ResourceId primitive, Demand& demand) {
-  if (board.decided(primitive)) return;
   for (const Amount& amount : board.config().definition(primitive).utilization) {
     std::int64_t total = 0;
     if (__builtin_add_overflow(demand[amount.name].value_or(0), amount.value, &total))
@@ -21,7 +20,8 @@ void add_demand(const Board& board, ResourceId primitive, Demand& demand) {
   }
 }
 
-// Follows the mandatory colocations in both directions. Of a clone or bundle, one copy counts.
+// Follows the mandatory colocations in both directions, up to what is placed. Of a clone or bundle, one copy
+// counts.
 class Company {
  public:
   Company(const Board& board, ResourceId primitive)
@@ -44,7 +44,7 @@ class Company {
 
  private:
   void meet(ResourceId primitive) {
-    if (seen_.insert(primitive.index()).second) members_.push_back(primitive);
+    if (!board_.decided(primitive) && seen_.insert(primitive.index()).second) members_.push_back(primitive);
   }
 
   void meet_all(ResourceId id, ResourceId from) {

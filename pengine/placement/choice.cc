@@ -45,7 +45,7 @@ class Judge {
     if (!eligible(a) || !eligible(b)) return {int{eligible(a)} - int{eligible(b)}, Choice::kOnly};
     if (scores_[a] != scores_[b]) return {scores_[a] - scores_[b], Choice::kScore};
     if (is(wanted_) != 0) return {is(wanted_), wanted_ == home_ ? Choice::kCurrent : Choice::kRequested};
-    if (is(home_) != 0 && scores_[a] > 0) return {is(home_), Choice::kCurrent};
+
     if (strategy_ == Strategy::kMinimal) return {};
     if (const int room = strategy_ == Strategy::kBalanced ? compare_room(board_, a, b) : 0)
       return {room, Choice::kCapacity};
@@ -72,8 +72,7 @@ class Judge {
   // LoadTie::rivals
   std::vector<NodeId> rivals(NodeId chosen) const {
     std::vector<NodeId> nodes;
-    const bool settled = chosen == wanted_ || (chosen == home_ && scores_[chosen] > 0);
-    if (settled || strategy_ == Strategy::kMinimal) return nodes;
+    if (chosen == wanted_ || strategy_ == Strategy::kMinimal) return nodes;
     for (const NodeId node : board_.nodes_by_name())
       if (eligible(node) && scores_[node] == scores_[chosen])
         nodes.insert(node == home_ ? nodes.begin() : nodes.end(), node);
@@ -105,6 +104,10 @@ Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wan
     if (!wanted) wanted = roomiest;
   }
 
+  // A resource that likes its node keeps it among equals, except where unique instances are to even out.
+  const bool unique = board.config()[primitive].clone && !board.config().anonymous(primitive);
+  if (home && sheet[home] > 0 && !unique && (!wanted || sheet[wanted] < sheet[home] || !board.usable(wanted)))
+    wanted = home;
   const Judge judge(board, sheet.scores(), home, wanted);
   Verdict verdict;
   if (const NodeId best = judge.winner(board.nodes_by_name()); best && judge.eligible(best)) {

@@ -34,8 +34,10 @@ class Follower {
 
   void run() {
     if (interleaved()) keep_partner();
-    // An interleaved instance needs a partner in whichever role it has.
-    const bool needs_partner = interleaved() && link_.binds() && link_.primary_role == Role::kUnknown;
+    // An interleaved instance needs a partner in whichever role it has, unless the primary is stopped
+    // altogether.
+    const bool needs_partner =
+        interleaved() && link_.binds() && link_.primary_role == Role::kUnknown && !positions_.empty();
     if (about_promotion(config_, link_) && !needs_partner) {
       if (link_.primary_role != Role::kUnknown && !link_.binds()) prefer_all();
     } else if (link_.binds()) {

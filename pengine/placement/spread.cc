@@ -96,7 +96,7 @@ class Spreader {
   void try_to_stay(ResourceId instance, int share) {
     const NodeId home = home_of(board_.cluster(), instance);
     if (!home || !open(home) || counts_[home] >= share || placed_ >= limits_.max) return;
-    if (config_[instance].removed || failed(instance)) return;
+    if (config_[instance].removed || (config_[instance].is_primitive() && failed(instance))) return;
     int others = limits_.max - placed_ - 1;
     NodeSet left_to_others;
     while (others >= 0) {

@@ -10,8 +10,7 @@ Sheets standing_scores(const Cluster& cluster, bool itemised);
 
 // Whether the lack of the ticket only keeps the resource from being promoted.
 inline bool only_demotes(const TicketDependency& dependency) {
-  return dependency.role == Role::kPromoted &&
-         (dependency.loss_policy == LossPolicy::kDemote || dependency.loss_policy == LossPolicy::kFreeze);
+  return dependency.role == Role::kPromoted && dependency.loss_policy != LossPolicy::kStop;
 }
 
 // Whether the resource lacks the ticket, and is not frozen for that.
