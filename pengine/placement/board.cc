@@ -22,9 +22,8 @@ Board::Board(const Cluster& cluster, const PlacementOptions& options)
     room_.add(std::vector<std::int64_t>(config().utilization_names.size()));
     for (const Amount& amount : config()[node].capacity) room_[node][amount.name] = amount.value;
   }
-  std::ranges::stable_sort(nodes_by_name_, [&](NodeId a, NodeId b) {
-    return strcasecmp(config()[a].name.c_str(), config()[b].name.c_str()) < 0;
-  });
+  std::ranges::stable_sort(nodes_by_name_, {},
+                           [&](NodeId node) { return std::string_view(config()[node].name); });
   for (const ResourceId id : config().resources.ids())
     if (config()[id].is_primitive())
       for (ResourceId at = id; at; at = config()[at].parent) ++undecided_[at];

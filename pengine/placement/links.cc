@@ -57,12 +57,14 @@ void Links::add_group(ResourceId group) {
 
 void Links::add_container(ResourceId id) {
   const Resource& resource = config_[id];
-  if (node_around(config_, id) || runs_in_bundle(config_, id)) return;
+  if (resource.container == id || node_around(config_, id) || runs_in_bundle(config_, id)) return;
   const bool of_bundle = resource.connects && config_[resource.connects].bundle;
   add({.id = config_[resource.container].id,
        .dependent = id,
        .primary = resource.container,
        .score = of_bundle ? kConnectionWithContainer : kInfinity});
+  // The container does not care where its connection would like to be.
+  if (resource.connects) lists_[resource.container].dependents.pop_back();
 }
 
 // A group moves as a whole, so a colocation with a later member concerns the group.

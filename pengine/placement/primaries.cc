@@ -78,9 +78,12 @@ class Follower {
   }
 
   bool at(NodeId node, const Position& position) const {
+    // A mandatory colocation with a clone is about the very node of an instance.
+    const bool exact =
+        link_.binds() && config_[link_.primary].kind == Resource::Kind::kClone && !interleaved();
     return board_.same_place(
         runs_in_bundle(config_, subject_) && !config_[position.node].bundle ? board_.host(node) : node,
-        position.node, link_.attribute);
+        position.node, exact ? std::string_view() : link_.attribute);
   }
 
   void require() {
@@ -144,7 +147,7 @@ class Follower {
 
 bool about_promotion(const Configuration& config, const Link& link) {
   if (link.dependent_role != Role::kUnpromoted) return link.dependent_role == Role::kPromoted;
-  return link.primary_role == Role::kUnknown && !has_instances(config[link.primary]);
+  return !(link.binds() && has_instances(config[link.primary]) && link.primary_role != Role::kUnpromoted);
 }
 
 std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link) {
@@ -177,6 +180,10 @@ void follow(const Board& board, ResourceId subject, const Link& link, Sheet& she
   const ResourceId clone = clone_in(board.config(), link.primary);
   const bool has_roles = clone && board.config().arrangement(clone).promotable;
   if (link.primary_role != Role::kUnknown && !has_roles && !board.config().promotable(link.primary)) return;
+  // Between instances and replicas, the role in the bundle counts for promotion only.
+  if (link.primary_role != Role::kUnknown && is_bundle(board.config()[link.primary]) &&
+      has_instances(board.config()[link.dependent]))
+    return;
   Follower(board, subject, link, sheet).run();
 }
 

@@ -38,7 +38,7 @@ struct Candidate {
   NodeId node;
   int merit = 0;  // Its own claim. Negative: it cannot be promoted.
   int score = 0;  // With what the clone and its dependents make of the node.
-  bool promoted_now = false, managed = true;
+  bool promoted_now = false, managed = true, able = true;
   std::vector<Term> terms;
 };
 
@@ -100,7 +100,12 @@ class Election {
     credit(candidate, {.kind = Term::Kind::kPromotion}, agent_score(board_, instance, node).value_or(-1));
     add_locations(candidate);
     add_limits(candidate);
+    const int own_merit = candidate.merit;
     each_link(&Links::primaries, [&](const Link& link) { add_primary(candidate, link); });
+    // A group is promoted only as a whole, and not against its colocations.
+    if (is_group(config_[instance]))
+      candidate.able = candidate.merit >= own_merit &&
+                       !any_primitive(config_, instance, [&](ResourceId id) { return !board_[id].node; });
     return candidate;
   }
 
@@ -189,7 +194,7 @@ class Election {
   // While the cluster is frozen, only what is promoted can be so.
   bool eligible(const Candidate& candidate) const {
     const bool frozen = !config_.policy.quorate && config_.policy.no_quorum == NoQuorum::kFreeze;
-    return candidate.score >= 0 && (candidate.promoted_now || !frozen);
+    return candidate.able && candidate.score >= 0 && (candidate.promoted_now || !frozen);
   }
 
   void announce(const Candidate& candidate, bool elected) {

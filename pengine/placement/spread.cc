@@ -78,7 +78,7 @@ class Spreader {
         home && any_primitive(config_, instance, [&](ResourceId id) { return board_.sheet(id)[home] < 0; });
     const bool scattered = any_primitive(
         config_, instance, [&](ResourceId id) { return board_.cluster().observed[id].active.size() > 1; });
-    const bool settled = home && board_.usable(home);
+    const bool settled = home && !expelled && board_.usable(home);
     return std::tuple(scattered, expelled, -best_promotion_score(board_, instance), !home, !settled,
                       failed(instance), settled ? -affinity(home) : 0, instance);
   }

@@ -72,6 +72,7 @@ class Standing {
     }
     // Nobody can name a connection that the cluster made: it goes where its container is.
     if (config_.policy.symmetric || (resource.connects && resource.container)) return ordinary_nodes_;
+    for (const NodeId node : rated_nodes_) nodes.insert(node);
     each_location(id, [&](const Location& location, bool) {
       for (const NodeScore& entry : location.scores)
         if (ordinary_nodes_.contains(entry.node)) nodes.insert(entry.node);
