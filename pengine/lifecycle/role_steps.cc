@@ -39,7 +39,7 @@ class InstancePlanner {
 
  private:
   StepId add(Verb verb, Task task, NodeId node, Demand demand, NodeId peer = {}) {
-    if (!state_.managed) demand = {.obstacle = demand.obstacle, .if_taken = Fate::kUnneeded};
+    if (!may_act(cluster_, id_)) demand = {.obstacle = demand.obstacle, .if_taken = Fate::kUnneeded};
     return out_.add({.verb = verb, .task = task, .resource = id_, .node = node, .peer = peer}, demand);
   }
 
@@ -126,7 +126,7 @@ class InstancePlanner {
 
   // The node from which it can move live, if it moves.
   NodeId migration_source() const {
-    if (!settings_.allow_migrate || !state_.managed || state_.failed || !wanted_.node ||
+    if (!settings_.allow_migrate || !may_act(cluster_, id_) || state_.failed || !wanted_.node ||
         !state_.left_behind.empty())
       return {};
     NodeId source;

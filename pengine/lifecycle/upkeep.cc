@@ -88,7 +88,7 @@ class UpkeepPlanner {
 
   bool add_reload() {
     const Activity* at = state_.on(node_);
-    if (at == nullptr || at->change != Change::kReload || !state_.managed || has(steps_.stops, node_))
+    if (at == nullptr || at->change != Change::kReload || !may_act(cluster_, id_) || has(steps_.stops, node_))
       return false;
     agenda_.add({.verb = Verb::kReload, .task = Task::kReload, .resource = id_, .node = node_},
                 {Fate::kHappens, {Motive::Kind::kChanged}});
