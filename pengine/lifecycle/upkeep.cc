@@ -96,7 +96,8 @@ class UpkeepPlanner {
   }
 
   bool is_unwanted(const Recurring& running) const {
-    if (state_.maintenance || cluster_.observed[running.node].maintenance) return state_.on(running.node) != nullptr;
+    if (state_.maintenance || cluster_.observed[running.node].maintenance)
+      return state_.on(running.node) != nullptr;
     return running.removed && cluster_.config.policy.cancel_removed && !cluster_.config[id_].removed &&
            !is_leaving(running.node);
   }
@@ -151,7 +152,7 @@ class UpkeepPlanner {
 
   void cancel(const Recurring& running) {
     const NodeState& node = cluster_.observed[running.node];
-if (!node.online || node.unclean || !reachable(running.node)) return;
+    if (!node.online || node.unclean || !reachable(running.node)) return;
     agenda_.add({.verb = Verb::kCancel,
                  .task = task_from(running.name),
                  .resource = id_,
