@@ -4,8 +4,8 @@
 
 #include <chrono>
 
-#include "pengine/simulate.h"
-#include "pengine/verify.h"
+#include "pengine/analysis/simulate.h"
+#include "pengine/analysis/verify.h"
 
 namespace systole::pengine {
 namespace {

@@ -5,13 +5,12 @@
 #include <algorithm>
 #include <set>
 
-#include "pengine/crm_simulate.h"
-#include "pengine/digest.h"
-#include "pengine/engine.h"
+#include "pengine/analysis/simulate.h"
+#include "pengine/config/digest.h"
+#include "pengine/config/rules.h"
 #include "pengine/plan_fixtures.h"
-#include "pengine/rules.h"
 #include "pengine/scheduler.h"
-#include "pengine/simulate.h"
+#include "report/crm_simulate.h"
 
 namespace systole::pengine {
 namespace {
@@ -76,10 +75,10 @@ TEST(Rules, SpeakOfTheLocalTimeOfWhoSimulates) {
           R"(operation="date_spec"><date_spec id="s" hours="2"/></date_expression></rule></rsc_location>)",
           online("1", started("a")));
   for (const bool east : {false, true}) {
-    SimulationRequest request;
+    report::SimulationRequest request;
     request.run = true;
     if (east) request.zone = [](WallTime t) { return LocalTime(t, Seconds(7200)); };
-    const auto report = run_simulation(*cib::Document::parse(document), request);
+    const auto report = report::run_simulation(*cib::Document::parse(document), request);
     ASSERT_TRUE(report);
     EXPECT_EQ(has_action(report->made.plan, "a_stop_0", "n1"), east);
   }
@@ -112,7 +111,7 @@ TEST(Schedule, WithoutFencingDeviceNothingStartsAndTheRemedyIsNamed) {
   EXPECT_FALSE(has_action(plan, "a_start_0", "n1"));
   ASSERT_FALSE(plan.problems.empty());
   EXPECT_EQ(plan.problems.front().message,
-            "Resource start-up disabled since no STONITH resources have been defined");
+            "No resource can start: fencing is enabled, but no fencing device is configured");
 }
 
 TEST(Schedule, LostNodeIsFencedBeforeItsResourceStartsElsewhere) {

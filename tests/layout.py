@@ -17,6 +17,7 @@ MAY_USE = {
     "membership": {"base"},
     "cib": {"base", "membership"},
     "pengine": {"base", "cib"},
+    "report": {"base", "cib", "pengine"},
     "lrmd": {"base"},
     "stonith": {"base", "lrmd", "cib", "membership"},
     "ipc": {"base"},
@@ -25,7 +26,7 @@ MAY_USE = {
     "balancer": {"base", "cib"},
     "agents": {"base", "balancer", "lrmd"},
     "importers": {"base", "cib", "balancer"},
-    "cli": {"importers", "base", "ipc", "cib", "pengine", "lrmd", "membership", "stonith", "balancer"},
+    "cli": {"importers", "base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
     "web": {"base", "ipc", "cib", "pengine"},
     "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller", "web"},
     "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
@@ -68,7 +69,7 @@ WORLD = [
 ]
 
 # Pure folders: every source is checked, but for the port implementations named here with the port they implement.
-PURE = ["base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller", "sim"]
+PURE = ["base", "membership", "qdevice", "cib", "pengine", "report", "lrmd", "stonith", "controller", "sim"]
 PORTS = {
     "base/os/asio_runtime.cc": "Clock, Timers",
     "base/os/asio_network.cc": "Network",

@@ -4,8 +4,8 @@
 #include "cli/crm/commands/explain_past.h"
 #include "cli/session/host.h"
 #include "cli/session/output.h"
-#include "pengine/crm_simulate.h"
-#include "pengine/explain_text.h"
+#include "report/crm_simulate.h"
+#include "report/explain_text.h"
 
 namespace systole::crm {
 
@@ -45,7 +45,7 @@ Result<cib::Document> chosen_document(Shell& shell, const DocumentChoice& choice
 
 LocalTime moment(Shell& shell, const DocumentChoice& choice, const cib::Document& document) {
   const WallTime now = shell.context().now();
-  return local_time(choice.file.empty() ? now : pengine::execution_date(document).value_or(now));
+  return local_time(choice.file.empty() ? now : report::execution_date(document).value_or(now));
 }
 
 void show(Shell& shell, const DocumentChoice& choice, const std::string& text, pugi::xml_node tree) {
@@ -65,15 +65,15 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
     options.now = now;
     options.reasons = true;
     const auto actions = pengine::explain_actions(document, pengine::schedule(document, options));
-    pengine::actions_tree(actions, tree.append_child("transition"));
-    text = actions.empty() ? "The cluster has nothing to do.\n" : pengine::actions_text(actions);
+    report::actions_tree(actions, tree.append_child("transition"));
+    text = actions.empty() ? "The cluster has nothing to do.\n" : report::actions_text(actions);
   } else {
     pengine::ExplainOptions options;
     if (words.size() == 2) options.node = words[1];
     const auto explanation = pengine::explain(document, now, words[0], options);
     if (!explanation) return shell.error(explanation.error());
-    pengine::explanation_tree(*explanation, tree);
-    text = pengine::explanation_text(*explanation);
+    report::explanation_tree(*explanation, tree);
+    text = report::explanation_text(*explanation);
   }
   if (source) tree.first_child().prepend_copy(source);
   show(shell, choice, text, tree.first_child());

@@ -1,0 +1,41 @@
+#include "pengine/analysis/reasons.h"
+
+#include <fmt/format.h>
+
+namespace systole::pengine {
+
+const char* cause_name(Cause cause) {
+  static constexpr const char* kNames[] = {
+      "location",   "stickiness",  "health",          "migration-threshold", "failure",
+      "colocation", "utilization", "ticket",          "shutdown-lock",       "stopped",
+      "removed",    "unmanaged",   "multiple-active", "exclusive-discovery", "clone-limits",
+      "node-kind",  "promotion",   "newcomer"};
+  return kNames[static_cast<std::size_t>(cause)];
+}
+
+std::string quorum_lack(const Quorum& quorum) {
+  if (quorum.present.empty()) return "the cluster has no quorum";
+  if (quorum.present.size() == 1) return quorum.present.front() + " alone has no quorum";
+  return fmt::format("the partition of {} has no quorum", fmt::join(quorum.present, ", "));
+}
+
+std::string quorum_loss(const Quorum& quorum) {
+  const std::string& policy = quorum.policy;
+  const char* effect = policy == "ignore" ? "resources run all the same"
+                       : policy == "freeze"
+                           ? "what runs keeps running, and nothing is recovered from other nodes"
+                       : policy == "demote" ? "promoted instances are demoted and other resources stop"
+                       : policy == "fence" || policy == "suicide" ? "its nodes are fenced"
+                                                                  : "resources stop and none is started";
+  return fmt::format("{}: with no-quorum-policy={}, {}", quorum_lack(quorum), policy, effect);
+}
+
+std::string quorum_remedy(const Quorum& quorum) {
+  if (quorum.absent.empty()) return "Check the votes with corosync-quorumtool";
+  const bool pair = quorum.present.size() == 1 && quorum.absent.size() == 1;
+  return fmt::format("Bring {} back. To survive such a loss, add a node or a quorum device{}",
+                     fmt::join(quorum.absent, quorum.absent.size() == 2 ? " or " : ", "),
+                     pair ? ", or set two_node: 1 in corosync.conf and use fencing" : "");
+}
+
+}  // namespace systole::pengine

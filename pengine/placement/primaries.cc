@@ -1,0 +1,190 @@
+#include "pengine/placement/primaries.h"
+
+#include "pengine/placement/tree.h"
+
+namespace systole::pengine::engine::placing {
+namespace {
+
+Position position_of(const Board& board, ResourceId copy) {
+  Position position{.primitive = head_of(board.config(), copy)};
+  position.node = board[position.primitive].node;
+  any_primitive(board.config(), copy, [&](ResourceId id) {
+    if (!board[id].node) position.missing = id;
+    return bool(position.missing);
+  });
+  return position;
+}
+
+// An instance that failed and cannot be recovered is nothing to be with.
+bool blocked(const Cluster& cluster, ResourceId instance) {
+  return any_primitive(cluster.config, instance,
+                       [&](ResourceId id) { return cluster.observed[id].block != Block::kNone; });
+}
+
+class Follower {
+ public:
+  Follower(const Board& board, ResourceId subject, const Link& link, Sheet& sheet)
+      : board_(board),
+        config_(board.config()),
+        subject_(subject),
+        link_(link),
+        sheet_(sheet),
+        term_{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary},
+        positions_(positions(board, subject, link)) {}
+
+  void run() {
+    if (interleaved()) keep_partner();
+    // An interleaved instance needs a partner in whichever role it has, unless the primary is stopped
+    // altogether.
+    const bool needs_partner =
+        interleaved() && link_.binds() && link_.primary_role == Role::kUnknown && !positions_.empty();
+    if (about_promotion(config_, link_) && !needs_partner) {
+      if (link_.primary_role != Role::kUnknown && !link_.binds()) prefer_all();
+    } else if (link_.binds()) {
+      require();
+    } else if (link_.mandatory()) {
+      avoid();
+    } else {
+      prefer_all();
+    }
+  }
+
+ private:
+  void prefer_all() {
+    for (const Position& position : positions_) prefer(position);
+  }
+
+  bool interleaved() const {
+    const Resource& primary = config_[link_.primary];
+    if (!has_instances(primary) || !has_instances(config_[link_.dependent])) return false;
+    if (link_.score < 0 && board_.options().strict) return false;
+    return is_bundle(primary) || config_.arrangement(link_.dependent).interleave;
+  }
+
+  // Only complete instances of the primary count for an interleaved one. If there is one on its own node, the
+  // others do not. It avoids only one in any case.
+  void keep_partner() {
+    const ResourceId group = group_of(config_, subject_);
+    const NodeId home = follows_in_group(config_, subject_)
+                            ? board_[head_of(config_, group)].node
+                            : home_of(board_.cluster(), group ? group : subject_);
+    std::erase_if(positions_, [](const Position& position) { return bool(position.missing); });
+    if (positions_.empty()) return;
+    const Position best = *std::ranges::min_element(positions_, {}, [&](const Position& position) {
+      return std::tuple(position.node != home, -sheet_[position.node],
+                        std::string_view(config_[position.node].name));
+    });
+    if (best.node == home || link_.score < 0) positions_ = {best};
+  }
+
+  bool at(NodeId node, const Position& position) const {
+    // A mandatory colocation with a clone is about the very node of an instance.
+    const bool exact =
+        link_.binds() && config_[link_.primary].kind == Resource::Kind::kClone && !interleaved();
+    return board_.same_place(
+        runs_in_bundle(config_, subject_) && !config_[position.node].bundle ? board_.host(node) : node,
+        position.node, exact ? std::string_view() : link_.attribute);
+  }
+
+  void require() {
+    ResourceId missing;
+    const bool whole = !has_instances(config_[link_.primary]);
+    std::erase_if(positions_, [&](const Position& position) {
+      if (!missing) missing = position.missing;
+      return !position.node || (whole && position.missing);
+    });
+    if (positions_.empty()) return sheet_.rule_out(term_, Obstacle::kPrimary, root_cause(missing));
+    Row amounts(config_.nodes.size(), -kInfinity);
+    for (const Position& position : positions_)
+      for (const NodeId node : amounts.ids())
+        if (at(node, position)) amounts[node] = std::max(amounts[node], attraction(position));
+    sheet_.add(term_, amounts);
+  }
+
+  // Of several instances in the role that is asked for, the one with the higher score is preferred.
+  int attraction(const Position& position) const {
+    const ResourceId instance = position.primitive;
+    if (link_.primary_role == Role::kUnknown || is_bundle(config_[config_[instance].top])) return 0;
+    if (follows_in_group(config_, subject_) || !board_.cluster().observed[instance].managed) return 0;
+    return std::max(0, board_.sheet(instance)[position.node]);
+  }
+
+  ResourceId root_cause(ResourceId missing) const {
+    if (!missing) return link_.primary;
+    return board_[missing].blocker ? board_[missing].blocker : missing;
+  }
+
+  void avoid() {
+    Row amounts(config_.nodes.size());
+    for (const Position& position : positions_)
+      for (const NodeId node : amounts.ids())
+        if (position.node && at(node, position)) amounts[node] = -kInfinity;
+    sheet_.add(term_, amounts);
+    if (std::ranges::count(amounts, -kInfinity) == 0) sheet_.mention(term_);
+  }
+
+  // A preference never takes the last node away. One for a stopped primary counts against every node.
+  void prefer(const Position& position) {
+    Row amounts(config_.nodes.size(), position.node ? 0 : std::min(0, -link_.score));
+    for (const NodeId node : amounts.ids())
+      if (position.node && at(node, position)) amounts[node] = link_.score;
+    if (board_.leaves_a_node(sheet_, amounts) && (position.node || link_.score > 0))
+      sheet_.add(term_, amounts);
+    else
+      sheet_.mention(term_);
+  }
+
+  const Board& board_;
+  const Configuration& config_;
+  const ResourceId subject_;
+  const Link& link_;
+  Sheet& sheet_;
+  const Term term_;
+  std::vector<Position> positions_;
+};
+
+}  // namespace
+
+bool about_promotion(const Configuration& config, const Link& link) {
+  if (link.dependent_role != Role::kUnpromoted) return link.dependent_role == Role::kPromoted;
+  return !(link.binds() && has_instances(config[link.primary]) && link.primary_role != Role::kUnpromoted);
+}
+
+std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link) {
+  const Configuration& config = board.config();
+  const Resource& primary = config[link.primary];
+  std::vector<Position> found;
+  if (!board.decided(link.primary)) return found;
+  const auto add = [&](ResourceId copy, ResourceId with_role) {
+    const bool any_role = link.primary_role == Role::kUnknown;
+    if (any_role || (with_role && board[head_of(config, with_role)].role == link.primary_role))
+      found.push_back(position_of(board, copy));
+  };
+  if (is_bundle(primary)) {
+    for (const Replica& replica : primary.replicas) add(replica.container, replica.inner);
+  } else if (has_instances(primary)) {
+    for (const ResourceId instance : board.ranking(link.primary))
+      if (!blocked(board.cluster(), instance)) add(instance, instance);
+  } else if (is_group(primary) && !config.arrangement(link.primary).colocated) {
+    for (const ResourceId member : primary.children) add(member, member);
+  } else {
+    add(link.primary, link.primary);
+  }
+  if (runs_in_bundle(config, link.primary) && !runs_in_bundle(config, subject))
+    for (Position& position : found) position.node = board.host(position.node);
+  return found;
+}
+
+void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet) {
+  if (!board.decided(link.primary)) return;  // In a loop of colocations, one of them has to go first.
+  const ResourceId clone = clone_in(board.config(), link.primary);
+  const bool has_roles = clone && board.config().arrangement(clone).promotable;
+  if (link.primary_role != Role::kUnknown && !has_roles && !board.config().promotable(link.primary)) return;
+  // Between instances and replicas, the role in the bundle counts for promotion only.
+  if (link.primary_role != Role::kUnknown && is_bundle(board.config()[link.primary]) &&
+      has_instances(board.config()[link.dependent]))
+    return;
+  Follower(board, subject, link, sheet).run();
+}
+
+}  // namespace systole::pengine::engine::placing

@@ -1,0 +1,152 @@
+#include "pengine/placement/wishes.h"
+
+#include <cmath>
+#include <unordered_set>
+
+#include "pengine/placement/tree.h"
+
+namespace systole::pengine::engine::placing {
+namespace {
+
+// A resource is heard once for each chain of colocations that leads to it. As there can be exponentially many
+// chains, after so many wishes each resource is heard only once more.
+constexpr int kRepeatLimit = 4096;
+
+bool has_influence(const Board& board, const Link& link) {
+  return link.influence || !home_of(board.cluster(), link.primary);
+}
+
+double weight_of(const Link& link) { return static_cast<double>(link.score) / kInfinity; }
+
+// However small the weight, a score other than 0 counts 1 in the direction of the colocation.
+int weighted(int score, double weight) {
+  if (score == 0 || weight == 1) return score;
+  const auto rounded = static_cast<int>(std::lround(score * weight));
+  if (rounded != 0) return rounded;
+  return weight < 0 ? -1 : 1;
+}
+
+// The scores with which a resource speaks. A later member that is reached from outside speaks for its group
+// too.
+void voice_of(const Board& board, const Link& link, ResourceId speaker, Row& voice) {
+  voice = board.sheet(speaker).scores();
+  if (link.in_group || !follows_in_group(board.config(), speaker)) return;
+  const Sheet& group = board.sheet(board.config()[speaker].parent);
+  for (const NodeId node : voice.ids())
+    if (group.enabled().contains(node)) voice[node] = sum(voice[node], group[node]);
+}
+
+// The best score among the usable nodes that count as the same place.
+int best_at(const Board& board, const Row& voice, NodeId node, std::string_view attribute) {
+  if (!node) return -kInfinity;
+  if (attribute.empty()) return board.usable(node) ? voice[node] : -kInfinity;
+  int best = -kInfinity;
+  for (const NodeId other : voice.ids())
+    if (voice[other] > best && board.usable(other) && board.same_place(node, other, attribute))
+      best = voice[other];
+  return best;
+}
+
+// Whose wishes are heard: those of the dependents, or those of the primaries.
+enum class Side : std::uint8_t { kDependents, kPrimaries };
+
+class Hearing {
+ public:
+  Hearing(const Board& board, ResourceId subject, Side side, Force force, Sheet& sheet)
+      : board_(board),
+        in_bundle_(runs_in_bundle(board.config(), subject)),
+        side_(side),
+        force_(force),
+        sheet_(sheet),
+        amounts_(sheet.scores().size()) {}
+
+  void run(const Link& first) {
+    hear(first, 1);
+    while (!chain_.empty()) {
+      Speaker& last = chain_.back();
+      if (last.behind.empty()) {
+        if (heard_ < kRepeatLimit) silenced_.erase(last.id.index());
+        chain_.pop_back();
+        continue;
+      }
+      const Link& next = *last.behind.front();
+      last.behind = last.behind.subspan(1);
+      hear(next, last.weight);
+    }
+  }
+
+ private:
+  struct Speaker {
+    ResourceId id;
+    double weight = 1;
+    LinkList behind;  // That are yet to be heard.
+  };
+
+  void hear(const Link& link, double outer_weight) {
+    const ResourceId named = side_ == Side::kDependents ? link.dependent : link.primary;
+    const ResourceId id = head_of(board_.config(), named);
+    if ((side_ == Side::kDependents && !has_influence(board_, link)) || silenced_.contains(id.index()))
+      return;
+    const double weight = outer_weight * weight_of(link);
+    ++heard_;
+    weigh(link, named, weight);
+    const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = named};
+    if (side_ == Side::kDependents && !board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
+    if (force_ == Force::kGentle) soften();
+    sheet_.add(term, amounts_);
+    const LinkList behind =
+        side_ == Side::kDependents ? board_.links().dependents(id) : board_.links().primaries(id);
+    if (behind.empty()) return;
+    silenced_.insert(id.index());
+    chain_.push_back({id, weight, behind});
+  }
+
+  // What avoids the subject does not draw it to the nodes that it dislikes, unless it has only one other node
+  // and its primary's stickiness is finite.
+  bool cornered(const Link& link, ResourceId named) const {
+    const Row& scores = is_group(board_.config()[named]) ? board_.sheet(named).scores() : voice_;
+    return std::ranges::count_if(scores, [](int score) { return score >= 0; }) == 1 &&
+           board_.config().settings(link.primary).stickiness < kInfinity;
+  }
+
+  void weigh(const Link& link, ResourceId named, double weight) {
+    voice_of(board_, link, head_of(board_.config(), named), voice_);
+    const bool only_likes = weight < 0 && !cornered(link, named);
+    const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), named);
+    for (const NodeId node : amounts_.ids()) {
+      const int score = best_at(board_, voice_, by_host ? board_.host(node) : node, link.attribute);
+      amounts_[node] = only_likes && score < 0 ? 0 : weighted(score, weight);
+    }
+  }
+
+  void soften() {
+    for (const NodeId node : amounts_.ids())
+      if (const int now = sheet_[node]; now >= 0 && sum(now, amounts_[node]) < 0)
+        amounts_[node] = std::min(0, 1 - now);
+  }
+
+  const Board& board_;
+  const bool in_bundle_;
+  const Side side_;
+  const Force force_;
+  Sheet& sheet_;
+  Row voice_, amounts_;
+  std::vector<Speaker> chain_;
+  std::unordered_set<std::size_t> silenced_;  // Those in the chain, so that a loop ends.
+  int heard_ = 0;
+};
+
+}  // namespace
+
+void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet) {
+  Hearing(board, subject, Side::kDependents, force, sheet).run(link);
+}
+
+void add_outlook(const Board& board, ResourceId subject, Sheet& sheet) {
+  for (const Link* link : board.links().primaries(subject))
+    Hearing(board, subject, Side::kPrimaries, Force::kFull, sheet).run(*link);
+  for (const Link* link : board.links().dependents(subject))
+    add_wishes(board, subject, *link, Force::kGentle, sheet);
+}
+
+}  // namespace systole::pengine::engine::placing
