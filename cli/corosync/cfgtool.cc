@@ -4,8 +4,8 @@
 
 #include "cli/corosync/corosync_tools.h"
 #include "cli/session/output.h"
-#include "cli/status/ring_view.h"
 #include "cli/tools.h"
+#include "report/status/ring_view.h"
 
 namespace systole::cli {
 namespace {

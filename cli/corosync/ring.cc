@@ -2,8 +2,8 @@
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/session/screen.h"
-#include "cli/status/ring_view.h"
 #include "cli/tools.h"
+#include "report/status/ring_view.h"
 
 namespace systole::cli {
 namespace {

@@ -4,8 +4,8 @@
 #include "cli/session/document_session.h"
 #include "cli/session/nvpairs.h"
 #include "cli/session/output.h"
-#include "cli/session/resource_tree.h"
 #include "lrmd/secrets/secret.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/findings/health.h"
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 

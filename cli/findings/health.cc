@@ -12,8 +12,8 @@
 #include "cli/findings/options.h"
 #include "cli/findings/unfenceable_nodes.h"
 #include "cli/session/output.h"
-#include "cli/status/cluster_view.h"
-#include "cli/status/ring_view.h"
+#include "report/status/cluster_view.h"
+#include "report/status/ring_view.h"
 
 namespace systole::cli {
 namespace {

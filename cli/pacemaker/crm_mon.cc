@@ -9,8 +9,8 @@
 #include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
-#include "cli/status/status_words.h"
 #include "cli/tools.h"
+#include "report/status/status_words.h"
 
 namespace systole::cli {
 namespace {

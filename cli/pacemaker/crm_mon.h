@@ -2,7 +2,7 @@
 #pragma once
 
 #include "cli/session/context.h"
-#include "cli/status/status.h"
+#include "report/status/status.h"
 
 namespace systole::cli {
 

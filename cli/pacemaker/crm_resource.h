@@ -3,7 +3,7 @@
 
 #include "cli/session/context.h"
 #include "cli/session/options.h"
-#include "cli/session/resource_tree.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 

@@ -12,10 +12,10 @@
 #include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
-#include "cli/status/simulation_tree.h"
 #include "cli/tools.h"
 #include "pengine/config/rules.h"
 #include "report/simulation_lines.h"
+#include "report/status/simulation_tree.h"
 
 namespace systole::cli {
 namespace {

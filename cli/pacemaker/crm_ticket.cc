@@ -6,8 +6,8 @@
 #include "cli/session/document_session.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
-#include "cli/status/cluster_view.h"
 #include "cli/tools.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include "cli/session/document_session.h"
 #include "cli/session/node_names.h"
 #include "cli/session/output.h"
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {

@@ -1,7 +1,7 @@
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/session/output.h"
-#include "cli/status/status_words.h"
 #include "report/explain_text.h"
+#include "report/status/status_words.h"
 
 namespace systole::cli {
 namespace {

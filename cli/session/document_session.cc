@@ -8,7 +8,7 @@
 #include "cib/ops/formats.h"
 #include "cli/session/host.h"
 #include "cli/session/local_agents.h"
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {

@@ -12,10 +12,10 @@
 #include "cli/session/host.h"
 #include "cli/session/input_text.h"
 #include "cli/session/local_agents.h"
-#include "cli/status/cluster_view.h"
-#include "cli/status/stopping.h"
 #include "ipc/client.h"
 #include "ipc/systole.pb.h"
+#include "report/status/cluster_view.h"
+#include "report/status/stopping.h"
 
 namespace systole::cli {
 namespace {

@@ -1,6 +1,6 @@
 #include "cli/crm/bootstrap/cib_summary.h"
 
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::crm::bootstrap {
 

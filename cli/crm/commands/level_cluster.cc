@@ -7,7 +7,7 @@
 #include "cli/session/host.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
-#include "cli/status/ring_view.h"
+#include "report/status/ring_view.h"
 
 namespace systole::crm {
 namespace {

@@ -11,8 +11,8 @@
 #include "cli/crm/simulate.h"
 #include "cli/fencing/secrets.h"
 #include "cli/session/document_session.h"
-#include "cli/status/cluster_view.h"
-#include "cli/status/status.h"
+#include "report/status/cluster_view.h"
+#include "report/status/status.h"
 
 namespace systole::crm {
 namespace {

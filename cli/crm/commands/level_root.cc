@@ -5,7 +5,7 @@
 #include "cli/crm/commands/whatif.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
-#include "cli/status/status.h"
+#include "report/status/status.h"
 
 namespace systole::crm {
 namespace {

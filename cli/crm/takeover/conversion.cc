@@ -10,7 +10,7 @@
 #include "cli/session/node_names.h"
 #include "cli/session/output.h"
 #include "cli/session/plan.h"
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {
 namespace {

@@ -4,7 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cib/schema/schema.h"
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {
 namespace {

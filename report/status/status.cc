@@ -1,7 +1,7 @@
-#include "cli/status/status.h"
+#include "report/status/status.h"
 
 #include "cli/fencing/events.h"
-#include "cli/status/status_words.h"
+#include "report/status/status_words.h"
 
 namespace systole::cli {
 

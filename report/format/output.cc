@@ -1,4 +1,4 @@
-#include "cli/session/output.h"
+#include "report/format/output.h"
 
 #include <ctime>
 

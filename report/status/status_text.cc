@@ -1,8 +1,8 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
 #include "cli/fencing/events.h"
-#include "cli/session/output.h"
-#include "cli/status/status_words.h"
 #include "pengine/analysis/stop_failures.h"
+#include "report/format/output.h"
+#include "report/status/status_words.h"
 
 namespace systole::cli {
 namespace {

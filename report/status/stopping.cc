@@ -1,8 +1,8 @@
-#include "cli/status/stopping.h"
+#include "report/status/stopping.h"
 
 #include <algorithm>
 
-#include "cli/session/output.h"
+#include "report/format/output.h"
 
 namespace systole::cli {
 namespace {

@@ -1,5 +1,5 @@
 // What `systole ring` and `crm cluster health` say of rings that the tests make up.
-#include "cli/status/ring_view.h"
+#include "report/status/ring_view.h"
 
 #include <gtest/gtest.h>
 

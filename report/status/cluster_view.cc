@@ -1,9 +1,9 @@
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 #include "cib/document/values.h"
 #include "cli/session/host.h"
-#include "cli/status/cluster_view_parts.h"
 #include "pengine/config/properties.h"
+#include "report/status/cluster_view_parts.h"
 
 namespace systole::cli {
 namespace {

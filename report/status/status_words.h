@@ -1,8 +1,8 @@
 // Words that text, XML and HTML status share.
 #pragma once
 
-#include "cli/status/cluster_view.h"
-#include "cli/status/status.h"
+#include "report/status/cluster_view.h"
+#include "report/status/status.h"
 
 namespace systole::cli {
 

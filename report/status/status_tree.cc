@@ -2,9 +2,9 @@
 #include "cli/fencing/events.h"
 #include "cli/session/document_session.h"
 #include "cli/session/options.h"
-#include "cli/session/output.h"
-#include "cli/session/resource_tree.h"
-#include "cli/status/status_words.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
+#include "report/status/status_words.h"
 
 namespace systole::cli {
 namespace {

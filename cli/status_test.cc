@@ -3,8 +3,8 @@
 
 #include <cstdlib>
 
-#include "cli/status/status.h"
-#include "cli/status/stopping.h"
+#include "report/status/status.h"
+#include "report/status/stopping.h"
 
 #include "cli/testing/tools_test_support.h"
 

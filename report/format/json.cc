@@ -3,7 +3,7 @@
 #include <array>
 #include <nlohmann/json.hpp>
 
-#include "cli/session/output.h"
+#include "report/format/output.h"
 
 namespace systole::cli {
 namespace {

@@ -2,8 +2,8 @@
 // wish.
 #include <map>
 
-#include "cli/session/output.h"
-#include "cli/status/status_words.h"
+#include "report/format/output.h"
+#include "report/status/status_words.h"
 #include "report/status_text.h"
 
 namespace systole::cli {

@@ -3,8 +3,8 @@
 
 #include <pugixml.hpp>
 
-#include "cli/status/status.h"
 #include "report/crm_simulate.h"
+#include "report/status/status.h"
 
 namespace systole::cli {
 

@@ -1,8 +1,8 @@
-#include "cli/status/ring_view.h"
+#include "report/status/ring_view.h"
 
 #include <array>
 
-#include "cli/session/output.h"
+#include "report/format/output.h"
 
 namespace systole::cli {
 namespace {

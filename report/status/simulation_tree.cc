@@ -1,8 +1,8 @@
-#include "cli/status/simulation_tree.h"
+#include "report/status/simulation_tree.h"
 
-#include "cli/session/output.h"
-#include "cli/status/status_words.h"
 #include "report/explain_text.h"
+#include "report/format/output.h"
+#include "report/status/status_words.h"
 
 namespace systole::cli {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 

@@ -1,4 +1,4 @@
-#include "cli/session/resource_tree.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 namespace {

@@ -3,8 +3,8 @@
 
 #include "cli/session/document_session.h"
 #include "cli/session/options.h"
-#include "cli/session/resource_tree.h"
-#include "cli/status/cluster_view_parts.h"
+#include "report/status/cluster_view_parts.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 namespace {

@@ -1,12 +1,12 @@
-#include "cli/status/status_words.h"
+#include "report/status/status_words.h"
 
 #include <iterator>
 #include <sstream>
 
 #include "cli/session/document_session.h"
-#include "cli/session/output.h"
-#include "cli/session/resource_tree.h"
 #include "pengine/analysis/cluster_status.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 

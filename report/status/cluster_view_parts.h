@@ -1,7 +1,7 @@
 // The steps of view_cluster().
 #pragma once
 
-#include "cli/status/cluster_view.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 
