@@ -5,12 +5,12 @@ if(NOT TARGET ipc OR NOT TARGET cib OR NOT TARGET pengine)
   return()
 endif()
 
-compile_apart(session/json.cc status/ring_view_test.cc status/status_test.cc tools_test.cc)
+compile_apart(ring_view_test.cc status_test.cc tools_test.cc)
 component(cli
-  DIRECTORIES . session status fencing findings pacemaker corosync agent
+  DIRECTORIES . session fencing findings pacemaker corosync agent
   WITHOUT main.cc
-  USES ipc report pengine cib lrmd_agents base
-  LINKS ${NCURSES_LINK_LIBRARIES} nlohmann_json::nlohmann_json)
+  USES ipc report_status report pengine cib lrmd_agents base
+  LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)
 
 # A tool's start is most of its time, and loading shared libraries is most of its start: where static ones are

@@ -42,10 +42,12 @@ add_custom_target(suites)
 
 # What has no hot path is optimised less, which takes a third less time: tests, programs' main functions, and these.
 set(seldom_run agents balancer_config balancer_director balancer_ipvs cli crm_language crm_shell daemon_parts
-               fence_plugins importers lvs_agents qdevice stonith)
+               fence_plugins importers lvs_agents qdevice report_status stonith)
 function(optimise_less target)
   if(CMAKE_CXX_FLAGS MATCHES "-O2")
-    target_compile_options(${target} PRIVATE -O1)
+    # At -O1, GCC 12 reports overflows in std::string that cannot happen, depending on what it inlines.
+    target_compile_options(${target} PRIVATE -O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict
+                           -Wno-stringop-overflow -Wno-stringop-overread>)
   endif()
 endfunction()
 

@@ -7,6 +7,7 @@
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
+#include "cli/session/session.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {

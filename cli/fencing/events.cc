@@ -52,20 +52,6 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
 
 }  // namespace
 
-bool needs_attention(const FenceEvent& event) {
-  return !event.succeeded || event.survived || !event.failed_attempts.empty();
-}
-
-std::string event_remark(const FenceEvent& event) {
-  std::vector<std::string> parts;
-  if (!event.reason.empty()) parts.push_back(event.reason);
-  // The reason of a failure names its attempts already.
-  if (event.succeeded || event.called_off)
-    parts.insert(parts.end(), event.failed_attempts.begin(), event.failed_attempts.end());
-  if (event.survived) parts.push_back(event.target + " was still running afterwards");
-  return fmt::format("{}", fmt::join(parts, "; "));
-}
-
 std::string history_line(const FenceEvent& event) {
   const std::string action = event.action == "off"  ? "turn off"
                              : event.action == "on" ? "turn on"

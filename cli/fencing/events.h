@@ -7,10 +7,6 @@
 
 namespace systole::cli {
 
-// Whether status shows the event unasked: it failed, a level of it failed, or its target survived.
-bool needs_attention(const FenceEvent& event);
-// Its reason, and what went wrong on the way to a success; empty if there is nothing to say.
-std::string event_remark(const FenceEvent& event);
 // As stonith_admin --history prints it.
 std::string history_line(const FenceEvent& event);
 // Appends Pacemaker's <fence_event>.

@@ -28,21 +28,8 @@ std::string attribute(const pugi::xml_node& node, const char* name) { return nod
 
 }  // namespace
 
-std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
-                                                 std::string_view node) {
-  std::vector<AttributeValue> found;
-  for (const pugi::xml_node state : document.section("status").children("node_state")) {
-    const std::string uname = attribute(state, "uname");
-    if (node != "*" && uname != node) continue;
-    for (const pugi::xml_node set : state.child("transient_attributes").children("instance_attributes")) {
-      const bool is_private = attribute(set, "id").starts_with(cib::kPrivateSet);
-      for (const pugi::xml_node pair : set.children("nvpair")) {
-        if (!name.empty() && name != pair.attribute("name").value()) continue;
-        found.push_back({uname, attribute(pair, "name"), attribute(pair, "value"), is_private});
-      }
-    }
-  }
-  return found;
+std::string property(const cib::Document& document, std::string_view name, std::string_view otherwise) {
+  return property(document, host_now(), name, otherwise);
 }
 
 std::string xpath_literal(std::string_view text) {

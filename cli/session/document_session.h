@@ -72,9 +72,6 @@ class DocumentSession : public Session {
   std::optional<cib::Document> document_;
 };
 
-// Of the status section: all transient attributes named `name` (empty: all) of `node` ("*": all).
-std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
-                                                 std::string_view node);
 // `text` as an XPath string literal, whatever quotes it holds.
 std::string xpath_literal(std::string_view text);
 // `text` with what an XML id may not hold replaced by '.', as Pacemaker does.

@@ -66,39 +66,4 @@ const char* exit_message(int code) {
   return find(code) != nullptr ? find(code)->message : "Unknown exit status";
 }
 
-const char* ocf_text(int rc) {
-  switch (rc) {
-    case 0:
-      return "ok";
-    case 1:
-      return "error";
-    case 2:
-      return "invalid parameter";
-    case 3:
-      return "unimplemented feature";
-    case 4:
-      return "insufficient privileges";
-    case 5:
-      return "not installed";
-    case 6:
-      return "not configured";
-    case 7:
-      return "not running";
-    case 8:
-      return "promoted";
-    case 9:
-      return "promoted (failed)";
-    case 190:
-      return "ok (degraded)";
-    case 191:
-      return "promoted (degraded)";
-    case 193:
-      return "pending";
-    case 198:
-      return "OCF_TIMEOUT";
-    default:
-      return "unknown";
-  }
-}
-
 }  // namespace systole::cli

@@ -11,6 +11,7 @@
 
 #include "base/result.h"
 #include "cli/session/context.h"
+#include "report/format/output.h"
 
 namespace systole::cli {
 
@@ -74,7 +75,6 @@ Result<std::string> input_document(Context& context, const Parsed& parsed);
 
 // First line as Pacemaker's clients look for it, second our own.
 std::string version_text();
-constexpr const char* kPacemakerVersion = "2.1.5";
 constexpr const char* kBuild = "systole0.1.0";
 constexpr const char* kFeatures = "agent-manpages cibsecrets corosync-ge-2 monotonic ncurses systemd";
 

@@ -55,10 +55,6 @@ std::string safe(std::string_view text, bool lines) {
 std::string printable(std::string_view text) { return safe(text, false); }
 std::string printable_lines(std::string_view text) { return safe(text, true); }
 
-std::string value_line(const Console& console, std::string_view value) {
-  return (console.terminal() || console.colour() ? printable_lines(value) : std::string(value)) + "\n";
-}
-
 std::vector<std::string> wrapped(std::string_view line, int columns) {
   std::vector<std::string> rows;
   for (int indent = 0;; indent = columns > 20 ? 6 : 0) {
@@ -114,20 +110,39 @@ std::string xml_text(pugi::xml_node node) {
   return writer.text;
 }
 
-XmlResult::XmlResult(const Context& context) {
-  std::string request = context.name;
-  for (const std::string& arg : context.args) request += " " + arg;
-  root_ = document_.append_child("pacemaker-result");
-  set(root_, "api-version", "2.25");
-  set(root_, "request", request);
-}
-
-std::string XmlResult::finish(int code, std::string_view error) {
-  pugi::xml_node status = add(root_, "status");
-  set(status, "code", code);
-  set(status, "message", exit_message(code));
-  if (!error.empty()) set_text(add(add(status, "errors"), "error"), error);
-  return xml_text(root_);
+const char* ocf_text(int rc) {
+  switch (rc) {
+    case 0:
+      return "ok";
+    case 1:
+      return "error";
+    case 2:
+      return "invalid parameter";
+    case 3:
+      return "unimplemented feature";
+    case 4:
+      return "insufficient privileges";
+    case 5:
+      return "not installed";
+    case 6:
+      return "not configured";
+    case 7:
+      return "not running";
+    case 8:
+      return "promoted";
+    case 9:
+      return "promoted (failed)";
+    case 190:
+      return "ok (degraded)";
+    case 191:
+      return "promoted (degraded)";
+    case 193:
+      return "pending";
+    case 198:
+      return "OCF_TIMEOUT";
+    default:
+      return "unknown";
+  }
 }
 
 std::string ctime_text(std::int64_t unix_seconds) {
@@ -147,15 +162,6 @@ std::string iso_text(std::int64_t unix_seconds) {
   if (gmtime_r(&seconds, &t) == nullptr) return std::to_string(unix_seconds);
   return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}Z", t.tm_year + 1900, t.tm_mon + 1, t.tm_mday,
                      t.tm_hour, t.tm_min, t.tm_sec);
-}
-
-int report(Context& context, const Error& error, bool xml) {
-  const int code = exit_code(error.code);
-  if (xml)
-    context.console->out(XmlResult(context).finish(code, error.message));
-  else
-    context.console->err(fmt::format("{}: {}\n", context.name, printable_lines(error.message)));
-  return code;
 }
 
 }  // namespace systole::cli

@@ -7,18 +7,18 @@
 #include <pugixml.hpp>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/time.h"
-#include "cli/session/context.h"
 
 namespace systole::cli {
+
+constexpr const char* kPacemakerVersion = "2.1.5";  // Whose output formats these are.
 
 // One line for a terminal: control characters, line ends included, and invalid UTF-8 become "\xNN".
 std::string printable(std::string_view text);
 // Several lines: as printable, but line feeds and tabs stay.
 std::string printable_lines(std::string_view text);
-// A value alone on standard output: exactly as it is for a script, as printable_lines for a terminal.
-std::string value_line(const Console& console, std::string_view value);
 // A line as rows of at most `columns`, broken at blanks where it has some. Later rows are indented.
 std::vector<std::string> wrapped(std::string_view line, int columns);
 // Characters that XML 1.0 cannot carry become U+FFFD. Escaping is the serialiser's.
@@ -47,26 +47,9 @@ std::string xml_text(pugi::xml_node node);  // Indented, without declaration.
 std::string json_text(pugi::xml_node node);
 std::string json_string(std::string_view text);  // With its quotes.
 
-// <pacemaker-result>, the root of every tool's --output-as=xml. `finish` adds <status>.
-class XmlResult {
- public:
-  explicit XmlResult(const Context& context);
-  pugi::xml_node root() { return root_; }
-  std::string finish(int code, std::string_view error = "");
-
- private:
-  pugi::xml_document document_;
-  pugi::xml_node root_;
-};
-
 std::string ctime_text(std::int64_t unix_seconds);  // "Fri Nov 20 12:12:38 2026", local zone, English.
 std::string iso_text(std::int64_t unix_seconds);    // "2026-11-20 12:12:38Z"
 
-const char* exit_name(int code);     // "CRM_EX_OK"
-const char* exit_message(int code);  // "OK"
-const char* ocf_text(int rc);        // "ok", "error", "not running"…
-
-// Prints "tool: message" on standard error (or as XML) and gives the exit code for it.
-int report(Context& context, const Error& error, bool xml = false);
+const char* ocf_text(int rc);  // "ok", "error", "not running"…
 
 }  // namespace systole::cli

@@ -1,7 +1,6 @@
 #include "report/status/cluster_view.h"
 
 #include "cib/document/values.h"
-#include "cli/session/host.h"
 #include "pengine/config/properties.h"
 #include "report/status/cluster_view_parts.h"
 
@@ -87,8 +86,9 @@ ResourceView resource_view(const ResourceStatus& s) {
 
 bool is_true(std::string_view text) { return cib::is_true(text); }
 
-std::string property(const cib::Document& document, std::string_view name, std::string_view otherwise) {
-  const pengine::ClusterProperties properties(document.root(), local_time(host_now()));
+std::string property(const cib::Document& document, WallTime now, std::string_view name,
+                     std::string_view otherwise) {
+  const pengine::ClusterProperties properties(document.root(), local_time(now));
   return std::string(properties.configured(name).value_or(otherwise));
 }
 
@@ -160,9 +160,9 @@ ClusterView view_cluster(const cib::Document& document, WallTime now, pengine::P
   view.maintenance = properties.maintenance;
   view.stop_all = properties.stop_all;
   view.no_quorum_policy = properties.no_quorum_policy;
-  view.stack = property(document, "cluster-infrastructure", "unknown");
-  view.dc_version = property(document, "dc-version");
-  view.cluster_name = property(document, "cluster-name");
+  view.stack = property(document, now, "cluster-infrastructure", "unknown");
+  view.dc_version = property(document, now, "dc-version");
+  view.cluster_name = property(document, now, "cluster-name");
   view.quorate = is_true(document.root().attribute("have-quorum").value());
   std::string features;  // Of the first node that says them.
   for (const pengine::NodeStatus& node : view.status.nodes) {

@@ -93,7 +93,8 @@ const pengine::ResourceStatus* find_status(const std::vector<pengine::ResourceSt
 const ResourceView* find_view(const std::vector<ResourceView>& resources, std::string_view id);
 // The primitives (instances) in it.
 std::vector<const ResourceView*> primitives_of(const ResourceView& resource);
-std::string property(const cib::Document& document, std::string_view name, std::string_view otherwise = "");
+std::string property(const cib::Document& document, WallTime now, std::string_view name,
+                     std::string_view otherwise = "");
 bool is_true(std::string_view text);  // "true", "yes", "on", "y", "1"
 
 }  // namespace systole::cli

@@ -1,8 +1,8 @@
 // Operation histories: what has been done on each node, and what failed.
 #include <charconv>
 
-#include "cli/session/document_session.h"
-#include "cli/session/options.h"
+#include "cib/document/values.h"
+#include "report/status/cluster_info.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/resource_tree.h"
 

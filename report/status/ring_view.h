@@ -5,7 +5,7 @@
 #include <pugixml.hpp>
 #include <string>
 
-#include "cli/session/session.h"
+#include "report/status/cluster_info.h"
 
 namespace systole::cli {
 

@@ -1,6 +1,6 @@
 #include "report/status/status.h"
 
-#include "cli/fencing/events.h"
+#include "report/status/cluster_info.h"
 #include "report/status/status_words.h"
 
 namespace systole::cli {

@@ -12,8 +12,8 @@
 
 #include "base/time.h"
 #include "cib/document.h"
-#include "cli/session/session.h"
 #include "pengine/analysis/cluster_status.h"
+#include "report/status/cluster_info.h"
 
 namespace systole::cli {
 

@@ -1,7 +1,7 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
-#include "cli/fencing/events.h"
 #include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"
+#include "report/status/cluster_info.h"
 #include "report/status/status_words.h"
 
 namespace systole::cli {

@@ -1,8 +1,7 @@
 // Status as a tree: the two XML forms of Pacemaker 2.1, and JSON with the same names.
-#include "cli/fencing/events.h"
-#include "cli/session/document_session.h"
-#include "cli/session/options.h"
+#include "cib/document/values.h"
 #include "report/format/output.h"
+#include "report/status/cluster_info.h"
 #include "report/status/resource_tree.h"
 #include "report/status/status_words.h"
 
@@ -85,10 +84,11 @@ class Tree {
   }
 
   void options(xml_node n) {
-    const auto timeout =
-        parse_interval(property(document_, "stonith-timeout", "60s")).value_or(Milliseconds(60000));
+    const auto timeout = cib::parse_duration(property(document_, data_.input->now, "stonith-timeout", "60s"))
+                             .value_or(Milliseconds(60000));
     const auto delay =
-        parse_interval(property(document_, "priority-fencing-delay", "0")).value_or(Milliseconds(0));
+        cib::parse_duration(property(document_, data_.input->now, "priority-fencing-delay", "0"))
+            .value_or(Milliseconds(0));
     set(n, "stonith-enabled", view_.fencing);
     set(n, "symmetric-cluster", view_.symmetric);
     set(n, "no-quorum-policy", view_.no_quorum_policy);

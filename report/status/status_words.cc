@@ -3,9 +3,9 @@
 #include <iterator>
 #include <sstream>
 
-#include "cli/session/document_session.h"
 #include "pengine/analysis/cluster_status.h"
 #include "report/format/output.h"
+#include "report/status/cluster_info.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {

@@ -10,6 +10,7 @@
 #include "cli/session/node_names.h"
 #include "cli/session/output.h"
 #include "cli/session/plan.h"
+#include "cli/session/session.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "cib/schema/schema.h"
+#include "cli/session/session.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {

@@ -1,0 +1,38 @@
+#include "report/status/cluster_info.h"
+
+#include <fmt/ranges.h>
+
+namespace systole::cli {
+
+bool needs_attention(const FenceEvent& event) {
+  return !event.succeeded || event.survived || !event.failed_attempts.empty();
+}
+
+std::string event_remark(const FenceEvent& event) {
+  std::vector<std::string> parts;
+  if (!event.reason.empty()) parts.push_back(event.reason);
+  // The reason of a failure names its attempts already.
+  if (event.succeeded || event.called_off)
+    parts.insert(parts.end(), event.failed_attempts.begin(), event.failed_attempts.end());
+  if (event.survived) parts.push_back(event.target + " was still running afterwards");
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
+                                                 std::string_view node) {
+  std::vector<AttributeValue> found;
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    const std::string uname = state.attribute("uname").value();
+    if (node != "*" && uname != node) continue;
+    for (const pugi::xml_node set : state.child("transient_attributes").children("instance_attributes")) {
+      const bool is_private = std::string_view(set.attribute("id").value()).starts_with(cib::kPrivateSet);
+      for (const pugi::xml_node pair : set.children("nvpair")) {
+        if (!name.empty() && name != pair.attribute("name").value()) continue;
+        found.push_back({uname, pair.attribute("name").value(), pair.attribute("value").value(), is_private});
+      }
+    }
+  }
+  return found;
+}
+
+}  // namespace systole::cli
