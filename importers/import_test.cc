@@ -160,6 +160,16 @@ TEST_F(Import, ALongSecretStaysTheKeyAndIsNeverShown) {
   EXPECT_THAT(text + conf + reports, Not(HasSubstr("0123456789")));
 }
 
+TEST_F(Import, CmanFillsInWhatTodaysAgentsNeed) {
+  const std::string text = cman(
+      "<service name='s'><mysql name='m' listen_address='192.0.2.9'/>"
+      "<nfsclient name='x' path='/x' target='*'/><nfsclient name='y' path='/y' target='*' "
+      "options='rw,fsid=5'/></service>");
+  EXPECT_THAT(
+      text, AllOf(HasSubstr("additional_parameters=\"--bind-address=192.0.2.9\""),
+                  testing::ContainsRegex("directory=/x fsid=[0-9]{6}"), HasSubstr("\"rw,fsid=5\" fsid=5 ")));
+}
+
 TEST_F(Import, CmanDomainsRecoveryAndDependencies) {
   const std::string text = cman(
       "<failoverdomains><failoverdomain name='d' ordered='1' restricted='1'><failoverdomainnode name='A' "

@@ -26,6 +26,15 @@ struct DeviceUse {
 
 using Level = std::vector<std::size_t>;  // Indexes of devices.
 
+// Parameters that today's agents know by another name.
+std::string current_name(std::string_view agent, const std::string& name) {
+  if (name == "udpport") return "ipport";
+  if (name == "hostname") return "ipaddr";
+  if (name == "timeout" && is_one_of(agent, "fence_ipmilan fence_ilo3 fence_ilo4 fence_idrac fence_imm"))
+    return "shell_timeout";
+  return name;
+}
+
 class FencingReader {
  public:
   explicit FencingReader(ClusterFile& file) : file_(file), translation_(file.translation()) {
@@ -87,7 +96,7 @@ class FencingReader {
       } else if (name == "delay") {
         if (value != "0") use.device.parameters.set("pcmk_delay_base", value + "s");
       } else {
-        use.device.parameters.set(name == "udpport" ? "ipport" : name == "hostname" ? "ipaddr" : name, value);
+        use.device.parameters.set(current_name(use.device.agent, name), value);
       }
     }
   }

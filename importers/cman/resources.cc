@@ -32,6 +32,13 @@ constexpr Renaming kRenamings[] = {
 constexpr std::pair<std::string_view, std::string_view> kSystemServices[] = {
     {"smb", "smbd"}, {"samba", "smbd"}, {"tomcat-5", "tomcat"}, {"tomcat-6", "tomcat"}};
 
+// The same for all exports of a directory, and above the numbers that rgmanager's tools hand out.
+std::string fsid_of_path(std::string_view path) {
+  std::uint32_t hash = 0;
+  for (const char letter : path) hash = (hash * 131 + static_cast<unsigned char>(letter)) % 999'983;
+  return std::to_string(100'000 + hash);
+}
+
 class ResourceReader {
  public:
   ResourceReader(ClusterFile& file, Element element, Inherited& inherited)
@@ -76,6 +83,11 @@ class ResourceReader {
     for (const std::string& pair : split(row.attributes)) {
       const std::vector<std::string> names = split(pair, "=");
       primitive.params.set(names.back(), text(names[0].c_str()));
+    }
+    if (row.type == "mysql" && !text("listen_address").empty()) {
+      const std::string options =
+          primitive.params.get("additional_parameters") + " --bind-address=" + text("listen_address");
+      primitive.params.set("additional_parameters", std::string(balancer::trimmed(options)));
     }
     if (row.type == "postgres-8")
       primitive.params.set("pgdata", directory_of(primitive.params.get("config")));
@@ -144,15 +156,18 @@ class ResourceReader {
   }
 
   Primitive nfs_client() {
-    const std::string path = text("path", inherited_.path), fsid = text("fsid", inherited_.fsid);
+    const std::string path = text("path", inherited_.path), options = text("options");
     if (path.empty()) refuse("<nfsclient> has no path and is not inside a filesystem; add one");
-    if (fsid.empty() && text("options").find("fsid=") == std::string::npos)
-      warn("the export has no fsid; add one, so that clients' file handles survive a failover");
+    std::string fsid = text("fsid", inherited_.fsid);
+    for (const std::string& option : split(options, ",")) {
+      if (option.starts_with("fsid=")) fsid = option.substr(5);
+    }
+    if (fsid.empty()) {
+      fsid = fsid_of_path(path);
+      warn(fmt::format("the export needs an fsid and gets {}; clients must mount it again", fsid));
+    }
     return {"ocf:heartbeat:exportfs",
-            {{"clientspec", required("target")},
-             {"directory", path},
-             {"options", text("options")},
-             {"fsid", fsid}}};
+            {{"clientspec", required("target")}, {"directory", path}, {"options", options}, {"fsid", fsid}}};
   }
 
   Primitive nfs_server() {

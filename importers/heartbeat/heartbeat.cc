@@ -43,11 +43,10 @@ void translate_authkeys(Translation& translation, const std::string& path,
 
 void translate_heartbeat(Translation& translation) {
   std::vector<Directive> settings, resources;
-  bool has_resources = false;
   for (const std::string& path : translation.request().files) {
     const std::vector<Directive> lines = directives_of(path, translation.read(path));
     const HeartbeatFile kind = kind_of_file(path, lines);
-    has_resources |= kind == HeartbeatFile::kHaresources;
+    if (lines.empty()) translation.warn(path, "the file is empty or has only comments");
     if (kind == HeartbeatFile::kAuthkeys) {
       translate_authkeys(translation, path, lines);
     } else {
@@ -62,7 +61,8 @@ void translate_heartbeat(Translation& translation) {
   translation.membership().two_node = true;
   const HaPolicy policy = translate_ha_cf(translation, settings);
   if (translation.nodes().empty()) translation.warn(first, "no node is listed; name them with --nodes");
-  if (!has_resources) translation.warn(first, "haresources was not named, so no service is imported");
+  if (resources.empty())
+    translation.warn(first, "there is no line of haresources, so no service is imported");
   translate_haresources(translation, resources, policy);
   if (policy.fences) return;
   translation.crm().set_property("stonith-enabled", "false");
