@@ -39,7 +39,7 @@ def export(suite, site):
         with suite.step("Pacemaker's crm_verify accepts the exported CIB"):
             pacemakers("crm_verify", "--xml-file", file.name)
         with suite.step("Pacemaker's crm_simulate sees the same state, and nothing to do"):
-            said = pacemakers("crm_simulate", "--run", "--xml-file", file.name)
+            said = pacemakers("crm_simulate", "--run", "--xml-file", file.name, CIB_shadow_dir=os.path.dirname(file.name))
             expect("Started n2" in said and "Promoted: [" in said and "*" not in said.split("Transition Summary:")[1], said)
         with suite.step("Pacemaker's cibadmin changes it, and ours takes it back"):
             pacemakers("cibadmin", "--modify", "-o", "resources", "-X", '<group id="g" description="back"/>', CIB_file=file.name)

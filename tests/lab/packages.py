@@ -66,11 +66,17 @@ def unpacked(name: str) -> str:
     with open(f"{root}.list", "a+", encoding="utf-8") as present:
         fcntl.flock(present, fcntl.LOCK_EX)
         present.seek(0)
-        wanted = sorted({*own, *_missing_on_host(needed)} - set(present.read().split()))
+        there = set(present.read().split())
+        # Asking apt takes seconds, and its answer changes only with this host's packages or with SETS.
+        changed = max(os.path.getmtime(path) for path in ("/var/lib/dpkg/status", __file__) if os.path.exists(path))
+        if there.issuperset(own) and os.path.getmtime(present.name) > changed:
+            return root
+        wanted = sorted({*own, *_missing_on_host(needed)} - there)
         if wanted:
             print(f"Unpacking {' '.join(wanted)} into {root}", file=sys.stderr, flush=True)
             _unpack(wanted, root)
             present.write("\n".join(wanted) + "\n")
+        os.utime(present.name)
     return root
 
 

@@ -14,9 +14,11 @@ ADDRESS = "10.77.0.100"
 # Notes each action that disturbs a service, then runs the agent that it is named after.
 RECORDER = """#!/bin/sh
 case $1 in start | stop | promote | demote) echo "$(hostname) $OCF_RESOURCE_INSTANCE $1" >>/run/lab/actions ;; esac
-exec /usr/lib/ocf/resource.d/{agent} "$@"
+exec /usr/lib/{agent} "$@"
 """
-AGENTS = ("heartbeat/IPaddr2", "heartbeat/anything", "pacemaker/Dummy", "pacemaker/Stateful")
+# Our Stateful, unlike Pacemaker's, does not set its promotion score when it is probed.
+AGENTS = ("ocf/resource.d/heartbeat/IPaddr2", "ocf/resource.d/heartbeat/anything", "ocf/resource.d/pacemaker/Dummy",
+          "systole/agents/systole/Stateful")
 CONFIGURATION = f"""
 primitive fencing stonith:fence_dummy params pcmk_host_list="n1 n2 n3" status_file=/tmp/power op monitor interval=60s
 primitive ip ocf:recorded:IPaddr2 params ip={ADDRESS} cidr_netmask=24 op monitor interval=5s
