@@ -31,7 +31,7 @@ std::string man_text(const CLI::App& app) {
       ".SH SYNOPSIS\n.B {0}\n[OPTION]...\n.SH OPTIONS\n",
       roff(name), roff(summary));
   for (const CLI::Option* option : app.get_options()) text += roff_option(*option);
-  return text + ".SH EXIT STATUS\n0 if all is well; 64 for a wrong option.\n";
+  return text + ".SH EXIT STATUS\n0 on success; 64 for an invalid option.\n";
 }
 
 // For completion: "--port=" takes a value.
@@ -51,7 +51,7 @@ std::string WholeNumber::operator()(const std::string& text) const {
   const auto [at, error] = std::from_chars(text.data(), end, value);
   const bool octal = text.size() > 1 && text.front() == '0';
   if (error == std::errc{} && at == end && !octal && value >= least && value <= most) return "";
-  return fmt::format("{} is not possible: write a whole number from {} to {}", text, least, most);
+  return fmt::format("Invalid value {}: use a whole number from {} to {}", text, least, most);
 }
 
 struct CommandLine::Parser : CLI::App {

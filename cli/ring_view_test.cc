@@ -372,7 +372,7 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   EXPECT_TRUE(has(said("links"), "all 4 to members are up"));
   input.info.nodes[1].member = input.info.nodes[2].member = false;
   input.info.peers[0].heard = input.info.peers[1].heard = false;
-  EXPECT_TRUE(has(said("links"), "none: no other node is here")) << said("links");
+  EXPECT_TRUE(has(said("links"), "none: this node is the only member")) << said("links");
 
   input.info.levels.newest = 3;  // A new cluster: those that are not started have said nothing.
   for (auto& peer : input.info.peers) peer.levels = {};

@@ -48,7 +48,7 @@ Result<void> Bus::multicast(Channel channel, Bytes message, membership::Delivery
     return fail(Errc::kInvalidArgument, "a message of {} bytes is too long for the ring", message.size());
   }
   if (waiting_bytes_ + message.size() > kWaiting) {
-    return fail(Errc::kUnavailable, "{} bytes wait for the ring already", waiting_bytes_);
+    return fail(Errc::kUnavailable, "{} bytes are already queued for the ring", waiting_bytes_);
   }
   message.insert(message.begin(), static_cast<std::uint8_t>(channel));
   if (message.size() > kLong && (level_ >= 2 || mutation("level-too-early")))

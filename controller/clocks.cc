@@ -38,9 +38,8 @@ void Clocks::heard(const std::string& node, WallTime when, WallTime wall, Time n
   if (before == differs(ahead)) return;
   if (before) return log_.notice("the clock of {} agrees with this node's again", node);
   log_.warning(
-      "the clock of {} is {} {} this node's: one of them is wrong. The cluster goes on, but set it right: "
-      "run chrony, or "
-      "another client of NTP, on every node",
+      "the clock of {} is {} {} this node's. The cluster keeps working, but run chrony or another NTP client "
+      "on every node",
       node, in_words(ahead), ahead > Duration{} ? "ahead of" : "behind");
 }
 

@@ -89,7 +89,7 @@ Node::State::State(Parts p)
                 wire::Message message;
                 *message.mutable_waiting() = waiting;
                 if (const auto sent = send(message); !sent)
-                  log.warning("the DC does not hear what an action waits for: {}", sent.error().message);
+                  log.warning("Could not tell the DC that an action is waiting: {}", sent.error().message);
               },
               [this] { return attributes(); },
               [this](const Recorded& op) {
@@ -242,8 +242,8 @@ void Node::State::on_outcome(const stonith::Outcome& outcome) {
                   outcome.request.life.incarnation == parts.self.incarnation;
   if (!me) return;
   log.critical(
-      "this node was fenced by {} with {} and is still alive: it stops everything and leaves; check the "
-      "device",
+      "This node was fenced by {} with {} but is still running: stopping all resources and leaving the "
+      "cluster; check the fencing device",
       outcome.request.origin, outcome.device);
   panic_if_configured(replica.document(), parts.local_now(), *parts.ports.processes, log);
   // Its services start elsewhere in a moment: they have no order here any more.
@@ -292,7 +292,7 @@ void Node::State::check_join() {
     if (!*watch) return;
     refreshing = false;
     if (applied) return restore_attributes(told);
-    log.warning("this node could not say what runs on it, and tries again: {}", applied.error().message);
+    log.warning("Could not report this node's resource state; retrying: {}", applied.error().message);
     parts.ports.timers->after(kRetry, [this, watch] {
       if (*watch) check_join();
     });
@@ -351,7 +351,7 @@ void Node::State::submit_attributes(cib::Op op) {
   op.client = clients::kAttributes;
   op.when = parts.ports.clock->wall();
   replica.submit(std::move(op), [this, watch = alive](const Result<cib::Applied>& applied) {
-    if (*watch && !applied) log.error("attributes of this node are lost: {}", applied.error().message);
+    if (*watch && !applied) log.error("Could not record this node's attributes: {}", applied.error().message);
   });
 }
 
@@ -373,7 +373,7 @@ std::string Node::State::dc_name() const {
 
 void Node::State::shutdown() {
   if (std::exchange(stopping, true)) return;
-  log.notice("asked to stop: the DC moves what runs here");
+  log.notice("Shutdown requested: the DC will move this node's resources");
   stop_asked = dc_seen = parts.ports.clock->now();
   ask_to_stop();
   // Nothing ever ran here, and nobody is there to ask: nothing to wait for.
@@ -387,7 +387,7 @@ void Node::State::ask_to_stop() {
   if (!op) return;
   op->when = parts.ports.clock->wall();
   replica.submit(std::move(*op), [this, watch = alive](const Result<cib::Applied>& applied) {
-    if (*watch && !applied) log.error("the wish to stop could not be recorded: {}", applied.error().message);
+    if (*watch && !applied) log.error("Could not record the shutdown request: {}", applied.error().message);
   });
 }
 
@@ -397,7 +397,7 @@ void Node::State::check_shutdown() {
   const auto asked = attribute_value(replica.document(), name, "shutdown", false);
   if (!asked || *asked == "0" || !has_dc()) return;
   stopping = true;
-  log.notice("asked to stop from another node: the DC moves what runs here");
+  log.notice("Shutdown requested from another node: the DC will move this node's resources");
   stop_asked = dc_seen = parts.ports.clock->now();
   watch_shutdown();
 }
@@ -413,7 +413,7 @@ void Node::State::watch_shutdown() {
   const Milliseconds most = pengine::ClusterProperties(replica.document().root(), parts.local_now())
                                 .duration("shutdown-escalation");
   if (most > Milliseconds::zero() && now - stop_asked > most && !runner.stopping())
-    return go_unasked("the DC did not let it go in time");
+    return go_unasked("the DC did not confirm the shutdown in time");
   // The document that had the wish may have given way to another one.
   const auto wish = attribute_value(replica.document(), name, "shutdown", false);
   if (replica.synced() && (!wish || *wish == "0")) ask_to_stop();
@@ -426,7 +426,9 @@ void Node::State::watch_shutdown() {
 void Node::State::go_unasked(const char* why, bool at_once) {
   if (!property_is(replica.document(), "maintenance-mode", false, parts.local_now()))
     return stop_here(why, at_once ? kStopFenced : kStopHere, at_once, unmanaged());
-  log.warning("this node leaves ({}); what it runs goes on: the cluster is in maintenance mode", why);
+  log.warning(
+      "This node is leaving ({}); its resources keep running because the cluster is in maintenance mode",
+      why);
   leave();
 }
 
@@ -451,7 +453,7 @@ void Node::State::stop_here(const char* why, Duration deadline, bool at_once,
   if (stopping_here && (!at_once || in_a_hurry)) return;
   stopping_here = true;
   in_a_hurry = at_once;
-  log.warning("this node stops its resources by itself: {}", why);
+  log.warning("Stopping this node's resources without the DC: {}", why);
   runner.stop_all(deadline, at_once, kept, [this, watch = alive, linger] {
     if (!*watch) return;
     if (linger == Duration::zero()) return leave();

@@ -57,7 +57,7 @@ class Beginning {
 
  private:
   static void report(const Result<cib::Applied>& applied, const Logger& log) {
-    if (!applied) log.error("actions under way could not be entered: {}", applied.error().message);
+    if (!applied) log.error("Could not record pending actions: {}", applied.error().message);
   }
   const wire::ActionBatch& batch_;
   pugi::xml_document change_;
@@ -70,7 +70,7 @@ class Beginning {
 void Node::State::on_message(NodeId sender, ByteView bytes) {
   wire::Message message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-    log.error("node {} sent the controller something that is not a message", raw(sender));
+    log.error("Dropping an invalid controller message from node {}", raw(sender));
     return;
   }
   if (!message.history().empty()) return replica.on_shared(sender, as_bytes(message.history()));
@@ -91,7 +91,7 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
     case wire::Message::kIdleReply:
       return on_idle_reply(message.idle_reply());
     case wire::Message::kRecheck:
-      return engine.recheck("somebody asked for it");
+      return engine.recheck("it was requested");
     case wire::Message::kWatchdog:
       return watchdog.on_message(sender, message.watchdog());
     case wire::Message::BODY_NOT_SET:
@@ -105,8 +105,7 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
   const RingId made_in{batch.view_sequence(), NodeId{batch.view_representative()}};
   const bool stale = (made_in != view.id || !replica.synced()) && !mutation("stale-view-accepted");
   if (stale || (dc_of(view) != sender && !mutation("old-dc-acts"))) {
-    log.info("actions of node {} for view {} come too late and are dropped", raw(sender),
-             batch.view_sequence());
+    log.info("Dropping stale actions from node {} for view {}", raw(sender), batch.view_sequence());
     return;
   }
   runner.heard_of_dc(WallTime(Milliseconds(batch.now_ms())));

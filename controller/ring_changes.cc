@@ -46,14 +46,14 @@ void RingChanges::take_new_key(std::vector<std::string> warnings, const Done& do
     if (!key || found == used.fingerprint) return done(std::move(warnings));
     if (found == replaced_) {
       warnings.push_back(
-          "this node's key file still has the key that was replaced, and it would not join again after a "
-          "restart: copy authkey from another node");
+          "this node's key file still has the replaced key, so it could not rejoin after a restart: copy "
+          "authkey from another node");
       return done(std::move(warnings));
     }
     propose(RingChange::Kind::kKey, std::move(*key), std::move(warnings), [done](const Outcome& outcome) {
       if (outcome) return done(outcome);
       done(fail(outcome.error().code,
-                "corosync.conf is reloaded, but the new key in this node's key file is not taken: {}",
+                "Reloaded corosync.conf, but did not adopt the new key in this node's key file: {}",
                 outcome.error().message));
     });
   });
@@ -112,7 +112,8 @@ Result<void> RingChanges::take(const RingChange& change, Result<RingHost::Loaded
   if (!loaded) return fail(loaded.error());
   // Nothing where Corosync has read its file already: then this node's counts, as it is.
   if (!change.payload.empty() && loaded->digest != change.payload)
-    return fail(Errc::kInvalidConfig, "its corosync.conf is not the one to be loaded: copy that to it");
+    return fail(Errc::kInvalidConfig,
+                "its corosync.conf differs from the one being loaded: copy that file to it");
   for (const std::string& warning : loaded->config.warnings) log_.warning("corosync.conf: {}", warning);
   prepared_.digest = std::move(loaded->digest);
   prepared_.config = std::make_shared<membership::ClusterConfig>(std::move(loaded->config));

@@ -43,10 +43,11 @@ void ConfigReader::read(Done done) {
   Timers& timers = *shared_->timers;
   const auto answer = std::make_shared<Answer>(Answer{std::move(done)});
   answer->deadline = timers.after(patience_, [answer, &timers, patience = patience_] {
-    answer->give(timers, fail(Errc::kTimeout,
-                              "a host name in its corosync.conf was not resolved within {} s, DNS is silent: "
-                              "enter the nodes' names in /etc/hosts, or write numeric addresses",
-                              patience / Seconds(1)));
+    answer->give(timers,
+                 fail(Errc::kTimeout,
+                      "a host name in its corosync.conf was not resolved within {} s, because DNS did not "
+                      "answer: enter the nodes' names in /etc/hosts, or write numeric addresses",
+                      patience / Seconds(1)));
   });
   const auto work = [shared = shared_, answer] {
     pthread_setname_np(pthread_self(), "config");

@@ -62,7 +62,7 @@ void give_contents(int folder, const Identity& identity, int depth) {
 
 Result<void> give_folder(const Folder& folder, const Identity& identity) {
   const auto failed = [&](const char* verb) {
-    return fail(Errc::kIo, "cannot {} the folder {}: {}", verb, folder.path, std::strerror(errno));
+    return fail(Errc::kIo, "cannot {} the directory {}: {}", verb, folder.path, std::strerror(errno));
   };
   const int fd = ::open(folder.path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | folder.flags);
   if (fd < 0) return failed("open");
@@ -71,7 +71,7 @@ Result<void> give_folder(const Folder& folder, const Identity& identity) {
   if (::fstat(fd, &s) != 0) return failed("look at");
   if ((s.st_mode & S_ISVTX) != 0) {
     return fail(Errc::kInvalidArgument,
-                "{} is a folder that users share (it has the sticky bit): name one that is the daemon's own",
+                "{} is a shared directory (it has the sticky bit): name one that only the daemon uses",
                 folder.path);
   }
   const bool owned = s.st_uid == identity.uid && s.st_gid == identity.gid;
@@ -95,11 +95,10 @@ Result<void> make_folders(Files& files, const Paths& paths, const Identity& iden
 Result<void> check_folders(const Paths& paths, const Identity& identity) {
   for (const Folder& folder : folders(paths)) {
     if (::access(folder.path.c_str(), R_OK | W_OK | X_OK) == 0) continue;
-    return fail(
-        Errc::kDenied,
-        "{} may not write in {}: {}. Let it through the folders above (chmod a+x), or run as another user "
-        "(--user)",
-        identity.name, folder.path, std::strerror(errno));
+    return fail(Errc::kDenied,
+                "{} cannot write in {}: {}. Make its parent directories searchable (chmod a+x), or run as "
+                "another user (--user)",
+                identity.name, folder.path, std::strerror(errno));
   }
   return {};
 }

@@ -116,16 +116,15 @@ Result<Identity> choose_identity(const std::string& wanted, const Accounts& acco
   }
   if (!found && !wanted.empty()) {
     return fail(Errc::kNotFound,
-                "there is no user {} in /etc/passwd: make one, or name another with --user or SYSTOLE_USER",
+                "there is no user {} in /etc/passwd: create it, or name another with --user or SYSTOLE_USER",
                 user);
   }
   if (!found) {
-    return as_root(
-        accounts,
-        fmt::format("runs as root, because there is no user {0}. Make one with  groupadd --system {1}; "
-                    "useradd --system --gid {1} --home-dir /var/lib/pacemaker --shell "
-                    "/usr/sbin/nologin {0}  and start it again, or say --user root",
-                    kDaemonUser, kDaemonGroup));
+    return as_root(accounts,
+                   fmt::format("Running as root, because there is no user {0}. Create it with  groupadd "
+                               "--system {1}; useradd --system --gid {1} --home-dir /var/lib/pacemaker "
+                               "--shell /usr/sbin/nologin {0}  and restart, or pass --user root",
+                               kDaemonUser, kDaemonGroup));
   }
   if (found->uid == 0) return as_root(accounts, {});
   if (!possible(accounts, *found)) {

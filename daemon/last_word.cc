@@ -30,10 +30,8 @@ std::string main_thread_state() {
 
 void give_up(const Logger& log, const std::string& why) {
   log.critical(
-      "{}. The main thread {}. This daemon ends itself, so that the other nodes take over what runs here; "
-      "start "
-      "it "
-      "again, and keep its core (coredumpctl) for the report of this fault",
+      "{}. The main thread {}. Aborting, so that the other nodes recover this node's resources; restart the "
+      "daemon, and keep its core dump (coredumpctl) for a bug report",
       why, main_thread_state());
   std::abort();
 }

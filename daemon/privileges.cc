@@ -125,7 +125,7 @@ Result<void> become(const Identity& identity, const Capabilities& kept) {
   if (::geteuid() != identity.uid || ::getegid() != identity.gid || now.permitted.bits != kept.bits ||
       (identity.uid != 0 && ::setuid(0) == 0)) {
     errno = EPERM;
-    return denied("the kernel did otherwise", identity);
+    return denied("the kernel did not apply the change", identity);
   }
   return {};
 }

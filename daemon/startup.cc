@@ -93,7 +93,8 @@ Result<void> load_device(Files& files, const Paths& paths, Setup& setup) {
   const std::string folder = certificate_folder(paths);
   const auto credentials = qdevice::load_credentials(files, folder);
   if (!credentials && device.tls == DeviceOptions::Tls::kOn) {
-    setup.config.warnings.push_back("the quorum device is asked without TLS: " + credentials.error().message);
+    setup.config.warnings.push_back("Connecting to the quorum device without TLS: " +
+                                    credentials.error().message);
     return {};
   }
   if (!credentials) return fail(credentials.error());
@@ -110,7 +111,7 @@ Result<std::string_view> printed(const ProcessResult& result) {
   std::string_view text = result.errors;
   if (const auto name = text.find(": "); text.starts_with("systole-keygen")) text.remove_prefix(name + 2);
   while (text.ends_with('\n')) text.remove_suffix(1);
-  return fail(Errc::kInvalidConfig, "{}", text.empty() ? "the cluster's key could not be looked at" : text);
+  return fail(Errc::kInvalidConfig, "{}", text.empty() ? "the cluster key could not be checked" : text);
 }
 
 }  // namespace
@@ -170,8 +171,9 @@ Result<Setup> load_config(Files& files, const Paths& paths, NodeId running) {
     return fail(resolved.error().code, "{}: {}", paths.conf, resolved.error().message);
   }
   if (raw(running) != 0 && setup.config.find(running) == nullptr)
-    return fail(Errc::kInvalidConfig,
-                "this node is taken out of corosync.conf and still runs: stop it first (crm cluster stop)");
+    return fail(
+        Errc::kInvalidConfig,
+        "this node was removed from corosync.conf but is still running: stop it first (crm cluster stop)");
   const auto interfaces = host_interfaces();
   if (raw(setup.self) == 0) {
     std::vector<std::string> addresses;

@@ -78,8 +78,7 @@ class Daemon {
         watchdog_(std::move(watchdog)),
         agent_environment_(paths_, process_environment(), log_.named("lrmd")) {
     processes_ = std::make_unique<lrmd::RemoteProcesses>(runtime_, helper, [this] {
-      log_.critical(
-          "the process helper is gone: this node can neither start nor stop anything and ends itself");
+      log_.critical("The process helper has exited, so this node cannot start or stop resources; exiting");
       exit_ = 1;
       runtime_.stop();
     });
@@ -175,7 +174,8 @@ Result<void> Daemon::start_ring() {
 void Daemon::start_device() {
   if (!setup_.config.quorum.device_votes) return;
   if (setup_.config.provider == membership::Provider::kCorosync) {
-    log_.warning("the quorum device votes in Corosync itself (corosync-qdevice), it is not asked here");
+    log_.warning(
+        "Corosync handles the quorum device itself (corosync-qdevice); this daemon does not contact it");
     return;
   }
   const Logger log = log_.named("qdevice");
@@ -207,7 +207,7 @@ void Daemon::read_certificates(const membership::ClusterConfig& config) {
     setup_.certificates = std::move(*read);
     arbitrator_->use(*tls);
     device_->configure(config);
-    log_.notice("the quorum device is asked with the certificates in {}", folder);
+    log_.notice("Using the certificates in {} for the quorum device", folder);
   });
 }
 
@@ -300,14 +300,15 @@ Result<void> Daemon::start_api() {
 
 void Daemon::on_signal(int signal) {
   if (signal == SIGHUP) {
-    log_.notice("SIGHUP: corosync.conf is read again, on all members");
+    log_.notice("SIGHUP: reloading corosync.conf on all members");
     node_->reload_ring([this](const controller::RingChanges::Outcome& done) {
-      if (!done) log_.error("corosync.conf is not reloaded: {}", done.error().message);
+      if (!done) log_.error("Could not reload corosync.conf: {}", done.error().message);
     });
     return;
   }
   if (std::exchange(asked_to_stop_, true)) {
-    log_.warning("asked to stop a second time: leaving at once, what runs here goes on and will be fenced");
+    log_.warning(
+        "Second shutdown request: leaving at once; resources keep running, and this node will be fenced");
     exit_ = 1;
     runtime_.stop();
     return;
@@ -366,8 +367,8 @@ Result<std::unique_ptr<LogWriter>> open_log(const Paths& paths, const Setup& set
     return writer;
   } catch (const std::exception& e) {
     return fail(Errc::kIo,
-                "cannot open the log file {}: {}: make its folder, or name another with SYSTOLE_LOG", file,
-                e.what());
+                "cannot open the log file {}: {}: create its directory, or name another with SYSTOLE_LOG",
+                file, e.what());
   }
 }
 
@@ -431,7 +432,7 @@ int main(int argc, char** argv) {
   systole::CommandLine app{"systoled: the cluster daemon of one node; runs in the foreground"};
   bool foreground = true;
   std::string helper, user;
-  app.flag("-f,--foreground", foreground, "Stay in the foreground (always so)");
+  app.flag("-f,--foreground", foreground, "Stay in the foreground (the default)");
   app.text("--helper", helper, "The process helper's program (default: systole-execd beside this one)");
   app.text("--user", user, "Run as this user: a name, UID or UID:GID (default: hacluster)", {},
            "SYSTOLE_USER");

@@ -121,7 +121,7 @@ Result<std::optional<Response>> Client::State::take(std::uint64_t id) {
     if (!*content) return std::optional<Response>();
     Response response;
     if (!response.ParseFromString(**content))
-      return fail(Errc::kParse, "the cluster daemon's answer is not one");
+      return fail(Errc::kParse, "the cluster daemon sent an invalid answer");
     if (response.id() == 0 && response.error() != 0)
       return fail(code_of(response.error()), "{}", response.message());
     if (response.event()) {

@@ -11,7 +11,7 @@ constexpr std::size_t kKeep = 1U << 16;  // A buffer larger than this is given b
 Result<std::string> frame(const google::protobuf::MessageLite& message) {
   const std::size_t size = message.ByteSizeLong();
   if (size > kMaxFrame) {
-    return fail(Errc::kInvalidArgument, "a message of {} bytes is larger than the local API takes ({})", size,
+    return fail(Errc::kInvalidArgument, "a message of {} bytes exceeds the local API's limit ({})", size,
                 kMaxFrame);
   }
   std::string out;
@@ -27,7 +27,7 @@ Result<std::optional<std::string>> FrameReader::next() {
   for (std::size_t i = 0; i < kHeader; ++i)
     size = size << 8 | static_cast<unsigned char>(buffer_[start_ + i]);
   if (size > most_) {
-    return fail(Errc::kParse, "a frame of {} bytes is larger than is taken here ({})", size, most_);
+    return fail(Errc::kParse, "a frame of {} bytes exceeds the limit ({})", size, most_);
   }
   if (buffered() < kHeader + size) return std::optional<std::string>();
   std::optional<std::string> content(buffer_.substr(start_ + kHeader, size));

@@ -112,7 +112,7 @@ Result<Peer> Access::peer_of(int socket) {
   ucred credentials{};
   socklen_t size = sizeof credentials;
   if (::getsockopt(socket, SOL_SOCKET, SO_PEERCRED, &credentials, &size) != 0) {
-    return fail(Errc::kIo, "cannot tell who connects to the local API: {}", std::strerror(errno));
+    return fail(Errc::kIo, "cannot identify the local API's client: {}", std::strerror(errno));
   }
   // ACLs go by name, and the id may belong to another account by now.
   if (credentials.uid != own_) names_.erase(credentials.uid);

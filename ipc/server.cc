@@ -189,7 +189,7 @@ void Server::State::pump(Connection id) {
 
 void Server::State::dispatch(Connection id, Session& s, const std::string& content) {
   Request request;
-  if (!request.ParseFromString(content)) return drop(id, "a request that is not one");
+  if (!request.ParseFromString(content)) return drop(id, "an invalid request");
   s.in_flight.emplace(request.id(), content.size());
   s.in_flight_bytes += content.size();
   s.dispatching = true;
@@ -294,7 +294,7 @@ void Server::State::sweep() {
     for (const auto& [id, s] : self->sessions) {
       const bool unread = !s->unsent.empty(), half = s->reading && s->reader.buffered() > 0;
       waiting = waiting || unread || half;
-      if (half && s->fed < before) stalled[id] = "it has sent half a request and no more";
+      if (half && s->fed < before) stalled[id] = "it sent an incomplete request";
       if (unread && s->progress < before) stalled[id] = "it does not read its answers";
     }
     for (const auto& [id, why] : stalled) self->drop(id, why);

@@ -350,7 +350,7 @@ void Executor::State::stuck(const std::string& name) {
   if (job->cancelled) return;
   ProcessResult process;
   process.end = ProcessResult::End::kKilledByUs;
-  process.errors = fmt::format("it did not die within {} s of SIGKILL: it sits in uninterruptible sleep",
+  process.errors = fmt::format("it did not exit within {} s of SIGKILL: it is in uninterruptible sleep",
                                kUnkillable / Seconds(1));
   process.ran = ports.clock->now() - job->started;
   OpResult result;
@@ -368,8 +368,7 @@ void Executor::State::limit_wait(const std::string& name, const JobPtr& job) {
     OpResult result;
     result.status = OpStatus::kTimedOut;
     result.exit_reason = fmt::format(
-        "{} waited in vain for an earlier operation that cannot be killed: it "
-        "sits in uninterruptible sleep",
+        "{} timed out waiting for an earlier operation that cannot be killed: it is in uninterruptible sleep",
         job->op.task);
     result.queue_time = ports.clock->now() - job->due;
     deliver(job, std::move(result));
@@ -389,8 +388,8 @@ void Executor::State::ended(const std::string& name, const ProcessResult& proces
   resource.timeout = 0;
   // Nothing is known of the resource then: it is asked again.
   if (job->recurring && resource.timed_out && process.waited > process.ran) {
-    log.warning("{} of {} is tried again: this node is overloaded, it waited {} ms to begin", job->op.task,
-                name, to_ms(process.waited));
+    log.warning("Retrying {} of {}: this node is overloaded, and the agent waited {} ms to begin",
+                job->op.task, name, to_ms(process.waited));
     return finish(name, std::nullopt);
   }
   OpResult result;

@@ -98,7 +98,7 @@ std::string document(std::string_view type, std::string_view long_text, std::str
 std::string lsb_metadata(std::string_view type, std::string_view script) {
   auto info = init_info(script);
   std::string text = info["Description"].empty() ? info["Short-Description"] : info["Description"];
-  if (text.empty()) text = fmt::format("The init script {}, which does not describe itself.", type);
+  if (text.empty()) text = fmt::format("The init script {}, which has no description.", type);
   for (const char* key : {"Provides", "Required-Start", "Required-Stop", "Should-Start", "Should-Stop",
                           "Default-Start", "Default-Stop"}) {
     if (!info[key].empty()) text += fmt::format("\n{}: {}", key, info[key]);

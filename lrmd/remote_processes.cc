@@ -99,7 +99,7 @@ void RemoteProcesses::State::read_some() {
     auto frame = incoming.next();
     if (frame && !*frame) return;
     auto report = frame ? decode_report(**frame) : Result<EndReport>(fail(frame.error()));
-    if (!report) return fail_all("the process helper systole-execd talks nonsense");
+    if (!report) return fail_all("the process helper systole-execd sent an invalid message");
     finish(report->id, std::move(report->result));
   }
 }

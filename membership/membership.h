@@ -237,7 +237,7 @@ class Membership {
   // wait_for_all: this view waits no longer for nodes that were not seen yet. Where it has not the votes
   // without them, nothing changes.
   virtual Result<void> cancel_wait_for_all() {
-    return fail(Errc::kUnsupported, "this node's ring does not wait for all nodes");
+    return fail(Errc::kUnsupported, "wait_for_all is not in effect on this node");
   }
   // `done` is called on the caller's loop; with null where the ring is this program's own.
   virtual void read_engine(std::function<void(std::shared_ptr<const EngineKeys>)> done) { done(nullptr); }

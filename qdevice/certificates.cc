@@ -101,7 +101,7 @@ Result<std::string> read_text(Files& files, const std::string& path) {
   const auto bytes = files.read(path);
   if (!bytes)
     return fail(bytes.error().code,
-                "{}: make certificates with  systole-qnetd --init  on the arbitrator's host, and "
+                "{}: create certificates with  systole-qnetd --init  on the arbitrator's host, and "
                 "systole-qnetd --sign CLUSTER  for the cluster's nodes",
                 bytes.error().message);
   return std::string(bytes->begin(), bytes->end());
@@ -117,9 +117,9 @@ Result<std::shared_ptr<asio::ssl::context>> context_of(const Credentials& creden
                        asio::ssl::context::no_tlsv1_1);
   error_code error;
   context->add_certificate_authority(asio::buffer(credentials.authority), error);
-  if (error) return fail(Errc::kInvalidConfig, "ca.pem is no certificate: {}", error.message());
+  if (error) return fail(Errc::kInvalidConfig, "ca.pem is not a certificate: {}", error.message());
   context->use_certificate_chain(asio::buffer(credentials.certificate), error);
-  if (error) return fail(Errc::kInvalidConfig, "cert.pem is no certificate: {}", error.message());
+  if (error) return fail(Errc::kInvalidConfig, "cert.pem is not a certificate: {}", error.message());
   context->use_private_key(asio::buffer(credentials.key), asio::ssl::context::pem, error);
   if (error) return fail(Errc::kInvalidConfig, "key.pem is not the key of cert.pem: {}", error.message());
   return context;
@@ -141,7 +141,7 @@ Result<Credentials> make_credentials(const Authority& authority, const std::stri
                 name.size());
   const Key issuer_key = key_of(authority.key);
   const Certificate issuer = certificate_of(authority.certificate);
-  if (!issuer_key || !issuer) return failed("read the authority's certificate and key");
+  if (!issuer_key || !issuer) return failed("read the CA certificate and key");
   const Key key(EVP_EC_gen("P-256"), &EVP_PKEY_free);
   if (!key) return failed("make a key");
   const Certificate certificate = sign(key.get(), name, issuer.get(), issuer_key.get(), now);

@@ -157,7 +157,8 @@ void Channel::send(const google::protobuf::MessageLite& message) {
   state_->unsent_bytes += bytes->size();
   state_->unsent.push_back(std::move(*bytes));
   if (state_->unsent_bytes > kMaxUnsent) {
-    asio::post(state_->socket.get_executor(), [s = state_] { s->close("it does not read what it is sent"); });
+    asio::post(state_->socket.get_executor(),
+               [s = state_] { s->close("it does not read the messages sent to it"); });
     return;
   }
   state_->write();

@@ -11,7 +11,7 @@ namespace {
 Result<std::vector<NodeId>> nodes_of(const google::protobuf::RepeatedField<std::uint32_t>& ids,
                                      const char* what) {
   if (ids.empty() || static_cast<std::size_t>(ids.size()) > membership::kMaxNodes)
-    return fail(Errc::kParse, "a list of {} {} cannot be", ids.size(), what);
+    return fail(Errc::kParse, "invalid list of {} {}", ids.size(), what);
   std::vector<NodeId> nodes;
   for (const std::uint32_t id : ids) nodes.push_back(NodeId{id});
   std::sort(nodes.begin(), nodes.end());
@@ -40,7 +40,7 @@ Result<Greeting> read(const wire::Hello& hello) {
   if (hello.tie_breaker() > static_cast<unsigned>(Rules::TieBreaker::kNode))
     return fail(Errc::kParse, "tie_breaker {} is not known", hello.tie_breaker());
   if (hello.lease_ms() < 1000 || hello.lease_ms() > 120000)
-    return fail(Errc::kParse, "a timeout of {} ms cannot be: 1000 to 120000", hello.lease_ms());
+    return fail(Errc::kParse, "invalid timeout of {} ms: use 1000 to 120000", hello.lease_ms());
   g.settings.lease = Milliseconds(hello.lease_ms());
   constexpr Duration kLongest = Seconds(2 * 3600);  // By the longest token there may be.
   g.settings.breakup = std::clamp<Duration>(Milliseconds(hello.breakup_ms()), kBreakup, kLongest);
@@ -58,7 +58,7 @@ Result<Report> read(const wire::Report& report, NodeId from) {
   if (std::find(members->begin(), members->end(), from) == members->end())
     return fail(Errc::kParse, "node {} reports a ring without itself", raw(from));
   if (report.heuristics() > static_cast<unsigned>(Heuristics::kFailed) || report.ring().sequence() == 0)
-    return fail(Errc::kParse, "a report that cannot be");
+    return fail(Errc::kParse, "invalid report");
   return Report{from, read(report.ring()), std::move(*members), static_cast<Heuristics>(report.heuristics()),
                 report.counts()};
 }

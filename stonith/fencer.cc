@@ -111,7 +111,8 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
     p.let_go = false;
     const NodeLife* executor = s.member(p.executor.node);
     if (raw(p.executor.node) != 0 && (executor == nullptr || *executor != p.executor)) {
-      p.failures.push_back(fmt::format("{} left while it was at it", s.name_of(p.executor.node)));
+      p.failures.push_back(
+          fmt::format("{} left the membership during the attempt", s.name_of(p.executor.node)));
       known.attempts.push_back({0, "", s.name_of(p.executor.node), p.request.action, "left the cluster"});
       p.executor = {};
     }

@@ -141,7 +141,7 @@ void Fencer::State::on(NodeId, const Confirmed& message) {
   const std::string& target = message.outcome.request.target;
   for (const auto& member : view.members) {
     if (name_of(member.node) != target) continue;
-    log.warning("{} says that {} is off, but it is a member of this cluster right now: not believed",
+    log.warning("{} reports that {} is off, but that node is a member right now: ignoring the report",
                 message.outcome.request.origin, target);
     return;
   }
@@ -200,7 +200,7 @@ std::string Fencer::State::rejoined(const Request& request, const Grounds& had) 
                                                        : name_of(member.node) == request.target;
     if (mutation("older-life-confirmed")) continue;
     if (is_target && raw(request.life.node) != 0 && member.incarnation > request.life.incarnation) {
-      return fmt::format("{} has come back in a newer life and is a member: it is not shot for the old one",
+      return fmt::format("{} has restarted and is a member: it is not fenced for its previous incarnation",
                          request.target);
     }
     if (is_target && had.absent) return fmt::format("{} was missed and is a member again", request.target);
@@ -297,7 +297,7 @@ void Fencer::State::stop_what_must_not_go_on() {
     const Execution& execution = item.second;
     const std::string why = objection(execution.request, execution.grounds);
     if (why.empty()) return false;
-    log.notice("fencing of {} is broken off: {}", execution.request.target, why);
+    log.notice("Cancelled fencing of {}: {}", execution.request.target, why);
     execution.shot->stop();
     return true;
   });

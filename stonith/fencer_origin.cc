@@ -21,7 +21,7 @@ void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
   request.life = s.completed(request.target, request.life);
   for (auto& [key, p] : s.pending) {
     if (!covers(p.request, request)) continue;
-    s.log.notice("fencing of {} ({}) asked by {} joins the request that is under way", request.target,
+    s.log.notice("Merging fencing of {} ({}) requested by {} with the pending request", request.target,
                  request.action, request.origin);
     p.done.push_back(std::move(done));
     return;
@@ -33,8 +33,9 @@ void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
     });
   };
   if (request.target.empty() || !(cuts(request.action) || request.action == "on")) {
-    return refuse(fmt::format("\"{}\" of \"{}\" is nothing that a fencer does: off, reboot or on, of a node",
-                              request.action, request.target));
+    return refuse(
+        fmt::format("invalid fencing request \"{}\" of \"{}\": name a node, and the action off, reboot or on",
+                    request.action, request.target));
   }
   if (s.pending.size() >= kMostPending) return refuse("too many fencing requests are open");
   const State::Key key = s.next_number++;
@@ -46,7 +47,7 @@ void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
   p.vain = s.tried_in_vain(p.request);
   p.began = s.ports.clock->now();
   s.allow(key, p.request.timeout);
-  s.log.notice("fencing of {} ({}) is asked for by {}", p.request.target, p.request.action, p.request.origin);
+  s.log.notice("Fencing of {} ({}) requested by {}", p.request.target, p.request.action, p.request.origin);
   s.issue(key);
 }
 
@@ -61,15 +62,15 @@ void Fencer::State::allow(Key key, Milliseconds time) {
     const auto late = pending.find(key);
     if (late == pending.end()) return;
     // For when they hear again: a request that stays open would take in every later one.
-    give_up(key, "no success in time");
-    close(key, {late->second.request, false, "", "", "no success in time, and no way to tell the other nodes",
+    give_up(key, "timed out");
+    close(key, {late->second.request, false, "", "", "timed out, and the other nodes could not be told",
                 ports.clock->wall()});
   });
 }
 
 void Fencer::State::out_of_time(Key key) {
   const Pending& p = pending.at(key);
-  const std::string why = fmt::format("no success within {} s", to_ms(ports.clock->now() - p.began) / 1000);
+  const std::string why = fmt::format("timed out after {} s", to_ms(ports.clock->now() - p.began) / 1000);
   // What the rate limit has held back is not handed to the fallback either.
   if (p.attempt == 0) return give_up(key, why);
   devices_failed(key, why);
@@ -183,8 +184,7 @@ bool Fencer::State::held(Key key, Pending& p) {
     wait = brake.hold(p.request.target, std::move(under_way), view.members.size(), nodes(), now);
     if (wait > Duration::zero() && !std::exchange(p.brake_logged, true)) {
       log.critical(
-          "fencing of {} is held back: more nodes vanished at once than {} of {} nodes can be believed "
-          "about; check "
+          "Fencing of {} is held back by the rate limit: more than {} of {} nodes were lost at once; check "
           "the network",
           p.request.target, view.members.size(), nodes());
     }

@@ -27,8 +27,7 @@ void Shot::begin() {
 void Shot::plan() {
   levels_ = select_levels(registry_, lists_, request_.target, request_.action,
                           [this](const Device& device) { return world_.runner->known_facts(device); });
-  if (levels_.empty())
-    failures_.push_back(fmt::format("no device is configured that reaches {}", request_.target));
+  if (levels_.empty()) failures_.push_back(fmt::format("no configured device can fence {}", request_.target));
   try_level();
 }
 
@@ -90,7 +89,7 @@ void Shot::fail() {
   };
   if (to_give_back_.empty()) return over();
   if (!may_give_back()) {
-    world_.log.warning("{} has no power from {} now, unless others give it back", request_.target,
+    world_.log.warning("{} stays without power from {} until another node restores it", request_.target,
                        fmt::join(to_give_back_, " and "));
     return over();
   }
@@ -122,7 +121,7 @@ void Shot::try_level() {
     const auto device = registry_.devices.find(id);
     if (device == registry_.devices.end()) return level_failed(id, "is not configured, or is stopped");
     if (device->second.banned_nodes.count(world_.self) != 0)
-      return level_failed(id, "must not be used from here, a location constraint says");
+      return level_failed(id, "is banned from this node by a location constraint");
   }
   delays_ = !std::exchange(delayed_, true);
   device_ = 0;
@@ -341,7 +340,7 @@ void Shot::read_back(const Device& device, int checks_left, Next next) {
       return next(false, "claims success, but the node still has power (check the outlet and pcmk_host_map)");
     }
     next(mutation("unreadable-is-off"),
-         "claims success, but the state cannot be read back: status " + answer.words + advice(answer));
+         "reported success, but its state could not be read back: status " + answer.words + advice(answer));
   });
 }
 

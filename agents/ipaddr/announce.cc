@@ -58,7 +58,7 @@ Result<void> announce(const Address& address, const Link& link, const AnnounceOp
     return {};
   }
   const pid_t child = ::fork();
-  if (child < 0) return fail(Errc::kIo, "no process could be started for the further announcements");
+  if (child < 0) return fail(Errc::kIo, "could not start a process for the remaining announcements");
   if (child == 0) {
     let_go_of_parent();
     rest_of_train(*socket, address, link, options);

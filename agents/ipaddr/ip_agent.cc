@@ -62,8 +62,7 @@ AnnounceOptions announce_options() {
 
 Result<Address> instance_address() {
   const std::string ip = parameter("ip");
-  if (ip.empty())
-    return fail(Errc::kInvalidArgument, "the parameter ip is missing: which address is to float?");
+  if (ip.empty()) return fail(Errc::kInvalidArgument, "the required parameter ip is missing");
   const auto address = parse_address(ip);
   if (!address) return fail(Errc::kInvalidArgument, "the parameter ip: {}", address.error().message);
   const unsigned offset =
@@ -146,7 +145,7 @@ Result<void> enter_network_namespace() {
   const std::string name = parameter("network_namespace");
   if (name.empty()) return {};
   if (name.find('/') != std::string::npos)
-    return fail(Errc::kInvalidArgument, "'{}' is no name of a network namespace", name);
+    return fail(Errc::kInvalidArgument, "'{}' is not a valid network namespace name", name);
   const int fd = ::open(("/run/netns/" + name).c_str(), O_RDONLY | O_CLOEXEC);
   if (fd < 0)
     return fail(Errc::kNotFound, "there is no network namespace {} (parameter network_namespace)", name);
@@ -232,7 +231,7 @@ Result<void> await_link(Netlink& netlink, const Settings& s, Link& link) {
       if (now.index == link.index) link = now;
     if (link.up && link.carrier) return {};
     if (attempt == 40)
-      return fail(Errc::kIo, "{} has no carrier: its cable or switch port is dead", link.name);
+      return fail(Errc::kIo, "{} has no carrier: check its cable and switch port", link.name);
     std::this_thread::sleep_for(std::chrono::milliseconds(25));
   }
   return {};
@@ -243,11 +242,10 @@ Result<void> refuse_conflict(const Settings& s, const Link& link) {
   const auto other = find_other_holder(s.wish.ip, link, static_cast<int>(s.conflict_check_ms));
   if (!other) return fail(other.error());
   if (!*other) return {};
-  return fail(
-      Errc::kConflict,
-      "{} is already in use on the network of {}, by the host with hardware address {}: take it away there "
-      "first (conflict_check=0 would start without this check)",
-      to_string(s.wish.ip), link.name, to_string(**other));
+  return fail(Errc::kConflict,
+              "{} is already in use on the network of {}, by the host with hardware address {}: remove it "
+              "there first (conflict_check=0 skips this check)",
+              to_string(s.wish.ip), link.name, to_string(**other));
 }
 
 Result<void> start(Netlink& netlink, const Settings& s) {
@@ -293,7 +291,7 @@ Ocf monitor(Netlink& netlink, const Settings& s) {
     return Ocf::kGeneric;
   }
   if (s.check_link && !held->link->carrier) {
-    exit_reason(fmt::format("{} is on {}, which has no carrier: its cable or switch port is dead",
+    exit_reason(fmt::format("{} is on {}, which has no carrier: check its cable and switch port",
                             to_string(s.wish.ip), held->link->name));
     return Ocf::kGeneric;
   }

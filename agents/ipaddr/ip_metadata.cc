@@ -12,18 +12,16 @@ struct Parameter {
 constexpr Parameter kParameters[] = {
     {"ip", "string", "", "IPv4 or IPv6 address", "The address that floats, in dotted or colon notation."},
     {"nic", "string", "", "Network interface",
-     "The interface that gets the address. Left out, it is the one whose network contains the address."},
+     "The interface that gets the address. Default: the one whose network contains the address."},
     {"cidr_netmask", "string", "", "Prefix length",
-     "Prefix length (24) or, for IPv4, a netmask (255.255.255.0). Left out, it is that of the matching "
-     "network."},
+     "Prefix length (24) or, for IPv4, a netmask (255.255.255.0). Default: that of the matching network."},
     {"broadcast", "string", "", "Broadcast address",
-     "IPv4 broadcast address. Left out or +, it is computed from the prefix; - sets none."},
+     "IPv4 broadcast address. By default, or with +, it is computed from the prefix; - sets none."},
     {"iflabel", "string", "", "Interface label",
      "Label of an IPv4 address, shown after the interface's name."},
-    {"conflict_check", "integer", "20", "Time to look for another holder, in milliseconds",
-     "Before the address is set, the network is asked this long whether another host has it; if one answers, "
-     "the start "
-     "fails and says which. 0 starts without asking."},
+    {"conflict_check", "integer", "20", "Duration of the address conflict check, in milliseconds",
+     "Before setting the address, wait this long for another host to claim it; if one does, the start fails "
+     "and names that host. 0 skips the check."},
     {"check_link_status", "boolean", "true", "Watch the link",
      "Whether an interface that is down or has no carrier makes start and monitor fail."},
     {"arp_count", "integer", "5", "Number of announcements",
@@ -39,8 +37,7 @@ constexpr Parameter kParameters[] = {
      "Has no effect: the agent sends announcements itself."},
     {"send_arp_opts", "string", "", "Accepted for compatibility", "Has no effect."},
     {"run_arping", "string", "false", "Accepted for compatibility", "Has no effect: see conflict_check."},
-    {"nodad", "boolean", "false", "Start without looking for another holder",
-     "The same as conflict_check=0."},
+    {"nodad", "boolean", "false", "Skip the address conflict check", "The same as conflict_check=0."},
     {"noprefixroute", "boolean", "false", "No prefix route",
      "Do not add the network's route with the address."},
     {"preferred_lft", "string", "forever", "Preferred lifetime in seconds",

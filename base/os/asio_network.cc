@@ -92,7 +92,8 @@ class AsioNetwork : public Network {
     if (error) return fail(Errc::kInvalidArgument, "{} is not a numeric IP address", group.address);
     const auto local = asio::ip::make_address(interface, error);
     if (error || local.is_v4() != address.is_v4())
-      return fail(Errc::kInvalidArgument, "{} is no address for the group {}", interface, group.address);
+      return fail(Errc::kInvalidArgument, "{} is not a valid interface address for the multicast group {}",
+                  interface, group.address);
     udp::socket socket(io_);
     const udp::endpoint endpoint(address, group.port);
     socket.open(endpoint.protocol(), error);

@@ -190,7 +190,7 @@ void LogWriter::State::run() {
     if (gap > 0) {
       write({"", spdlog::level::warn,
              fmt::format(
-                 "[log] warning: {} lines are missing here: they came faster than they could be written",
+                 "[log] warning: {} log lines were dropped because the log could not be written fast enough",
                  gap)});
     }
     written += some.size();

@@ -27,7 +27,7 @@ void LoopWatch::look() {
   timer_ = own_.after(kEvery, [this] { look(); });
   if (answered_->exchange(false)) {
     if (silent_ >= kWarnAfter)
-      log_.warning("{} goes on, after it had not answered for {} s", words_.name, silent_.count());
+      log_.warning("{} is responding again after {} s", words_.name, silent_.count());
     silent_ = {};
     ask();
     if (heard_) heard_(silent_);
@@ -36,13 +36,13 @@ void LoopWatch::look() {
   silent_ += kEvery;
   if (silent_ == kWarnAfter) {
     log_.warning(
-        "{} has not answered for {} s: {}. If it does not go on within {} s more, this node gives up its "
-        "place",
+        "{} has not responded for {} s: {}. If it does not respond within {} s more, this node leaves the "
+        "cluster",
         words_.name, silent_.count(), words_.meanwhile, (kGiveUpAfter - kWarnAfter).count());
   }
   if (heard_) heard_(silent_);
   if (silent_ == kGiveUpAfter)
-    give_up_(fmt::format("{} has not answered for {} s", words_.name, silent_.count()));
+    give_up_(fmt::format("{} has not responded for {} s", words_.name, silent_.count()));
 }
 
 }  // namespace systole

@@ -16,7 +16,7 @@ namespace systole {
 // A loop as the log names it, and what its silence means.
 struct WatchedLoop {
   const char* name = "the main loop";
-  const char* meanwhile = "nothing here is started, stopped or fenced meanwhile";
+  const char* meanwhile = "this node cannot start, stop or fence anything meanwhile";
 };
 
 class LoopWatch {

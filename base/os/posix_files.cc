@@ -47,7 +47,7 @@ class PosixFiles : public Files {
     if (::rename(beside.c_str(), path.c_str()) != 0) return failed("replace", path);
     const std::string directory = std::filesystem::path(path).parent_path();
     const Fd fd(::open(directory.empty() ? "." : directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (fd.get() < 0 || ::fsync(fd.get()) != 0) return failed("sync the folder of", path);
+    if (fd.get() < 0 || ::fsync(fd.get()) != 0) return failed("sync the directory of", path);
     return {};
   }
 

@@ -168,7 +168,7 @@ Result<std::vector<pugi::xml_node>> find_path(pugi::xml_node document, const std
       if (found.empty() || found.back() != node) found.push_back(node);
     }
   } catch (const std::exception& e) {
-    return fail(Errc::kInvalidArgument, "'{}' is no usable XPath: {}", path, e.what());
+    return fail(Errc::kInvalidArgument, "'{}' is not a valid XPath: {}", path, e.what());
   }
   return found;
 }

@@ -175,7 +175,7 @@ class Scanner {
     std::size_t before = at_;  // Where the value before ended.
     for (;;) {
       at_ = marks_.next(at_ + 1);
-      if (at_ == xml_.size()) return bad(start, "a tag without an end");
+      if (at_ == xml_.size()) return bad(start, "an unterminated tag");
       const char c = xml_[at_];
       if (c == '&') {
         if (auto ok = reference(); !ok) return ok;
@@ -193,7 +193,7 @@ class Scanner {
       } else {
         quote = c;
         if (const auto name = name_before(at_, before); is_second(name))
-          return bad(at_, fmt::format("the attribute {} is there twice in one element", name));
+          return bad(at_, fmt::format("the attribute {} occurs twice in one element", name));
       }
     }
   }
@@ -240,7 +240,7 @@ class Scanner {
   Result<void> reference() {
     const std::size_t start = at_;
     const std::size_t end = xml_.substr(at_, 12).find(';');
-    if (end == std::string_view::npos) return bad(start, "'&' that begins no entity; write &amp;");
+    if (end == std::string_view::npos) return bad(start, "'&' that does not begin an entity; write &amp;");
     const std::string_view name = xml_.substr(at_ + 1, end - 1);
     at_ += end + 1;
     static constexpr std::string_view kKnown[] = {"amp", "lt", "gt", "quot", "apos"};
@@ -308,7 +308,7 @@ Result<void> check_parsed(std::string_view xml, pugi::xml_node tree, const pugi:
           Errc::kParse, "{}: something follows the root element",
           position_in(xml, static_cast<std::size_t>(std::max<std::ptrdiff_t>(0, node.offset_debug()))));
   }
-  if (elements == 0) return fail(Errc::kParse, "line 1, column 1: no element in it");
+  if (elements == 0) return fail(Errc::kParse, "line 1, column 1: no XML element found");
   return {};
 }
 

@@ -31,12 +31,12 @@ class Restorer {
       return finding(i, "entries before it are missing");
     const std::string* const previous = i > 0 ? &rows_[i - 1].chain : before_ ? &*before_ : nullptr;
     if (previous == nullptr || chain_digest(*previous, rows_[i].entry) == rows_[i].chain) return true;
-    return finding(i, "its digest does not fit: it was changed or torn");
+    return finding(i, "its digest does not match: it was modified or partly written");
   }
 
   bool take(std::size_t i, Document document) {
     if (document.configuration_digest() != rows_[i].entry.digest)
-      return finding(i, "the configuration is not the one whose digest it names");
+      return finding(i, "the configuration does not match its digest");
     out_.document = std::move(document);
     out_.version = rows_[i].entry.version;
     out_.digest = rows_[i].entry.digest;

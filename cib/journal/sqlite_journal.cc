@@ -42,7 +42,7 @@ Result<void> sync_folder(const std::string& path) {
   const std::string folder = path.substr(0, path.rfind('/') + 1);
   const Fd fd(::open(folder.empty() ? "." : folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
   if (fd.open() && ::fsync(fd.get()) == 0) return {};
-  return fail(Errc::kIo, "cannot sync the folder of {}: {}", path, strerror(errno));
+  return fail(Errc::kIo, "cannot sync the directory of {}: {}", path, strerror(errno));
 }
 
 }  // namespace
@@ -144,7 +144,7 @@ Result<Journal::Loaded> SqliteJournal::load() { return state_->load(); }
 Result<Restored> SqliteJournal::State::read_good(Records& records, std::vector<std::string>& damage) {
   std::uint64_t size = 0;
   if (exists(path, &size) && size == 0)
-    return fail(Errc::kCorrupt, "the journal {} is empty (0 bytes): it was cut off", path);
+    return fail(Errc::kCorrupt, "the journal {} is empty (0 bytes): it was truncated", path);
   auto opened = SqliteStore::attach(path, SqliteStore::Mode::kWrite);
   if (!opened) return fail(std::move(opened.error()));
   if (auto ok = opened->check(); !ok) return fail(std::move(ok.error()));
@@ -165,7 +165,7 @@ Result<Restored> SqliteJournal::State::read_good(Records& records, std::vector<s
       complete && restored.findings.empty() && (rows.empty() || restored.up_to == rows.back().sequence);
   if (!good) {
     damage = restored.findings;
-    return fail(Errc::kCorrupt, "the journal {} has entries that are not what was written", path);
+    return fail(Errc::kCorrupt, "the journal {} has corrupt entries", path);
   }
   auto stored = opened->records();
   if (!stored) return fail(std::move(stored.error()));
@@ -246,8 +246,8 @@ Result<Journal::Loaded> SqliteJournal::State::load() {
     const std::string kept = aside();
     if (auto ok = exchange(kept); !ok) return fail(std::move(ok.error()));
     loaded.damage.push_back(
-        fmt::format("the journal {} was damaged, and its repair was cut off: it is finished now; the damaged "
-                    "file is kept as {}",
+        fmt::format("the journal {} was damaged and its repair was interrupted; the repair is now complete, "
+                    "and the damaged file is kept as {}",
                     path, kept));
   }
   std::vector<std::string> details;
@@ -270,8 +270,8 @@ Result<Journal::Loaded> SqliteJournal::State::load() {
       restored.document ? fmt::format("configuration {} was restored from it", to_string(restored.version))
                         : std::string("nothing in it could be used");
   loaded.damage.push_back(fmt::format(
-      "{}; the damaged file is kept as {}. Newer versions, if there were any, come from the other nodes when "
-      "this one joins them; if it is alone, compare with `cibadmin -Q` what you expect to be configured",
+      "{}; the damaged file is kept as {}. Any newer versions will come from the other nodes when this one "
+      "joins them; if it is the only node, check the configuration with `cibadmin -Q`",
       outcome, kept));
   loaded.document = std::move(restored.document);
   return loaded;
@@ -378,10 +378,10 @@ void SqliteJournal::State::write(std::vector<Waiting> batch) {
         std::find_if(batch.begin(), batch.end(), [](const Waiting& w) { return !w.entry.document.empty(); });
     std::vector<Waiting> refused(std::make_move_iterator(batch.begin()), std::make_move_iterator(whole));
     batch.erase(batch.begin(), whole);
-    answer(std::move(refused), fail(Errc::kIo,
-                                    "the journal {} has a gap since it could not be written: it waits "
-                                    "for the whole document",
-                                    path));
+    answer(std::move(refused),
+           fail(Errc::kIo,
+                "the journal {} has a gap after a failed write: it is waiting for a full copy of the CIB",
+                path));
     if (batch.empty()) return;
   }
   if (auto attached = attach(); !attached) return answer(std::move(batch), attached);

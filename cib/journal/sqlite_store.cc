@@ -117,7 +117,7 @@ tl::unexpected<Error> SqliteStore::failure(const char* what) const {
     return fail(Errc::kCorrupt, "{} the journal {}: {}", what, path_, sqlite3_errmsg(db_));
   const char* const remedy =
       code == SQLITE_FULL       ? "; make room on its file system"
-      : code == SQLITE_CANTOPEN ? "; its directory must be there and writable for this user"
+      : code == SQLITE_CANTOPEN ? "; its directory must exist and be writable for this user"
       : code == SQLITE_ERROR ? "; its tables are not those that Systole writes. Restore it from a backup, or "
                                "move it away to get the CIB from the other nodes"
                              : "";

@@ -17,8 +17,8 @@ constexpr std::size_t kSmallChange = 4096;             // Bytes of XML.
 Result<void> refuse_costly(const std::string& path) {
   if (path.empty() || is_cheap_path(path)) return {};
   return fail(Errc::kInvalidArgument,
-              "the XPath '{}' is refused, all members would have to wait for it: use paths whose predicates "
-              "look at attributes, positions and what is below the element",
+              "the XPath '{}' is too expensive, and would delay all members: use predicates only on "
+              "attributes, positions and an element's descendants",
               beginning(path, 200));
 }
 
@@ -28,13 +28,13 @@ Result<void> refuse_costly(const std::string& path) {
 Result<void> refuse_harmful(pugi::xml_node element) {
   for (const char* const part : {"admin_epoch", "epoch", "num_updates"})
     if (element.attribute(part).as_ullong() > kMostVersion)
-      return fail(Errc::kInvalidArgument, "the version {}=\"{}\" is refused: there must be room to count on",
-                  part, beginning(element.attribute(part).value(), 40));
+      return fail(Errc::kInvalidArgument, "{}=\"{}\" exceeds the maximum, 2147483648", part,
+                  beginning(element.attribute(part).value(), 40));
   if (std::strcmp(element.name(), "change") == 0)
     if (auto ok = refuse_costly(element.attribute("path").value()); !ok) return ok;
   const char* const name = element.attribute("name").value();
   if (std::strcmp(element.name(), "change-attr") == 0 && !is_name(name))
-    return fail(Errc::kInvalidArgument, "'{}' is no name of an attribute", name);
+    return fail(Errc::kInvalidArgument, "'{}' is not a valid attribute name", name);
   for (const pugi::xml_node child : element.children()) {
     if (child.type() == pugi::node_pcdata || child.type() == pugi::node_cdata)
       return fail(Errc::kInvalidConfig, "<{}>: text is not allowed in it: \"{}\"", element.name(),
@@ -48,8 +48,7 @@ Result<void> refuse_harmful(pugi::xml_node element) {
 // What apply() does not count: that a character may need six bytes, and the attributes of <cib> itself.
 Result<void> refuse_long(pugi::xml_node root, pugi::xml_node given, const Op& op) {
   if (op.xml.size() > kMaxDocument / 6 && to_xml(given).size() > kMaxDocument)
-    return fail(Errc::kInvalidArgument, "a change of more than {} MiB is refused, as it would be written",
-                kMaxDocument >> 20);
+    return fail(Errc::kInvalidArgument, "the change exceeds {} MiB when written as XML", kMaxDocument >> 20);
   const bool may_add =
       std::strcmp(given.name(), "cib") == 0 || op.kind == Op::Kind::kPatch || !op.xpath.empty();
   if (!may_add || op.kind == Op::Kind::kReplace || op.of_dc) return {};
@@ -58,7 +57,9 @@ Result<void> refuse_long(pugi::xml_node root, pugi::xml_node given, const Op& op
     length += std::strlen(a.name()) + std::strlen(a.value());
   if (length > kMostRootAttributes)
     return fail(Errc::kInvalidArgument,
-                "the attributes of <cib> have {} bytes: replace it by one without them", length);
+                "the attributes of <cib> take {} bytes, which is over the limit: replace the CIB with one "
+                "without them",
+                length);
   return {};
 }
 

@@ -20,14 +20,14 @@ struct Input {
 
 Result<Input> parse_input(const Op& op) {
   auto tree = parse_xml(op.xml);
-  if (!tree) return fail(tree.error().code, "the XML given is refused: {}", tree.error().message);
+  if (!tree) return fail(tree.error().code, "invalid XML: {}", tree.error().message);
   Input input{std::move(*tree), {}};
   input.element = input.tree.document_element();
   // A whole CIB given for one section: that section of it.
   if (std::strcmp(input.element.name(), "cib") == 0 && !is_whole(op.section)) {
     input.element = find_section(input.element, op.section);
     if (!input.element)
-      return fail(Errc::kNotFound, "the CIB given has no section {}: give one that has, or another scope",
+      return fail(Errc::kNotFound, "the given CIB has no section {}: choose another input or scope",
                   op.section);
   }
   return input;
@@ -161,7 +161,7 @@ Result<void> create_object(Edit& edit, const Op& op) {
   if (is_whole(place)) place = is_section(name) ? name : implied_section(name);
   if (place.empty())
     return fail(Errc::kInvalidArgument,
-                "where to put {} is not implied by its name: name the section (-o), or its parent (--xpath)",
+                "cannot tell where {} belongs: name the section (-o) or its parent (--xpath)",
                 describe(object));
   auto section = section_for(edit, place);
   if (!section) return fail(std::move(section.error()));
@@ -216,7 +216,7 @@ Result<void> replace_object(Edit& edit, const Op& op) {
     const Version now = version_of(edit.root()), given = version_of(object);
     if (given < now && !op.force)
       return fail(Errc::kOld,
-                  "the CIB given has version {}, older than {}, which is there: use --force to go back",
+                  "the given CIB has version {}, older than the current {}: use --force to go back",
                   to_string(given), to_string(now));
     if (op.keep_status) {
       while (object.remove_child("status")) continue;

@@ -68,7 +68,8 @@ class Patcher {
     if (!found) return fail(std::move(found.error()));
     if (found->empty() || !edit_.root() || path.empty())
       return fail(Errc::kNotFound,
-                  "the patch is to {} {}, which is not in the CIB: it was made for another one", what, path);
+                  "the patch refers to {} {}, which is not in the CIB: it was made for a different CIB", what,
+                  path);
     return (*found)[0];
   }
 
@@ -153,7 +154,7 @@ class Patcher {
     if (!exact_ && !id && place.node && to_xml(place.node) == to_xml(p.node)) return {};  // Applied before.
     if (const pugi::xml_node there = id ? edit_.child_like(*parent, p.node) : pugi::xml_node()) {
       if (to_xml(there) == to_xml(p.node)) return {};
-      return fail(Errc::kExists, "the patch adds {} '{}' to {}, where another one with that id already is",
+      return fail(Errc::kExists, "the patch adds {} '{}' to {}, which already has an element with that id",
                   p.node.name(), id.value(), p.parent);
     }
     fill(place, edit_.insert(*parent, place.node, p.node));
@@ -195,7 +196,7 @@ Result<std::optional<Version>> apply_patch(Edit& edit, std::string_view xml, boo
     if (source == now) target = version_of(version.child("target"));
     if (source != now && !force)
       return fail(Errc::kOld,
-                  "the patch was made for version {}, and the CIB is at {}: make it anew, or use --force",
+                  "the patch was made for version {}, and the CIB is at {}: create it again, or use --force",
                   to_string(source), to_string(now));
   }
   Patcher patcher(edit, exact);

@@ -71,7 +71,7 @@ std::optional<Bytes> Channel::receive(NodeId sender, ByteView frame) {
   if (frame.empty()) return std::nullopt;
   if (frame[0] == kWhole) return Bytes(frame.begin() + 1, frame.end());
   if (frame[0] != kPartOf || frame.size() < kHeader) {
-    log_.warning("a frame of {} bytes from node {} is not the CIB's: dropped", frame.size(), raw(sender));
+    log_.warning("Dropping an invalid CIB frame of {} bytes from node {}", frame.size(), raw(sender));
     return std::nullopt;
   }
   const std::uint32_t message = get(frame, 1), part = get(frame, 5), count = get(frame, 9);
@@ -81,7 +81,7 @@ std::optional<Bytes> Channel::receive(NodeId sender, ByteView frame) {
   // Its beginning went to an earlier view: the sender sends it again.
   if (assembly.message != message || assembly.next != part || part >= count) return std::nullopt;
   if (assembly.data.size() + data.size() > kMaxMessage) {
-    log_.error("a message of node {} is longer than {} MiB: dropped", raw(sender), kMaxMessage >> 20);
+    log_.error("Dropping a message from node {}: it exceeds {} MiB", raw(sender), kMaxMessage >> 20);
     assemblies_.erase(sender);
     return std::nullopt;
   }

@@ -176,7 +176,7 @@ void Keeper::append(JournalEntry entry, Journal::Word word, bool quiet) {
 void Keeper::written(const Version& version, bool is_whole) {
   if (failing_ && !is_whole) return;  // A patch on top of a gap.
   if (std::exchange(failing_, false)) {
-    log_.notice("the journal takes configuration changes again, version {} is kept", to_string(version));
+    log_.notice("The journal is writable again; version {} is stored", to_string(version));
     // What changed while this was written is not in it.
     if (refused_ > version || mark_due_) append(whole_again());
   }
@@ -186,7 +186,7 @@ void Keeper::written(const Version& version, bool is_whole) {
 
 void Keeper::refused_by_disk(const Version& version, const Error& error) {
   if (!failing_)
-    log_.critical("configuration {} is not on this node's disk: {}; it is tried again every second",
+    log_.critical("Could not store configuration {} on this node's disk: {}; retrying every second",
                   to_string(version), error.message);
   failing_ = true;
   refused_ = std::max(refused_, version);

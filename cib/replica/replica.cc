@@ -40,8 +40,8 @@ Replica::State::~State() {
   auto left = std::move(pending);
   for (auto& [sequence, p] : left)
     p.done(fail(Errc::kUnavailable,
-                "this node leaves the cluster before the change is acknowledged: it may have "
-                "been made; ask another node"));
+                "this node is leaving the cluster before the change was acknowledged: it may have been "
+                "applied; check on another node"));
 }
 
 void Replica::State::submit(Op op, Done done) {
@@ -51,7 +51,7 @@ void Replica::State::submit(Op op, Done done) {
   if (auto ok = admit(document, op); !ok) return done(fail(std::move(ok.error())));
   if (op.kind == Op::Kind::kQuery) return done(cib::apply(document, op));
   if (pending.size() >= kMaxPending)
-    return done(fail(Errc::kUnavailable, "{} changes of the CIB already wait on {}: try again later",
+    return done(fail(Errc::kUnavailable, "{} CIB changes are already pending on {}: try again later",
                      pending.size(), node_name));
   if (op.xml.size() > kMaxDocument)
     return done(fail(Errc::kInvalidArgument, "a change of {} bytes is refused: the limit is {} MiB",
@@ -145,8 +145,8 @@ void Replica::State::compare(NodeId sender, const Stamp& seen) {
   const auto mine = digests.find(seen.version);
   if (mine == digests.end() || mine->second == seen.digest) return;
   log.critical(
-      "the CIB {} here differs from node {}'s: replicas have diverged, the majority's is taken; keep both "
-      "journals and report this",
+      "This node's CIB {} differs from node {}'s: the replicas have diverged, and the majority's CIB is "
+      "adopted; keep both journals and report this as a bug",
       to_string(seen.version), raw(sender));
   request_resync();
 }
@@ -156,7 +156,8 @@ void Replica::State::dispatch(NodeId sender, ByteView payload) {
   if (!message) return log.error("from node {}: {}", raw(sender), message.error().message);
   if (auto* op = std::get_if<OpMessage>(&*message)) {
     if (op->from.node == sender) return on_op(*op);
-    log.error("node {} sends an operation of node {}: dropped", raw(sender), raw(op->from.node));
+    log.error("Dropping an operation that node {} sent in the name of node {}", raw(sender),
+              raw(op->from.node));
   } else if (auto* state = std::get_if<StateMessage>(&*message)) {
     on_state(sender, std::move(*state));
   } else if (auto* whole = std::get_if<DocumentMessage>(&*message)) {

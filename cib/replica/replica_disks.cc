@@ -84,13 +84,11 @@ void Replica::State::settle() {
       over.emplace_back(sequence, std::move(p.result));
     } else if (view.members.size() - counted.refused < disks_needed() ||
                counted.votes_possible < votes_needed()) {
-      over.emplace_back(
-          sequence,
-          fail(Errc::kIo,
-               "configuration {} is in effect on all members but not on the disks of a majority, so "
-               "a power loss of all of them would lose it ({}); make room or repair the disks, then "
-               "it is written without being asked for again",
-               to_string(p.version), counted.reasons));
+      over.emplace_back(sequence, fail(Errc::kIo,
+                                       "configuration {} is in effect on all members but not on the disks of "
+                                       "a majority, so a power loss of all nodes would lose it ({}); free "
+                                       "space or repair the disks, and it will be written automatically",
+                                       to_string(p.version), counted.reasons));
     }
   }
   for (auto& [sequence, result] : over) finish(sequence, std::move(result));

@@ -100,7 +100,7 @@ void Replica::State::choose() {
   chosen_mark = best->second.mark;
   chosen = true;
   if (best->second.count == states.size()) return complete();
-  log.info("the CIB {} of {} is the best of {} members", to_string(winner.version), name_of_source(),
+  log.info("Choosing the CIB {} of {} among {} members", to_string(winner.version), name_of_source(),
            states.size());
   if (source != self.node) return;
   share(ancestry.to_xml());
@@ -122,7 +122,7 @@ bool Replica::State::adopt(const std::string& xml) {
   }
   parsed->track_digest();
   if (parsed->version() != expected.version || parsed->digest() != expected.digest) {
-    log.critical("the CIB {} from {} is not the one that was announced", to_string(parsed->version()),
+    log.critical("the CIB {} from {} does not match the announced one", to_string(parsed->version()),
                  name_of_source());
     return false;
   }
@@ -171,10 +171,10 @@ void Replica::State::replace(Document other, const std::string& note) {
 // becomes what is read, at all who have it.
 void Replica::State::reread() {
   auto read = Document::parse(document.serialize(), kMaxWritten);
-  if (!read) return log.critical("the CIB of this node cannot be read again: {}", read.error().message);
+  if (!read) return log.critical("Could not parse this node's own CIB again: {}", read.error().message);
   read->track_digest();
   if (read->digest() == stamp().digest) return;
-  log.critical("the CIB {} of this node is another one when it is read again: that one is taken",
+  log.critical("This node's CIB {} changed when it was parsed again; using the parsed version",
                to_string(document.version()));
   ancestry = Ancestry(*read);
   replace(std::move(*read), "as it was read again");
@@ -262,11 +262,12 @@ void Replica::State::resume_pending() {
     finish(sequence, std::move(made));
   }
   for (const std::uint64_t sequence : unknown)
-    finish(sequence, fail(Errc::kUnavailable,
-                          "this node was away when the others judged the change, and the CIB is not as it "
-                          "would have made it: it was refused, or changed again; look before repeating it"));
+    finish(sequence,
+           fail(Errc::kUnavailable,
+                "this node was out of the membership when the others applied the change, and the CIB does "
+                "not reflect it: it was refused or overwritten; check before repeating it"));
   for (const std::uint64_t sequence : late)
-    finish(sequence, fail(Errc::kUnavailable, "the view in which the DC asked for it is over"));
+    finish(sequence, fail(Errc::kUnavailable, "the membership changed after the DC requested it"));
   settle();
 }
 
@@ -287,7 +288,7 @@ void Replica::State::on_resync(NodeId sender, const ResyncMessage& message) {
   if (message.refuses) return on_refusal(sender);
   attempts = recent_attempts() + 1;
   last_attempt = ports.clock->now();
-  log.warning("the CIB is agreed on again in this view, attempt {}", attempts);
+  log.warning("Synchronizing the CIB again in this view, attempt {}", attempts);
   begin_round(message.sync.round);
 }
 
@@ -296,16 +297,16 @@ void Replica::State::on_refusal(NodeId sender) {
   refusing.insert(sender);
   const auto most = [this] { return 2 * refusing.size() > view.members.size(); };
   if (most() && states[self.node].stamp == states[source].stamp)
-    return give_up("most members cannot take over the CIB of this node");
+    return give_up("most members could not adopt this node's CIB");
   if (sender != self.node) return;
   ports.timers->after(kHearOthers, [this, watch = std::weak_ptr(alive), most, here = sync_id()] {
     if (!watch.expired() && here == sync_id() && !most())
-      give_up(fmt::format("this node cannot take over the CIB of {}", name_of_source()));
+      give_up(fmt::format("this node could not adopt the CIB of {}", name_of_source()));
   });
 }
 
 void Replica::State::give_up(const std::string& why) {
-  log.critical("{}, in {} attempts: it leaves the cluster; keep its journal and report this", why,
+  log.critical("{}, in {} attempts: leaving the cluster; keep the journal and report this as a bug", why,
                kMaxRounds);
   if (effects.give_up) effects.give_up(why);
 }

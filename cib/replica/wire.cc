@@ -203,8 +203,7 @@ Result<Message> decode(ByteView bytes) {
                 "a CIB message of unknown type: the sender runs another version of this program");
   Reader reader(bytes.subspan(1));
   Message message = read_message(bytes[0], reader);
-  if (!reader.done())
-    return fail(Errc::kParse, "a CIB message of {} bytes is not as its type says", bytes.size());
+  if (!reader.done()) return fail(Errc::kParse, "a CIB message of {} bytes is malformed", bytes.size());
   return message;
 }
 

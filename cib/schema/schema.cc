@@ -59,8 +59,7 @@ class Validator {
     const std::string_view name = root_.attribute("validate-with").value();
     if (name == "none") return false;
     if (!is_known_schema(name))
-      report(root_,
-             fmt::format("validate-with=\"{}\" names no schema that is known; use {}", name, kNewestSchema));
+      report(root_, fmt::format("validate-with=\"{}\" is not a known schema; use {}", name, kNewestSchema));
     return true;
   }
 
@@ -69,7 +68,7 @@ class Validator {
     for (const pugi::xml_node in : {root_, root_.child("configuration")})
       for (const pugi::xml_node child : in.children())
         if (child.type() == pugi::node_element && in.child(child.name()) != child)
-          report(child, fmt::format("there is a second <{}>: put both into one", child.name()));
+          report(child, fmt::format("there is a second <{}>: merge the two", child.name()));
   }
 
   void check_tree(pugi::xml_node element) {
@@ -194,7 +193,7 @@ class Validator {
       for_each_word(names, [&](const std::string& name) {
         there = there || element.attribute(name.c_str()) || element.child(name.c_str());
       });
-      if (!there) report(element, fmt::format("{}: one of these must be there: {}", named(element), names));
+      if (!there) report(element, fmt::format("{}: one of these is required: {}", named(element), names));
     }
   }
 
@@ -225,7 +224,7 @@ class Validator {
     });
     if (of_these != 1)
       report(element,
-             fmt::format("{}: exactly one of these must be in it: {}", named(element), grammar.one_child_of));
+             fmt::format("{}: it must contain exactly one of: {}", named(element), grammar.one_child_of));
   }
 
   // What the table cannot say: an agent is class, type and, for OCF, provider.
@@ -317,8 +316,8 @@ void Validator::check_ids(const std::vector<pugi::xml_node>& removed) {
     Definition& definition = at->second;
     definition.elements.push_back(node);
     if (definition.elements.size() != 2) return;
-    report(node, fmt::format("the id '{}' is there twice, in a {} and a {}: choose another for one of them",
-                             id.value(), definition.elements[0].name(), node.name()));
+    report(node, fmt::format("the id '{}' is used twice, by a {} and a {}: rename one of them", id.value(),
+                             definition.elements[0].name(), node.name()));
   });
   std::erase_if(gone, [&](std::string_view id) { return !wanted_.at(id).elements.empty(); });
   if (!gone.empty()) {

@@ -70,22 +70,23 @@ std::string type_error(const Grammar::Attribute& attribute, std::string_view val
     case Type::kId:
       return is_ncname(value)
                  ? ""
-                 : "is no usable id: begin with a letter or '_', then letters, digits, '-', '_', '.'";
+                 : "is not a valid id: begin with a letter or '_', then letters, digits, '-', '_', '.'";
     case Type::kInteger:
-      return is_number(value, true) ? "" : "is no whole number";
+      return is_number(value, true) ? "" : "is not a whole number";
     case Type::kUnsigned:
-      return is_number(value, false) ? "" : "is no whole number from 0 on";
+      return is_number(value, false) ? "" : "is not a non-negative whole number";
     case Type::kScore:
-      return is_score(value) ? "" : "is no score: a whole number, INFINITY or -INFINITY";
+      return is_score(value) ? "" : "is not a score: use a whole number, INFINITY or -INFINITY";
     case Type::kBoolean:
       return is_boolean(value) ? "" : "is neither true nor false";
     case Type::kRole:
-      return is_role(value) ? "" : "is no role: Stopped, Started, Promoted, Unpromoted (or Master, Slave)";
+      return is_role(value) ? ""
+                            : "is not a role: use Stopped, Started, Promoted, Unpromoted (or Master, Slave)";
     case Type::kEnum:
       break;
   }
   if (std::find(attribute.values.begin(), attribute.values.end(), value) != attribute.values.end()) return {};
-  return "is none of " + join(attribute.values, [](const std::string& v) { return v; });
+  return "is not one of " + join(attribute.values, [](const std::string& v) { return v; });
 }
 
 std::string names_of(const Grammar::Element& element) {

@@ -23,7 +23,7 @@ Manual cfgtool_manual() {
          {"reload", 'R', T::kNothing, "", "Reload corosync.conf on all nodes"},
          {"kill", 'k', T::kValue, "NODEID", "Stop the cluster on that node; its resources move away first"},
          {"shutdown", 'H', T::kNothing, "", "Stop the cluster on this node"},
-         {"reopen-logs", 'L', T::kNothing, "", "Nothing to do: a log file that was moved away is made anew",
+         {"reopen-logs", 'L', T::kNothing, "", "Accepted: a rotated log file is reopened automatically",
           "reopen"}}},
        {"Options",
         {{"brief", 'b', T::kNothing, "",
@@ -128,8 +128,7 @@ int kill_node(Context& context, Session& session, const std::string& given) {
   if (!info) return 1;
   const auto id = whole_number(given, 1, UINT32_MAX);
   if (!id)
-    return corosync_error(context,
-                          fmt::format("{} is no node's number: corosync-quorumtool shows them", given));
+    return corosync_error(context, fmt::format("{} is not a node id: corosync-quorumtool lists them", given));
   const auto* node = info->find(static_cast<std::uint32_t>(*id));
   context.console->out(fmt::format("Killing node {}\n", printable(given)));
   context.console->flush();

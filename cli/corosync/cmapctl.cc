@@ -20,11 +20,11 @@ Manual cmapctl_manual() {
       "[-b] [-q] [-m MAP] [PREFIX... | -g KEY... | -t KEY | -T PREFIX]",
       {{"Commands",
         {{"get", 'g', T::kNothing, "", "Print these keys"},
-         {"track", 't', T::kNothing, "", "Print changes of these keys as they come"},
-         {"track-prefix", 'T', T::kNothing, "", "Print changes of all keys that begin so"},
+         {"track", 't', T::kNothing, "", "Print changes of these keys as they happen"},
+         {"track-prefix", 'T', T::kNothing, "", "Print changes of all keys with this prefix"},
          {"set", 's', T::kNothing, "",
-          "quorum.cancel_wait_for_all u8 1: wait_for_all is content with the nodes that are together now; "
-          "any other key is refused, with a word on what to do instead"},
+          "quorum.cancel_wait_for_all u8 1: stop waiting for nodes that have not been seen; any other key is "
+          "refused, with advice on what to do instead"},
          {"delete", 'd', T::kNothing, "", "Refused likewise"},
          {"delete-prefix", 'D', T::kNothing, "", "Refused likewise"},
          {"load", 'p', T::kValue, "FILE", "Refused likewise"},
@@ -46,8 +46,7 @@ std::string remedy(std::string_view key) {
       key.starts_with("quorum.") || key.starts_with("system."))
     return "edit corosync.conf on all nodes, then run: crm cluster reload";
   if (key.starts_with("uidgid.")) return "root and the members of the group haclient have access";
-  if (key.starts_with("stats.") || key.starts_with("runtime."))
-    return "it tells what is so, and changes with it";
+  if (key.starts_with("stats.") || key.starts_with("runtime.")) return "it reports the current state";
   return "settings are in corosync.conf; edit it on all nodes, then run: crm cluster reload";
 }
 

@@ -18,7 +18,7 @@ Manual quorumtool_manual() {
         {{"status", 's', T::kNothing, "", "Quorum and members (default); exit code 2 without quorum"},
          {"list", 'l', T::kNothing, "", "Members only"},
          {"monitor", 'm', T::kNothing, "", "Print the status again whenever it changes"},
-         {"parseable", 'p', T::kNothing, "", "With -s or -l: as programs read it"},
+         {"parseable", 'p', T::kNothing, "", "With -s or -l: machine-readable output"},
          {"addresses", 'i', T::kNothing, "", "Addresses instead of names"},
          {"all", 'a', T::kNothing, "", "With -i: all addresses of a node"},
          {"order", 'o', T::kValue, "a|n|i", "Order by address (default), name or node id"},
@@ -29,9 +29,9 @@ Manual quorumtool_manual() {
          {"force-unregister", 'f', T::kNothing, "", "Refused: a quorum device is removed in corosync.conf"},
          {"tool-version", 'V', T::kNothing, "", "The version of Corosync's tool that this one follows"},
          {"help", 'h', T::kNothing, "", nullptr}}}},
-      "  corosync-quorumtool -s      0 with quorum, 2 without, 1 when it cannot be told\n"
-      "  corosync-quorumtool -lai    members with all their addresses\n"
-      "  corosync-quorumtool -e 2    two votes are here, and the other nodes are certainly down\n",
+      "  corosync-quorumtool -s      0 with quorum, 2 without, 1 on error\n  corosync-quorumtool -lai    "
+      "members with all their addresses\n  corosync-quorumtool -e 2    two votes are present, and the other "
+      "nodes are certainly down\n",
       "0 if all is well; 2 without quorum; 1 for everything else that went wrong.",
       false};
 }

@@ -12,19 +12,20 @@ using T = Option::Takes;
 using Paint = LiveView::Paint;
 
 Manual ring_manual() {
-  return {"members, token, links and refused frames of the ring, live or once",
-          "[options]",
-          {{"Mode",
-            {{"one-shot", '1', T::kNothing, "", "Show it once and exit"},
-             {"interval", 'i', T::kValue, "TIME", "Look again so often (1s); a new view shows at once"}}},
-           {"Output",
-            {{"output-as", 0, T::kValue, "FORMAT", "text, xml or json"},
-             {"output-to", 0, T::kValue, "FILE", "Write there instead of standard output"}}}},
-          "  systole ring                     live, with rates; q leaves\n"
-          "  systole ring -1                  once\n"
-          "  systole ring --output-as=json    for programs\n",
-          kExits,
-          false};
+  return {
+      "members, token, links and refused frames of the ring, live or once",
+      "[options]",
+      {{"Mode",
+        {{"one-shot", '1', T::kNothing, "", "Show it once and exit"},
+         {"interval", 'i', T::kValue, "TIME", "Refresh interval (1s); a membership change shows at once"}}},
+       {"Output",
+        {{"output-as", 0, T::kValue, "FORMAT", "text, xml or json"},
+         {"output-to", 0, T::kValue, "FILE", "Write to this file instead of standard output"}}}},
+      "  systole ring                     live, with rates; q leaves\n"
+      "  systole ring -1                  once\n"
+      "  systole ring --output-as=json    for programs\n",
+      kExits,
+      false};
 }
 
 Paint line_paint(const std::string& line) {

@@ -114,24 +114,25 @@ class Checks {
 void Checks::check_ring() {
   begin("ring");
   if (info_.engine && info_.engine->settings.empty())
-    wrong("Corosync, whose ring this is, does not run on this host",
+    wrong("Corosync, the membership provider, is not running on this host",
           "start it (systemctl start corosync), and see its log if it ends");
   else if (info_.ring_state != "OPERATIONAL")
     wrong(fmt::format("it is in the state {}: a view is being formed", info_.ring_state),
           "if this lasts, look at the links and at the log");
   if (info_.dc.empty())
-    wrong("there is no DC: nothing is decided", "it comes with quorum; see the log if it does not");
+    wrong("there is no DC: nothing is decided",
+          "one is elected with quorum; see the log if that does not happen");
   if (!info_.synced)
     wrong("this node does not have the cluster's configuration yet", "wait; see the log if this lasts");
   if (info_.token_rotation_us > token_us() / 2)
-    wrong(fmt::format("the token takes {} ms for a round, and is lost after {} ms",
+    wrong(fmt::format("a token rotation takes {} ms, and the token timeout is {} ms",
                       info_.token_rotation_us / 1000, token_us() / 1000),
           "raise totem.token in corosync.conf and run: crm cluster reload; find out which host or network is "
           "slow");
   if (info_.delays > 0)
-    note(fmt::format("the ring's loop ran late {} times, at worst {} ms", info_.delays,
+    note(fmt::format("the membership thread ran late {} times, at worst {} ms", info_.delays,
                      info_.worst_delay_us / 1000),
-         "this host was starved or stopped: look at its load and at its hypervisor");
+         "this host was overloaded or paused: check its load and its hypervisor");
   if (!info_.key_waiting_for.empty())
     note(fmt::format("a new key waits for {} nodes", info_.key_waiting_for.size()),
          "systole ring -1 names them");
@@ -153,8 +154,8 @@ void Checks::check_level() {
     if (!node.member || older) names.push_back(node_name(info_, node.id));
   }
   if (names.empty()) return;
-  note(fmt::format("it uses level {} of the protocol, and this node speaks {}: it waits for {}", info_.level,
-                   info_.levels.newest, fmt::join(names, ", ")),
+  note(fmt::format("the cluster uses protocol level {}, and this node supports {}: it waits for {}",
+                   info_.level, info_.levels.newest, fmt::join(names, ", ")),
        fmt::format("{}; take nodes that are gone for good out of corosync.conf and run: crm cluster reload",
                    upgrade ? "finish the upgrade" : "start them"));
 }
@@ -175,12 +176,12 @@ void Checks::check_nodes() {
     const std::string name = node_name(info_, node.id);
     const auto* seen = peer(node.id);
     if (seen != nullptr && seen->quarantine_ms > 0) {
-      wrong(fmt::format("{} left {} times lately and is kept out for {} s more", name, seen->flaps,
-                        (seen->quarantine_ms + 999) / 1000),
-            "find out why it comes and goes (its links, its load, its log): it is let in when the time is "
-            "over");
+      wrong(
+          fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
+                      (seen->quarantine_ms + 999) / 1000),
+          "find out why it flaps (its links, its load, its log); it is admitted again when the time is over");
     } else if (!node.member && seen != nullptr && info_.shares_no_level(*seen)) {
-      wrong(fmt::format("{} is kept out: it speaks {} of the protocol, this node {}", name,
+      wrong(fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
                         levels_text(seen->levels), levels_text(info_.levels)),
             seen->levels.newest < info_.levels.newest
                 ? "install on it the version of Systole that this node has"
@@ -192,15 +193,14 @@ void Checks::check_nodes() {
       wrong(fmt::format("{} does not listen to this node, whose id another host has too", name),
             refusal_words("twin").remedy);
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us) {
-      wrong(fmt::format("{} is heard but does not hear this node", name),
+      wrong(fmt::format("{} reaches this node, but does not receive this node's traffic", name),
             "look at the firewall for UDP in its direction, and at its log for refused frames");
     } else if (!node.member && seen != nullptr && seen->heard) {
-      wrong(
-          fmt::format("{} runs, and it and this node hear each other, but another node does not hear one of "
-                      "them: they cannot be in one ring",
-                      name),
-          "look at the network between it and the other nodes; this node's log names the two that do not "
-          "hear each other");
+      wrong(fmt::format("{} is running and reachable from this node, but another node cannot reach one of "
+                        "the two, so they cannot share a membership",
+                        name),
+            "check the network between it and the other nodes; this node's log names the two that cannot "
+            "reach each other");
     } else if (!node.member) {
       wrong(fmt::format("{} {}", name, node.joins > 0 ? "is lost" : "was not seen since this node's start"),
             "start it (crm cluster start there), or look at the links to it");
@@ -213,11 +213,11 @@ void Checks::check_nodes() {
 
 // What brings votes back that are expected and not here.
 std::string Checks::votes_remedy() const {
-  if (missing_runs()) return "bring in the nodes that run but are kept out: see what is said of them";
+  if (missing_runs()) return "fix what keeps the running nodes out: see their entries above";
   if (members() < info_.nodes.size()) return "bring the lost nodes back";
   if (info_.device_votes > 0 && !info_.device_casts) return "have the quorum device vote again";
   return fmt::format(
-      "all nodes are here, so too many votes are expected: correct expected_votes in corosync.conf on all "
+      "all nodes are present, so too many votes are expected: correct expected_votes in corosync.conf on all "
       "nodes, and run: corosync-quorumtool -e {}",
       info_.votes);
 }
@@ -227,7 +227,7 @@ void Checks::check_device() {
   if (info_.device_votes == 0) return;
   if (!info_.device_problem.empty()) {
     wrong(printable(info_.device_problem),
-          "mend it: without the device this node has no quorum once the others are lost");
+          "repair it: without the device this node has no quorum once the others are lost");
   } else if (!info_.device_casts) {
     wrong(fmt::format("the quorum device does not vote (its {} votes are missing)", info_.device_votes),
           "look at the arbitrator or the quorum disk, and at the log");
@@ -258,7 +258,7 @@ void Checks::check_quorum() {
               ? votes_remedy() + "; where they are certainly off for good: corosync-quorumtool -e VOTES"
               : votes_remedy());
   } else if (info_.votes < info_.expected_votes && info_.votes <= info_.threshold && !info_.two_node) {
-    note(fmt::format("{} of {} votes, {} needed: one node less and there is none", info_.votes,
+    note(fmt::format("{} of {} votes, {} needed: losing one more node loses quorum", info_.votes,
                      info_.expected_votes, info_.threshold),
          votes_remedy());
   }
@@ -275,11 +275,11 @@ void Checks::check_loopback() {
   for (const auto& link : info_.links) {
     const bool inside = is_loopback(link.local);
     if (inside == is_loopback(link.remote) || !told.insert(link.link).second) continue;
-    wrong(fmt::format("link {}: {} has the address {} here, from which no other host is reached", link.link,
+    wrong(fmt::format("link {}: {} resolves to {} on this host, which other hosts cannot reach", link.link,
                       inside ? "this node" : node_name(info_, link.peer),
                       printable(inside ? link.local : link.remote)),
-          fmt::format("give its name the address that the others use in /etc/hosts, or write that into "
-                      "ring{}_addr in corosync.conf; then restart this node",
+          fmt::format("correct its name in /etc/hosts, or write the address into ring{}_addr in "
+                      "corosync.conf; then restart this node",
                       link.link));
   }
 }
@@ -319,17 +319,18 @@ void Checks::check_links() {
     }
     if (link.loss >= kLossNoted)
       add(link.loss >= kLossWrong ? Grade::kWrong : Grade::kNote,
-          fmt::format("{} loses {:.1f}% of its beats ({})", name, 100 * link.loss, addresses),
+          fmt::format("{} loses {:.1f}% of its heartbeats ({})", name, 100 * link.loss, addresses),
           "look at the network's errors and load");
     if (link.latency_us > token_us() / 4)
       wrong(fmt::format("{} has a latency of {} ms", name, link.latency_us / 1000),
             "prefer another network, or raise totem.token in corosync.conf and run: crm cluster reload");
     if (link.mtu != 0 && link.mtu < kSmallestPacket)
-      note(fmt::format("{} takes packets of {} bytes at most", name, link.mtu),
+      note(fmt::format("{} carries packets of at most {} bytes", name, link.mtu),
            "look at the MTU of the interfaces on it");
   }
   check_networks();
-  good(looked_at == 0 ? "none: no other node is here" : fmt::format("all {} to members are up", looked_at));
+  good(looked_at == 0 ? "none: this node is the only member"
+                      : fmt::format("all {} to members are up", looked_at));
 }
 
 void Checks::check_refused() {
@@ -337,7 +338,7 @@ void Checks::check_refused() {
   begin("frames");
   for (const auto& each : info_.refused) {
     const RefusalWords words = refusal_words(each.reason);  // Where it keeps a node out, that says so too.
-    note(fmt::format("{} of {} were refused lately: {}", each.frames, printable(each.sender), words.what),
+    note(fmt::format("{} of {} were refused recently: {}", each.frames, printable(each.sender), words.what),
          words.remedy);
   }
   good("none was refused");
@@ -350,7 +351,7 @@ void Checks::check_clock() {
     if (std::abs(ahead) <= kClockOff) continue;
     wrong(fmt::format("that of {} is {} s {} this host's", printable(name), std::abs(ahead) / 1000,
                       ahead > 0 ? "ahead of" : "behind"),
-          "synchronise the nodes' clocks (chrony); what disagrees with most others is wrong itself");
+          "synchronise the nodes' clocks (chrony); the one that differs from most others is wrong");
   }
   if (in_.last_change && in_.last_change->when > now + kClockAhead)
     wrong(fmt::format("the last change ({}) was made {} s after this host's present",
@@ -365,13 +366,13 @@ void Checks::check_clock() {
 void Checks::check_disk() {
   begin("disk");
   if (!in_.disk || in_.disk->size == 0) {
-    note("its free space could not be told", "look at the folder of the state by hand: df");
+    note("its free space could not be determined", "check the state directory with df");
     return;
   }
   const auto& disk = *in_.disk;
   const std::string text =
       fmt::format("{}: {} MiB of {} MiB are free", printable(disk.path), disk.free >> 20, disk.size >> 20);
-  const std::string remedy = "make room: a change that cannot be written is not acknowledged";
+  const std::string remedy = "free some space: a change that cannot be written is not acknowledged";
   if (disk.free < kDiskLeast || disk.free < disk.size / 50)
     wrong(text, remedy);
   else if (disk.free < disk.size / 10)
@@ -383,7 +384,7 @@ void Checks::check_disk() {
 void Checks::check_files() {
   begin("files");
   if (!in_.files)
-    return note("corosync.conf and the key on this node's disk could not be looked at",
+    return note("corosync.conf and the key on this node's disk could not be checked",
                 "see this node's log; after an upgrade restart the cluster on it");
   const FilesOnDisk& files = *in_.files;
   if (!files.conf_problem.empty())

@@ -23,7 +23,7 @@ Manual crm_diff_manual() {
              {"stdin", 's', T::kNothing, "", "Read the new one (or the patch) from standard input"}}},
            {"How",
             {{"cib", 'c', T::kNothing, "", "Compare as CIBs: the patch names the versions"},
-             {"no-version", 'u', T::kNothing, "", "The patch fits any version"},
+             {"no-version", 'u', T::kNothing, "", "Leave versions out of the patch"},
              {"filter", 'f', T::kNothing, "", "Accepted"}}},
            output_options()},
           "  crm_diff --original a.xml --new b.xml\n"

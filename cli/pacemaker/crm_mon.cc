@@ -54,7 +54,7 @@ Manual crm_mon_manual() {
              {"watch-fencing", 'W', T::kNothing, "", nullptr}}},
            {"Output",
             {{"output-as", 0, T::kValue, "FORMAT", "text, xml, json, html, console or none"},
-             {"output-to", 0, T::kValue, "FILE", "Write there instead of standard output"},
+             {"output-to", 0, T::kValue, "FILE", "Write to this file instead of standard output"},
              {"as-xml", 'X', T::kNothing, "", "XML in the older form"},
              {"as-html", 'h', T::kValue, "FILE", "HTML into a file"},
              {"web-cgi", 'w', T::kNothing, "", nullptr},

@@ -77,7 +77,7 @@ Result<void> erase_node(Session& session, const std::string& node) {
 int remove_node(Context& context, Session& session, const std::string& node, bool force) {
   if (!force) {
     context.console->err(fmt::format(
-        "crm_node: removing {} forgets its configuration: repeat it with --force\n", printable(node)));
+        "crm_node: removing {} deletes its configuration: repeat it with --force\n", printable(node)));
     return 107;
   }
   if (const auto info = session.info()) {
@@ -137,8 +137,8 @@ Manual admin_manual() {
   return {"controllers: the DC, and what it is doing",
           "COMMAND [options]",
           {{"Commands",
-            {{"dc_lookup", 'D', T::kNothing, "", "The node that decides (DC)"},
-             {"status", 'S', T::kMaybe, "NODE", "What a node's controller is doing"},
+            {{"dc_lookup", 'D', T::kNothing, "", "Print the Designated Controller (DC)"},
+             {"status", 'S', T::kMaybe, "NODE", "Print the state of a node's controller"},
              {"nodes", 'N', T::kMaybe, "TYPE", "All nodes"},
              {"pacemakerd", 'P', T::kNothing, "", "The state of the daemon"}}},
            {"Options",

@@ -33,13 +33,12 @@ Manual crm_simulate_manual() {
          {"xml-text", 0, T::kValue, "XML", "The argument"}}},
        {"What to do",
         {{"run", 'R', T::kNothing, "", "Decide what would be done"},
-         {"simulate", 'S', T::kNothing, "", "Do it on paper and show what comes of it"},
+         {"simulate", 'S', T::kNothing, "", "Simulate the transition and show the resulting state"},
          {"in-place", 'X', T::kNothing, "", "As --simulate, and keep the result in the file"},
          {"explain", 0, T::kValue, "RESOURCE",
           "Say why a resource is where it is, and what would change that"},
          {"explain-actions", 0, T::kNothing, "", "Say why each action is to be done, and what it waits for"},
-         {"strict", 0, T::kNothing, "",
-          "Plan as a cluster of Systole does, not Pacemaker's (with -L: always)"}}},
+         {"strict", 0, T::kNothing, "", "Add the orders that a Systole cluster plans with (implied by -L)"}}},
        {"Suppose that",
         {{"node-up", 'u', T::kValue, "NODE", "a node comes online"},
          {"node-down", 'd', T::kValue, "NODE", "a node leaves"},
@@ -66,7 +65,7 @@ Manual crm_simulate_manual() {
          {"pending", 'j', T::kNothing, "", "Accepted: always shown"},
          {"text-fancy", 0, T::kNothing, "", "Accepted: text always has headings"},
          {"profile", 'P', T::kValue, "FOLDER", "Schedule every XML file in it, and say how long each took"},
-         {"repeat", 'N', T::kValue, "TIMES", "With --profile: each so often"}}},
+         {"repeat", 'N', T::kValue, "TIMES", "With --profile: repeat each this many times"}}},
        output_options()},
       "  crm_simulate -Ls                       scores now\n"
       "  crm_simulate -LS --node-fail node1     what if node1 fails?\n"
@@ -114,7 +113,7 @@ Result<report::SimulationRequest> request_of(const Context& context, const Parse
   if (parsed.has("set-datetime")) {
     request.now = moment_of(parsed.value("set-datetime"), context.now());
     if (!request.now)
-      return fail(Errc::kInvalidArgument, "--set-datetime={}: this is no date and time (ISO 8601)",
+      return fail(Errc::kInvalidArgument, "--set-datetime={}: not a valid date and time (ISO 8601)",
                   parsed.value("set-datetime"));
   }
   request.run = parsed.has("run");

@@ -139,9 +139,8 @@ int restart(const ResourceCall& call) {
   const auto idle = call.session.wait_idle(limit(call));
   const auto stopped = call.session.document();
   if (const auto released = held->take_back(); !released) {
-    call.err(
-        fmt::format("crm_resource: {} is still held back by {}: take that back once the cluster answers\n",
-                    what, printable(held->by)));
+    call.err(fmt::format("crm_resource: {} is still held back by {}: remove that once the cluster answers\n",
+                         what, printable(held->by)));
     return report(call.context, released.error(), call.xml);
   }
   if (!idle) return report(call.context, idle.error(), call.xml);

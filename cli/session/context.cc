@@ -31,7 +31,8 @@ class ProcessConsole : public Console {
   Result<void> written() override {
     flush();
     if (error_ == 0) return {};
-    return fail(Errc::kIo, "the output could not be written, and is not whole: {}", std::strerror(error_));
+    return fail(Errc::kIo, "the output is incomplete, because it could not be written: {}",
+                std::strerror(error_));
   }
   Result<void> redirect(const std::string& path) override {
     file_ = std::fopen(path.c_str(), "we");

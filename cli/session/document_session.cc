@@ -157,7 +157,7 @@ Result<void> DocumentSession::shutdown(const std::string&) { return needs_cluste
 Result<void> DocumentSession::recheck() { return {}; }
 Result<void> DocumentSession::reprobe(const std::string&) { return needs_cluster("probe resources"); }
 Result<void> DocumentSession::set_expected_votes(unsigned) { return needs_cluster("set expected votes"); }
-Result<void> DocumentSession::cancel_wait_for_all() { return needs_cluster("wait for nodes no longer"); }
+Result<void> DocumentSession::cancel_wait_for_all() { return needs_cluster("cancel wait_for_all"); }
 Result<std::vector<std::string>> DocumentSession::reload_ring() {
   return needs_cluster("reload corosync.conf");
 }

@@ -40,10 +40,9 @@ Result<Pair> set_pair(Session& session, const cib::Document& document, const Pai
   const auto is_plain = [](pugi::xml_node set) { return !set.child("rule") && !set.attribute("id-ref"); };
   if (!there.empty() && set_id.empty() && pair_id.empty() &&
       !is_plain(parent.find_child_by_attribute(place.set_tag.c_str(), "id", there.front().set.c_str()))) {
-    return fail(
-        Errc::kInvalidArgument,
-        "{} is set in {}, which counts only while its rule holds: say by --set-name which set is meant", name,
-        there.front().set);
+    return fail(Errc::kInvalidArgument,
+                "{} is set in {}, which applies only while its rule holds: choose the set with --set-name",
+                name, there.front().set);
   }
   Pair pair{pair_id, set_id, name, value};
   if (!there.empty()) {

@@ -293,9 +293,9 @@ std::string option_words(const Manual& manual) {
 OptionGroup output_options() {
   return {"Output",
           {{"output-as", 0, Option::Takes::kValue, "FORMAT", "text, xml or none"},
-           {"output-to", 0, Option::Takes::kValue, "FILE", "Write there instead of standard output"},
+           {"output-to", 0, Option::Takes::kValue, "FILE", "Write to this file instead of standard output"},
            {"quiet", 'Q', Option::Takes::kNothing, "", "Print only the value that was asked for"},
-           {"verbose", 'V', Option::Takes::kNothing, "", "Say more; may be repeated"}}};
+           {"verbose", 'V', Option::Takes::kNothing, "", "Print more detail; may be repeated"}}};
 }
 
 std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed) {

@@ -31,7 +31,7 @@ struct OptionGroup {
   std::vector<Option> options;
 };
 
-inline constexpr const char* kExits = "0 if all is well; crm_error -X explains the others.";
+inline constexpr const char* kExits = "0 on success; crm_error -X explains the others.";
 
 struct Manual {
   const char* summary;  // One sentence.

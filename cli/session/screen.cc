@@ -116,9 +116,8 @@ int run_live(Context& context, Session& session, const LiveView& view, Duration 
   }
   std::setlocale(LC_CTYPE, "");
   if (newterm(nullptr, stdout, stdin) == nullptr) {
-    context.console->err(
-        fmt::format("{}: nothing is known of the terminal \"{}\" (TERM): set it right, or use -1\n",
-                    context.name, printable(context.variable("TERM"))));
+    context.console->err(fmt::format("{}: unknown terminal type \"{}\" (TERM): correct it, or use -1\n",
+                                     context.name, printable(context.variable("TERM"))));
     return exit_code(Errc::kUnsupported);
   }
   Screen screen;

@@ -17,7 +17,7 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
     case ipc::ControlRequest::SET_EXPECTED_VOTES:
       return reply(set_expected_votes(body.value()));
     case ipc::ControlRequest::CANCEL_WAIT_FOR_ALL:
-      log.warning("wait_for_all: {} asks not to wait for nodes that were not seen yet", user);
+      log.warning("User {} asked to cancel wait_for_all", user);
       return reply(node.membership().cancel_wait_for_all());
     case ipc::ControlRequest::RELOAD:
       reply.arm();
@@ -47,7 +47,8 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
 // As votequorum, which never expects fewer votes than are here.
 Result<void> Service::State::set_expected_votes(unsigned votes) {
   const unsigned here = node.membership().status().quorum.votes;
-  if (votes < here) return fail(Errc::kInvalidArgument, "{} votes are here: expect as many at least", here);
+  if (votes < here)
+    return fail(Errc::kInvalidArgument, "{} votes are present: expected votes must be at least that", here);
   return node.membership().set_expected_votes(votes);
 }
 

@@ -36,7 +36,7 @@ void Service::State::agent(const ipc::AgentRequest& body, const Reply& reply) {
       return node.executor().metadata({body.agent_class(), body.provider(), body.type()}, answer);
     }
     default:
-      return reply(fail(Errc::kUnsupported, "this daemon does not know this question about agents"));
+      return reply(fail(Errc::kUnsupported, "this daemon does not know this request about agents"));
   }
   reply(std::move(response));
 }
@@ -69,7 +69,8 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       request.action = body.action().empty() ? "reboot" : body.action();
       if (request.target.empty() ||
           (request.action != "off" && request.action != "reboot" && request.action != "on")) {
-        return reply(fail(Errc::kInvalidArgument, "a node to fence and one of off, reboot, on are needed"));
+        return reply(
+            fail(Errc::kInvalidArgument, "a target node and an action (off, reboot or on) are required"));
       }
       request.life = known_life(node.cib().document(), request.target);
       if (const auto* configured = node.config().find(request.target)) request.life.node = configured->id;

@@ -38,7 +38,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
     void arm() const {
       shared_->timer = shared_->service->ports.timers->after(timeout_, [reply = *this] {
         reply.shared_->timer = 0;
-        reply(fail(Errc::kTimeout, "no result within {} s; it may still come",
+        reply(fail(Errc::kTimeout, "no result within {} s; the operation may still complete",
                    std::chrono::duration_cast<Seconds>(reply.timeout_).count()));
       });
     }

@@ -449,12 +449,12 @@ void Engine::complete() {
   futile_ = ending.futile && !due_ ? std::min(futile_ + 1, 9U) : 0;
   if (futile_ > 3) not_before_ = ports_.clock->now() + kFutilePause * (1U << futile_);
   // After a failed fencing alone the retry's timer comes.
-  if (ending.aborted) due(true, "the last transition did not complete");
+  if (ending.aborted) due(true, "the previous transition did not complete");
 }
 
 void Engine::on_results(const cib::Op& op) {
   pugi::xml_document change;
-  if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result cannot be read");
+  if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result could not be parsed");
   // Now, because the start that follows takes the stop's place in the history.
   if (change.select_node("//lrm_rsc_op[@operation='stop']")) stop_failures_.revise(false);
   std::set<std::string> keys;
@@ -468,7 +468,7 @@ void Engine::on_results(const cib::Op& op) {
                            entry.attribute("op-status").as_int(-1)))
       unexpected = true;
   }
-  if (unexpected) due(true, "a result that this transition did not ask for");
+  if (unexpected) due(true, "an unexpected operation result arrived");
 }
 
 void Engine::on_result(const wire::ActionResult& result) {

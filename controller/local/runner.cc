@@ -83,7 +83,7 @@ void Runner::perform(wire::Action action, const std::string& key, std::int64_t n
 void Runner::withdraw(const std::string& resource, const std::string& task) {
   const auto found = in_flight_.find({resource, task, 0});
   if (found == in_flight_.end() || !executor_.withdraw(resource, found->second->call_id)) return;
-  log_.info("{} of {} has not begun, and is not wanted any more", task, resource);
+  log_.info("Dropping {} of {}: it has not begun and is no longer needed", task, resource);
   in_flight_.erase(found);
 }
 
@@ -465,8 +465,10 @@ void Runner::look_for_leftovers() {
   for (const std::string& resource : std::set(started_.unseen())) {
     if (configured.has(resource)) continue;
     wire::Action probe = *started_.find(resource);
-    log_.notice("an earlier life of this daemon started {}, which is no longer configured: is it running?",
-                resource);
+    log_.notice(
+        "A previous incarnation of this daemon started {}, which is no longer configured; check whether it "
+        "is still running",
+        resource);
     probe.set_task("monitor");
     probe.set_interval_ms(0);
     probe.set_start_delay_ms(0);
@@ -508,7 +510,7 @@ void Runner::flushed(const Result<cib::Applied>& applied) {
     return post_flush();
   }
   const bool for_ever = applied.error().code != Errc::kUnavailable && applied.error().code != Errc::kTimeout;
-  log_.warning("the results of {} operations could not be recorded and are tried again: {}", sent_.size(),
+  log_.warning("Could not record the results of {} operations; retrying: {}", sent_.size(),
                applied.error().message);
   // One that the document has no room for must not keep the others from being recorded.
   if (for_ever && sent_.size() == 1) sent_.swap(waiting_);

@@ -32,7 +32,7 @@ void Started::load() {
   const auto names = files_.list(folder_);
   if (!names) {  // Not found: nothing was started since this host's boot.
     if (names.error().code != Errc::kNotFound)
-      log_.warning("what an earlier life of this daemon started here is not known: {}",
+      log_.warning("Could not read which resources the previous daemon started on this node: {}",
                    names.error().message);
     return;
   }
@@ -42,7 +42,7 @@ void Started::load() {
     wire::Started kept;
     if (!content || !kept.ParseFromArray(content->data(), static_cast<int>(content->size())) ||
         kept.action().resource().empty()) {
-      log_.warning("{} does not say what was started here, and is not heeded: {}", file,
+      log_.warning("Ignoring the invalid start record {}: {}", file,
                    content ? "it is damaged" : content.error().message);
       continue;
     }
@@ -68,8 +68,8 @@ void Started::store(const Entry& entry) {
   if (done)
     done = files_.write_atomic(path(entry.action.resource()), as_bytes(kept.SerializeAsString()), 0600);
   if (!done)
-    log_.warning("a later life of this daemon would not know how {} was started: {}", entry.action.resource(),
-                 done.error().message);
+    log_.warning("Could not save the start parameters of {}; a daemon restart will lose them: {}",
+                 entry.action.resource(), done.error().message);
 }
 
 void Started::remember(const wire::Action& action) {
@@ -83,7 +83,8 @@ void Started::forget(const std::string& resource) {
   const auto found = entries_.find(resource);
   if (found == entries_.end()) return;
   if (const auto removed = files_.remove(path(resource)); !removed)
-    log_.warning("a later life of this daemon would look for {} here: {}", resource, removed.error().message);
+    log_.warning("Could not remove the start record of {}; a restarted daemon will probe for it: {}",
+                 resource, removed.error().message);
   entries_.erase(found);
 }
 

@@ -260,8 +260,8 @@ bool Supervisor::ended(Job& job, Duration now, Duration& look_again) {
     }
   } else if (job.killed && (!job.reaped || ::kill(-job.process.pid, 0) == 0)) {
     job.result.errors += fmt::format(
-        "\nprocess group {} did not die within {} s of SIGKILL: it sits in uninterruptible sleep, or dead "
-        "members of it are not reaped by their parent",
+        "\nprocess group {} did not exit within {} s of SIGKILL: it is in uninterruptible sleep, or its "
+        "zombies are not reaped by their parent",
         job.process.pid, kUnkillable / Seconds(1));
     return true;
   }

@@ -161,11 +161,10 @@ Result<void> resolve_addresses(ClusterConfig& config, const Resolve& resolve) {
       if (address.empty() || is_numeric(address)) continue;
       auto numeric = resolve(address);
       if (!numeric) {
-        return fail(
-            Errc::kInvalidConfig,
-            "ring{}_addr {} of node {} has no address: {}. Add it to /etc/hosts, or write the address into "
-            "corosync.conf",
-            link, shown(address), raw(node.id), numeric.error().message);
+        return fail(Errc::kInvalidConfig,
+                    "Could not resolve ring{}_addr {} of node {}: {}. Add it to /etc/hosts, or write the "
+                    "address into corosync.conf",
+                    link, shown(address), raw(node.id), numeric.error().message);
       }
       address = std::move(*numeric);
     }
@@ -204,9 +203,8 @@ Result<NodeId> find_self(const ClusterConfig& config, std::string_view hostname,
   }
   for (const std::string& address : host_addresses) own += (own.empty() ? "" : " ") + address;
   return fail(Errc::kInvalidConfig,
-              "this host is none of the nodes in corosync.conf: it is called {} and has the addresses {}; "
-              "the nodes are "
-              "{}. Correct the nodelist or the host's name",
+              "this host is not in the nodelist of corosync.conf: its name is {} and its addresses are {}; "
+              "the nodes are {}. Correct the nodelist or the host name",
               hostname, own.empty() ? "(none)" : own, listed);
 }
 

@@ -81,8 +81,8 @@ void warn_of_loopback(ClusterConfig& config, unsigned link) {
   }
   if (inside == nullptr || !outside) return;
   config.warnings.push_back(
-      fmt::format("link {}: {} has the address {} here, from which no other host is reached: give its name "
-                  "the address that the others use in /etc/hosts, or write that into ring{}_addr",
+      fmt::format("link {}: {} resolves to {} on this host, which other hosts cannot reach: correct "
+                  "/etc/hosts, or write the address into ring{}_addr",
                   link, inside->name, inside->addresses[link], link));
 }
 
@@ -104,8 +104,7 @@ Result<void> resolve_bindings(ClusterConfig& config, NodeId self, const std::vec
     const std::string& address = node->addresses[link];
     if (address.empty()) continue;
     if (address.starts_with("fe80:") && address.find('%') == std::string::npos) {
-      return fail(Errc::kInvalidConfig,
-                  "ring{}_addr {} is of a kind that every interface has: write which one, as in {}%eth0",
+      return fail(Errc::kInvalidConfig, "ring{}_addr {} is link-local: name the interface, as in {}%eth0",
                   link, address, address);
     }
     warn_of_loopback(config, link);
@@ -125,13 +124,17 @@ Result<void> resolve_bindings(ClusterConfig& config, NodeId self, const std::vec
     }
     config.local[link] = exact ? LocalLink{address, broadcast_of(*own)} : LocalLink{};
     if (exact && !network.empty() && !same_network(*parse(address), *parse(network), own->prefix))
-      warn("link {}: bindnetaddr {} is of another network than ring{}_addr {}, which is used: take it out",
-           link, network, link, address);
+      warn(
+          "link {}: bindnetaddr {} is in a different network than ring{}_addr {}, which is used: remove "
+          "bindnetaddr",
+          link, network, link, address);
     if (!exact)
-      warn("link {}: this host does not have the address {}: the link is down until it has{}. It has {}",
-           link, address,
-           config.transport_of(link) == Transport::kBroadcast ? ", and  crm cluster reload  is run" : "",
-           list(interfaces));
+      warn(
+          "link {}: this host does not have the address {}: the link is down until the address is added{}. "
+          "Its addresses: {}",
+          link, address,
+          config.transport_of(link) == Transport::kBroadcast ? ", and  crm cluster reload  is run" : "",
+          list(interfaces));
   }
   return {};
 }

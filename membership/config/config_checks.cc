@@ -35,13 +35,13 @@ void ConfigParser::check_logging() {
 Result<void> ConfigParser::derive_id(DraftNode& draft) const {
   const Line line{draft.line, {}, {}};
   if (!ids_from_addresses_)
-    return bad(line, "this node has no nodeid: give each node one of its own, from 1");
+    return bad(line, "this node has no nodeid: give each node a unique one, starting at 1");
   const std::string& address = draft.node.addresses[0];
   draft.node.id = id_of_address(address, config_.totem);
   if (draft.node.id == NodeId{} && (address.empty() || is_numeric(address) || device_)) {
     return bad(line,
-               "this node has no nodeid, and no numeric IPv4 address as ring0_addr to make one of: give each "
-               "node one of its own, from 1");
+               "this node has no nodeid, and no numeric IPv4 ring0_addr to derive one from: give each node a "
+               "unique nodeid, starting at 1");
   }
   return {};
 }
@@ -90,18 +90,18 @@ Result<void> ConfigParser::check_nodes() {
       if (auto derived = derive_id(d); !derived) return derived;
     }
     if (const auto [it, added] = ids.emplace(d.node.id, d.line); !added && d.node.id != NodeId{}) {
-      return bad(line, fmt::format("nodeid {} is that of the node in line {} too: give each its own",
+      return bad(line, fmt::format("nodeid {} is already used in line {}: each node needs a unique one",
                                    raw(d.node.id), it->second));
     }
     if (const auto [it, added] = names.emplace(d.node.name, d.line); !added) {
-      return bad(line, fmt::format("the name {} is that of the node in line {} too: give each its own",
+      return bad(line, fmt::format("the name {} is already used in line {}: each node needs a unique one",
                                    shown(d.node.name), it->second));
     }
     for (std::size_t link = 0; link < d.node.addresses.size(); ++link) {
       if (d.node.addresses[link].empty()) continue;
       const auto [it, added] = addresses.emplace(fmt::format("{} {}", link, d.node.addresses[link]), d.line);
       if (!added) {
-        return bad(line, fmt::format("ring{}_addr {} is that of the node in line {} too", link,
+        return bad(line, fmt::format("ring{}_addr {} is already used in line {}", link,
                                      shown(d.node.addresses[link]), it->second));
       }
     }
@@ -163,7 +163,7 @@ Result<void> ConfigParser::check_links() {
       };
       if (has(node) != has(first)) {
         warn({last_line_, {}, {}},
-             fmt::format("node {} has {} ring{}_addr, node {} has {}: they are not joined by link {}",
+             fmt::format("node {} has {} ring{}_addr, node {} has {}: link {} does not connect them",
                          node.name, has(node) ? "a" : "no", link, first.name, has(first) ? "one" : "none",
                          link));
       }
@@ -214,8 +214,8 @@ Result<void> ConfigParser::check_quorum() {
   }
   if (q.last_man_standing && !q.wait_for_all.value_or(false)) {
     config_.warnings.push_back(
-        "quorum: last_man_standing without wait_for_all lets nodes that start apart go on apart: add "
-        "wait_for_all: 1");
+        "quorum: with last_man_standing and without wait_for_all, nodes that start in separate partitions "
+        "can each gain quorum: add wait_for_all: 1");
   }
   if (q.allow_downscale && (q.two_node || q.device_votes)) {
     config_.warnings.push_back(

@@ -18,7 +18,7 @@ Result<bool> number(std::string_view key, std::string_view value, T& target, std
   std::uint64_t n = 0;
   const auto [at, error] = std::from_chars(value.data(), value.data() + value.size(), n);
   if (error != std::errc{} || at != value.data() + value.size() || n < least || n > most)
-    return bad("{}: \"{}\" is not usable: give a whole number from {} to {}", key, shown(value), least, most);
+    return bad("{}: invalid value \"{}\": use a whole number from {} to {}", key, shown(value), least, most);
   target = T(n);
   return true;
 }
@@ -157,7 +157,7 @@ Result<bool> DeviceSection::heuristics(std::string_view key, std::string_view va
     return bad("{}: \"{}\" is not an absolute path: write the program's whole path", shown(key),
                shown(words->front()));
   h.commands[std::string(key.substr(5))] = std::move(*words);
-  if (h.commands.size() > kMaxCommands) return bad("at most {} exec_ commands are possible", kMaxCommands);
+  if (h.commands.size() > kMaxCommands) return bad("at most {} exec_ commands are allowed", kMaxCommands);
   return true;
 }
 
@@ -193,7 +193,8 @@ Result<DeviceSection::Checked> DeviceSection::finish(const Cluster& cluster) con
   const unsigned others = cluster.votes - std::min(cluster.votes, cluster.least_votes);
   if (!net && d.master_wins && others > (cluster.votes + out.votes) / 2)
     return bad(
-        "master_wins with {} votes of the disk: all nodes but its holder would be quorate beside it: {}",
+        "master_wins with {} votes for the disk: the other nodes together would be quorate at the same time "
+        "as its holder: {}",
         out.votes, cluster.least_votes == 0 ? "give each node a vote (quorum_votes)" : "leave votes out");
   if (!net && 4 * d.interval > d.timeout)
     return bad("the disk's interval of {} ms is too long for a timeout of {} ms: at most a quarter",
@@ -203,8 +204,9 @@ Result<DeviceSection::Checked> DeviceSection::finish(const Cluster& cluster) con
   if (h.timeout == Milliseconds{}) h.timeout = d.timeout / 2;
   // A view that waited longer would be left by the last one's vote before it had its own.
   if (h.sync_timeout > d.timeout / 2)
-    out.warnings.push_back(fmt::format(
-        "the heuristics' sync_timeout is {} ms here: half of the device's timeout", d.timeout.count() / 2));
+    out.warnings.push_back(
+        fmt::format("the heuristics' sync_timeout is limited to {} ms, half of the device's timeout",
+                    d.timeout.count() / 2));
   h.sync_timeout = h.sync_timeout == Milliseconds{} ? d.timeout / 4 : std::min(h.sync_timeout, d.timeout / 2);
   if (h.interval == Milliseconds{}) h.interval = d.timeout * 3;
   if (auto checked = check_scores(h); !checked) return fail(checked.error());

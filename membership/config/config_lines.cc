@@ -62,7 +62,7 @@ Result<std::uint64_t> ConfigParser::number(const Line& line, std::uint64_t least
   const char* end = line.value.data() + line.value.size();
   const auto [at, error] = std::from_chars(line.value.data(), end, value);
   if (error != std::errc{} || at != end || line.value.empty() || value < least || value > most) {
-    return bad(line, fmt::format("{}: \"{}\" is not usable: give a whole number from {} to {}",
+    return bad(line, fmt::format("{}: invalid value \"{}\": use a whole number from {} to {}",
                                  shown(line.key), shown(line.value), least, most));
   }
   return value;
@@ -98,7 +98,7 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
     const std::string_view line = trim(raw);
     if (line.empty() || line.front() == '#') continue;
     if (line.find('\0') != std::string_view::npos) {
-      return bad({last_line_, {}, {}}, "a zero byte is no text: is it the right file?");
+      return bad({last_line_, {}, {}}, "the file contains a zero byte: is it the right file?");
     }
     if (auto taken = take({last_line_, without_trailing_comment(line), {}}); !taken)
       return fail(taken.error());
@@ -179,7 +179,8 @@ Result<void> ConfigParser::begin_section(const Line& line) {
   if (path == "quorum.device") device_ = DeviceSection{};
   if (path.starts_with("quorum.device")) device_lines_[path] = line.number;
   if (path == "nodelist.node") {
-    if (nodes_.size() >= kMaxNodes) return bad(line, fmt::format("at most {} nodes are possible", kMaxNodes));
+    if (nodes_.size() >= kMaxNodes)
+      return bad(line, fmt::format("at most {} nodes are supported", kMaxNodes));
     node_ = DraftNode{};
     node_->line = line.number;
   }
@@ -192,7 +193,7 @@ Result<void> ConfigParser::begin_section(const Line& line) {
 }
 
 Result<void> ConfigParser::end_section(const Line& line) {
-  if (sections_.empty()) return bad(line, "this brace closes nothing: remove it");
+  if (sections_.empty()) return bad(line, "unmatched closing brace: remove it");
   const std::string path = sections_.back().path;
   sections_.pop_back();
   if (path == "nodelist.node") return end_node();

@@ -56,7 +56,9 @@ Result<void> ConfigParser::totem(const Line& line) {
   if (const auto taken = network(line)) return *taken;
   if (key == "crypto_cipher" || key == "crypto_hash" || key == "secauth" || key == "crypto_type") {
     const bool off = line.value == "none" || line.value == "off" || line.value == "no";
-    if (off) unused(line, "frames are always sealed with AES-256-GCM, a cluster key is needed");
+    if (off)
+      unused(line,
+             "traffic is always encrypted and authenticated with AES-256-GCM, so a cluster key is needed");
     if (key == "crypto_cipher" && line.value == "3des") return {};  // Of Corosync 2.
     if (key == "crypto_cipher") return one_of(line, {"none", "aes256", "aes192", "aes128"});
     if (key == "crypto_hash") return one_of(line, {"none", "md5", "sha1", "sha256", "sha384", "sha512"});
@@ -164,8 +166,8 @@ Result<void> ConfigParser::interface(const Line& line) {
     if (!is_address(line.value))
       return bad(line, fmt::format("{}: \"{}\" is not a numeric address", key, shown(line.value)));
     if (key == "mcastaddr" && !is_multicast(line.value)) {
-      return bad(line, fmt::format("mcastaddr: \"{}\" is no multicast group: take one of 239.0.0.0 to "
-                                   "239.255.255.255, or of ff15::/16",
+      return bad(line, fmt::format("mcastaddr: \"{}\" is not a multicast group: use an address from "
+                                   "239.0.0.0 to 239.255.255.255, or in ff15::/16",
                                    shown(line.value)));
     }
     (key == "bindnetaddr" ? link.bind_network : link.multicast_group) = canonical(line.value);
@@ -191,8 +193,8 @@ Result<void> ConfigParser::interface(const Line& line) {
       unused(line, "frames go by UDP, so open that port in the firewall");
       return {};
     }
-    return bad(line, fmt::format("knet_transport \"{}\" is not possible: leave it out, frames go by UDP",
-                                 shown(line.value)));
+    return bad(
+        line, fmt::format("knet_transport \"{}\" is not supported: remove it to use UDP", shown(line.value)));
   }
   if (key == "member") return bad(line, "members are listed in nodelist { node { ring0_addr: ... } }");
   unknown(line);
@@ -205,7 +207,7 @@ Result<void> ConfigParser::member(const Line& line) {
   } else if (interface_->members.size() < kMaxNodes) {
     interface_->members.emplace_back(line.number, line.value);
   } else {
-    return bad(line, fmt::format("at most {} nodes are possible", kMaxNodes));
+    return bad(line, fmt::format("at most {} nodes are supported", kMaxNodes));
   }
   return {};
 }
@@ -263,8 +265,7 @@ Result<void> ConfigParser::node(const Line& line) {
                                    shown(line.value)));
     }
     if (is_numeric(line.value) && !is_address(line.value)) {
-      return bad(line,
-                 fmt::format("{}: \"{}\" is no address: correct it", shown(line.key), shown(line.value)));
+      return bad(line, fmt::format("{}: \"{}\" is not a valid address", shown(line.key), shown(line.value)));
     }
     if (!node_->addresses.try_emplace(static_cast<unsigned>(*link), canonical(line.value)).second) {
       return bad(line, fmt::format("this node has a {} already", shown(line.key)));

@@ -39,7 +39,7 @@ Result<void> admit_to_corosync(Files& files, const std::string& conf, unsigned u
   }
   if (!written) return written;
   return fail(Errc::kUnavailable,
-              "Corosync does not run on this host yet: it will let user {} in when it starts", uid);
+              "Corosync is not running on this host yet; it will admit user {} when it starts", uid);
 }
 
 }  // namespace systole::membership

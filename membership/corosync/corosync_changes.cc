@@ -60,9 +60,9 @@ void CorosyncChanges::end(std::uint64_t id, const Result<void>& ready, const Clu
   under_way_ = false;
   if (ready) {
     current = *next;
-    log_.notice("corosync.conf is read again, as Corosync did: {} nodes", current.nodes.size());
+    log_.notice("Reloaded corosync.conf after Corosync did: {} nodes", current.nodes.size());
   } else {
-    log_.warning("Corosync has read corosync.conf again; this node keeps what it had: {}",
+    log_.warning("Corosync reloaded corosync.conf, but this node keeps its previous configuration: {}",
                  ready.error().message);
   }
   if (handler.changed) handler.changed(change_, ready);

@@ -139,8 +139,8 @@ void CorosyncNode::State::connect() {
     close();
     if (!std::exchange(said_waiting, true))
       parts.log.warning(
-          "waiting for Corosync on this host: start it (corosync -f, systemctl start corosync), let this "
-          "user in (/etc/corosync/uidgid.d), or remove provider: corosync");
+          "Waiting for Corosync on this host: start it (corosync -f, systemctl start corosync), admit this "
+          "user (/etc/corosync/uidgid.d), or remove provider: corosync");
     return;
   }
   said_waiting = false;
@@ -198,8 +198,8 @@ bool CorosyncNode::State::own_id_fits() {
   if (id == raw(self.node)) return true;
   if (!said_waiting)
     parts.log.error(
-        "Corosync runs here as node {}, but corosync.conf says that this host is node {}: mend the "
-        "nodelist, or restart Corosync if it read an older file",
+        "Corosync runs as node {} on this host, but corosync.conf says node {}: correct the nodelist, or "
+        "restart Corosync if it read an older file",
         id, raw(self.node));
   return false;
 }
@@ -238,7 +238,7 @@ void CorosyncNode::State::dispatch(bool is_cpg) {
     const cs_error_t result = is_cpg ? cpg_dispatch(cpg, CS_DISPATCH_ONE_NONBLOCKING)
                                      : quorum_dispatch(quorum_handle, CS_DISPATCH_ALL);
     if (result == CS_ERR_TRY_AGAIN || (result == CS_OK && !is_cpg)) break;
-    if (result != CS_OK) return engine_lost("does not answer any more");
+    if (result != CS_OK) return engine_lost("no longer responds");
   }
   group.pump();
   offer_space();
@@ -412,9 +412,8 @@ void CorosyncNode::start(Handler handler) {
 Result<void> CorosyncNode::multicast(Bytes message, Delivery delivery) {
   State& s = *state_;
   if (message.size() > kMaxMessage)
-    return fail(Errc::kInvalidArgument,
-                "a message of {} bytes is too large to send: at most {} bytes are possible", message.size(),
-                kMaxMessage);
+    return fail(Errc::kInvalidArgument, "cannot send a message of {} bytes: the limit is {} bytes",
+                message.size(), kMaxMessage);
   if (!s.running) return fail(Errc::kUnavailable, "cannot send: this node is not in the group");
   if (!s.group.has_room(message.size())) {
     s.space_wanted = true;
@@ -449,7 +448,7 @@ Result<void> CorosyncNode::set_expected_votes(unsigned votes) {
   if (votes == 0) return fail(Errc::kInvalidArgument, "expected votes must be 1 or more");
   if (state_->votes == 0 || votequorum_setexpected(state_->votes, votes) != CS_OK)
     return fail(Errc::kUnavailable,
-                "Corosync did not take {} expected votes: they cannot be fewer than half of those present",
+                "Corosync refused {} expected votes: the value must be at least half of the votes present",
                 votes);
   return {};
 }
@@ -460,7 +459,7 @@ Result<void> CorosyncNode::set_device_vote(const RingId&, const QuorumDeviceVote
 
 Result<void> CorosyncNode::cancel_wait_for_all() {
   if (state_->map.cancel_wait_for_all()) return {};
-  return fail(Errc::kUnavailable, "Corosync does not end the waiting for all nodes: see its log");
+  return fail(Errc::kUnavailable, "Corosync refused to cancel wait_for_all: see its log");
 }
 
 void CorosyncNode::read_engine(std::function<void(std::shared_ptr<const EngineKeys>)> done) {
@@ -470,15 +469,15 @@ void CorosyncNode::read_engine(std::function<void(std::shared_ptr<const EngineKe
 Result<void> CorosyncNode::propose(RingChange::Kind kind, Bytes) {
   State& s = *state_;
   if (kind != RingChange::Kind::kConfiguration)
-    return fail(
-        Errc::kUnsupported,
-        "Corosync has a key of its own: stop all nodes, make one with corosync-keygen, copy it to all");
+    return fail(Errc::kUnsupported,
+                "Corosync uses its own key: stop all nodes, create one with corosync-keygen, and copy it to "
+                "all nodes");
   if (s.cfg == 0) return fail(Errc::kUnavailable, "Corosync does not run on this host: start it first");
   s.changes.asked_here();
   const cs_error_t result = corosync_cfg_reload_config(s.cfg);
   if (result == CS_OK) return {};
   s.changes.asked_in_vain();
-  return fail(Errc::kInvalidConfig, "Corosync does not take corosync.conf (error {}): see its log",
+  return fail(Errc::kInvalidConfig, "Corosync refused corosync.conf (error {}): see its log",
               static_cast<int>(result));
 }
 

@@ -112,7 +112,7 @@ bool CpgGroup::store(std::uint64_t sequence) {
 bool CpgGroup::may_join() { return refused_sequence_ == 0 || store(refused_sequence_); }
 
 void CpgGroup::leave_for_disk() {
-  log_.critical("cannot store the sequence of the new view: this node leaves the group until it can");
+  log_.critical("Could not store the sequence of the new view; this node leaves the group until it can");
   phase_ = Phase::kAlone;
   tell_quorum();
   output_.rejoin();
@@ -129,7 +129,7 @@ void CpgGroup::message(Time now, GroupMember from, ByteView frame) {
   const auto kind = static_cast<Kind>(r.u8());
   if (!r.ok() || version != kGroupVersion) {
     if (counters_.frames_refused_malformed++ == 0)
-      log_.warning("node {} speaks another version of the group's protocol ({}): upgrade the older one",
+      log_.warning("Node {} uses a different version of the group protocol ({}): upgrade the older node",
                    raw(from.node), version);
     return;
   }
@@ -340,13 +340,12 @@ void CpgGroup::on_exclude(ByteView body) {
     if (!std::binary_search(members_.begin(), members_.end(), m) || !excluded_.insert(m).second) continue;
     changed = true;
     if (m != own_)
-      log_.warning(
-          "node {} has said nothing for {} s although its Corosync runs: the cluster goes on without it",
-          raw(m.node), std::chrono::duration_cast<Seconds>(kSilent).count());
+      log_.warning("Node {} has been silent for {} s although its Corosync is running; continuing without it",
+                   raw(m.node), std::chrono::duration_cast<Seconds>(kSilent).count());
   }
   if (!changed) return;
   if (excluded_.contains(own_)) {
-    log_.error("the others went on without this node, which did not run for a while: it joins anew");
+    log_.error("The other members removed this node while it was paused; rejoining");
     be_alone();
     return output_.rejoin();
   }

@@ -58,7 +58,7 @@ Result<Bytes> authkeys_secret(const std::vector<std::vector<std::string_view>>& 
                   chosen, words[2].size(), kMinSecret);
     return to_bytes(words[2]);
   }
-  return fail(Errc::kInvalidConfig, "{}: auth names key {}, and there is no line with it", path, chosen);
+  return fail(Errc::kInvalidConfig, "{}: auth names key {}, which the file does not define", path, chosen);
 }
 
 }  // namespace
@@ -68,18 +68,17 @@ Result<Bytes> load_key(Files& files, const std::string& path) {
   if (!status) {
     if (status.error().code != Errc::kNotFound) return fail(status.error());
     return fail(Errc::kNotFound,
-                "the cluster key {} does not exist: make one with systole-keygen on one node and copy it to "
-                "the others",
+                "the cluster key {} does not exist: create one with systole-keygen on one node and copy it "
+                "to the others",
                 path);
   }
   if (status->directory)
-    return fail(Errc::kInvalidConfig, "the cluster key {} is a folder, not a file", path);
+    return fail(Errc::kInvalidConfig, "the cluster key {} is a directory, not a file", path);
   if ((status->mode & 077U) != 0) {
-    return fail(
-        Errc::kDenied,
-        "the cluster key {} can be used by group or others (mode {:04o}): run  chmod 0400 {}  and, if others "
-        "may have read it, make a new key",
-        path, status->mode, path);
+    return fail(Errc::kDenied,
+                "the cluster key {} is accessible to group or others (mode {:04o}): run  chmod 0400 {}  and, "
+                "if others may have read it, create a new key",
+                path, status->mode, path);
   }
   if (status->size > kMaxKey) {
     return fail(Errc::kInvalidConfig,
@@ -100,7 +99,7 @@ Result<Bytes> load_key(Files& files, const std::string& path) {
 
 Result<void> store_key(Files& files, const std::string& path, ByteView key) {
   if (key.size() < kMinKey || key.size() > kMaxKey)
-    return fail(Errc::kInvalidConfig, "a key of {} bytes is not stored: {} to {} are possible", key.size(),
+    return fail(Errc::kInvalidConfig, "cannot store a key of {} bytes: its size must be {} to {}", key.size(),
                 kMinKey, kMaxKey);
   if (auto written = files.write_atomic(path, key, 0400); !written) return written;
   const auto next = files.read(path + kNextKey);

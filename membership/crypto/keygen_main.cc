@@ -67,8 +67,8 @@ int run(const std::string& name, int argc, char** argv) {
   const bool corosync = name == "corosync-keygen";
   Wanted wanted;
   wanted.replace = corosync;
-  CommandLine app(name +
-                  ": makes the key that all nodes of a cluster share; copy it to them over a safe way");
+  CommandLine app(
+      name + ": creates the key that all nodes of a cluster share; copy it to them over a secure channel");
   app.text("-k,--key-file", wanted.path, "File to write (default: " + wanted.path + ")");
   const unsigned unit = corosync ? 1 : 8;
   unsigned size = unit * unsigned{kNewKey};
@@ -79,17 +79,16 @@ int run(const std::string& name, int argc, char** argv) {
   bool less_secure = false;
   app.flag("-l,--less-secure", less_secure, "Accepted for compatibility; the key is always strong");
   bool store = false;
-  app.flag("--store", store,
-           "Write the key that comes from standard input instead of a new one, in the place of any "
-           "(the daemon does so when the key is rotated)");
+  app.flag(
+      "--store", store,
+      "Store the key from standard input, replacing any existing one (used by the daemon for key rotation)");
   bool fingerprint = false;
   app.flag(
       "--fingerprint", fingerprint,
-      "Write no key: print the fingerprint of the one that is there, as  systole ring  shows it, or why no "
-      "node starts with it");
+      "Only print the existing key's fingerprint, as  systole ring  shows it, or why the key is unusable");
   bool print = false;
   app.flag("--print", print,
-           "Write no key: print the one that is there (the daemon does so when corosync.conf is reloaded)");
+           "Only print the existing key (used by the daemon when corosync.conf is reloaded)");
   if (const auto done = app.parse(argc, argv)) return corosync && *done != 0 ? 1 : *done;
   if (fingerprint || print) return print_key(name, wanted.path, print);
   wanted.bytes = size / unit;

@@ -46,17 +46,16 @@ unsigned moved_votes(const ClusterConfig& now, const ClusterConfig& next, const 
 Result<void> keeps_quorum(const ClusterConfig& next, QuorumJudge judge, bool without_ties) {
   judge.rest_ties(without_ties);
   if (without_ties && !judge.again().quorate)
-    return fail(
-        Errc::kInvalidConfig,
-        "only half of the votes are here, and no tie breaker decides while nodes are added or removed: "
-        "start others first. If they are certainly down, run `corosync-quorumtool -e VOTES` with the "
-        "votes that are here, then reload");
+    return fail(Errc::kInvalidConfig,
+                "only half of the votes are present, and the tie breaker is suspended while nodes are added "
+                "or removed: start other nodes first. If they are certainly down, run `corosync-quorumtool "
+                "-e VOTES` with the votes present, then reload");
   judge.set_config(next);
   const Quorum then = judge.again();
   if (then.quorate) return {};
   return fail(Errc::kInvalidConfig,
-              "the nodes that are here would lose their quorum: {} votes would be needed, and they have {}. "
-              "Start those that are away, or remove those that are gone, first",
+              "the present nodes would lose their quorum: {} votes would be needed, and they have {}. First "
+              "start the missing nodes, or remove those that are gone for good",
               then.threshold, then.votes);
 }
 
@@ -68,7 +67,7 @@ Result<void> may_move_votes(const ClusterConfig& now, const ClusterConfig& next,
     return fail(Errc::kInvalidConfig,
                 "one vote at most can be added or removed at a time: add or remove one node after the other, "
                 "with a reload for each. Nodes that are certainly down can be removed together after "
-                "`corosync-quorumtool -e VOTES` with the votes that are here");
+                "`corosync-quorumtool -e VOTES` with the votes present");
   // The only node of a cluster hears those that are added once it lists them, and waits for them without
   // quorum.
   const bool first_added = now.nodes.size() == 1 && next.nodes.size() > 1;
@@ -81,9 +80,10 @@ Result<void> may_move_votes(const ClusterConfig& now, const ClusterConfig& next,
     const bool here =
         std::ranges::any_of(judge.view().members, [&](NodeLife life) { return life.node == node.id; });
     if (!here && now.find(node.id) != nullptr)
-      return fail(Errc::kInvalidConfig,
-                  "{} cannot change while {} is away: start it, or remove it from corosync.conf first", what,
-                  node.name);
+      return fail(
+          Errc::kInvalidConfig,
+          "{} cannot change while {} is not a member: start it, or remove it from corosync.conf first", what,
+          node.name);
   }
   return {};
 }
@@ -115,13 +115,12 @@ Result<void> keeps_quorum_away(const ClusterConfig& now, const ClusterConfig& ne
   if (judge.cancel_wait_for_all() && judge.again().quorate)
     return fail(
         Errc::kInvalidConfig,
-        "{} cannot change before all nodes have been here once, as wait_for_all has it: start those that are "
-        "away. If they are certainly down, run `corosync-cmapctl -s quorum.cancel_wait_for_all u8 1`, then "
-        "reload",
+        "{} cannot change while wait_for_all is still waiting for nodes: start the missing ones. If they are "
+        "certainly down, run `corosync-cmapctl -s quorum.cancel_wait_for_all u8 1`, then reload",
         what);
   return fail(Errc::kInvalidConfig,
               "{} cannot change without quorum: the other nodes may have it. If they are certainly down, run "
-              "`corosync-quorumtool -e VOTES` with the votes that are here, then reload",
+              "`corosync-quorumtool -e VOTES` with the votes present, then reload",
               what);
 }
 
@@ -208,11 +207,10 @@ Result<void> may_change(const ClusterConfig& now, const ClusterConfig& next, con
   if (next.provider != now.provider) return refuse("systole.provider cannot change while the cluster runs");
   if (now.quorum.device_votes && next.quorum.device_votes && next.quorum.device == now.quorum.device &&
       next.quorum.device_votes != now.quorum.device_votes)
-    return refuse(
-        fmt::format("the quorum device's votes would change from {} to {}, as their default goes with the "
-                    "nodes: write  votes: {}  "
-                    "into the device section of corosync.conf on all nodes",
-                    *now.quorum.device_votes, *next.quorum.device_votes, *now.quorum.device_votes));
+    return refuse(fmt::format(
+        "the quorum device's votes would change from {} to {}, because their default depends on the number "
+        "of nodes: write  votes: {}  into the device section of corosync.conf on all nodes",
+        *now.quorum.device_votes, *next.quorum.device_votes, *now.quorum.device_votes));
   if (next.quorum.device_votes != now.quorum.device_votes || next.quorum.device != now.quorum.device)
     return refuse("the quorum device cannot change while the cluster runs: restart all nodes for that");
   const auto name = [&now](NodeId id) {
@@ -251,10 +249,9 @@ Result<void> keeps_links(const ClusterConfig& now, const ClusterConfig& next, co
     if (some_change && !one_stays)
       return fail(
           Errc::kInvalidConfig,
-          "no link to {} that works would stay as it is, and a node that missed the change would be "
-          "cut off: change one link after the other, with a reload for each. Where there is one only, "
-          "add the new network as a further link, and remove the old one once `corosync-cfgtool -s` "
-          "shows the new one connected",
+          "every working link to {} would change, so a node that missed the change would be cut off: change "
+          "one link after the other, with a reload for each. If there is only one, add the new network as a "
+          "second link, and remove the old one once `corosync-cfgtool -s` shows the new one connected",
           node->name);
   }
   return {};

@@ -93,9 +93,8 @@ void RingNode::start(Handler handler) {
 
 Result<void> RingNode::multicast(Bytes message, Delivery delivery) {
   if (message.size() > kMaxMessage) {
-    return fail(Errc::kInvalidArgument,
-                "a message of {} bytes is too large to send: at most {} bytes are possible", message.size(),
-                kMaxMessage);
+    return fail(Errc::kInvalidArgument, "cannot send a message of {} bytes: the limit is {} bytes",
+                message.size(), kMaxMessage);
   }
   if (!running_) return fail(Errc::kUnavailable, "cannot send: this node is not in the ring");
   if (!has_room(message.size())) {
@@ -147,7 +146,8 @@ void RingNode::renew(const RingId& view, std::uint64_t after) {
 }
 
 Result<void> RingNode::send_internal(Bytes message, Delivery delivery) {
-  if (!running_) return fail(Errc::kUnavailable, "cannot tell the others: this node is not in the ring");
+  if (!running_)
+    return fail(Errc::kUnavailable, "cannot send to the other members: this node is not in the ring");
   ring_.enqueue({std::move(message), delivery == Delivery::kSafe, true});
   post_kick();
   return {};

@@ -47,11 +47,12 @@ void raise_priority(const Logger& log) {
   const int error = pthread_setschedparam(pthread_self(), SCHED_RR | SCHED_RESET_ON_FORK, &param);
   if (error != 0) {
     log.info(
-        "the ring's thread runs at normal priority: {} (CAP_SYS_NICE or an rtprio limit would permit more)",
+        "The membership thread runs at normal priority: {} (CAP_SYS_NICE or an rtprio limit would allow "
+        "real-time priority)",
         std::strerror(error));
   }
   if (!may_lock_all_memory() || mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0) {
-    log.info("memory is not locked: a swapping host may lose the token (CAP_IPC_LOCK would permit it)");
+    log.info("Memory is not locked, so swapping can cause token loss (CAP_IPC_LOCK would allow locking)");
   }
 }
 
@@ -220,7 +221,7 @@ Result<std::unique_ptr<RingThread>> RingThread::create(Parts parts, const Make& 
 void RingThread::State::join() {
   if (!thread.joinable()) return;
   if (parts.give_up && ended.get_future().wait_for(parts.patience) != std::future_status::ready)
-    parts.give_up("the ring's thread does not end: it waits for Corosync, or has no processor");
+    parts.give_up("The membership thread did not exit: it is waiting for Corosync or for processor time");
   thread.join();
 }
 
@@ -244,7 +245,8 @@ void RingThread::start(Handler handler) {
 void RingThread::State::watch_ring() {
   ring_watch = std::make_unique<LoopWatch>(
       *parts.main, runtime.timers(), parts.log, parts.give_up,
-      WatchedLoop{"the ring's thread", "it waits for Corosync, or has no processor, and quorum is in doubt"},
+      WatchedLoop{"the ring's thread",
+                  "it is waiting for Corosync or for processor time, and quorum is uncertain"},
       [this](Seconds silent) { heard_ring(silent); });
   ring_watch->start();
 }
@@ -260,7 +262,8 @@ void RingThread::State::heard_ring(Seconds silent) {
   const bool doubts = silent > patience || (doubted && answers <= patience);
   if (std::exchange(doubted, doubts) == doubts || !last_quorum || !last_quorum->quorate) return;
   if (doubts)
-    parts.log.critical("the ring's thread is silent for {} s: this node has no quorum", silent.count());
+    parts.log.critical("The membership thread has not responded for {} s; this node gives up quorum",
+                       silent.count());
   if (running && handler.quorum) handler.quorum(counted(*last_quorum));
 }
 
@@ -388,7 +391,8 @@ void RingThread::State::watch_congestion() {
   const std::size_t bytes = inbox_bytes;
   const Time now = runtime.clock().now();
   if (bytes > kInboxTooMuch) {
-    const std::string why = fmt::format("the main loop does not take its messages: {} MiB wait", bytes >> 20);
+    const std::string why =
+        fmt::format("the main loop is not processing messages: {} MiB are queued", bytes >> 20);
     if (parts.give_up) return parts.give_up(why);
     parts.log.critical("{}: this node leaves the ring", why);
     return node->leave();
@@ -411,9 +415,8 @@ void RingThread::State::watch_congestion() {
 Result<void> RingThread::multicast(Bytes message, Delivery delivery) {
   State& s = *state_;
   if (message.size() > kMaxMessage) {
-    return fail(Errc::kInvalidArgument,
-                "a message of {} bytes is too large to send: at most {} bytes are possible", message.size(),
-                kMaxMessage);
+    return fail(Errc::kInvalidArgument, "cannot send a message of {} bytes: the limit is {} bytes",
+                message.size(), kMaxMessage);
   }
   if (!s.running) return fail(Errc::kUnavailable, "cannot send: this node is not in the ring");
   const std::size_t cost = message.size() + kOverhead;
@@ -520,7 +523,7 @@ Result<void> RingThread::set_expected_votes(unsigned votes) {
 
 Result<void> RingThread::set_device_vote(const RingId& view, const QuorumDeviceVote& vote) {
   if (!state_->running)
-    return fail(Errc::kUnavailable, "the quorum device's vote: this node is not in the ring");
+    return fail(Errc::kUnavailable, "cannot report the quorum device's vote: this node is not in the ring");
   state_->runtime.timers().post([s = state_.get(), view, vote] {
     if (const auto set = s->node->set_device_vote(view, vote); !set)
       s->parts.log.warning("{}", set.error().message);
@@ -530,7 +533,7 @@ Result<void> RingThread::set_device_vote(const RingId& view, const QuorumDeviceV
 
 Result<void> RingThread::cancel_wait_for_all() {
   if (!state_->running)
-    return fail(Errc::kUnavailable, "cannot end the waiting: this node is not in the ring");
+    return fail(Errc::kUnavailable, "cannot cancel wait_for_all: this node is not in the ring");
   state_->runtime.timers().post([s = state_.get()] {
     if (const auto done = s->node->cancel_wait_for_all(); !done)
       s->parts.log.warning("{}", done.error().message);

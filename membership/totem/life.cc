@@ -35,7 +35,7 @@ std::optional<Content> parse(std::string_view text) {
 
 // Damaged: the file is kept aside, and a new one begins.
 void set_aside(Files& files, const std::string& path, ByteView content, const char* what, const Logger& log) {
-  log.warning("{} {} is damaged: it is kept as {}.damaged, and a new one begins", what, path, path);
+  log.warning("{} {} is damaged; moved it to {}.damaged and starting with a new one", what, path, path);
   if (auto kept = files.write_atomic(path + ".damaged", content, 0640); !kept)
     log.warning("{}", kept.error().message);
 }
@@ -72,11 +72,10 @@ Result<RingState> RingState::begin_life(Files& files, const Clock& clock, const 
     return fail(content.error());
   }
   if (stored.level > levels.newest) {
-    return fail(
-        Errc::kUnsupported,
-        "this node was in a ring of protocol level {}, and this version of Systole speaks {} at most: "
-        "install the version that the other nodes have",
-        stored.level, levels.newest);
+    return fail(Errc::kUnsupported,
+                "this node was in a cluster with protocol level {}, but this version of Systole supports at "
+                "most {}: install the version that the other nodes have",
+                stored.level, levels.newest);
   }
   levels.oldest = std::max(levels.oldest, static_cast<std::uint8_t>(stored.level));
   const auto wall = std::chrono::duration_cast<Milliseconds>(clock.wall().time_since_epoch()).count();
@@ -99,7 +98,7 @@ Result<void> RingState::recall(const Logger& log) {
   if (const auto parsed = parse_quorum_memory(as_text(*content))) {
     quorum_ = *parsed;
   } else {
-    set_aside(*files_, quorum_path_, *content, "what this node knows of quorum", log);
+    set_aside(*files_, quorum_path_, *content, "the quorum state", log);
   }
   return {};
 }
@@ -107,8 +106,7 @@ Result<void> RingState::recall(const Logger& log) {
 Result<void> RingState::remember(const QuorumMemory& quorum) {
   if (quorum == quorum_) return {};
   if (auto written = files_->write_atomic(quorum_path_, as_bytes(to_text(quorum)), 0640); !written) {
-    return fail(written.error().code,
-                "cannot store what this node knows of quorum: {}. Free space or repair the disk",
+    return fail(written.error().code, "Could not store the quorum state: {}. Free space or repair the disk",
                 written.error().message);
   }
   quorum_ = quorum;
@@ -131,8 +129,8 @@ Result<void> RingState::store(std::uint64_t sequence) {
   auto written = files_->write_atomic(path_, as_bytes(text), 0640);
   if (!written) {
     return fail(written.error().code,
-                "cannot store the ring's state: {}. Free space or repair the disk: until then this node "
-                "joins no new ring",
+                "Could not store the ring state: {}. Free space or repair the disk; until then this node "
+                "cannot join a new membership",
                 written.error().message);
   }
   reserved_ = sequence;

@@ -113,8 +113,7 @@ void Links::join_again(unsigned number, Link& link, Time now) {
   auto shared = join(number, link.sockets, link.options.ttl);
   if (!shared) {
     if (!std::exchange(link.join_failed, true))
-      parts_.log.warning("{}: the link is down, and joined as soon as that is possible",
-                         shared.error().message);
+      parts_.log.warning("{}: the link is down, and will be retried", shared.error().message);
     return;
   }
   if (std::exchange(link.join_failed, false))

@@ -70,7 +70,7 @@ void Links::received_link_frame(NodeLife from, unsigned number, Link& link, Byte
     known->size.answered(reply->size, now);
     next_ = std::min(next_, known->size.due());
     if (known->size.size() != before) {
-      parts_.log.debug("link {} to node {} takes packets of {} bytes", number, raw(from.node),
+      parts_.log.debug("link {} to node {} carries packets of {} bytes", number, raw(from.node),
                        known->size.size());
       compute_budget();
     }
@@ -223,7 +223,7 @@ void Links::probe_sizes(unsigned number, Link& link, Time now) {
       const auto before = path.size.size();
       const auto size = path.size.probe(now, path.latency());
       if (path.size.size() != before) {
-        parts_.log.warning("link {} to node {} takes packets of {} bytes no more: {} are tried", number,
+        parts_.log.warning("link {} to node {} no longer carries packets of {} bytes; trying {}", number,
                            raw(peer), before, path.size.size());
         compute_budget();
       }
@@ -269,8 +269,8 @@ void Links::tell_down(NodeId peer, unsigned number) {
                            : left == 0
                                ? "; no other link to it is up"
                                : fmt::format("; {} other link{} up", left, left == 1 ? " is" : "s are");
-  parts_.log.warning("link {} to node {} ({}) is down: nothing has come back for {:.0f} ms{}", number,
-                     raw(peer), link.paths.at(peer).remote.address, milliseconds(link.times.timeout), rest);
+  parts_.log.warning("link {} to node {} ({}) is down: no reply for {:.0f} ms{}", number, raw(peer),
+                     link.paths.at(peer).remote.address, milliseconds(link.times.timeout), rest);
 }
 
 }  // namespace systole::membership

@@ -131,7 +131,7 @@ void Links::broadcast(const std::vector<NodeId>& to, ByteView frame, Way way) {
   }
   const std::vector<Bytes> parts = cut_into_parts(frame, ++parted_frames_, limit);
   if (parts.empty() && !std::exchange(too_large_told_, true))
-    parts_.log.error("a frame of {} bytes cannot be sent: {} at most are possible. Please report this",
+    parts_.log.error("Could not send a frame of {} bytes: the limit is {}. Please report this as a bug",
                      frame.size(), Assembly::kMaxFrame);
   for (const Bytes& part : parts) transmit(part);
 }

@@ -40,8 +40,10 @@ void NextLine::configure(const ClusterConfig& config, NodeId self) {
     if (listener) {
       open.listener = std::move(*listener);
     } else {
-      log_.info("link {}: {}: the end of this process is known to others by its refused datagrams alone",
-                link, listener.error().message);
+      log_.info(
+          "link {}: {}: without a TCP liveness connection, other nodes detect this daemon's exit only by "
+          "ICMP port unreachable",
+          link, listener.error().message);
     }
   }
   if (line_ || due_ != Time::max()) hang_up(clock_.now() + kSettle);
@@ -91,7 +93,7 @@ void NextLine::dial(Time now) {
 void NextLine::opened() {
   stands_since_ = clock_.now();
   due_ = Time::max();
-  log_.debug("the line to node {} stands, by link {}", raw(next_->node), link_);
+  log_.debug("TCP liveness connection to node {} established on link {}", raw(next_->node), link_);
   handler_.changed();
 }
 
@@ -101,7 +103,8 @@ void NextLine::closed() {
   if (stood && now - *stands_since_ > kLongestWait) wait_ = kFirstWait;
   hang_up(now + wait_);
   wait_ = std::min(2 * wait_, kLongestWait);
-  log_.debug("the line to node {} {}", raw(next_->node), stood ? "has ended" : "cannot be opened");
+  log_.debug("TCP liveness connection to node {} {}", raw(next_->node),
+             stood ? "has ended" : "cannot be opened");
   if (stood) handler_.broken(next_->node);
   handler_.changed();
 }

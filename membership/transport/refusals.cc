@@ -98,52 +98,52 @@ void Refusals::refused(const Opener::Opened& opened, const Endpoint& from, std::
   if (!is_new(reason_of(opened.refusal), who)) return;
   switch (opened.refusal) {
     case Refusal::kMalformed:
-      log_.warning("what comes from {} on link {} is no frame of a cluster: it is dropped", who.text, link);
+      log_.warning("Dropping datagrams from {} on link {}: they are not cluster traffic", who.text, link);
       break;
     case Refusal::kVersion:
       log_.warning(
-          "frames from {} have version {} of the protocol, which this node does not speak: bring both to one "
-          "version of Systole",
+          "Dropping frames from {}: they use protocol version {}, which this node does not support; install "
+          "the same Systole version on both",
           who.text, opened.version);
       break;
     case Refusal::kCluster:
       log_.warning(
-          "frames from {} are of a cluster with another cluster_name: give each cluster its own port or "
-          "network, or correct cluster_name in its corosync.conf",
+          "Dropping frames from {}: they belong to a cluster with a different cluster_name; give each "
+          "cluster its own port or network, or correct cluster_name in its corosync.conf",
           who.text);
       break;
     case Refusal::kUnknownPeer:
       log_.warning(
-          "frames from {} claim to be of node {}, which is not in this node's nodelist: add it to "
-          "corosync.conf here and run  crm cluster reload",
+          "Dropping frames from {}: node {} is not in this node's nodelist; add it to corosync.conf here and "
+          "run  crm cluster reload",
           who.text, id);
       break;
     case Refusal::kKey:
       log_.error(
-          "{} seals its frames with another cluster key ({:08x}, here {:08x}): if the key was rotated, copy "
-          "authkey from a node that is in the cluster to the one that is not, and restart it",
+          "{} uses a different cluster key ({:08x}; this node has {:08x}): if the key was rotated, copy "
+          "authkey from a member to the node that is not one, and restart that node",
           who.text, opened.key, own_key);
       break;
     case Refusal::kAuth:
       log_.error(
-          "frames from {} that claim to be of node {} are forged or damaged on the way: they are dropped",
+          "Dropping frames from {} in the name of node {}: authentication failed, so they are forged or "
+          "damaged",
           who.text, id);
       break;
     case Refusal::kReplay:
-      log_.info("frames of node {} came a second time, from {}: they are dropped", id, who.text);
+      log_.info("Dropping duplicate frames of node {} from {}", id, who.text);
       break;
     case Refusal::kOldLife:
       log_.warning(
-          "frames of an earlier life of node {} came from {}: somebody plays them back, or that node lost "
-          "its "
-          "ring state and its clock is behind: then set its clock and restart it",
+          "Dropping frames of an earlier incarnation of node {} from {}: they are replayed, or that node "
+          "lost its ring state and its clock is behind (then set its clock and restart it)",
           id, who.text);
       break;
     case Refusal::kReflected:
-      log_.warning("this node's own frames come back to it from {}: they are dropped", who.text);
+      log_.warning("Dropping this node's own frames, which come back from {}", who.text);
       break;
     case Refusal::kTwin:
-      log_.error("{} uses this node's id, {}: give each node a nodeid of its own", who.text, id);
+      log_.error("{} uses this node's id, {}: each node needs a unique nodeid", who.text, id);
       break;
     case Refusal::kNone:
     case Refusal::kDuplicate:
@@ -155,9 +155,7 @@ void Refusals::unlisted(const Endpoint& from, std::size_t link) {
   const Sender who = sender(from.address);
   if (!is_new("unlisted", who)) return;
   log_.warning(
-      "datagrams come from {} on link {}, which is no configured node's address there: they are dropped "
-      "unread "
-      "(block_unlisted_ips)",
+      "Dropping datagrams from {} on link {}: no configured node has that address (block_unlisted_ips)",
       who.text, link);
 }
 
@@ -165,27 +163,24 @@ void Refusals::impostor(NodeId claimed, const Endpoint& from, std::size_t link) 
   const Sender who = sender(from.address);
   if (!is_new("impostor", who)) return;
   log_.error(
-      "{} sends frames in the name of node {}, whose address on link {} is another: they are dropped. "
-      "Compare "
-      "the nodelists, or look who has that host",
+      "Dropping frames from {} in the name of node {}, which has a different address on link {}: compare the "
+      "nodelists, or identify that host",
       who.text, raw(claimed), link);
 }
 
 void Refusals::malformed(NodeId from) {
   const Sender who = sender("", from);
   if (!is_new("malformed", who)) return;
-  log_.error(
-      "{} sends frames that this node does not understand, sealed with the right key: compare the versions "
-      "of "
-      "both",
-      who.text);
+  log_.error("{} sends authentic frames that this node cannot decode: compare the Systole versions of both",
+             who.text);
 }
 
 void Refusals::crossed(NodeId from, std::size_t meant, std::size_t link) {
   const Sender who = sender("", from);
   if (!is_new("crossed", who)) return;
-  log_.error("{} sends by its link {} what arrives here by link {}: compare the ringX_addr of both", who.text,
-             meant, link);
+  log_.error(
+      "Frames that {} sends on its link {} arrive on this node's link {}: compare the ringX_addr of both",
+      who.text, meant, link);
 }
 
 void Refusals::add_to(RingStatus& status) const {

@@ -107,7 +107,7 @@ bool can_be_disk(const std::string& path, bool* device = nullptr) {
 
 Result<int> open_to_make(const std::string& path) {
   if (::access(path.c_str(), F_OK) != 0 && errno == ENOENT)
-    return fail(Errc::kNotFound, "there is no {}: correct the path, or have a file made with  --size 516",
+    return fail(Errc::kNotFound, "{} does not exist: correct the path, or create a file with  --size 516",
                 path);
   bool device = false, uncached = false;
   if (!can_be_disk(path, &device))
@@ -138,11 +138,10 @@ Result<void> holds_nothing_else(int fd, const std::string& path) {
     const auto empty = blank(fd, path, from);
     if (!empty) return fail(empty.error());
     if (!*empty)
-      return fail(
-          Errc::kDenied,
-          "{} holds data, and nothing was changed: look at what it is (blkid -p {}). --force erases its "
-          "first {} KiB",
-          path, path, Disk::kArea / 1024);
+      return fail(Errc::kDenied,
+                  "{} holds data, so nothing was changed: check what it is (blkid -p {}). --force erases its "
+                  "first {} KiB",
+                  path, path, Disk::kArea / 1024);
   }
   return {};
 }
@@ -180,7 +179,7 @@ Result<OpenDisk> open_labelled(const std::string& path, const std::string& clust
   if (name && *name == cluster) return disk;
   return fail(
       Errc::kInvalidConfig,
-      "{} is not the quorum disk of cluster {}{}: make it one, which erases it, with  mkqdisk -c {} -l {}",
+      "{} is not the quorum disk of cluster {}{}: format it, which erases it, with  mkqdisk -c {} -l {}",
       path, cluster, name ? fmt::format(" but of {}", *name) : "", path, cluster);
 }
 

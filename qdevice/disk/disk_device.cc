@@ -75,7 +75,8 @@ void DiskDevice::ended(std::optional<std::map<NodeId, SlotRead>> slots) {
   if (slots) {
     works();
   } else {
-    fails(fmt::format("the quorum disk {} fails, it has no vote here: {}", options_.path, disk_->problem()));
+    fails(fmt::format("The quorum disk {} failed, so this node does not count its vote: {}", options_.path,
+                      disk_->problem()));
   }
   const Slot::Flag before = election_.flag();
   const bool was_outdated = election_.outdated();
@@ -93,7 +94,7 @@ void DiskDevice::ended(std::optional<std::map<NodeId, SlotRead>> slots) {
 }
 
 void DiskDevice::works() {
-  if (!std::exchange(problem_, {}).empty()) log_.notice("the quorum disk {} works now", options_.path);
+  if (!std::exchange(problem_, {}).empty()) log_.notice("The quorum disk {} is working again", options_.path);
   if (std::exchange(known_, true) || disk_->uncached()) return;
   log_.warning(
       "{} cannot be written past the page cache (O_DIRECT): use it only where all nodes share that cache",
@@ -108,7 +109,9 @@ void DiskDevice::fails(std::string why) {
 
 // The round goes on; perhaps for ever.
 void DiskDevice::late() {
-  if (problem_.empty()) fails(fmt::format("the quorum disk {} hangs, it has no vote here", options_.path));
+  if (problem_.empty())
+    fails(fmt::format("The quorum disk {} is not responding, so this node does not count its vote",
+                      options_.path));
   election_.round(began_, ports_.clock->now(), {});
   tell();
 }
@@ -118,7 +121,7 @@ std::string DiskDevice::outdated() const {
   for (const NodeId node : election_.newest_nodes())
     nodes += fmt::format("{}{}", nodes.empty() ? "" : ", ", raw(node));
   return fmt::format(
-      "this node's nodelist is not the newest one on the quorum disk (nodes {}), it has no vote here: copy "
+      "The quorum disk has a newer nodelist (from nodes {}), so this node does not count its vote: copy "
       "corosync.conf from one of those and restart this node. If this node's is the newest, raise its "
       "config_version and run  crm cluster reload",
       nodes);
@@ -129,7 +132,7 @@ std::string DiskDevice::problem() const {
   if (!problem_.empty() || options_.heuristics.mode == DeviceOptions::Heuristics::Mode::kOff ||
       heuristics_.result() != Heuristics::kFailed)
     return problem_;
-  return "the quorum device's heuristics fail here: " + heuristics_.failing();
+  return "the quorum device's heuristics fail on this node: " + heuristics_.failing();
 }
 
 void DiskDevice::tell() {

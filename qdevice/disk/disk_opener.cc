@@ -121,7 +121,7 @@ Result<OpenDisk> DiskOpener::take(Milliseconds patience) {
     const ssize_t size = ::recvmsg(socket_.get(), &message, MSG_DONTWAIT | MSG_CMSG_CLOEXEC);
     if (size <= 0) {
       socket_.reset();
-      last_ = {Errc::kIo, "the process that was to open it has ended: restart this node's daemon"};
+      last_ = {Errc::kIo, "the helper process that opens it has exited: restart this node's daemon"};
     } else if (message.msg_controllen >= CMSG_LEN(sizeof(int))) {
       int fd = -1;
       std::memcpy(&fd, CMSG_DATA(&control.header), sizeof fd);

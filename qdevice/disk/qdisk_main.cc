@@ -17,16 +17,15 @@ int complain(const systole::Error& error) {
 bool in_use(const std::string& path) {
   const auto writer = Disk::writer(path, Disk::kLongestInterval + systole::Milliseconds(1000), [] {
     std::fputs(
-        "mkqdisk: this is a quorum disk: looking for 31 s whether a node writes it (--force: it is erased at "
-        "once)\n",
+        "mkqdisk: this is already a quorum disk; watching for 31 s whether a node writes to it (--force "
+        "erases it at once)\n",
         stderr);
   });
   if (!writer || !*writer) return false;
-  std::fprintf(
-      stderr,
-      "mkqdisk: node %u writes this quorum disk, its cluster is running: stop that on all nodes first. "
-      "Nothing was changed\n",
-      systole::raw(**writer));
+  std::fprintf(stderr,
+               "mkqdisk: node %u is writing to this quorum disk: stop its cluster on all nodes first. "
+               "Nothing was changed\n",
+               systole::raw(**writer));
   return true;
 }
 
@@ -42,7 +41,7 @@ int show(const std::vector<std::string>& paths) {
 int show_found(const std::string& label) {
   const auto found = Disk::find(label);
   if (!found.empty()) return show(found);
-  std::fprintf(stderr, "mkqdisk: no block device that can be read here is a quorum disk%s%s\n",
+  std::fprintf(stderr, "mkqdisk: found no quorum disk among the readable block devices%s%s\n",
                label.empty() ? "" : " of cluster ", label.c_str());
   return 1;
 }
@@ -50,22 +49,22 @@ int show_found(const std::string& label) {
 }  // namespace
 
 int main(int argc, char** argv) {
-  systole::CommandLine app{"mkqdisk: makes a quorum disk, or shows what lies on it"};
+  systole::CommandLine app{"mkqdisk: formats a quorum disk, or shows its contents"};
   std::string make, label, wanted, device;
   bool list = false;
   Disk::Making how;
   unsigned size = 0;
   constexpr unsigned kKib = 1024;
-  app.text("-c,--create", make, "Make this block device or file a quorum disk: erases its first 516 KiB");
+  app.text("-c,--create", make,
+           "Format this block device or file as a quorum disk; erases its first 516 KiB");
   app.text("-l,--label", label, "With -c: the cluster's name (cluster_name)");
   app.flag("-L,--list", list,
            "Show all quorum disks among this host's block devices, or this DEVICE: its cluster, and each "
            "node's slot");
   app.text("-f,--find", wanted, "Show the quorum disk with this label");
   app.text("device", device, "With -L: a block device or file");
-  app.number("-s,--size", size, "With -c: make a file of so many KiB, where there is none",
-             Disk::kArea / kKib);
-  app.flag("--force", how.force, "With -c: also if a cluster uses it, or other data lies on it");
+  app.number("-s,--size", size, "With -c: create a file of this many KiB if none exists", Disk::kArea / kKib);
+  app.flag("--force", how.force, "With -c: even if a cluster uses it or it holds other data");
   if (const auto done = app.parse(argc, argv)) return *done;
   if (!make.empty() + list + !wanted.empty() != 1 || make.empty() != label.empty() ||
       (!list && !device.empty())) {

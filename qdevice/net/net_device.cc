@@ -96,7 +96,7 @@ void NetDevice::dial() {
 
 std::string NetDevice::unreached() const {
   const bool lacks_tls = options_.tls != DeviceOptions::Tls::kOff && !connection_->encrypted();
-  return fmt::format("the quorum device at {}:{} is not reached: {}{}", options_.host, options_.port,
+  return fmt::format("Could not reach the quorum device at {}:{}: {}{}", options_.host, options_.port,
                      last_problem_,
                      lacks_tls ? ". This node has no certificates for it: copy them here, then run  crm "
                                  "cluster reload"
@@ -106,7 +106,7 @@ std::string NetDevice::unreached() const {
 std::string NetDevice::problem() const {
   if (!greeted_ && !last_problem_.empty()) return unreached();
   if (!has_heuristics() || heuristics_.result() != Heuristics::kFailed) return {};
-  return "the quorum device's heuristics fail here: " + heuristics_.failing();
+  return "the quorum device's heuristics fail on this node: " + heuristics_.failing();
 }
 
 void NetDevice::failed(const std::string& why) {
@@ -130,7 +130,7 @@ void NetDevice::hang_up() {
 
 void NetDevice::received(const std::string& frame) {
   wire::FromArbiter message;
-  if (!message.ParseFromString(frame)) return failed("what it sends is no message of this protocol");
+  if (!message.ParseFromString(frame)) return failed("it sent an invalid message");
   switch (message.body_case()) {
     case wire::FromArbiter::kWelcome:
       return welcomed();
@@ -157,7 +157,7 @@ void NetDevice::welcomed() {
   if (std::exchange(greeted_, true)) return;
   ports_.timers->cancel(connect_timer_);
   last_problem_.clear();
-  log_.notice("the quorum device at {}:{} is reached{}", options_.host, options_.port,
+  log_.notice("Connected to the quorum device at {}:{}{}", options_.host, options_.port,
               connection_->encrypted() ? "" : ", without TLS");
   answered_ = welcomed_ = now();
   keeper_.connected(now());
@@ -180,7 +180,7 @@ void NetDevice::voted(const wire::Vote& vote) {
 
 void NetDevice::beat() {
   if (!greeted_) return;
-  if (answered_ + options_.timeout < now()) return failed("nothing was heard of it for its timeout");
+  if (answered_ + options_.timeout < now()) return failed("it sent nothing within the timeout");
   wire::ToArbiter message;
   message.mutable_beat()->set_number(next_beat_);
   beats_[next_beat_++] = now();

@@ -140,7 +140,7 @@ TEST_F(NetDeviceTest, ARefusalEndsTheVote) {
   loop_.run(Seconds(2));
   ASSERT_EQ(said_, true);
   wire::FromArbiter refusal;
-  refusal.set_refused("nothing was heard of it for its timeout");
+  refusal.set_refused("it sent nothing within the timeout");
   arbitrator_->say(refusal);
   loop_.run(Milliseconds(1));
   EXPECT_EQ(said_, false);

@@ -46,7 +46,7 @@ void TcpConnection::State::open() {
       options.host, std::to_string(options.port),
       [self = shared_from_this(), mine = attempt](const error_code& error, const auto& found) {
         if (mine != self->attempt) return;
-        if (error) return self->failed("its name has no address: " + error.message());
+        if (error) return self->failed("its name could not be resolved: " + error.message());
         self->try_addresses(found);
       });
 }
@@ -59,7 +59,7 @@ void TcpConnection::State::try_addresses(const tcp::resolver::results_type& foun
       if (entry.endpoint().address().is_v6() == six) addresses->push_back(entry.endpoint());
     }
   }
-  if (addresses->empty()) return failed("it has no address of the IP version wanted");
+  if (addresses->empty()) return failed("it has no address of the configured IP version");
   std::rotate(addresses->begin(),
               addresses->begin() + static_cast<std::ptrdiff_t>(first++ % addresses->size()),
               addresses->end());

@@ -35,11 +35,11 @@ void Clusters::received(Time now, Connection connection, std::string_view conten
   const double seconds = std::chrono::duration<double>(now - client.heard).count();
   client.budget = std::min(client.budget + seconds * limits_.messages, 8.0 * limits_.messages);
   client.heard = now;
-  if (client.budget < 1) return refuse(connection, "it sends more messages than a node has reason to");
+  if (client.budget < 1) return refuse(connection, "it exceeded the message rate limit");
   client.budget -= 1;
   wire::ToArbiter message;
   if (content.size() > kMaxFrame || !message.ParseFromArray(content.data(), static_cast<int>(content.size())))
-    return refuse(connection, "what it sends is no message of this protocol");
+    return refuse(connection, "it sent an invalid message");
   take(now, connection, client, message);
 }
 
@@ -47,14 +47,14 @@ void Clusters::take(Time now, Connection connection, Client& client, const wire:
   if (message.body_case() == wire::ToArbiter::kHello) return greet(now, connection, client, message.hello());
   const auto cluster = clusters_.find(client.cluster);
   if (client.cluster.empty() || cluster == clusters_.end())
-    return refuse(connection, "its first message is not a greeting");
+    return refuse(connection, "it did not begin with the handshake");
   Arbiter& arbiter = cluster->second.arbiter;
   switch (message.body_case()) {
     case wire::ToArbiter::kReport: {
       auto report = read(message.report(), client.life.node);
       if (!report) return refuse(connection, report.error().message);
       if (!arbiter.has_room_for(report->ring))
-        return refuse(connection, "its cluster has had too many rings lately");
+        return refuse(connection, "its cluster has changed its membership too often recently");
       // Of before the start. Nobody else can have had the vote since: who counts it has not given it back.
       if (report->counts && !cluster->second.last) cluster->second.last = report->ring;
       arbiter.report(now, std::move(*report));
@@ -67,7 +67,7 @@ void Clusters::take(Time now, Connection connection, Client& client, const wire:
       arbiter.heard(now, client.life.node);
       break;
     default:
-      return refuse(connection, "a message that is not known");
+      return refuse(connection, "it sent a message of an unknown type");
   }
   // What the cluster is told because of this comes before the answer: a lease grows only with what is said.
   const std::string name = client.cluster;
@@ -84,7 +84,7 @@ void Clusters::greet(Time now, Connection connection, Client& client, const wire
   auto greeting = read(hello);
   if (!greeting) return refuse(connection, greeting.error().message);
   if (!client.certified.empty() && client.certified != greeting->cluster)
-    return refuse(connection, fmt::format("its certificate is for cluster {}, and it says that it is of {}",
+    return refuse(connection, fmt::format("its certificate is for cluster {}, but it claims to belong to {}",
                                           client.certified, greeting->cluster));
   auto found = clusters_.find(greeting->cluster);
   const bool is_new = found == clusters_.end();
@@ -117,9 +117,8 @@ void Clusters::greet(Time now, Connection connection, Client& client, const wire
     const Client& before = connections_.at(old->second);
     if (before.life != greeting->life && now - before.heard < greeting->settings.lease / 5)
       log_.error(
-          "two hosts speak as node {} of cluster {}: {} and {}. Only the one that started last is heard. "
-          "Give "
-          "each cluster a cluster_name of its own",
+          "Two hosts claim to be node {} of cluster {}: {} and {}. Ignoring the one that started earlier. "
+          "Give each cluster a unique cluster_name",
           raw(node), greeting->cluster, before.address, client.address);
     connections_.erase(old->second);
     output_.drop(old->second);
@@ -127,7 +126,7 @@ void Clusters::greet(Time now, Connection connection, Client& client, const wire
   cluster.connections[node] = connection;
   client.cluster = greeting->cluster;
   client.life = greeting->life;
-  log_.info("node {} of cluster {} is here, from {}", raw(node), client.cluster, client.address);
+  log_.info("Node {} of cluster {} connected from {}", raw(node), client.cluster, client.address);
   wire::FromArbiter welcome;
   welcome.mutable_welcome();
   output_.send(connection, welcome);
@@ -163,7 +162,7 @@ void Clusters::forget(Time now, Connection connection) {
   if (current == cluster->second.connections.end() || current->second != connection) return;
   cluster->second.connections.erase(current);
   cluster->second.arbiter.leave(now, client.life.node);
-  log_.info("node {} of cluster {} is gone", raw(client.life.node), client.cluster);
+  log_.info("Node {} of cluster {} disconnected", raw(client.life.node), client.cluster);
   settle(now, client.cluster);
 }
 
@@ -254,10 +253,10 @@ void Clusters::advance(Time now) {
   std::vector<std::pair<Connection, const char*>> silent;
   for (const auto& [connection, client] : connections_) {
     if (client.cluster.empty() && client.opened + kHelloWithin <= now)
-      silent.emplace_back(connection, "it does not greet");
+      silent.emplace_back(connection, "it did not complete the handshake");
     else if (!client.cluster.empty() &&
              client.heard + clusters_.at(client.cluster).arbiter.settings().lease <= now)
-      silent.emplace_back(connection, "nothing was heard of it for its timeout");
+      silent.emplace_back(connection, "it sent nothing within the timeout");
   }
   for (const auto& [connection, why] : silent) refuse(connection, why);
   next_check_ = connections_.empty() ? Time::max() : now + kCheck;

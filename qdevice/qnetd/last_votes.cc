@@ -55,7 +55,7 @@ Result<void> check_last_votes_format(Files& files, const std::string& path) {
 LastVotes take_last_votes(Files& files, const std::string& path, const Logger& log) {
   const auto content = files.read(path);
   if (!content && content.error().code != Errc::kNotFound)
-    log.error("which nodelists are the newest is not known: {}", content.error().message);
+    log.error("Could not read the saved nodelists: {}", content.error().message);
   if (!content || content->empty() || votes_version(*content) > kVotesFormat.newest) return {};
   LastVotes votes;
   std::istringstream text(std::string(content->begin(), content->end()));
@@ -76,7 +76,7 @@ LastVotes take_last_votes(Files& files, const std::string& path, const Logger& l
   auto kept = keep_last_votes(files, path, nodelists(votes));
   // Out of date once this life has voted: a full disk has room again for as much as that took.
   if (!kept && files.remove(path)) kept = keep_last_votes(files, path, nodelists(votes));
-  if (!kept) log.error("whom it voted for last counts no more: {}", kept.error().message);
+  if (!kept) log.error("Could not update the state file; discarding saved votes: {}", kept.error().message);
   return kept ? votes : nodelists(std::move(votes));
 }
 

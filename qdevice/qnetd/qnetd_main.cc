@@ -39,7 +39,7 @@ struct Options {
 int init(Files& files, const Options& options) {
   const WallTime now = std::chrono::system_clock::now();
   if (files.status(options.folder + "/ca.key")) {
-    std::fprintf(stderr, "systole-qnetd: there is an authority in %s already: nothing was changed\n",
+    std::fprintf(stderr, "systole-qnetd: %s already holds a CA; nothing was changed\n",
                  options.folder.c_str());
     return 1;
   }
@@ -49,7 +49,7 @@ int init(Files& files, const Options& options) {
   if (!own) return complain(own.error());
   if (auto stored = store(files, options.folder, *authority); !stored) return complain(stored.error());
   if (auto stored = store(files, options.folder, *own); !stored) return complain(stored.error());
-  std::printf("made an authority and this arbitrator's certificate in %s\n", options.folder.c_str());
+  std::printf("Created the CA and the server certificate in %s\n", options.folder.c_str());
   return 0;
 }
 
@@ -61,7 +61,8 @@ int sign(Files& files, const Options& options) {
   const std::string out = options.out.empty() ? options.sign : options.out;
   if (auto stored = store(files, out, *made); !stored) return complain(stored.error());
   std::printf(
-      "made a certificate for cluster %s: copy %s/* to /etc/corosync/qdevice/net/tls/ on each of its nodes\n",
+      "Created a certificate for cluster %s: copy %s/* to /etc/corosync/qdevice/net/tls/ on each of its "
+      "nodes\n",
       options.sign.c_str(), out.c_str());
   return 0;
 }
@@ -97,7 +98,7 @@ struct NodelistKeeper {
       timers.post([this, lists = std::move(lists), done = std::move(done)]() mutable {
         if (done) kept = std::move(lists);
         if (!done && !refused)
-          log.error("a crash would forget the newest nodelists: {}", done.error().message);
+          log.error("Could not save the nodelists; a crash would lose them: {}", done.error().message);
         refused = !done;
         again();
       });
@@ -139,7 +140,7 @@ int serve(Files& files, const Options& options) {
     if (!context) return complain(context.error());
     server_options.tls = std::move(*context);
   } else {
-    log.warning("without TLS anybody who reaches this port can speak for any cluster");
+    log.warning("TLS is off: anyone who can reach this port can act as a node of any cluster");
   }
   if (auto made = files.make_directory(options.socket.substr(0, options.socket.rfind('/')), 0755); !made)
     return complain(made.error());
@@ -151,7 +152,7 @@ int serve(Files& files, const Options& options) {
   // Not before: a start that fails must not cost what is known.
   server.remember(take_last_votes(files, options.state, log));
   writer.start();
-  log.notice("serves on port {}", server.port());
+  log.notice("Listening on port {}", server.port());
   boost::asio::signal_set signals(*static_cast<boost::asio::io_context*>(runtime.io_context()), SIGTERM,
                                   SIGINT);
   signals.async_wait([&](const boost::system::error_code& error, int) {
@@ -163,35 +164,35 @@ int serve(Files& files, const Options& options) {
     runtime.run();
   }
   if (auto kept = keep_last_votes(files, options.state, server.last_votes()); !kept)
-    log.error("whom it voted for last is forgotten: {}", kept.error().message);
+    log.error("Could not save the votes; they are lost: {}", kept.error().message);
   log.notice("ended");
   return 0;
 }
 
 int run_qnetd(int argc, char** argv) {
   CommandLine app{
-      "systole-qnetd: an arbitrator that votes in clusters that have split; runs in the foreground"};
+      "systole-qnetd: an arbitrator that gives its vote to one partition of a cluster; runs in the "
+      "foreground"};
   Options o;
-  app.flag("-f,--foreground", o.foreground, "Stay in the foreground (always so)");
+  app.flag("-f,--foreground", o.foreground, "Stay in the foreground (the default)");
   app.flag("-d,--debug", o.debug, "Log more");
   app.text("-l,--listen", o.address, "Address to listen on (default: all)");
   app.number("-p,--port", o.port, "Port to listen on", 0, 65535);
-  app.text("-s,--tls", o.tls, "on: plain text is taken too; off; req (default)", {"on", "off", "req"});
+  app.text("-s,--tls", o.tls, "on: also accept plain text; off; req (default)", {"on", "off", "req"});
   app.text("-c,--client-certificates", o.client_certificates,
-           "on (default): nodes must show a certificate; off", {"on", "off"});
+           "on (default): nodes must present a certificate; off", {"on", "off"});
   app.number("-m,--max-clients", o.max_clients, "Nodes at once", 1);
   app.text("--folder", o.folder, std::string("Certificates and keys (default: ") + kFolder + ")");
   app.text("--socket", o.socket, std::string("For systole-qnetd-tool (default: ") + kSocket + ")");
-  app.text(
-      "--state", o.state,
-      std::string("Whom it voted for last, and nodelists, for its next start (default: ") + kState + ")");
+  app.text("--state", o.state, std::string("State file for votes and nodelists (default: ") + kState + ")");
   app.text("--log", o.log, "Log file (default: standard error)");
-  app.flag("--init", o.init, "Make an authority and the arbitrator's certificate, and end");
-  app.text("--sign", o.sign, "Make a certificate for the nodes of this cluster (its cluster_name), and end");
-  app.text("--out", o.out, "Where --sign puts it (default: a folder of the cluster's name)");
+  app.flag("--init", o.init, "Create the CA and server certificate, then exit");
+  app.text("--sign", o.sign,
+           "Create a certificate for the nodes of this cluster (its cluster_name), then exit");
+  app.text("--out", o.out, "Output directory of --sign (default: the cluster's name)");
   if (const auto done = app.parse(argc, argv)) return *done;
   if (!o.out.empty() && o.sign.empty()) {
-    std::fprintf(stderr, "systole-qnetd: --out goes with --sign CLUSTER\n");
+    std::fprintf(stderr, "systole-qnetd: --out needs --sign CLUSTER\n");
     return 64;
   }
   const auto files = posix_files();
@@ -201,7 +202,7 @@ int run_qnetd(int argc, char** argv) {
 }
 
 int run_tool(int argc, char** argv) {
-  CommandLine app{"systole-qnetd-tool: what the arbitrator on this host knows"};
+  CommandLine app{"systole-qnetd-tool: shows the state of the arbitrator on this host"};
   std::string socket = kSocket, cluster;
   bool status = false, list = false, verbose = false;
   app.flag("-s,--status", status, "The arbitrator itself");

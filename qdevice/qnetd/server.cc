@@ -113,11 +113,11 @@ bool Server::State::has_room() {
   const std::size_t nodes = channels.size() - strangers.size(), others = undecided.size() + strangers.size();
   const bool no_room = nodes >= options.max_clients;
   if (std::exchange(full, no_room) != no_room && no_room)
-    log.error("{} nodes are here, more are not let in: raise --max-clients", nodes);
+    log.error("{} nodes are connected; refusing more: raise --max-clients", nodes);
   if (no_room) return false;
   const bool crowd = others >= options.max_clients;
   if (crowd && !std::exchange(crowded, true))
-    log.warning("{} connections have not greeted: the oldest are closed for new ones", others);
+    log.warning("{} connections have not completed the handshake; closing the oldest", others);
   if (others < options.max_clients / 2) crowded = false;
   if (crowd) drop_oldest_stranger();
   return true;
@@ -317,7 +317,7 @@ Result<void> Server::listen() {
   Local::socket other(s.io);
   other.connect(path, error);
   if (!error)
-    return fail(Errc::kIo, "another arbitrator answers at {}: end it, or choose another --socket",
+    return fail(Errc::kIo, "another arbitrator is listening at {}: stop it, or choose another --socket",
                 s.options.socket);
   ::unlink(s.options.socket.c_str());
   error = {};

@@ -29,7 +29,8 @@ Result<void> Arbiter::join(Time now, NodeLife life, const Settings& settings) {
     return fail(Errc::kDenied, "node {} is not in its own nodelist", raw(life.node));
   const auto known = known_.find(life.node);
   if (known != known_.end() && life.incarnation < known->second.life)
-    return fail(Errc::kDenied, "node {} is known in a later life: another host speaks as this node",
+    return fail(Errc::kDenied,
+                "node {} is known with a newer incarnation: another host claims to be this node",
                 raw(life.node));
   Settings same = settings_;  // But for what goes with the nodelist: that may change while the others run.
   same.rules.nodes = settings.rules.nodes;
@@ -41,8 +42,8 @@ Result<void> Arbiter::join(Time now, NodeLife life, const Settings& settings) {
                                    [&](const auto& other) { return other.first == life.node; });
     if (!alone)
       return fail(Errc::kInvalidConfig,
-                  "node {} has another algorithm, tie_breaker or timeout than the nodes that are "
-                  "here: copy one corosync.conf to all",
+                  "node {} has a different algorithm, tie_breaker or timeout than the connected nodes: copy "
+                  "one corosync.conf to all nodes",
                   raw(life.node));
   }
   settings_.rules = settings.rules;
@@ -72,7 +73,8 @@ Result<void> Arbiter::join(Time now, NodeLife life, const Settings& settings) {
     compare_nodelists();
   }
   advance(now);
-  if (!room) return fail(Errc::kDenied, "{} nodes of this cluster are here or known", known_.size());
+  if (!room)
+    return fail(Errc::kDenied, "{} nodes of this cluster are already connected or known", known_.size());
   return {};
 }
 

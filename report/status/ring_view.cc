@@ -318,8 +318,8 @@ std::string reload_missed(const ClusterInfo& info) {
   if (names.empty()) return {};
   return fmt::format(
       "not in the ring, so without the new corosync.conf: {}. Copy the file there: it is read when the "
-      "cluster "
-      "is started; where it still runs, apart from this ring, restart it (crm cluster restart)",
+      "cluster starts; if the cluster is running there in another partition, restart it (crm cluster "
+      "restart)",
       fmt::join(names, ", "));
 }
 
@@ -339,14 +339,14 @@ RefusalWords refusal_words(std::string_view reason) {
        {"in the name of a node that has another address",
         "compare the nodelist in corosync.conf of both hosts, or find out who sends them"}},
       {"key",
-       {"sealed with another cluster key",
+       {"encrypted with another cluster key",
         "copy authkey from a node that is in the cluster, and restart the other one"}},
-      {"malformed", {"are no frames of a cluster", "compare the versions of both nodes"}},
+      {"malformed", {"are not cluster traffic", "compare the versions of both nodes"}},
       {"old-life",
-       {"of an earlier life of their sender",
-        "set that node's clock and restart it, or find out who plays them back"}},
+       {"of an earlier incarnation of their sender",
+        "set that node's clock and restart it, or find out who replays them"}},
       {"reflected", {"this node's own, come back", "look for a loop in the network"}},
-      {"replay", {"came a second time", "find out who plays them back"}},
+      {"replay", {"came a second time", "find out who replays them"}},
       {"twin", {"of another host with this node's id", "give each node a nodeid of its own"}},
       {"unknown-peer",
        {"of a node that is not in the nodelist",

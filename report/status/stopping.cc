@@ -11,7 +11,7 @@ namespace {
 std::string held_by(const ResourceView& r, const std::string& node) {
   if (!r.active() || std::ranges::find(r.nodes, node) == r.nodes.end()) return "";
   if (r.blocked || r.failed)
-    return fmt::format("{0} (it failed: mend it, then run  crm resource cleanup {0})", printable(r.id));
+    return fmt::format("{0} (it failed: fix the cause, then run  crm resource cleanup {0})", printable(r.id));
   if (!r.managed) return "";
   return printable(r.id) + (r.pending.empty() ? "" : fmt::format(" ({})", r.pending));
 }
@@ -26,10 +26,12 @@ std::string still_stopping(const ClusterView& view, const std::string& node) {
       if (!held.empty()) running += (running.empty() ? "" : ", ") + held;
     }
   }
-  if (!running.empty()) return fmt::format("{} is stopping and waits for what runs there: {}", node, running);
-  if (view.dc.empty()) return fmt::format("{} is stopping, and there is no DC that lets it go", node);
-  return fmt::format("{} is stopping; nothing runs there any more, and the DC {} has not let it go yet", node,
-                     view.dc);
+  if (!running.empty())
+    return fmt::format("{} is shutting down and waits for its resources to stop: {}", node, running);
+  if (view.dc.empty()) return fmt::format("{} is shutting down, and there is no DC to confirm it", node);
+  return fmt::format(
+      "{} is shutting down; its resources have stopped, and the DC {} has not confirmed it yet", node,
+      view.dc);
 }
 
 }  // namespace systole::cli

@@ -101,7 +101,7 @@ bool AgentFacts::one_machine() const {
 std::string unassigned(const Device& device, const AgentFacts& facts) {
   const bool chosen = device.host_check == HostCheck::kStaticList || device.host_check == HostCheck::kNone;
   if (chosen || device.lists_hosts() || !facts.one_machine()) return {};
-  return "can fence one machine only, and nothing says which node that is: set pcmk_host_list";
+  return "can fence only one machine, and its node is not configured: set pcmk_host_list";
 }
 
 AgentFacts parse_facts(std::string_view xml) {
@@ -205,7 +205,7 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
   }
   if (device.type == kTestAgent) return test_spec(device, action, target);
   if (program.path.empty() && !is_agent_type(device.type)) {
-    return fail(Errc::kInvalidConfig, "device {} has the type \"{}\", which is no fence agent's name",
+    return fail(Errc::kInvalidConfig, "device {} has the type \"{}\", which is not a valid fence agent name",
                 device.id, device.type);
   }
   ProcessSpec spec;

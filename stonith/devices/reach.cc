@@ -57,7 +57,7 @@ std::string why_out_of_reach(const Registry& registry, const Lists& lists, const
   }
   if (one_machine) {
     if (outlet == target || topology_dedicates(registry, device, target)) return {};
-    return "can fence one machine only, and nothing says which node that is: set pcmk_host_list";
+    return "can fence only one machine, and its node is not configured: set pcmk_host_list";
   }
   // A device that has not listed any names is tried, and the power state is read back.
   if (device.host_check == HostCheck::kStatus || listed.empty()) return {};

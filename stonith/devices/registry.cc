@@ -145,7 +145,7 @@ void read_action_parameter(const std::string& name, const std::string& value, De
     if (const auto span = parse_span(value); span && *span > Milliseconds::zero()) {
       device.timeouts[middle("_timeout")] = *span;
     } else {
-      device.defect = fmt::format("{} is \"{}\", which is no time", name, value);
+      device.defect = fmt::format("Invalid duration for {}: \"{}\" (examples: 30s, 2min)", name, value);
     }
   } else if (ends_with(name, "_retries")) {
     if (const auto number = to_number(value); number && *number >= 0) {
