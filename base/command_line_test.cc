@@ -49,8 +49,8 @@ TEST(CommandLine, AWrongNumberIsToldWhatIsPossible) {
   EXPECT_EQ(WholeNumber{}("18446744073709551615"), "");
   EXPECT_EQ(WholeNumber{}("0"), "");
   EXPECT_EQ(WholeNumber{}("18446744073709551616"),
-            "18446744073709551616 is not possible: write a whole number from 0 to 18446744073709551615");
-  EXPECT_EQ((WholeNumber{1, 9}("-1")), "-1 is not possible: write a whole number from 1 to 9");
+            "Invalid value 18446744073709551616: use a whole number from 0 to 18446744073709551615");
+  EXPECT_EQ((WholeNumber{1, 9}("-1")), "Invalid value -1: use a whole number from 1 to 9");
 }
 
 TEST(CommandLine, WritesItsManualPageAndWhatCompletionOffers) {

@@ -88,7 +88,7 @@ TEST(RingView, TellsTrouble) {
          "protocol, "
          "left 4 times lately, QUARANTINED for 8.4 s more"),
         "beta (2): member, speaks levels 1 to 3 of the protocol\n", "DOWN, was down 2x",
-        "9 of node 3\\x1b[31m (key): sealed with another cluster key", "LATE 2 times, at worst 400.00 ms",
+        "9 of node 3\\x1b[31m (key): encrypted with another cluster key", "LATE 2 times, at worst 400.00 ms",
         "00000005 follows, receive-only: waits for gamma (3)"})
     EXPECT_TRUE(has(text, part)) << part << "\n" << text;
 }
@@ -248,29 +248,29 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.info.ring_state = "GATHER"; }, "WRONG ring it is in the state GATHER"},
       {[](auto& in) { in.info.dc.clear(); }, "WRONG ring there is no DC"},
       {[](auto& in) { in.info.synced = false; }, "WRONG ring this node does not have"},
-      {[](auto& in) { in.info.token_rotation_us = 600'000; }, "WRONG ring the token takes 600 ms"},
-      {[](auto& in) { in.info.delays = 3; }, "note ring the ring's loop ran late 3 times"},
+      {[](auto& in) { in.info.token_rotation_us = 600'000; }, "WRONG ring a token rotation takes 600 ms"},
+      {[](auto& in) { in.info.delays = 3; }, "note ring the membership thread ran late 3 times"},
       {[](auto& in) { in.info.key_waiting_for = {2}; }, "note ring a new key waits"},
       {[](auto& in) { in.info.peers[0].quarantine_ms = 8200; },
-       "WRONG nodes beta (2) left 0 times lately and is kept out for 9 s"},
+       "WRONG nodes beta (2) left 0 times recently and is kept out for 9 s"},
       {[](auto& in) {
          in.info.levels.newest = 3;
          in.info.peers[0].levels = in.info.peers[1].levels = {2, 3};
          in.info.peers[0].levels.newest = 2;
        },
-       "note ring it uses level 2 of the protocol, and this node speaks 3: it waits for beta (2)"},
+       "note ring the cluster uses protocol level 2, and this node supports 3: it waits for beta (2)"},
       {[](auto& in) {
          in.info.nodes[1].member = false;
          in.info.peers[0].levels = {1, 1};
        },
-       "WRONG nodes beta (2) is kept out: it speaks level 1 of the protocol, this node level 2"},
+       "WRONG nodes beta (2) is kept out: it supports level 1 of the protocol, this node level 2"},
       {[](auto& in) { in.info.peers[0].flaps = 2; }, "note nodes beta (2) left 2 times lately"},
       {[](auto& in) { in.info.nodes[1].member = in.info.peers[0].heard = false; },
        "WRONG nodes beta (2) is lost"},
       {[](auto& in) { in.info.nodes[1].member = false; },
-       "WRONG nodes beta (2) runs, and it and this node hear each other, but another node does not"},
+       "WRONG nodes beta (2) is running and reachable from this node, but another node cannot"},
       {[](auto& in) { in.info.nodes[1].member = in.info.peers[0].hears_us = false; },
-       "WRONG nodes beta (2) is heard but does not hear"},
+       "WRONG nodes beta (2) reaches this node, but does not receive"},
       {[](auto& in) {
          in.info.nodes[1].member = false;
          in.info.nodes[1].joins = 0;
@@ -283,7 +283,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
          in.info.waiting_for_all = true;
        },
        "WRONG quorum none yet: wait_for_all"},
-      {[](auto& in) { in.info.votes = 2; }, "note quorum 2 of 3 votes, 2 needed: one node less"},
+      {[](auto& in) { in.info.votes = 2; }, "note quorum 2 of 3 votes, 2 needed: losing one more node"},
       {[](auto& in) { in.info.device_votes = 1; }, "WRONG quorum the quorum device does not vote"},
       {[](auto& in) {
          in.info.device_votes = 1;
@@ -312,7 +312,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.info.links[0].latency_us = 300'000; },
        "WRONG links link 0 to beta (2) has a latency of 300 ms"},
       {[](auto& in) { in.info.links[0].mtu = 600; },
-       "note links link 0 to beta (2) takes packets of 600 bytes"},
+       "note links link 0 to beta (2) carries packets of at most 600 bytes"},
       {[](auto& in) {
          for (auto& node : in.info.nodes) node.addresses.resize(1);
        },
@@ -326,7 +326,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) {
          in.info.refused = {{"10.9.9.9", "impostor", 4}};
        },
-       "note frames 4 of 10.9.9.9 were refused lately: in the name of a node that has another"},
+       "note frames 4 of 10.9.9.9 were refused recently: in the name of a node that has another"},
       {[](auto& in) {
          in.last_change = JournalVersion{"0.9.0", "root@beta", "", "", 1'700'000'300};
        },
@@ -387,7 +387,7 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   for (const bool waiting : {false, true}) {  // One of them runs: votes are not to be changed.
     input.info.waiting_for_all = waiting;
     input.info.peers[0].heard = true;
-    EXPECT_TRUE(has(said("quorum"), "bring in the nodes that run")) << said("quorum");
+    EXPECT_TRUE(has(said("quorum"), "fix what keeps the running nodes out")) << said("quorum");
     EXPECT_FALSE(has(said("quorum"), "corosync-")) << said("quorum");
   }
 
@@ -408,7 +408,7 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   input = whole;
   input.info.engine.emplace();
   input.info.ring_state = "GATHER";
-  EXPECT_TRUE(has(said("ring"), "Corosync, whose ring this is, does not run")) << said("ring");
+  EXPECT_TRUE(has(said("ring"), "Corosync, the membership provider, is not running")) << said("ring");
   EXPECT_FALSE(has(said("ring"), "GATHER")) << said("ring");
 }
 

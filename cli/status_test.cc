@@ -82,9 +82,10 @@ TEST_F(Status, SaysWhatANodeThatStopsWaitsFor) {
     const auto document = cib::Document::parse(cib(kDummy, on1, "", properties));
     return still_stopping(view_cluster(*document, {}), "node1");
   };
-  EXPECT_EQ(said(history("d1", "start", 0, 3)), "node1 is stopping and waits for what runs there: d1");
+  EXPECT_EQ(said(history("d1", "start", 0, 3)),
+            "node1 is shutting down and waits for its resources to stop: d1");
   EXPECT_TRUE(has(said(history("d1", "stop", 1, 4)), "crm resource cleanup d1"));
-  EXPECT_TRUE(has(said(history("d1", "stop", 0, 4)), "the DC node1 has not let it go yet"));
+  EXPECT_TRUE(has(said(history("d1", "stop", 0, 4)), "the DC node1 has not confirmed it yet"));
   const std::string maintenance = R"(<nvpair id="m" name="maintenance-mode" value="true"/>)";
   EXPECT_TRUE(has(said(history("d1", "start", 0, 3), maintenance), "nothing")) << "it runs on";
 }

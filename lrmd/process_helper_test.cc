@@ -154,7 +154,7 @@ TEST_F(Helper, ReportsAProcessThatCannotDieWhenItIsGoneIfAskedTo) {
     s.argv.insert(s.argv.end(), {"-c", kLeavesADeadMember});
     s.until_gone = until_gone;
     ids.push_back(world.processes->start(s, [&, until_gone](const ProcessResult& r) {
-      const bool stuck = r.errors.find("did not die") != std::string::npos;
+      const bool stuck = r.errors.find("did not exit") != std::string::npos;
       ends.push_back(fmt::format("{}{}", until_gone ? "gone" : "given up", stuck ? ", stuck" : ""));
     }));
     ASSERT_TRUE(world.wait_until([&] { return ::access((world.dir + "/gone").c_str(), F_OK) == 0; }));

@@ -320,7 +320,7 @@ TEST(Fencer, ANodeBackInANewerLifeIsNotShotForTheOldOne) {
   EXPECT_TRUE(c.plant.calls.empty());
   ASSERT_EQ(c.answers.size(), 1U);
   EXPECT_FALSE(c.answers[0].succeeded);
-  EXPECT_NE(c.answers[0].reason.find("newer life"), std::string::npos);
+  EXPECT_NE(c.answers[0].reason.find("previous incarnation"), std::string::npos);
 }
 
 TEST(Fencer, ANodeThatComesBackWhileADeviceIsAtItIsLeftAlone) {

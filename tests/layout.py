@@ -54,6 +54,7 @@ SHARED = {
     "membership/transport/path_size.h",  # The limits of netmtu.
     "cib/acl/permission.h",  # The configuration check names defective permissions.
     "controller/fencing/watchdog_policy.h",  # Pure; the DC writes have-watchdog by it.
+    "cib/schema/schema.h",  # kFeatureSet.
     "cli/findings/health.h",  # The type Finding.
     "sim/fencing/wiring.h",  # The cabling is part of the simulated world.
 }

@@ -65,14 +65,14 @@ TEST_F(LogWriterTest, AFileThatStandsStillHoldsUpNobodyAndWhatIsMissingIsCounted
     log.error("what is wrong");
     const auto until = std::chrono::steady_clock::now() + Seconds(20);
     const auto has = [&text](const char* what) { return text.find(what) != std::string::npos; };
-    while (!(has("lines are missing here") && has("what is wrong")) &&
+    while (!(has("log lines were dropped") && has("what is wrong")) &&
            std::chrono::steady_clock::now() < until) {
       read();
       std::this_thread::sleep_for(Milliseconds(1));
     }
   }
   read();
-  EXPECT_NE(text.find("lines are missing here"), std::string::npos);
+  EXPECT_NE(text.find("log lines were dropped"), std::string::npos);
   EXPECT_NE(text.find("[test] error: what is wrong"), std::string::npos);
 }
 

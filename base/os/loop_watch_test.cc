@@ -64,7 +64,7 @@ TEST_F(LoopWatchTest, ALoopThatHangsIsToldOfAndThenGivenUpOnce) {
   run(LoopWatch::kGiveUpAfter - LoopWatch::kWarnAfter - Seconds(2), false);
   EXPECT_TRUE(given_up_.empty());
   run(Seconds(100), false);
-  EXPECT_EQ(given_up_, std::vector<std::string>{"the main loop has not answered for 15 s"});
+  EXPECT_EQ(given_up_, std::vector<std::string>{"the main loop has not responded for 15 s"});
 }
 
 TEST_F(LoopWatchTest, ALoopThatGoesOnInTimeBeginsAnew) {

@@ -54,7 +54,7 @@ TEST_P(RefusedTest, SaysWhatIsWrong) {
 INSTANTIATE_TEST_SUITE_P(
     Schema, RefusedTest,
     ::testing::Values(
-        Refused{"<primitive id=\"1a\" class=\"lsb\" type=\"a\"/>", "", "id=\"1a\" is no usable id"},
+        Refused{"<primitive id=\"1a\" class=\"lsb\" type=\"a\"/>", "", "id=\"1a\" is not a valid id"},
         Refused{"<primitive id=\"a\" class=\"lsb\"/>", "", "type is missing"},
         Refused{"<primitive id=\"a\" class=\"ocf\" type=\"Dummy\"/>", "", "provider is missing"},
         Refused{"<primitive id=\"a\" class=\"osf\" provider=\"x\" type=\"Dummy\"/>", "",
@@ -64,15 +64,15 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"<primitive class=\"lsb\" type=\"a\"/>", "", "the attribute id is missing"},
         Refused{"<prim id=\"a\"/>", "", "there is no <prim> in resources; known are <primitive>"},
         Refused{"<group id=\"g\"/>", "", "<primitive> is missing"},
-        Refused{"<clone id=\"c\"/>", "", "exactly one of these must be in it: primitive group"},
-        Refused{kA, "<rsc_location id=\"l\" rsc=\"a\" node=\"n\" score=\"many\"/>", "is no score"},
+        Refused{"<clone id=\"c\"/>", "", "it must contain exactly one of: primitive group"},
+        Refused{kA, "<rsc_location id=\"l\" rsc=\"a\" node=\"n\" score=\"many\"/>", "is not a score"},
         Refused{kA, "<rsc_location id=\"l\" rsc=\"a\"><rule id=\"r\" score=\"1\"/></rsc_location>",
                 "a rule needs an expression"},
         Refused{kA, "<rsc_location id=\"l\" rsc=\"b\" node=\"n\" score=\"1\"/>",
                 "rsc=\"b\" names a resource"},
         Refused{kA, "<rsc_location id=\"l\" node=\"n\" score=\"1\"/>",
-                "one of these must be there: rsc rsc-pattern"},
-        Refused{kA, "<rsc_location id=\"a\" rsc=\"a\" node=\"n\" score=\"1\"/>", "the id 'a' is there twice"},
+                "one of these is required: rsc rsc-pattern"},
+        Refused{kA, "<rsc_location id=\"a\" rsc=\"a\" node=\"n\" score=\"1\"/>", "the id 'a' is used twice"},
         Refused{kA, "<rsc_order id=\"o\" first=\"a\" then=\"a\" kind=\"maybe\"/>",
                 "is none of Optional, Mandatory"},
         Refused{kA,
@@ -104,7 +104,7 @@ TEST(Schema, AsksNothingOfADocumentWithoutOne) {
 }
 
 TEST(Schema, RefusesASchemaThatNobodyKnows) {
-  expect_finding(cib("", "", "", "pacemaker-9.1"), "names no schema");
+  expect_finding(cib("", "", "", "pacemaker-9.1"), "is not a known schema");
 }
 
 TEST(Schema, RefusesASecondSectionEvenWithoutSchema) {
@@ -116,7 +116,7 @@ TEST(Schema, ABundleHasContainersOfOneKind) {
     EXPECT_EQ(all(validate(cib(fmt::format("<bundle id=\"b\"><{} image=\"i\"/><network/></bundle>", kind)))),
               "");
   expect_finding(cib("<bundle id=\"b\"><docker image=\"i\"/><podman image=\"i\"/></bundle>"),
-                 "exactly one of these must be in it: docker podman rkt");
+                 "it must contain exactly one of: docker podman rkt");
 }
 
 TEST(Schema, AnInstanceOfACloneMayBeReferredTo) {

@@ -238,7 +238,7 @@ TEST_F(CorosyncTools, CfgtoolActs) {
       {{"corosync-cfgtool", "-k", "2"}, 0, "Killing node 2\n", nullptr},
       {{"corosync-cfgtool", "-k", "9"}, 1, "Killing node 9\n", "CS_ERR_NOT_EXIST"},
       {{"corosync-cfgtool", "-k", "10"}, 1, "Killing node 10\n", "not a member"},
-      {{"corosync-cfgtool", "-k", "n2"}, 1, nullptr, "n2 is no node's number"},
+      {{"corosync-cfgtool", "-k", "n2"}, 1, nullptr, "n2 is not a node id"},
       {{"corosync-cfgtool", "-H", "--force"}, 0, "Shutting down corosync\n", nullptr},
   });
   EXPECT_EQ(asked, (std::vector<std::string>{"reload", "shutdown beta", "shutdown "}));

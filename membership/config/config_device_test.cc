@@ -145,7 +145,7 @@ INSTANTIATE_TEST_SUITE_P(
         Bad{2, device(kNet + "tie_breaker: 9\n}\n"), "node 9, which is not in the nodelist"},
         Bad{2, device(kNet + "tie_breaker: left\n}\n"), "line 20: tie_breaker \"left\""},
         Bad{2, device(kNet + "tls: maybe\n}\n"), "use off, on, required"},
-        Bad{2, device(kNet + "port: 0\n}\n"), "port: \"0\" is not usable"},
+        Bad{2, device(kNet + "port: 0\n}\n"), "port: invalid value \"0\""},
         Bad{2, device(kNet + "algorithm: dice\n}\n"), "use ffsplit, lms, test"},
         Bad{2, device(kNet + "force_ip_version: 5\n}\n"), "use 0, 4, 6"},
         Bad{2, device(kNet + "connect_timeout: 1\n}\n"), "1000 to 120000"},

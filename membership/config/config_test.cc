@@ -130,14 +130,14 @@ INSTANTIATE_TEST_SUITE_P(
     Table, BadCorosyncConf,
     ::testing::Values(
         Bad{"", "lists no nodes"}, Bad{"totem {\n", "line 1: section totem is not closed"},
-        Bad{"}\n", "line 1: this brace closes nothing"}, Bad{"token: 1000\n", "line 1: token stands outside"},
+        Bad{"}\n", "line 1: unmatched closing brace"}, Bad{"token: 1000\n", "line 1: token stands outside"},
         Bad{"totem {\nhello\n}\n", "line 2"}, Bad{"{\n}\n", "line 1: a section needs a name"},
         Bad{"to tem {\n}\n", "line 1"}, Bad{"totem {\n: 5\n}\n", "line 2: there is no key"},
         Bad{std::string("totem {\nto\0ken: 5\n}\n", 18), "line 2: a zero byte"},
         Bad{"a {\nb {\nc {\nd {\ne {\n", "line 5: sections are nested"},
         Bad{nodes("totem {\nversion: 3\n}\n"), "line 8: version"},
         Bad{nodes("totem {\ntoken: soon\n}\n"),
-            "line 8: token: \"soon\" is not usable: give a whole number from 100"},
+            "line 8: token: invalid value \"soon\": use a whole number from 100"},
         Bad{nodes("totem {\ntoken: 10\n}\n"), "line 8"}, Bad{nodes("totem {\ntoken: -5\n}\n"), "line 8"},
         Bad{nodes("totem {\ntoken: 99999999999999999999999\n}\n"), "line 8"},
         Bad{nodes("totem {\ntoken:\n}\n"), "line 8"}, Bad{nodes("totem {\ntoken: 1000ms\n}\n"), "line 8"},
@@ -222,7 +222,7 @@ TEST(CorosyncConf, WithUdpuANodesIdIsItsIPv4AddressUnlessItHasOne) {
   EXPECT_EQ(ids("transport: udpu\n", "10.77.0.1"), "7 172818433");
   EXPECT_EQ(ids("transport: udp\n", "192.168.0.1"), "7 3232235521");
   EXPECT_EQ(ids("transport: udp\nclear_node_high_bit: yes\n", "192.168.0.1"), "7 1084751873");
-  EXPECT_NE(ids("transport: udpu\n", "fd00::1").find("no numeric IPv4 address"), std::string::npos);
+  EXPECT_NE(ids("transport: udpu\n", "fd00::1").find("no numeric IPv4 ring0_addr"), std::string::npos);
   EXPECT_NE(ids("transport: knet\n", "10.77.0.1").find("has no nodeid"), std::string::npos);
 }
 

@@ -283,7 +283,7 @@ TEST_F(RingThreadTest, AnOrderlyStopDoesNotWaitForEverForAnEngineThatHangs) {
   const std::shared_future<void> release = given_up.get_future().share();
   RingThread::Parts parts{&main_.timers(), Logger(), config_, *state, {}, false, {}, {}, Milliseconds(200)};
   parts.give_up = [&](const std::string& why) {
-    EXPECT_NE(why.find("does not end"), std::string::npos);
+    EXPECT_NE(why.find("did not exit"), std::string::npos);
     given_up.set_value();  // The daemon would abort.
   };
   auto ring =

@@ -238,7 +238,7 @@ TEST(Bindings, AnAddressOfTheNodelistWinsOverBindnetaddr) {
     ASSERT_TRUE(resolve_bindings(config, NodeId{1}, host));
     EXPECT_EQ(config.local_address(NodeId{1}, 1), "10.1.0.1") << network;
     ASSERT_EQ(config.warnings.size(), 1U);
-    EXPECT_NE(config.warnings[0].find("take it out"), std::string::npos);
+    EXPECT_NE(config.warnings[0].find("remove bindnetaddr"), std::string::npos);
   }
   auto late = two_links("bindnetaddr: 127.0.0.1\n");
   ASSERT_TRUE(resolve_bindings(late, NodeId{1}, {{"127.0.0.1", 8}, {"10.0.0.1", 24}}));

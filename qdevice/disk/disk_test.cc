@@ -134,7 +134,7 @@ TEST_F(DiskFile, WhatIsNoneIsNotTouched) {
   ASSERT_TRUE(make("other"));
   const auto other = Disk::open(path_, "c");
   ASSERT_FALSE(other);
-  EXPECT_NE(other.error().message.find("but of other: make it one, which erases it, with  mkqdisk -c"),
+  EXPECT_NE(other.error().message.find("but of other: format it, which erases it, with  mkqdisk -c"),
             std::string::npos);
   ASSERT_EQ(::truncate(path_.c_str(), 100), 0);
   EXPECT_FALSE(Disk::open(path_, "other"));

@@ -129,7 +129,7 @@ TEST_F(NetDeviceTest, HeuristicsThatHangDoNotKeepAViewFromTheArbitrator) {
   EXPECT_EQ(reports[reports.size() - 2].second.heuristics(), static_cast<unsigned>(Heuristics::kPassed));
   EXPECT_EQ(reports.back().second.heuristics(), static_cast<unsigned>(Heuristics::kFailed));
   EXPECT_EQ(device_->problem(),
-            "the quorum device's heuristics fail here: ping (did not end within 5000 ms)");
+            "the quorum device's heuristics fail on this node: ping (did not end within 5000 ms)");
 }
 
 TEST_F(NetDeviceTest, ARefusalEndsTheVote) {

@@ -268,7 +268,7 @@ TEST_F(Served, AHalfOpenConnectionGivesWayToTheNodesNewOne) {
   EXPECT_NE(clusters_.list(now_, "c", false), "");
   open(3);
   send(3, hello("c", 1, 0));
-  EXPECT_NE(refusal(3).find("later life"), std::string::npos);
+  EXPECT_NE(refusal(3).find("newer incarnation"), std::string::npos);
 }
 
 TEST_F(Served, TwoHostsThatSpeakAsOneNodeAreNamed) {
@@ -281,7 +281,7 @@ TEST_F(Served, TwoHostsThatSpeakAsOneNodeAreNamed) {
   now_ += Seconds(1);
   open(3);
   send(3, hello("c", 1, 3));
-  EXPECT_NE(errors_.find("two hosts speak as node 1 of cluster c"), std::string::npos) << errors_;
+  EXPECT_NE(errors_.find("Two hosts claim to be node 1 of cluster c"), std::string::npos) << errors_;
 }
 
 TEST_F(Served, AThousandClusters) {

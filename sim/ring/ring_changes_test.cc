@@ -168,11 +168,11 @@ TEST_F(RingChanges, OneLinkThatWorksStaysAsItIs) {
   build(both, old);
   const auto view = cluster->view(0);
   for (const ClusterConfig* config : {&moved, &port, &transport})
-    EXPECT_NE(reload(*config).find("as a further link"), std::string::npos);
+    EXPECT_NE(reload(*config).find("as a second link"), std::string::npos);
   EXPECT_EQ(reload(both), "");
   cluster->cut_network(1);
   work(Seconds(1));
-  EXPECT_NE(reload(next).find("as a further link"), std::string::npos);
+  EXPECT_NE(reload(next).find("as a second link"), std::string::npos);
   cluster->mend_network(1);
   work(Seconds(2));
   EXPECT_EQ(reload(next), "");
@@ -230,7 +230,7 @@ TEST_F(RingChanges, VotesChangeOnlyWhileAllNodesAreHere) {
   fewer.quorum.expected_votes = 3;
   for (const ClusterConfig* config : {&votes, &fewer}) {
     const std::string why = reload(*config);
-    EXPECT_NE(why.find("cannot change while n4 is away"), std::string::npos) << why;
+    EXPECT_NE(why.find("cannot change while n4 is not a member"), std::string::npos) << why;
   }
   world->heal();
   cluster->partition({{0, 1}, {2, 3, 4}});
@@ -327,7 +327,7 @@ TEST_F(RingChanges, AHalfThatWonTheTieKeepsItsQuorumAndIsToldHowToRemoveNodes) {
   for (const std::size_t i : {2U, 3U}) cluster->power_off(i);
   world->run_for(Seconds(3));
   ASSERT_TRUE(cluster->quorum(0).quorate);
-  EXPECT_NE(reload(three).find("only half of the votes are here"), std::string::npos);
+  EXPECT_NE(reload(three).find("only half of the votes are present"), std::string::npos);
   EXPECT_TRUE(cluster->quorum(0).quorate);
   ASSERT_TRUE(cluster->ring(0).set_expected_votes(2));
   world->run_for(Milliseconds(200));

@@ -111,7 +111,7 @@ def figures(suite):
         with suite.step("a Corosync that is dead is what crm cluster health names"):
             lab.exec("n1", "sh", "-c", "kill -9 $(cat /run/corosync.pid)", check=True)
             health = lambda: lab.exec("n1", "crm", "cluster", "health").stdout
-            wait_for(lambda: "Corosync, whose ring this is, does not run" in health(), 10, "that Corosync is dead", last=health)
+            wait_for(lambda: "Corosync, the membership provider, is not running" in health(), 10, "that Corosync is dead", last=health)
             expect("GATHER" not in health(), health())
 
 
@@ -128,7 +128,7 @@ def waiting_ended(suite):
             expect(done.returncode == 0 and not done.stdout + done.stderr, done.stdout + done.stderr)
             time.sleep(1)
             expect("Quorate:          No" in status() and waits(), status())
-            expect("root asks not to wait" in lab.log("n1"), lab.log("n1")[-2000:])
+            expect("root asked to cancel wait_for_all" in lab.log("n1"), lab.log("n1")[-2000:])
         with suite.step("two do, when they end it"):
             lab.start("n2")
             wait_for(lambda: "Total votes:      2" in status(), 20, "two nodes together", last=status)
@@ -175,7 +175,7 @@ def corosync_hangs(suite):
         engine = lab.exec("n1", "pidof", "corosync", check=True).stdout.strip()
         with suite.step("n1's Corosync hangs: its daemon says that it has no quorum"):
             lab.exec("n1", "kill", "-STOP", engine, check=True)
-            wait_for(lambda: "this partition has no quorum" in lab.log("n1").partition("the ring's thread is silent")[2], 12,
+            wait_for(lambda: "this partition has no quorum" in lab.log("n1").partition("The membership thread has not responded")[2], 12,
                      "a word of the log", last=lambda: lab.log("n1")[-500:])
         with suite.step("it goes on in time: quorum is back, with all nodes"):
             lab.exec("n1", "kill", "-CONT", engine, check=True)
@@ -184,7 +184,7 @@ def corosync_hangs(suite):
         with suite.step("it hangs for good: the daemon ends itself, and says why"):
             lab.exec("n1", "kill", "-STOP", engine, check=True)
             wait_for(lambda: lab.ask("daemon", node="n1")["daemon"] is None, 25, "the daemon's end")
-            expect("the ring's thread has not answered for 15 s" in lab.log("n1"), lab.log("n1")[-1000:])
+            expect("the ring's thread has not responded for 15 s" in lab.log("n1"), lab.log("n1")[-1000:])
             lab.exec("n1", "kill", "-CONT", engine, check=True)
 
 

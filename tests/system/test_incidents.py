@@ -295,7 +295,7 @@ def flapping(suite):
         with suite.step("the sixth time for 4 s, and the status tools and the log say so"):
             gone = flap()
             for tool, words in (("systole ring -1", r"n3 \(3\): LOST.* left 6 times lately, QUARANTINED for [\d.]+ s more"),
-                                ("crm cluster health", r"WRONG +nodes +n3 \(3\) left 6 times lately and is kept out for \d s")):
+                                ("crm cluster health", r"WRONG +nodes +n3 \(3\) left 6 times recently and is kept out for \d s")):
                 shown = lambda command=tool.split(): lab.exec("n1", *command).stdout
                 wait_for(lambda said=words, text=shown: re.search(said, text()), 2, f"{tool} telling of it", last=shown)
             expect(away(gone) > 3.5, "it was let in")
@@ -356,7 +356,7 @@ def hung_main_loop(suite):
                 cluster.wait_without("n1", "n2", began, 20)
                 print(f"     the daemon has ended after {time.time() - began:.2f} s")
             wait_for(lambda: lab.ask("daemon", node="n1")["daemon"] is None, 5, "the daemon's end")
-            expect("the main loop has not answered for 15 s" in lab.log("n1"), f"n1's last words:\n{lab.log('n1')[-1000:]}")
+            expect("the main loop has not responded for 15 s" in lab.log("n1"), f"n1's last words:\n{lab.log('n1')[-1000:]}")
             lab.start("n1")  # As whoever supervises daemons does.
             cluster.wait_running("vip", "n1", "n2", asking="n2")
             wait_for(lambda: ping.answered_since(time.time() - 0.1), 5, "an answer of the address")

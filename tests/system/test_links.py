@@ -201,7 +201,7 @@ def new_interfaces(suite):
             lab.exec("n1", "ip", "addr", "flush", "dev", "eth0", check=True)
             for node in lab.names:
                 lab.start(node)
-            wait_for(lambda: "joined as soon as that is possible" in lab.log("n1"), 5, "a word in the log")
+            wait_for(lambda: "will be retried" in lab.log("n1"), 5, "a word in the log")
             lab.exec("n1", "sh", "-c", make, check=True)
             Cluster(lab).wait_online(*lab.names)
         with suite.step("multicast: an interface that is deleted and made again works again"):

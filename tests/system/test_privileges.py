@@ -97,7 +97,7 @@ def separation(suite):
                 suite.skip("the ring's thread is real-time", "this machine refuses it to root")
         with suite.step("its memory is locked, or said not to be"):
             locked = int(status["VmLck"].split()[0])
-            expect(locked > 0 or "memory is not locked" in log, f"VmLck: {status['VmLck']}")
+            expect(locked > 0 or "Memory is not locked" in log, f"VmLck: {status['VmLck']}")
         with suite.step("the helper is root and keeps root's rights"):
             helper = process_status(lab, "n1", pid_of(lab, "n1", "systole-execd"))
             expect(helper["Uid"].split() == ["0"] * 4, f"Uid: {helper['Uid']}")

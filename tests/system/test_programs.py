@@ -22,7 +22,7 @@ def output(suite):
         with suite.step("what a full disk cut off does not look good"), open("/dev/full", "w", encoding="utf-8") as full:
             for tool in (["cibadmin", "-Q"], ["crm_mon", "-1"], ["systole", "--help"]):
                 code, _, errors = run(*tool, out=full, CIB_file=cib)
-                expect(code != 0 and "not whole" in errors, f"{tool}: {code} {errors}")
+                expect(code != 0 and "is incomplete" in errors, f"{tool}: {code} {errors}")
         with suite.step("a pipe that closes early is no error"):
             done = subprocess.run(["sh", "-c", f"{binaries()}/cibadmin -Q | true"], env=os.environ | {"CIB_file": cib}, text=True,
                                   capture_output=True, check=False)
@@ -40,8 +40,8 @@ def words(suite):
         code, _, errors = run("systole-qnetd", "--log", "/dev/null/log")
         expect(code == 1 and "/dev/null/log: Not a directory" in errors and "--log" in errors, errors)
     with suite.step("the simulator runs no other seeds than those that were meant"):
-        for mistake, remedy in ((["--trace"], "--seed N"), (["--shrink"], "--seed N"), (["--seed", "-1"], "write a whole number"),
-                                (["--seed", "99999999999999999999"], "write a whole number")):
+        for mistake, remedy in ((["--trace"], "--seed N"), (["--shrink"], "--seed N"), (["--seed", "-1"], "use a whole number"),
+                                (["--seed", "99999999999999999999"], "use a whole number")):
             code, said, errors = run("systole-sim", *mistake)
             expect(code != 0 and remedy in said + errors and "seeds," not in said, f"{mistake}: {code} {said}{errors}")
     with suite.step("every program's manual page bears its name, and its own exit codes"):

@@ -136,7 +136,7 @@ def steps_of_arbitrator(suite, lab, cluster, qnetd, ping):
                      last=lambda n=node: str(rows(n)))
         health = lambda n: lab.exec(n, "crm", "cluster", "health").stdout
         # The vote's lease may end a moment before the connection does.
-        for node, finding in (("n2", r"^WRONG +quorum +the quorum device at .* is not reached"),
+        for node, finding in (("n2", r"^WRONG +quorum +Could not reach the quorum device at "),
                               ("n1", r"^note +quorum +n2 \(2\) gets no vote")):
             wait_for(lambda n=node, f=finding: re.search(f, health(n), re.M), 10, f"the finding on {node}", last=lambda n=node: health(n))
         lab.heal()
@@ -229,7 +229,7 @@ def late_disk(suite):
             os.remove(path)
             make("other")
             lab.start("n2")
-            wait_for(lambda: "but of other: make it one" in lab.log("n2"), 15, "the reason", last=lambda: lab.log("n2")[-2000:])
+            wait_for(lambda: "but of other: format it" in lab.log("n2"), 15, "the reason", last=lambda: lab.log("n2")[-2000:])
     return None
 
 
@@ -257,7 +257,7 @@ def steps_of_disk(suite, lab, cluster, path, ping):
         wait_for(lambda: ping.answers, 5, "the service answering")
     with suite.step("mkqdisk does not erase the disk of a running cluster"):
         again = subprocess.run([f"{binaries()}/mkqdisk", "-c", path, "-l", "other"], text=True, capture_output=True, check=False)
-        expect(again.returncode == 1 and "its cluster is running" in again.stderr, again.stderr)
+        expect(again.returncode == 1 and "is writing to this quorum disk" in again.stderr, again.stderr)
         expect(f"Label: {lab.lab['name']}" in slots(), slots())
     with suite.step("the nodes are cut from each other: the disk's holder stays quorate, with the service"):
         holder = "n" + re.search(r"Node (\d+): .*holds the vote", slots())[1]

@@ -165,7 +165,7 @@ def slow_stop(suite):
         cluster.wait_running("s")
         with suite.step("who stops a node hears every 10 s what it waits for"):
             done = lab.exec("n1", "corosync-cfgtool", "-H")
-            expect(done.returncode == 0 and "waits for what runs there: s" in done.stderr, f"{done.returncode} {done.stderr}")
+            expect(done.returncode == 0 and "waits for its resources to stop: s" in done.stderr, f"{done.returncode} {done.stderr}")
 
 
 if __name__ == "__main__":
