@@ -2,6 +2,8 @@
 
 #include "cib/document/nearest.h"
 #include "cli/crm/import/import_level.h"
+#include "cli/crm/levels/not_offered.h"
+#include "cli/crm/levels/wrap.h"
 #include "cli/crm/lvs/lvs.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
@@ -23,34 +25,30 @@ bool has_name(const Command& command, string_view word) {
 }
 
 bool run_help(Shell& shell, const Invocation& call) {
-  const std::string text =
-      call.args.empty() ? help_of_level(shell.level()) : help_topic(shell.level(), join(call.args, " "));
+  const std::size_t columns = shell.options().columns;
+  const std::string text = call.args.empty() ? help_of_level(shell.level(), columns)
+                                             : help_topic(shell.level(), join(call.args, " "), columns);
   if (text.empty())
-    return shell.error(fmt::format("no help on '{}'; `help` lists what there is", join(call.args, " ")));
+    return shell.error(fmt::format("no help on '{}'; `help` lists what there is{}", join(call.args, " "),
+                                   suggest_command(shell.level(), call.args.front())));
   shell.out(text);
   return true;
 }
 
-bool run_up(Shell& shell, const Invocation&) {
-  shell.go_up();
-  return true;
-}
+bool run_up(Shell& shell, const Invocation&) { return shell.go_up(); }
 
 bool run_cd(Shell& shell, const Invocation& call) {
   std::string_view path = call.args.empty() ? string_view("/") : string_view(call.args[0]);
   if (path.starts_with('/'))
-    while (!shell.level().name.empty()) {
-      const auto* before = &shell.level();
-      shell.go_up();
-      if (before == &shell.level()) return true;  // The person wants to stay with the changes.
-    }
+    while (!shell.level().name.empty())
+      if (!shell.go_up()) return false;
   while (!path.empty()) {
     const auto slash = path.find('/');
     const auto step = path.substr(0, slash);
     path.remove_prefix(slash == string_view::npos ? path.size() : slash + 1);
     if (step.empty() || step == ".") continue;
     if (step == "..") {
-      shell.go_up();
+      if (!shell.go_up()) return false;
       continue;
     }
     const auto found = find_command(root_level(), step);
@@ -116,8 +114,37 @@ const Level* level_named(string_view name) {
   return nullptr;
 }
 
-std::string table_line(string_view name, string_view brief) {
-  return fmt::format("  {:<18} {}\n", name, brief);
+std::string table_line(string_view name, string_view brief, std::size_t columns) {
+  constexpr std::size_t kMargin = 21;
+  return wrap_line(fmt::format("  {:<18} {}", name, brief), columns, kMargin);
+}
+
+// The levels that are one word away.
+bool leads_to(const Level& from, const Level& to) {
+  if (&from == &configure_level())
+    return to.name == "ra" || to.name == "cib" || to.name == "cibstatus" || to.name == "assist";
+  return from.name.empty() || (&from == &cib_level() && to.name == "cibstatus");
+}
+
+Found find_abbreviated(const Level& level, string_view word, bool minor) {
+  Found found;
+  const auto note = [&](string_view name, const Command* command, const Level* sub) {
+    if (word.empty() || !name.starts_with(word) ||
+        (command != nullptr ? command->minor : sub->minor) != minor)
+      return;
+    found.candidates.emplace_back(name);
+    found.command = command;
+    found.level = sub;
+  };
+  for (const auto& command : level.commands) note(command.name, &command, nullptr);
+  for (const auto& command : kCommon) note(command.name, &command, nullptr);
+  if (level.name.empty())
+    for (const auto* sub : levels()) note(sub->name, nullptr, sub);
+  if (found.candidates.size() == 1)
+    found.candidates.clear();
+  else
+    found.command = nullptr, found.level = nullptr;
+  return found;
 }
 
 }  // namespace
@@ -126,37 +153,28 @@ std::span<const Command> common_commands() { return kCommon; }
 
 std::span<const Level* const> levels() {
   static const Level* const kLevels[] = {
-      &configure_level(), &resource_level(), &node_level(),    &ra_level(),  &cib_level(),   &cluster_level(),
-      &options_level(),   &history_level(),  &fencing_level(), &lvs_level(), &import_level()};
+      &configure_level(), &resource_level(), &node_level(),        &ra_level(),
+      &cib_level(),       &cluster_level(),  &options_level(),     &history_level(),
+      &fencing_level(),   &corosync_level(), &maintenance_level(), &site_level(),
+      &cibstatus_level(), &assist_level(),   &lvs_level(),         &import_level()};
   return kLevels;
 }
 
-Found find_command(const Level& level, string_view word) {
-  const bool top = level.name.empty();
+Found find_command(const Level& level, string_view given) {
+  static constexpr std::pair<string_view, string_view> kShortForms[] = {
+      {"cfg", "configure"}, {"cf", "configure"}, {"rsc", "resource"}, {"su", "status"}};
+  std::string word = lower(given);
+  for (const auto& [form, name] : kShortForms)
+    if (level.name.empty() && word == form) word = name;
   for (const auto& command : level.commands)
     if (has_name(command, word)) return {&command, nullptr, {}};
   for (const auto& command : kCommon)
     if (has_name(command, word)) return {&command, nullptr, {}};
-  // From `configure` the agents and shadows are one word away, as in crmsh.
-  const bool from_configure = &level == &configure_level() && (word == "ra" || word == "cib");
-  if (top || from_configure)
-    if (const auto* found = level_named(word)) return {nullptr, found, {}};
-  Found found;
-  const auto note = [&](string_view name, const Command* command, const Level* sub) {
-    if (word.empty() || !name.starts_with(word)) return;
-    found.candidates.emplace_back(name);
-    found.command = command;
-    found.level = sub;
-  };
-  for (const auto& command : level.commands) note(command.name, &command, nullptr);
-  for (const auto& command : kCommon) note(command.name, &command, nullptr);
-  if (top)
-    for (const auto* sub : levels()) note(sub->name, nullptr, sub);
-  if (found.candidates.size() == 1)
-    found.candidates.clear();
-  else
-    found.command = nullptr, found.level = nullptr;
-  return found;
+  if (const auto* sub = level_named(word); sub != nullptr && leads_to(level, *sub)) return {nullptr, sub, {}};
+  if (!not_offered(level.name, word).empty()) return {};
+  auto found = find_abbreviated(level, word, false);
+  if (found.command != nullptr || found.level != nullptr || !found.candidates.empty()) return found;
+  return find_abbreviated(level, word, true);
 }
 
 std::string suggest_command(const Level& level, string_view word) {
@@ -168,25 +186,32 @@ std::string suggest_command(const Level& level, string_view word) {
   return cib::did_you_mean(word, names);
 }
 
-std::string help_of_level(const Level& level) {
-  std::string text = fmt::format("{}\n\n", level.help);
-  if (level.name.empty()) {
-    text += "Levels:\n";
-    for (const auto* sub : levels()) text += table_line(sub->name, sub->brief);
-    text += '\n';
-  }
+std::string help_of_level(const Level& level, std::size_t columns) {
+  std::string text = wrap_text(level.help, columns) + '\n';
+  std::string below;
+  for (const auto* sub : levels())
+    if (leads_to(level, *sub)) below += table_line(sub->name, sub->brief, columns);
+  if (!below.empty()) text += "Levels:\n" + below + '\n';
   text += "Commands:\n";
-  for (const auto& command : level.commands) text += table_line(command.name, command.brief);
+  for (const auto& command : level.commands) text += table_line(command.name, command.brief, columns);
   text += "\nEverywhere:\n";
-  for (const auto& command : kCommon) text += table_line(command.name, command.brief);
-  return text +
-         "\n`help COMMAND` says more. Commands may be abbreviated as long as they are unambiguous; Tab "
-         "completes.\n";
+  for (const auto& command : kCommon) text += table_line(command.name, command.brief, columns);
+  if (const Words missing = names_not_offered(level.name); !missing.empty())
+    text +=
+        '\n' + wrap_text("Of crmsh, and not offered (`help NAME` says what to use): " + join(missing, ", "),
+                         columns);
+  return text + '\n' +
+         wrap_text(
+             "`help COMMAND` says more. Commands may be abbreviated as long as they are unambiguous; Tab "
+             "completes.",
+             columns);
 }
 
-std::string help_of_command(const Level& level, const Command& command) {
-  std::string text = fmt::format("{}{}{} {}\n\n{}\n", level.name, level.name.empty() ? "" : " ", command.name,
-                                 command.usage, command.help.empty() ? command.brief : command.help);
+std::string help_of_command(const Level& level, const Command& command, std::size_t columns) {
+  std::string text = wrap_line(fmt::format("{}{}{} {}", level.name, level.name.empty() ? "" : " ",
+                                           command.name, command.usage),
+                               columns, 4) +
+                     '\n' + wrap_text(command.help.empty() ? command.brief : command.help, columns);
   if (command.name == "property") text += option_list(cib::OptionScope::kCluster);
   if (command.name == "rsc_defaults") text += option_list(cib::OptionScope::kResource);
   if (command.name == "op_defaults") text += option_list(cib::OptionScope::kOperation);
@@ -194,18 +219,20 @@ std::string help_of_command(const Level& level, const Command& command) {
   return text;
 }
 
-std::string help_topic(const Level& level, string_view topic) {
+std::string help_topic(const Level& level, string_view topic, std::size_t columns) {
   const auto blank = topic.find(' ');
+  if (const auto missing = not_offered(level.name, topic.substr(0, blank)); !missing.empty())
+    return wrap_text(missing, columns);
   if (blank != string_view::npos) {
     const auto* sub = level_named(topic.substr(0, blank));
-    return sub == nullptr ? std::string{} : help_topic(*sub, topic.substr(blank + 1));
+    return sub == nullptr ? std::string{} : help_topic(*sub, topic.substr(blank + 1), columns);
   }
   const auto found = find_command(level, topic);
-  if (found.command != nullptr) return help_of_command(level, *found.command);
-  if (const auto* sub = level_named(topic)) return help_of_level(*sub);
+  if (found.command != nullptr) return help_of_command(level, *found.command, columns);
+  if (const auto* sub = level_named(topic)) return help_of_level(*sub, columns);
   for (const auto* sub : levels())
     if (const auto inside = find_command(*sub, topic); inside.command != nullptr)
-      return help_of_command(*sub, *inside.command);
+      return help_of_command(*sub, *inside.command, columns);
   return option_help(topic);
 }
 

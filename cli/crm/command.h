@@ -51,6 +51,7 @@ struct Command {
   bool (*run)(Shell&, const Invocation&) = nullptr;  // False: it failed and has said why.
   Arg args[4] = {Arg::kNone, Arg::kNone, Arg::kNone, Arg::kNone};
   std::string_view other_names = {};  // Comma-separated.
+  bool minor = false;                 // An abbreviation means it only if it fits no other.
 };
 
 struct Level {
@@ -58,6 +59,7 @@ struct Level {
   std::string_view brief;
   std::string_view help;
   std::span<const Command> commands;
+  bool minor = false;  // As of a command.
 };
 
 const Level& root_level();
@@ -70,6 +72,11 @@ const Level& cluster_level();
 const Level& options_level();
 const Level& history_level();
 const Level& fencing_level();
+const Level& corosync_level();
+const Level& maintenance_level();
+const Level& site_level();
+const Level& cibstatus_level();
+const Level& assist_level();
 std::span<const Level* const> levels();      // All below the top.
 std::span<const Command> common_commands();  // help, up, quit… known everywhere.
 
@@ -83,9 +90,9 @@ Found find_command(const Level& level, std::string_view word);
 // "; did you mean NAME?" for a word that is no command of this level; empty when it resembles none.
 std::string suggest_command(const Level& level, std::string_view word);
 
-// `help`, `help TOPIC` at a level. Empty when the topic is not known.
-std::string help_of_level(const Level& level);
-std::string help_of_command(const Level& level, const Command& command);
-std::string help_topic(const Level& level, std::string_view topic);
+// `help`, `help TOPIC` at a level, wrapped to `columns`. Empty when the topic is not known.
+std::string help_of_level(const Level& level, std::size_t columns);
+std::string help_of_command(const Level& level, const Command& command, std::size_t columns);
+std::string help_topic(const Level& level, std::string_view topic, std::size_t columns);
 
 }  // namespace systole::crm

@@ -16,17 +16,23 @@ namespace {
 using std::string_view;
 
 constexpr int kMostTries = 50;  // Somebody else was faster this often: something is wrong.
+constexpr std::size_t kMostTold = 25;
 
 Configuration in(const cib::Document& document) { return Configuration(document.root()); }
 
-bool among(const std::vector<std::string>& list, const std::string& message) {
-  return std::find(list.begin(), list.end(), message) != list.end();
-}
+using Messages = std::set<std::string>;
+
+Messages as_set(const std::vector<std::string>& list) { return {list.begin(), list.end()}; }
 
 void append(std::vector<std::string>& to, std::vector<std::string> more) {
-  for (auto& item : more)
-    if (std::find(to.begin(), to.end(), item) == to.end()) to.push_back(std::move(item));
+  for (auto& item : more) to.push_back(std::move(item));
 }
+
+// A configuration with its elements by id.
+struct Indexed {
+  Configuration configuration;
+  IdIndex ids{configuration.node()};
+};
 
 std::string default_timeout(const Configuration& configuration) {
   for (const auto set : elements(configuration.section("op_defaults")))
@@ -36,18 +42,10 @@ std::string default_timeout(const Configuration& configuration) {
 }
 
 // The sets that give a resource its parameters: its own, those it refers to, its template's.
-std::vector<pugi::xml_node> parameter_sets(const Configuration& configuration, pugi::xml_node resource) {
+std::vector<pugi::xml_node> parameter_sets(const IdIndex& ids, pugi::xml_node resource) {
   std::vector<pugi::xml_node> sets;
-  for (const auto set : resource.children("instance_attributes")) {
-    if (!set.attribute("id-ref")) {
-      sets.push_back(set);
-      continue;
-    }
-    walk(configuration.node(), [&](pugi::xml_node node) {
-      if (name_of(node) == "instance_attributes" && attr(node, "id") == attr(set, "id-ref"))
-        sets.push_back(node);
-    });
-  }
+  for (const auto set : resource.children("instance_attributes"))
+    sets.push_back(set.attribute("id-ref") ? ids.holder(attr(set, "id-ref")) : set);
   return sets;
 }
 
@@ -74,14 +72,14 @@ std::string suggest_agent(Shell& shell, pugi::xml_node definition) {
   return {};
 }
 
-void judge_resource(Shell& shell, const Configuration& configuration, pugi::xml_node resource,
-                    Judgement& judgement) {
+void judge_resource(Shell& shell, const Indexed& where, pugi::xml_node resource, Judgement& judgement,
+                    bool suggest = true) {
   auto definition = resource;
-  auto sets = parameter_sets(configuration, resource);
+  auto sets = parameter_sets(where.ids, resource);
   if (resource.attribute("template")) {
-    definition = configuration.find(attr(resource, "template"));
+    definition = where.ids.holder(attr(resource, "template"));
     if (!definition) return;  // Told as a dangling reference.
-    for (const auto set : parameter_sets(configuration, definition)) sets.push_back(set);
+    for (const auto set : parameter_sets(where.ids, definition)) sets.push_back(set);
   }
   if (!cib::is_implemented_class(attr(definition, "class"))) return;  // Told by judge_options().
   const auto& agent =
@@ -93,26 +91,28 @@ void judge_resource(Shell& shell, const Configuration& configuration, pugi::xml_
     if (agent.error().code != Errc::kNotFound)
       judgement.warnings.push_back(message);
     else
-      judgement.errors.push_back(message + suggest_agent(shell, definition));
+      judgement.errors.push_back(message + (suggest ? suggest_agent(shell, definition) : ""));
     return;
   }
-  auto checked = check_resource(resource, sets, *agent, default_timeout(configuration));
+  auto checked = check_resource(resource, sets, *agent, default_timeout(where.configuration));
   append(judgement.errors, std::move(checked.errors));
   append(judgement.warnings, std::move(checked.warnings));
 }
 
-void judge_agents(Shell& shell, const Configuration& before, const Configuration& after,
-                  Judgement& judgement) {
-  for (const auto object : after.objects()) {
+void judge_agents(Shell& shell, const Indexed& before, const Indexed& after, Judgement& judgement) {
+  for (const auto object : after.configuration.objects()) {
     if (name_of(object) != "primitive" && name_of(object) != "template") continue;
-    const auto old = before.find(attr(object, "id"));
+    const auto old = before.ids.holder(attr(object, "id"));
     if (old && same_tree(old, object)) continue;
     Judgement now, earlier;
-    judge_resource(shell, after, object, now);
-    if (name_of(old) == name_of(object) && !now.errors.empty()) judge_resource(shell, before, old, earlier);
+    const bool suggest = judgement.errors.size() < kMostTold;
+    judge_resource(shell, after, object, now, suggest);
+    if (name_of(old) == name_of(object) && !now.errors.empty())
+      judge_resource(shell, before, old, earlier, suggest);
+    const Messages known = as_set(earlier.errors);
     // What was wrong with it already does not hold up another change of it.
     for (auto& message : now.errors)
-      append(among(earlier.errors, message) ? judgement.warnings : judgement.errors, {message});
+      append(known.contains(message) ? judgement.warnings : judgement.errors, {message});
     append(judgement.warnings, std::move(now.warnings));
   }
 }
@@ -141,9 +141,10 @@ void judge_options(const cib::Document& before, const cib::Document& after, Judg
 void judge_references(const Configuration& before, const Configuration& after, Judgement& judgement) {
   const auto found = dangling_references(after);
   if (found.empty()) return;
-  const auto known = dangling_references(before), told = dangling_references(after, true);
+  const Messages known = as_set(dangling_references(before));
+  const auto told = dangling_references(after, true);
   for (std::size_t i = 0; i < found.size(); ++i)
-    if (!among(known, found[i])) append(judgement.refusals, {told[i]});
+    if (!known.contains(found[i])) append(judgement.refusals, {told[i]});
 }
 
 std::vector<std::string> complaints(const std::vector<pengine::Problem>& problems,
@@ -161,27 +162,31 @@ void judge_schedule(const cib::Document* before, const cib::Document& after, Wal
   const auto earlier =
       before == nullptr ? std::vector<pengine::Problem>{} : pengine::verify(*before, local_time(now));
   const auto problems = pengine::verify(after, local_time(now));
-  const auto old_errors = complaints(earlier, Severity::kError),
-             old_warnings = complaints(earlier, Severity::kWarning);
+  const Messages old_errors = as_set(complaints(earlier, Severity::kError)),
+                 old_warnings = as_set(complaints(earlier, Severity::kWarning));
   for (auto& message : complaints(problems, Severity::kError))
-    append(among(old_errors, message) ? judgement.warnings : judgement.errors, {message});
+    append(old_errors.contains(message) ? judgement.warnings : judgement.errors, {message});
   for (auto& message : complaints(problems, Severity::kWarning))
-    if (!among(old_warnings, message)) append(judgement.warnings, {message});
+    if (!old_warnings.contains(message)) append(judgement.warnings, {message});
 }
 
 // A bulk load may have one mistake a thousand times.
 void tell(const std::vector<std::string>& messages, const std::function<void(std::string_view)>& say) {
-  constexpr std::size_t kMost = 25;
-  for (std::size_t i = 0; i < std::min(kMost, messages.size()); ++i) say(messages[i]);
-  if (messages.size() > kMost) say(fmt::format("and {} more of this kind", messages.size() - kMost));
+  Messages told;
+  for (const auto& message : messages)
+    if (told.insert(message).second && told.size() <= kMostTold) say(message);
+  if (told.size() > kMostTold) say(fmt::format("and {} more of this kind", told.size() - kMostTold));
 }
 
 }  // namespace
 
-bool Judgement::report(Shell& shell) const {
+bool Judgement::report(Shell& shell, const WorkingCopy* copy) const {
+  const auto refuse = [&](std::string_view message) {
+    copy == nullptr ? shell.error(message) : shell.error_at_origin(*copy, message);
+  };
   tell(warnings, [&](std::string_view message) { shell.warn(message); });
-  tell(refusals, [&](std::string_view message) { shell.error(message); });
-  tell(errors, [&](std::string_view message) { shell.error(message); });
+  tell(refusals, refuse);
+  tell(errors, refuse);
   return refusals.empty() && errors.empty();
 }
 
@@ -190,26 +195,25 @@ Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& 
   const auto nothing = cib::Document::empty();
   const cib::Document& old = before == nullptr ? nothing : *before;
   const auto add_new = [](std::vector<std::string>& to, std::vector<std::string> found,
-                          const std::vector<std::string>& known) {
+                          const std::vector<std::string>& earlier) {
+    const Messages known = as_set(earlier);
     for (auto& problem : found)
-      if (std::find(known.begin(), known.end(), problem) == known.end()) append(to, {std::move(problem)});
+      if (!known.contains(problem)) to.push_back(std::move(problem));
   };
   judge_references(in(old), in(after), judgement);
   if (judgement.refusals.empty()) {
-    const auto messages = [](const cib::Document& document, bool errors) {
-      std::vector<std::string> list;
-      for (auto& finding : cib::validate(document))
-        if (finding.error == errors) list.push_back(std::move(finding.message));
-      return list;
-    };
-    if (auto errors = messages(after, true); !errors.empty())
-      add_new(judgement.refusals, std::move(errors), messages(old, true));
-    add_new(judgement.warnings, messages(after, false), messages(old, false));
+    auto findings = cib::validate(after);
+    Messages known;
+    if (!findings.empty())
+      for (auto& finding : cib::validate(old)) known.insert(std::move(finding.message));
+    for (auto& finding : findings)
+      if (!known.contains(finding.message))
+        (finding.error ? judgement.refusals : judgement.warnings).push_back(std::move(finding.message));
   }
   if (judgement.refusals.empty()) judge_options(old, after, judgement);
   if (!judgement.refusals.empty() || !deep) return judgement;
   add_new(judgement.warnings, unknown_nodes(in(after)), unknown_nodes(in(old)));
-  judge_agents(shell, in(old), in(after), judgement);
+  judge_agents(shell, {in(old)}, {in(after)}, judgement);
   judge_schedule(before, after, shell.context().now(), judgement);
   return judgement;
 }
@@ -217,7 +221,7 @@ Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& 
 void warn_of_parameters(Shell& shell, const Configuration& configuration, pugi::xml_node resource) {
   if (name_of(resource) != "primitive") return;
   Judgement judgement;
-  judge_resource(shell, configuration, resource, judgement);
+  judge_resource(shell, {configuration}, resource, judgement);
   tell(judgement.errors, [&](std::string_view message) { shell.warn(message); });
 }
 
@@ -244,7 +248,7 @@ bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep) {
       auto judgement = judge(shell, &*live, merged, deep);
       if (force && judgement.refusals.empty())
         append(judgement.warnings, std::exchange(judgement.errors, {}));
-      const bool good = judgement.report(shell);
+      const bool good = judgement.report(shell, &copy);
       if (!judgement.refusals.empty()) return false;
       if (!good && !shell.ask("There are errors. Commit all the same")) return false;
     }
@@ -260,6 +264,8 @@ bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep) {
     if (!done) return shell.error(done.error());
     copy.base = merged.clone();
     copy.mine = std::move(merged);
+    copy.index.reset();
+    copy.origins.clear();
     return true;
   }
   return shell.error("the configuration changes faster than this commit can follow; try again");

@@ -15,7 +15,8 @@ struct Judgement {
   std::vector<std::string> refusals;  // Would be refused by the cluster: no force helps.
   std::vector<std::string> errors;    // Refused without force.
   std::vector<std::string> warnings;
-  bool report(Shell& shell) const;  // Tells the person; true when nothing but warnings was found.
+  // Tells the person, with the lines that `copy` knows; true when nothing but warnings was found.
+  bool report(Shell& shell, const WorkingCopy* copy = nullptr) const;
 };
 // `before` is what is there already (null: nothing, the whole is judged): agents are asked only about
 // resources that differ from it, and no fault that it has too is an error. Options are always checked;

@@ -171,7 +171,8 @@ void add_argument(Shell& shell, const Command& command, const Words& words, stri
       to = {"update", "replace", "push", "xml"};
       return;
     case Arg::kOption:
-      to = {"editor", "pager", "output", "sort-elements", "wait", "force"};
+      to = {"editor", "pager",      "output",          "sort-elements",  "wait",
+            "force",  "check-mode", "check-frequency", "manage-children"};
       return;
   }
 }

@@ -1,5 +1,7 @@
 #include "cli/crm/main.h"
 
+#include "cli/crm/commands/level_options.h"
+#include "cli/crm/language/cursor.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/terminal.h"
 #include "cli/session/host.h"
@@ -14,7 +16,9 @@ constexpr std::string_view kUsage =
     "  -c, --cib SHADOW    work on a shadow configuration instead of the cluster\n"
     "  -F, --force         go on in spite of errors; answer questions with yes\n"
     "  -w, --wait          wait until the cluster has done what a change leads to\n"
-    "  -R, --regression-tests, -X, -H, -D TYPE: accepted\n"
+    "  -o, --opt NAME=VALUE  set an option for this run; `crm options show` lists them\n"
+    "  -D, --display TYPE  plain, color or color-always\n"
+    "  -R, --regression-tests, -X FILE: accepted\n"
     "  -d, --debug         say more\n"
     "  -h, --help          this text      --version   the version\n\n"
     "Without a command: the interactive shell, or on a pipe the commands that come from it; with a level "
@@ -25,6 +29,7 @@ constexpr std::string_view kUsage =
 struct Parsed {
   Words words;
   std::string file, shadow;
+  Words options;  // NAME=VALUE
   bool help = false, version = false;
   std::string error;
 };
@@ -44,14 +49,23 @@ Parsed parse_options(const std::vector<std::string>& args, Options& options) {
   for (; i < args.size() && args[i].size() > 1 && args[i][0] == '-'; ++i) {
     const std::string& arg = args[i];
     const auto is = [&](std::string_view brief, std::string_view name) {
-      return arg == brief || arg == name || arg.starts_with(std::string(name) + '=');
+      const bool joined =
+          arg.starts_with(brief) && std::string_view("fcDo").find(brief[1]) != std::string_view::npos;
+      return arg == brief || joined || arg == name || arg.starts_with(std::string(name) + '=');
     };
     if (is("-f", "--file"))
       parsed.file = value("-f");
     else if (is("-c", "--cib"))
       parsed.shadow = value("-c");
-    else if (is("-D", "--display") || is("-H", "--history") || is("-X", "--profile"))
-      options.colour = value(arg) != "plain" && options.colour;
+    else if (is("-D", "--display"))
+      parsed.options.push_back("output=" + value(arg));
+    else if (is("-o", "--opt"))
+      parsed.options.push_back(value(arg));
+    else if (is("-X", "--profile"))
+      value(arg);
+    else if (is("-H", "--history") || is("--scriptdir", "--scriptdir"))
+      parsed.error =
+          fmt::format("{} is not offered: `crm help history` and `crm help script` say what to use", arg);
     else if (is("-F", "--force"))
       options.force = true;
     else if (is("-w", "--wait"))
@@ -86,6 +100,10 @@ int run_shell(cli::Context& context, Terminal* terminal) {
     shell.out(parsed.help ? kUsage : kVersion);
     context.console->flush();
     return 0;
+  }
+  for (const auto& option : parsed.options) {
+    if (!is_assignment(option)) return shell.error("-o needs NAME=VALUE"), 1;
+    if (!set_option(shell, split_assignment(option).name, split_assignment(option).value)) return 1;
   }
   if (!parsed.shadow.empty()) shell.use_shadow(parsed.shadow);
   if (terminal != nullptr) terminal->attach(shell);

@@ -10,7 +10,11 @@ namespace systole::crm {
 
 struct Selection {
   bool xml = false, changed = false;
-  Words filters;  // Ids, patterns (*, ?), type:KIND, tag:TAG, related:ID. None: everything.
+  // Ids, patterns (*, ?), type:KIND, tag:TAG, related:ID or AGENT; `and` and `or` between them. None:
+  // everything.
+  Words filters;
+  Words obscured;  // Patterns of the names whose values are hidden.
+  bool one_line = false;
 };
 Selection parse_selection(const Words& words);
 

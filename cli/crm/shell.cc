@@ -1,8 +1,15 @@
 #include "cli/crm/shell.h"
 
+#include <algorithm>
+
+#include "base/text.h"
+#include "cli/crm/arguments.h"
+#include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/language/cursor.h"
+#include "cli/crm/language/text.h"
 #include "cli/crm/language/xml.h"
+#include "cli/crm/levels/not_offered.h"
 
 namespace systole::crm {
 namespace {
@@ -29,17 +36,45 @@ bool WorkingCopy::changed() const { return !same_tree(base.root(), mine.root());
 Shell::Shell(cli::Context& context) : context_(context), path_{&root_level()}, file_(context.choice.file) {
   options_.editor = context.variable("EDITOR");
   options_.pager = context.variable("PAGER");
+  constexpr long kNarrowest = 40;
+  if (const long columns = std::strtol(context.variable("COLUMNS").c_str(), nullptr, 10);
+      columns >= kNarrowest)
+    options_.columns = static_cast<std::size_t>(columns);
 }
 
 // -- Output.
 
 void Shell::out(std::string_view text) { context_.console->out(text); }
 
-bool Shell::error(std::string_view message) {
+bool Shell::error_in(std::string_view where, std::string_view message) {
   context_.console->flush();
-  const std::string where = line_number_ > 0 ? fmt::format("{}: ", line_number_) : std::string{};
-  context_.console->err(fmt::format("ERROR: {}{}\n", where, message));
+  context_.console->err(fmt::format("ERROR: {}{}{}\n", where, where.empty() ? "" : ": ", message));
   return false;
+}
+
+bool Shell::error(std::string_view message) { return error_at_word(std::string::npos, message); }
+
+bool Shell::error_at_word(std::size_t words_left, std::string_view message) {
+  return error_in(line_ == nullptr ? "" : std::to_string(line_->line_of_word(words_left)), message);
+}
+
+bool Shell::error_at_origin(const WorkingCopy& copy, std::string_view message) {
+  // A message begins with the object's id, or names it or the property among its first words.
+  std::string_view rest = message;
+  for (int word = 0; word < 4 && !rest.empty(); ++word) {
+    const auto end = std::min(rest.find_first_of(" :=,'\""), rest.size());
+    if (const auto origin = copy.origins.find(rest.substr(0, end)); origin != copy.origins.end())
+      return error_in(origin->second, message);
+    if (rest.substr(end).starts_with(':')) break;
+    rest.remove_prefix(std::min(rest.find_first_not_of(" =,'\"", end), rest.size()));
+  }
+  return error(message);
+}
+
+bool Shell::overrides(std::string_view objection, std::string_view remedy, bool force) {
+  if (!force && !options_.force) return error(fmt::format("{}{}", objection, remedy));
+  warn(fmt::format("{}; going on, as forced", objection));
+  return true;
 }
 
 void Shell::warn(std::string_view message) {
@@ -122,7 +157,7 @@ bool Shell::commit(bool force) {
   auto copy = working();
   if (!copy) return error(copy.error());
   if (!(*copy)->changed()) return true;
-  return commit_copy(*this, **copy, force || options_.force, true) && settle();
+  return commit_copy(*this, **copy, force || options_.force || options_.relaxed, options_.check) && settle();
 }
 
 bool Shell::change(const std::function<Result<void>(Configuration&)>& edit) {
@@ -171,10 +206,13 @@ void Shell::enter(const Level& level) {
   if (path_.back() != &level) path_.push_back(&level);
 }
 
-void Shell::go_up() {
-  if (path_.size() == 1) return;
-  if (path_.back() == &configure_level() && !leave_configure()) return;
-  path_.pop_back();
+bool Shell::is_within(const Level& level) const { return std::ranges::find(path_, &level) != path_.end(); }
+
+bool Shell::go_up() {
+  if (path_.size() == 1) return true;
+  const bool left = path_.back() != &configure_level() || leave_configure();
+  if (left || !interactive) path_.pop_back();
+  return left;
 }
 
 bool Shell::leave_configure() {
@@ -206,15 +244,16 @@ bool Shell::finish() {
 
 bool Shell::run_command(const Command& command, Words args, std::string_view raw) {
   if (!args.empty() && (args.back() == "--help" || (args.size() == 1 && args.back() == "-h"))) {
-    out(help_of_command(level(), command));
+    out(help_of_command(level(), command, options_.columns));
     return true;
   }
+  if (working_ && command.run != run_define) working_->index.reset();
   return command.run(*this, Invocation{command, std::move(args), raw});
 }
 
 bool Shell::run_words(const Words& words, std::string_view raw) {
   if (words.size() == 1 && (words.front() == "--help" || words.front() == "-h")) {
-    out(help_of_level(level()));
+    out(help_of_level(level(), options_.columns));
     return true;
   }
   const auto found = find_command(level(), words.front());
@@ -223,9 +262,17 @@ bool Shell::run_words(const Words& words, std::string_view raw) {
   if (found.command != nullptr)
     return run_command(*found.command, Words(words.begin() + 1, words.end()), raw);
   if (found.level == nullptr) {
+    if (const auto missing = not_offered(level().name, words.front()); !missing.empty())
+      return error(missing);
     const auto where = level().name.empty() ? std::string{} : fmt::format(" in {}", level().name);
-    return error(fmt::format("no such command: {}{} (`help` lists what there is){}", words.front(), where,
-                             suggest_command(level(), words.front())));
+    std::string hint = suggest_command(level(), words.front());
+    if (is_clause_word(words.front()) || is_assignment(words.front()))
+      hint = "; does the line before lack its backslash?";
+    else if (level().name.empty() && kind_named(words.front()) != nullptr)
+      hint =
+          "; objects are defined in `configure`, and a file of them is read by `configure load update FILE`";
+    return error(fmt::format("no such command: {}{} (`help` lists what there is){}",
+                             beginning(words.front(), 80), where, hint));
   }
   const std::size_t depth = path_.size();
   enter(*found.level);
@@ -234,20 +281,29 @@ bool Shell::run_words(const Words& words, std::string_view raw) {
   const bool done = run_words(Words(words.begin() + 1, words.end()), behind_word(raw));
   if (path_.size() == depth + 1 && path_.back() == found.level && !one_shot_) {
     if (found.level == &configure_level() && !interactive && !done) forget_working();
-    go_up();
+    return go_up() && done;
   }
   return done;
 }
 
 bool Shell::run_line(std::string_view line) {
-  line = trim(line);
-  if (line.empty() || line.front() == '#') return true;
+  const auto text = decode_text(line);
+  if (!text) return error(text.error());
+  return std::ranges::all_of(logical_lines(*text),
+                             [&](const LogicalLine& each) { return run_statement(each); });
+}
+
+bool Shell::run_statement(const LogicalLine& statement) {
+  for (const auto& warning : statement.warnings)
+    warn(line_ == nullptr ? warning : fmt::format("{}: {}", line_->number, warning));
+  const std::string_view line = statement.text;
   auto words = split_words(line);
   if (!words) {
     // XML may hold what the shell takes for an open quote.
     if (behind_word(line).empty() || !line.starts_with("xml")) return error(words.error());
     words = Words{"xml"};
   }
+  if (words->empty()) return true;
   if (interactive) forget_old();
   const bool done = run_words(*words, line);
   context_.console->flush();
@@ -260,8 +316,12 @@ bool Shell::start_at_level(const Words& words) {
   return found.level != nullptr;
 }
 
-int Shell::run_once(const Words& words) {
+int Shell::run_once(const Words& arguments) {
   one_shot_ = true;
+  const auto read = read_arguments(arguments);
+  if (!read) return error(read.error()), 1;
+  for (const auto& warning : read->warnings) warn(warning);
+  const Words& words = read->words;
   Words quoted;
   for (const auto& word : words) {
     const auto equals = word.find('=');
@@ -278,10 +338,12 @@ int Shell::run_once(const Words& words) {
 
 int Shell::run_batch(std::string_view text, const std::string& from) {
   int code = 0;
-  for (const auto& line : logical_lines(text)) {
-    line_number_ = line.number;
-    const bool done = run_line(line.text);
-    line_number_ = 0;
+  const auto decoded = decode_text(text);
+  if (!decoded) return error(fmt::format("{}: {}", from, decoded.error().message)), 1;
+  for (const auto& line : logical_lines(*decoded)) {
+    line_ = &line;
+    const bool done = run_statement(line);
+    line_ = nullptr;
     if (!done) code = 1;
     if (quit_) break;
     if (!done && !options_.force) {

@@ -23,6 +23,11 @@ struct Options {
   bool force = false, wait = false, debug = false;
   bool colour = true;  // On a terminal only.
   bool sort = true;    // Objects in `show` by kind and id.
+  bool colour_always = false;
+  bool check = true;           // A commit asks the agents and the scheduler.
+  bool relaxed = false;        // What they object to is a warning.
+  bool clear_children = true;  // `resource stop` and its like override what a container's members say.
+  std::size_t columns = 80;    // Of help texts.
   std::string editor;
   std::string pager;
 };
@@ -31,6 +36,16 @@ struct Options {
 struct WorkingCopy {
   cib::Document base, mine;
   bool changed() const;
+  std::optional<IdIndex> index;  // Of `mine`, for as long as one definition follows another.
+  // For messages: where an object or a property was defined, as "line 3" of a file or "3" of a batch.
+  std::map<std::string, std::string, std::less<>> origins;
+};
+
+// The status section that `cibstatus` edits and `simulate` uses, with the CIB that it came in.
+struct EditedStatus {
+  cib::Document cib;
+  std::string origin;  // "live", "shadow:NAME" or a file.
+  Words changes;
 };
 
 class Shell {
@@ -58,6 +73,14 @@ class Shell {
   void out(std::string_view text);
   bool error(std::string_view message);  // "ERROR: …"; returns false.
   bool error(const Error& e) { return error(e.message); }
+  // In a batch, names the line of the word that `words_left` counts from the end of the statement.
+  bool error_at_word(std::size_t words_left, std::string_view message);
+  // Names the place where the subject of `message` was defined, if `copy` knows it.
+  bool error_at_origin(const WorkingCopy& copy, std::string_view message);
+  int line_number() const { return line_ == nullptr ? 0 : line_->number; }  // In a batch.
+  // Whether to go on in spite of `objection`: with force it is a warning, else an error that ends in
+  // `remedy`.
+  bool overrides(std::string_view objection, std::string_view remedy, bool force = false);
   void warn(std::string_view message);
   void info(std::string_view message);
   bool usage(const Invocation& call);   // "ERROR: usage: …"
@@ -94,11 +117,16 @@ class Shell {
   const Result<Agent>& agent(const std::string& agent_class, const std::string& provider,
                              const std::string& type);
 
-  void go_up();
+  std::optional<EditedStatus>& edited_status() { return edited_status_; }
+
+  bool is_within(const Level& level) const;
+  bool go_up();  // False: changes could not be committed, or the person stays with them.
   void enter(const Level& level);
   void quit() { quit_ = true; }
 
  private:
+  bool run_statement(const LogicalLine& line);
+  bool error_in(std::string_view where, std::string_view message);
   bool run_words(const Words& words, std::string_view raw);
   bool run_command(const Command& command, Words args, std::string_view raw);
   bool leave_configure();
@@ -114,7 +142,8 @@ class Shell {
   std::map<std::string, Result<Agent>> agents_;
   bool quit_ = false;
   bool one_shot_ = false;
-  int line_number_ = 0;  // In a batch; 0: none.
+  std::optional<EditedStatus> edited_status_;
+  const LogicalLine* line_ = nullptr;  // In a batch.
 };
 
 }  // namespace systole::crm

@@ -60,9 +60,8 @@ TEST_F(ShellTest, ParametersAreHeldAgainstTheAgent) {
                 .find("ERROR: ip: parameter netmaks does not exist (ocf:heartbeat:IPaddr2 has: ip, nic)"),
             std::string::npos);
   run_ok("configure primitive ip IPaddr2 params ip=1.2.3.4 op monitor interval=10s timeout=5s");
-  EXPECT_NE(
-      console_.all.find("WARNING: ip: specified timeout 5s for monitor is smaller than the advised 20s"),
-      std::string::npos)
+  EXPECT_NE(console_.all.find("WARNING: ip: monitor times out after 5s, but its agent asks for at least 20s"),
+            std::string::npos)
       << console_.all;
   // Only what is changed is asked about: the old resource is not warned of again.
   EXPECT_EQ(run_ok("configure primitive d Dummy"), "");
@@ -199,8 +198,8 @@ TEST_F(ShellTest, EditingSomethingElseLeavesABundleAlone) {
   std::string expected = before;
   replace(expected, "a Dummy", "a Dummy \\\n\tmeta priority=1");
   EXPECT_EQ(run_ok("configure show"), expected);
-  EXPECT_EQ(edit({"b"}, [](std::string& text) { replace(text, "\"9\"", "\"8\""); }), 0) << console_.all;
-  replace(expected, "\"9\"", "\"8\"");
+  EXPECT_EQ(edit({"b"}, [](std::string& text) { replace(text, "port=9", "port=8"); }), 0) << console_.all;
+  replace(expected, "port=9", "port=8");
   EXPECT_EQ(run_ok("configure show"), expected);
   run_ok("configure save " + path("saved"));
   run_ok("configure load replace " + path("saved"));
@@ -415,8 +414,7 @@ TEST_F(ShellTest, MoveBanAndClear) {
   run_fails("resource move d1");
   run_fails("resource move d1 node9");
   EXPECT_EQ(run_ok("resource move d1 node2"),
-            "INFO: Move constraint created for d1 to node2\nINFO: Use `crm resource clear d1` to remove this "
-            "constraint\n");
+            "INFO: Move constraint created for d1 to node2\nINFO: It stays until `crm resource clear d1`\n");
   EXPECT_EQ(run_ok("configure show type:location"), "location cli-prefer-d1 d1 role=Started inf: node2\n");
   EXPECT_NE(run_ok("resource ban d1 node1").find("INFO: Ban constraint created for d1 to node1"),
             std::string::npos);
@@ -458,7 +456,8 @@ TEST_F(ShellTest, NodeCommands) {
   EXPECT_EQ(run_ok("node attribute node2 show maintenance"), "scope=nodes  name=maintenance value=true\n");
   run_ok("node ready node2");
   EXPECT_NE(run_ok("node show").find("node1(1): member"), std::string::npos);
-  EXPECT_EQ(run_fails("node standby node9"), "ERROR: node node9 does not exist in the cluster\n");
+  EXPECT_EQ(run_fails("node standby node9"),
+            "ERROR: node node9 does not exist in the cluster; did you mean node1?\n");
   pugi::xml_node state = document_->section("status").append_child("node_state");
   for (const auto& [name, value] : {std::pair("id", "2"), std::pair("uname", "node2"),
                                     std::pair("in_ccm", "false"), std::pair("expected", "member")})
@@ -497,8 +496,8 @@ TEST_F(ShellTest, DeleteRenameModgroup) {
   EXPECT_EQ(run_ok("configure show l2"), "location l2 web 1: node1\n");
   EXPECT_EQ(run_ok("configure show related:web"),
             "primitive d2 Dummy\nprimitive d4 Dummy\ngroup web d2 d4\nlocation l2 web 1: node1\n");
-  EXPECT_EQ(run_ok("configure delete web"), "INFO: hanging location:l2 deleted\n");
-  run_ok("configure delete d2 d3 d4");
+  EXPECT_EQ(run_ok("configure delete web"), "INFO: location:l2 now names d2 instead of web\n");
+  EXPECT_EQ(run_ok("configure delete d2 d3 d4"), "INFO: hanging location:l2 deleted\n");
   EXPECT_EQ(run_ok("configure show type:primitive"), "");
 }
 

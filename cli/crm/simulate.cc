@@ -1,6 +1,10 @@
 #include "cli/crm/simulate.h"
 
+#include <algorithm>
+
+#include "cli/crm/language/xml.h"
 #include "cli/crm/running.h"
+#include "pengine/crm_simulate.h"
 #include "pengine/scheduler.h"
 
 namespace systole::crm {
@@ -20,18 +24,46 @@ const char* severity_name(pengine::Problem::Severity severity) {
 
 }  // namespace
 
-bool run_simulate(Shell& shell, const Invocation& call) {
-  bool scores = false;
+bool simulate_document(Shell& shell, const Invocation& call, cib::Document document, bool execute) {
+  pengine::SimulationRequest request;
   for (const auto& word : call.args) {
-    if (word == "scores") scores = true;
-    // graph viewers, verbosity and what else ptest took: accepted, nothing to add.
+    const bool verbose = !word.empty() && word.find_first_not_of('v') == std::string::npos;
+    if (!verbose && word != "scores" && word != "utilization" && word != "actions" && word != "nograph")
+      return shell.usage(call);
+    request.show_scores |= word == "scores";
+    request.show_utilization |= word == "utilization";
+    request.explain_actions |= verbose;
   }
+  request.clock = shell.context().now();
+  request.zone = local_time;
+  request.run = request.strict = true;
+  request.execute = execute;
+  const auto report = pengine::run_simulation(std::move(document), request);
+  if (!report) return shell.error(report.error());
+  shell.out(report->text);
+  return true;
+}
+
+bool run_simulate(Shell& shell, const Invocation& call) {
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
+  auto document = (*copy)->mine.clone();
+  if (const auto& edited = shell.edited_status()) {
+    shell.info(fmt::format("the status is that of cibstatus ({}), not the cluster's", edited->origin));
+    document.root().remove_child("status");
+    document.root().append_copy(edited->cib.section("status"));
+    set_attr(document.root(), "have-quorum", attr(edited->cib.root(), "have-quorum"));
+  }
+  const auto brief = [](const std::string& word) {
+    return word == "scores" || word == "nograph" || word == "actions";
+  };
+  if (!std::ranges::all_of(call.args, brief))
+    return simulate_document(shell, call, std::move(document), false);
+  const bool scores = std::ranges::find(call.args, "scores") != call.args.end();
   pengine::Options options;
   options.now = local_time(shell.context().now());
   options.scores = scores;
-  const auto plan = pengine::schedule((*copy)->mine, options);
+  const auto plan = pengine::schedule(document, options);
   std::string text;
   for (const auto& problem : plan.problems)
     if (problem.severity != pengine::Problem::Severity::kNotice)

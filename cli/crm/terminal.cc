@@ -4,9 +4,11 @@
 #include <histedit.h>
 #include <poll.h>
 #include <spawn.h>
+#include <sys/ioctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include <algorithm>
 
 #include <cerrno>
 #include <csignal>
@@ -211,6 +213,8 @@ Result<std::string> edit_in(const std::string& editor, const std::string& text) 
 bool Terminal::interactive() const { return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1; }
 
 void Terminal::attach(Shell& shell) {
+  if (winsize size{}; ::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col >= 40)
+    shell.options().columns = size.ws_col;
   if (interactive() || !shell.context().variable("EDITOR").empty())
     shell.edit_text = [&shell](const std::string& text) { return edit_in(shell.options().editor, text); };
 }

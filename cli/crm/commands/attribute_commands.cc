@@ -105,7 +105,7 @@ bool node_attribute_command(Shell& shell, const Invocation& call, const char* el
     auto document = (*session)->document();
     if (!document) return shell.error(document.error());
     const auto node = Configuration(document->root()).find_node(request->owner);
-    if (!node) return shell.error(fmt::format("node {} does not exist", request->owner));
+    if (!node) return shell.error(Configuration(document->root()).missing("node", request->owner));
     const auto value = read_attribute(node, element, request->name);
     if (!value) return shell.error(fmt::format("{}: {} is not set", request->owner, request->name));
     shell.out(fmt::format("scope=nodes  name={} value={}\n", request->name, *value));
@@ -113,7 +113,7 @@ bool node_attribute_command(Shell& shell, const Invocation& call, const char* el
   }
   return shell.change([&](Configuration& configuration) -> Result<void> {
     const auto node = configuration.find_node(request->owner);
-    if (!node) return fail(Errc::kNotFound, "node {} does not exist", request->owner);
+    if (!node) return fail(Errc::kNotFound, "{}", configuration.missing("node", request->owner));
     if (request->action == "set")
       set_node_attribute(configuration, node, element, request->name, request->value);
     else

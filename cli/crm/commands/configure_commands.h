@@ -6,8 +6,10 @@
 
 namespace systole::crm {
 
-// Refuses, and names it, if one of them runs.
-bool none_running(Shell& shell, const std::vector<std::string>& resources);
+// Refuses, and names it, if one of them runs; with force it warns.
+bool none_running(Shell& shell, const std::vector<std::string>& resources, bool force = false);
+// The working copy. None: said why.
+std::optional<Configuration> edited(Shell& shell);
 
 bool run_define(Shell& shell, const Invocation& call);
 bool run_monitor(Shell& shell, const Invocation& call);
@@ -20,7 +22,6 @@ bool run_commit(Shell& shell, const Invocation& call);
 bool run_get_property(Shell& shell, const Invocation& call);
 bool run_configure_verify(Shell& shell, const Invocation& call);
 bool run_refresh(Shell& shell, const Invocation& call);
-bool run_set(Shell& shell, const Invocation& call);
 bool run_schema(Shell& shell, const Invocation& call);
 bool run_upgrade(Shell& shell, const Invocation& call);
 bool run_validate_all(Shell& shell, const Invocation& call);

@@ -5,8 +5,12 @@
 #include <algorithm>
 
 #include "cli/crm/commands/configure_commands.h"
+#include "cli/crm/commands/definitions.h"
+#include "cli/crm/edit/follow.h"
 #include "cli/crm/language/attributes.h"
+#include "cli/crm/language/text.h"
 #include "cli/crm/language/xml.h"
+#include "cli/crm/levels/scratch.h"
 #include "cli/crm/select.h"
 #include "cli/session/host.h"
 
@@ -17,40 +21,6 @@ using std::string_view;
 
 constexpr string_view kOwnProperties[] = {"dc-version", "cluster-infrastructure", "cluster-name",
                                           "have-watchdog"};
-
-// An element of a CIB as objects: members first, then their container with placeholders for them.
-void split_element(pugi::xml_node element, std::vector<Object>& objects) {
-  const Kind* kind = kind_of(element);
-  if (kind == nullptr) return;
-  Object object{kind, std::make_unique<pugi::xml_document>()};
-  auto copy = object.document->append_copy(element);
-  if (kind->container) {
-    with_placeholders(copy);
-    for (const auto part : elements(element)) split_element(part, objects);
-  }
-  objects.push_back(std::move(object));
-}
-
-ReadObjects read_xml(string_view text) {
-  ReadObjects read;
-  pugi::xml_document document;
-  const auto loaded = document.load_buffer(text.data(), text.size());
-  if (!loaded) {
-    read.errors.push_back(fmt::format("XML: {} at offset {}", loaded.description(), loaded.offset));
-    return read;
-  }
-  auto configuration = document.document_element();
-  if (name_of(configuration) == "cib") configuration = configuration.child("configuration");
-  if (name_of(configuration) != "configuration") {
-    read.errors.push_back("XML: a <cib> or <configuration> is expected");
-    return read;
-  }
-  for (const auto section : elements(configuration)) {
-    if (kind_of(section) != nullptr) split_element(section, read.objects);
-    for (const auto element : elements(section)) split_element(element, read.objects);
-  }
-  return read;
-}
 
 // Members that the new definitions have elsewhere leave their old container first, for that may be defined
 // after the new one.
@@ -81,7 +51,10 @@ void keep_own_properties(const Configuration& before, Configuration& after) {
   auto used = ids_in(after.node());
   for (const auto name : kOwnProperties) {
     const std::string value(before.property(name));
-    if (!value.empty() && after.property(name).empty()) set_nvpair(set, name, value, used);
+    // Only the cluster's name is the administrator's to change.
+    const auto now = after.property(name);
+    if (!value.empty() && now != value && (now.empty() || name != "cluster-name"))
+      set_nvpair(set, name, value, used);
   }
 }
 
@@ -97,23 +70,102 @@ std::vector<std::string> resources_lost(const cib::Document& before, const cib::
   return lost;
 }
 
+std::string replacement_key(pugi::xml_node object) {
+  return has_unique_id(object) ? object_id(object) : describe(object);
+}
+
+std::string line_of(const Object& object) {
+  return object.line > 0 ? fmt::format("line {}", object.line) : "";
+}
+
+Error at_line(const Object& object, Error error) {
+  if (object.line > 0) error.message = fmt::format("{}: {}", line_of(object), error.message);
+  return error;
+}
+
+// An id that the text gives may still be that of a part of an object which the text replaces.
+void release_given_ids(const Object& object, const std::set<std::string>& replaced, IdIndex& ids) {
+  for (const auto& id : object.given_ids) {
+    const auto part = ids.holder(id);
+    auto owner = part;
+    while (owner && kind_of(owner) == nullptr) owner = owner.parent();
+    if (owner == part || object_id(owner) == object_id(object.node()) || !replaced.contains(object_id(owner)))
+      continue;
+    ids.remove(part);
+    set_attr(part, "id", id + "-replaced");
+    ids.add(part);
+  }
+}
+
+// How constraints follow when `objects` are put and `replaced` ones that are not among them go.
+struct Moves {
+  Successors into, out_of;
+  std::set<std::string> defined;
+};
+
+Moves container_moves(const std::vector<Object>& objects, const std::set<std::string>& replaced,
+                      const IdIndex& ids) {
+  Moves moves;
+  for (const auto& object : objects) {
+    if (has_unique_id(object.node())) moves.defined.insert(object_id(object.node()));
+    if (!ids.holder(attr(object.node(), "id"))) add_members(object.node(), moves.into);
+  }
+  std::set<std::string> deleted;
+  std::ranges::set_difference(replaced, moves.defined, std::inserter(deleted, deleted.end()));
+  for (const auto& id : deleted)
+    if (const auto heir = heir_of(ids.resource(id), deleted); !heir.empty())
+      moves.out_of.emplace(id, last_successor(heir, moves.into));
+  return moves;
+}
+
+// Of those that were to be replaced and are not among `objects`: resources, and all others.
+Result<std::pair<Words, Words>> left_out(const Configuration& configuration,
+                                         const std::vector<Object>& objects,
+                                         const std::set<std::string>& replaced) {
+  std::set<std::pair<const Kind*, std::string>> named;
+  for (const auto& object : objects) named.emplace(object.kind, object_id(object.node()));
+  const auto is_named = [&](pugi::xml_node object) {
+    return named.contains({kind_of(object), object_id(object)});
+  };
+  std::pair<Words, Words> gone;
+  for (const auto object : replaced.empty() ? std::vector<pugi::xml_node>{} : configuration.objects()) {
+    const auto id = object_id(object);
+    // A node or a user may have the name of another object, which is what that name means.
+    const bool meant = replaced.contains(replacement_key(object)) ||
+                       (replaced.contains(id) && configuration.find(id) == object);
+    if (!meant || is_named(object)) continue;
+    if (is_resource(object) && is_resource(object.parent()) && is_named(object.parent()))
+      return fail(Errc::kNotFound, "{}: object {} does not exist", object_id(object.parent()), id);
+    (kind_of(object)->section == "resources" ? gone.first : gone.second).push_back(describe(object));
+  }
+  return gone;
+}
+
 bool put_text(Shell& shell, string_view text, bool xml, Configuration::Put how,
-              const std::vector<std::string>* only) {
+              const std::vector<std::string>* only, Definitions::From from = Definitions::From::kEditor) {
+  constexpr std::size_t kMostErrors = 25;
   auto read = read_objects(text, xml);
-  for (const auto& message : read.errors) shell.error(message);
+  for (const auto& message : read.warnings) shell.warn(message);
+  for (std::size_t i = 0; i < std::min(kMostErrors, read.errors.size()); ++i) shell.error(read.errors[i]);
+  if (read.errors.size() > kMostErrors)
+    shell.error(fmt::format("and {} more", read.errors.size() - kMostErrors));
   if (!read.errors.empty()) return shell.error("nothing was changed");
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
   auto attempt = (*copy)->mine.clone();
   Configuration configuration(attempt.root());
-  auto also = put_objects(configuration, read.objects, how, only);
+  Definitions definitions(shell, from);
+  auto also =
+      put_objects(configuration, read.objects, how, only, [&](const Object& object, const IdIndex& ids) {
+        return definitions.fit(object, configuration, ids, line_of(object));
+      });
   if (!also) shell.error(also.error());
-  const auto lost =
-      shell.options().force ? std::vector<std::string>{} : resources_lost((*copy)->mine, attempt);
+  const auto lost = resources_lost((*copy)->mine, attempt);
   if (!also || !none_running(shell, lost)) return shell.error("nothing was changed");
   for (const auto& message : *also) shell.info(message);
   keep_own_properties(Configuration((*copy)->mine.root()), configuration);
   (*copy)->mine = std::move(attempt);
+  for (const auto& object : read.objects) note_origin(**copy, object, line_of(object));
   return true;
 }
 
@@ -125,25 +177,17 @@ bool keep_text(Shell& shell, const std::string& text) {
   return shell.error(written ? fmt::format("the edited text is kept in {}", file) : written.error().message);
 }
 
-}  // namespace
-
-ReadObjects read_objects(string_view text, bool xml) {
-  if (xml) return read_xml(text);
-  ReadObjects read;
-  for (const auto& line : logical_lines(text)) {
-    auto object = parse_statement(line.text);
-    if (!object)
-      read.errors.push_back(fmt::format("line {}: {}", line.number, object.error().message));
-    else if (object->kind->container)
-      split_element(object->node(), read.objects);
-    else
-      read.objects.push_back(std::move(*object));
-  }
-  return read;
+Words shown_ids(const std::string& text, bool xml) {
+  Words ids;
+  for (const auto& object : read_objects(text, xml).objects) ids.push_back(replacement_key(object.node()));
+  return ids;
 }
 
+}  // namespace
+
 Result<std::vector<std::string>> put_objects(Configuration& configuration, const std::vector<Object>& objects,
-                                             Configuration::Put how, const std::vector<std::string>* only) {
+                                             Configuration::Put how, const std::vector<std::string>* only,
+                                             const Fit& fit) {
   // Members stand before their containers, and what is left out goes last, when nothing needs it any more.
   std::vector<const Object*> order;
   order.reserve(objects.size());
@@ -152,25 +196,32 @@ Result<std::vector<std::string>> put_objects(Configuration& configuration, const
                    [](auto a, auto b) { return a->kind->place < b->kind->place; });
   std::set<std::string> replaced;
   if (only != nullptr) replaced.insert(only->begin(), only->end());
+  IdIndex ids(configuration.node());
+  const Moves moves = container_moves(objects, replaced, ids);
   free_members(configuration, objects, replaced);
-  for (const auto* object : order)
-    if (auto put = configuration.put(*object, how); !put) return fail(put.error());
-  std::set<std::pair<const Kind*, std::string>> named;
-  for (const auto& object : objects) named.emplace(object.kind, object_id(object.node()));
-  const auto is_named = [&](pugi::xml_node object) {
-    return named.contains({kind_of(object), object_id(object)});
-  };
-  std::vector<std::string> gone;
-  for (const auto object : configuration.objects()) {
-    const auto id = object_id(object);
-    if (!replaced.contains(id) || is_named(object)) continue;
-    // A remote node has the name of its connection, which is what was meant.
-    if (name_of(object) == "node" && configuration.find_resource(id)) continue;
-    if (is_resource(object) && is_resource(object.parent()) && is_named(object.parent()))
-      return fail(Errc::kNotFound, "{}: object {} does not exist", object_id(object.parent()), id);
-    gone.push_back(id);
+  std::set<std::pair<const Kind*, std::string>> done;
+  for (const auto* object : order) {
+    const auto wanted = fit ? fit(*object, ids) : true;
+    if (!wanted) return fail(at_line(*object, wanted.error()));
+    if (!*wanted) continue;
+    release_given_ids(*object, replaced, ids);
+    // Several lines may add to one set of properties, or to one node.
+    const bool again = !done.emplace(object->kind, object_id(object->node())).second;
+    if (auto put = configuration.put(*object, again ? Configuration::Put::kUpdate : how, ids); !put)
+      return fail(at_line(*object, put.error()));
   }
-  return configuration.remove(gone);
+  resolve_shared_parts(configuration.node(), ids);
+  const auto gone = left_out(configuration, objects, replaced);
+  if (!gone) return fail(gone.error());
+  auto notes = configuration.remove(gone->second);
+  if (!notes) return notes;
+  const auto add_notes = [&](const Words& more) { notes->insert(notes->end(), more.begin(), more.end()); };
+  add_notes(redirect_all(configuration.section("constraints"), moves.into, moves.defined));
+  add_notes(redirect_all(configuration.section("constraints"), moves.out_of));
+  const auto removed = configuration.remove(gone->first);
+  if (!removed) return fail(removed.error());
+  add_notes(*removed);
+  return notes;
 }
 
 bool run_load(Shell& shell, const Invocation& call) {
@@ -180,16 +231,25 @@ bool run_load(Shell& shell, const Invocation& call) {
   if (args.size() != 2) return shell.usage(call);
   const std::string& method = args[0];
   if (method != "replace" && method != "update" && method != "push") return shell.usage(call);
+  if (args[1].starts_with("http://") || args[1].starts_with("https://") || args[1].starts_with("ftp://"))
+    return shell.error(
+        fmt::format("loading from a URL is not offered: curl -fsS URL | crm configure load {} -", method));
+  if (args[1].starts_with("file://")) args[1].erase(0, 7);
+  constexpr auto kFile = Definitions::From::kFile;
   auto text = args[1] == "-" ? shell.context().console->input() : cli::read_file(args[1]);
   if (!text) return shell.error(text.error());
-  if (method == "update") return put_text(shell, *text, xml, Configuration::Put::kUpdate, nullptr);
+  if (method == "update") return put_text(shell, *text, xml, Configuration::Put::kUpdate, nullptr, kFile);
+  // Most likely the command that was to write it has failed.
+  if (trim_blanks(*text).empty() && !shell.overrides(fmt::format("{} is empty", args[1]),
+                                                     "; to delete the whole configuration, use `erase`"))
+    return false;
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
   std::vector<std::string> all;
   for (const auto object : Configuration((*copy)->mine.root()).objects())
     if (name_of(object) != "node" && object_id(object) != "cib-bootstrap-options")
-      all.push_back(object_id(object));
-  return put_text(shell, *text, xml, Configuration::Put::kReplace, &all);
+      all.push_back(replacement_key(object));
+  return put_text(shell, *text, xml, Configuration::Put::kReplace, &all, kFile);
 }
 
 bool run_save(Shell& shell, const Invocation& call) {
@@ -199,6 +259,14 @@ bool run_save(Shell& shell, const Invocation& call) {
   if (args.empty()) return shell.usage(call);
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
+  // crmsh has the file last.
+  const auto selects = [&](const std::string& word) {
+    return word == "changed" || word.starts_with("type:") || word.starts_with("tag:") ||
+           word.starts_with("related:") || word.starts_with("obscure:") ||
+           word.find('*') != std::string::npos || Configuration((*copy)->mine.root()).find(word);
+  };
+  if (args.size() > 1 && args.front() != "-" && !selects(args.back()))
+    std::rotate(args.begin(), args.end() - 1, args.end());
   auto selection = parse_selection(Words(args.begin() + 1, args.end()));
   selection.xml |= xml;
   auto text = show_selection(**copy, selection, shell.options().sort);
@@ -207,7 +275,7 @@ bool run_save(Shell& shell, const Invocation& call) {
     shell.out(*text);
     return true;
   }
-  auto written = cli::write_file(args[0], *text);
+  auto written = cli::overwrite_file(args[0], *text);
   return written ? true : shell.error(written.error());
 }
 
@@ -218,9 +286,7 @@ bool run_edit(Shell& shell, const Invocation& call) {
   auto text = show_selection(**copy, selection, shell.options().sort);
   if (!text) return shell.error(text.error());
   if (!shell.edit_text) return shell.error("edit needs a terminal or $EDITOR");
-  std::vector<std::string> shown;
-  for (const auto& object : read_objects(*text, selection.xml).objects)
-    shown.push_back(object_id(object.node()));
+  const Words shown = shown_ids(*text, selection.xml);
   for (;;) {
     auto edited = shell.edit_text(*text);
     if (!edited) return shell.error(edited.error());
@@ -229,9 +295,25 @@ bool run_edit(Shell& shell, const Invocation& call) {
     if (put_text(shell, *edited, selection.xml, Configuration::Put::kReplace, &shown) &&
         (!shell.one_shot() || shell.commit(false)))
       return true;
-    if (!shell.interactive || !shell.ask("Edit again")) return keep_text(shell, *edited);
+    if (!shell.interactive || shell.options().force || !shell.ask("Edit again"))
+      return keep_text(shell, *edited);
     *text = *edited;
   }
+}
+
+bool run_filter(Shell& shell, const Invocation& call) {
+  if (call.args.empty()) return shell.usage(call);
+  auto copy = shell.working();
+  if (!copy) return shell.error(copy.error());
+  auto selection = parse_selection(Words(call.args.begin() + 1, call.args.end()));
+  selection.one_line = true;
+  const auto text = show_selection(**copy, selection, shell.options().sort);
+  if (!text) return shell.error(text.error());
+  const auto filtered = filter_through(shell.context(), call.args[0], *text);
+  if (!filtered) return shell.error(filtered.error());
+  const Words shown = shown_ids(*text, selection.xml);
+  return *filtered == *text ||
+         put_text(shell, *filtered, selection.xml, Configuration::Put::kReplace, &shown);
 }
 
 }  // namespace systole::crm

@@ -1,4 +1,4 @@
-// load, save and edit: the configuration as text outside of the shell.
+// load, save, edit and filter: the configuration as text outside of the shell.
 #pragma once
 
 #include "cli/crm/shell.h"
@@ -8,17 +8,23 @@ namespace systole::crm {
 bool run_load(Shell& shell, const Invocation& call);
 bool run_save(Shell& shell, const Invocation& call);
 bool run_edit(Shell& shell, const Invocation& call);
+bool run_filter(Shell& shell, const Invocation& call);
 
 // Objects of a text in the shell's language or of a CIB's XML, members before their containers. All errors,
 // each with its line, or none.
 struct ReadObjects {
   std::vector<Object> objects;
   std::vector<std::string> errors;
+  std::vector<std::string> warnings;  // Besides those of the objects.
 };
 ReadObjects read_objects(std::string_view text, bool xml);
 
+// Called before an object is put. False: it is left out.
+using Fit = std::function<Result<bool>(const Object&, const IdIndex&)>;
+
 // Puts all of them. With `only`, what is named there and not among them is removed; says what went besides.
 Result<std::vector<std::string>> put_objects(Configuration& configuration, const std::vector<Object>& objects,
-                                             Configuration::Put how, const std::vector<std::string>* only);
+                                             Configuration::Put how, const std::vector<std::string>* only,
+                                             const Fit& fit = {});
 
 }  // namespace systole::crm

@@ -1,6 +1,7 @@
 // The cib level: shadow configurations, to try changes out.
 #include <algorithm>
 
+#include "cib/document/saved.h"
 #include "cib/ops/ops.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
@@ -55,6 +56,8 @@ bool run_new(Shell& shell, const Invocation& call) {
   Words args = call.args;
   const bool force = std::erase(args, "force") + std::erase(args, "--force") > 0 || shell.options().force;
   const bool empty = std::erase(args, "empty") > 0, with_status = std::erase(args, "withstatus") > 0;
+  if (args.empty())
+    return shell.error("a temporary shadow is not offered: give it a name, and `cib delete` it later");
   if (args.size() != 1) return shell.usage(call);
   if (empty && !may_leave(shell)) return false;
   auto document = Result<cib::Document>(cib::Document::empty());
@@ -77,8 +80,10 @@ bool run_new(Shell& shell, const Invocation& call) {
 }
 
 bool run_use(Shell& shell, const Invocation& call) {
-  if (call.args.size() > 2) return shell.usage(call);
-  const std::string name = call.args.empty() || call.args[0] == "live" ? "" : call.args[0];
+  Words args = call.args;
+  std::erase(args, "withstatus");  // A shadow's own status is always used.
+  if (args.size() > 1) return shell.usage(call);
+  const std::string name = args.empty() || args[0] == "live" ? "" : args[0];
   if (!name.empty()) {
     auto path = path_of(shell, name);
     if (!path) return shell.error(path.error());
@@ -164,7 +169,7 @@ bool run_commit(Shell& shell, const Invocation& call) {
   // The next commit brings what is changed from here on.
   if (auto kept = cli::write_file(base_path, shadow->serialize(true)); !kept)
     return shell.error(kept.error());
-  shell.info(fmt::format("cib.commit: committed '{}' shadow CIB to the cluster", *name));
+  shell.info(fmt::format("cib.commit: the cluster now has the changes of the shadow {}", *name));
   return true;
 }
 
@@ -200,14 +205,24 @@ bool run_diff(Shell& shell, const Invocation& call) {
   return true;
 }
 
+// A file, or the name or number of one of this node's saved scheduler inputs.
+std::string saved_cib_path(Shell& shell, const std::string& given) {
+  if (cli::file_exists(given)) return given;
+  const std::string& directory = shell.context().paths.pengine;
+  for (const auto& file : cli::list_folder(directory))
+    if (file == given || file == given + ".bz2" || file.ends_with(fmt::format("-{}.bz2", given)))
+      return fmt::format("{}/{}", directory, file);
+  return given;
+}
+
 bool run_import(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
-  auto text = cli::read_file(call.args[0]);
+  auto text = cli::read_file(saved_cib_path(shell, call.args[0]));
   if (!text) return shell.error(text.error());
-  auto document = cib::Document::parse(*text);
+  auto document = cib::parse_saved(std::move(*text));
   if (!document) return shell.error(document.error());
   std::string name = call.args.size() == 2 ? call.args[1] : call.args[0].substr(call.args[0].rfind('/') + 1);
-  if (name.ends_with(".xml")) name.resize(name.size() - 4);
+  if (name.ends_with(".xml") || name.ends_with(".bz2")) name.resize(name.size() - 4);
   if (!may_leave(shell) || !write_shadow(shell, name, *document, From::kElsewhere, shell.options().force))
     return false;
   shell.info(fmt::format("cib.import: {} shadow CIB created from {}", name, call.args[0]));
@@ -259,7 +274,7 @@ constexpr Command kCommands[] = {
      .run = run_diff,
      .args = {Arg::kShadow, Arg::kNone}},
     {.name = "import",
-     .usage = "<file> [<name>]",
+     .usage = "{<file> | <number of a saved input>} [<name>]",
      .brief = "a shadow from a CIB in a file",
      .help = "",
      .run = run_import,

@@ -1,6 +1,7 @@
 // The cluster level: setting up nodes, their daemons, and how the membership is.
 #include "cli/crm/bootstrap/commands.h"
 #include "cli/crm/bootstrap/systemctl.h"
+#include "cli/crm/levels/node_files.h"
 #include "cli/crm/shell.h"
 #include "cli/findings/daemon_warnings.h"
 #include "cli/findings/health.h"
@@ -239,6 +240,21 @@ constexpr Command kCommands[] = {
              "the key on it, and fencing.\n"
              "Exit code 1 when something is wrong; a note is no fault.",
      .run = run_health},
+    {.name = "copy",
+     .usage = "FILE [NODE...]",
+     .brief = "copy a file to the other nodes",
+     .help = "Over ssh as root, to the same path, with its mode; at most 1 MiB.",
+     .run = run_cluster_copy,
+     .args = {Arg::kFile, Arg::kNode},
+     .minor = true},
+    {.name = "diff",
+     .usage = "FILE [--checksum] [NODE...]",
+     .brief = "compare a file between nodes",
+     .help = "Over ssh as root. One node is compared with this one, several with the first. Checksums are "
+             "SHA-256.",
+     .run = run_cluster_diff,
+     .args = {Arg::kFile, Arg::kNode},
+     .minor = true},
     {.name = "serve",
      .usage = "",
      .brief = "internal: what init, join and the others run over ssh",

@@ -1,6 +1,8 @@
 // The configure level: its commands with their usage and help.
 #include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/commands/configure_files.h"
+#include "cli/crm/levels/graph.h"
+#include "cli/crm/levels/operations.h"
 #include "cli/crm/simulate.h"
 
 namespace systole::crm {
@@ -147,9 +149,14 @@ constexpr Command kCommands[] = {
      .run = run_define,
      .args = {Arg::kNode, Arg::kPrimitive}},
     {.name = "role",
-     .usage = "<id> {read|write|deny} {xpath:<path> | ref:<id> | type:<element> [attr:<name>]}...",
+     .usage =
+         "<id> {read|write|deny} {xpath:<path> | ref:<id> | type:<element> [attr:<name>] | <shortcut>}...",
      .brief = "rights, to be given to users",
-     .help = "  role operator write xpath://crm_config read xpath:/cib\n  acl_target bob operator",
+     .help = "  role operator read cib write meta:WebSite:target-role write location:WebSite\n  acl_target "
+             "bob operator\n\n"
+             "Shortcuts: cib, status, meta:RSC[:NAME], params:RSC[:NAME], utilization:RSC, location:RSC, "
+             "property[:NAME], node[:NODE], nodeattr[:NAME], nodeutil[:NODE]. Roles count once the property "
+             "enable-acl is true.",
      .run = run_define},
     {.name = "acl_target",
      .usage = "<user> <role>...",
@@ -161,6 +168,30 @@ constexpr Command kCommands[] = {
      .brief = "roles of a Unix group",
      .help = "  acl_group ops operator",
      .run = run_define},
+    {.name = "user",
+     .usage = "<user> role:<role>...",
+     .brief = "the older form of acl_target",
+     .help = "  user bob role:operator",
+     .run = run_define,
+     .minor = true},
+    {.name = "alert",
+     .usage = "<id> <path> [attributes <name>=<value>...] [meta <name>=<value>...] "
+              "[select {nodes | fencing | resources | attributes { <name>... }}...] "
+              "[to [{] <recipient> [attributes ...] [meta ...] [}]]...",
+     .brief = "a program that is run on events",
+     .help = "  alert pager /usr/local/bin/page meta timeout=20s select fencing to oncall@example.org\n\n"
+             "attributes and meta behind a recipient are that recipient's, unless braces end it.",
+     .run = run_define,
+     .minor = true},
+    {.name = "bundle",
+     .usage = "<id> {docker | podman | rkt} image=<image> [<name>=<value>...] [network <name>=<value>... "
+              "[port-mapping <name>=<value>...]...] [storage [storage-mapping <name>=<value>...]...] "
+              "[meta <name>=<value>...] [primitive <id>]",
+     .brief = "containers made from one image",
+     .help =
+         "  bundle web podman image=httpd replicas=2 network ip-range-start=192.0.2.20 port-mapping port=80",
+     .run = run_define,
+     .minor = true},
     {.name = "monitor",
      .usage = "<primitive>[:<role>] <interval>[:<timeout>]",
      .brief = "watch a resource",
@@ -170,16 +201,18 @@ constexpr Command kCommands[] = {
     {.name = "xml",
      .usage = "<element>",
      .brief = "an object as it stands in the CIB",
-     .help = "For what this language cannot say (bundle, alert, nested rules):\n\n"
-             "  xml <alert id=\"mail\" path=\"/usr/share/systole/alerts/mail\"/>",
+     .help = "For what this language cannot say, such as nested rules:\n\n"
+             "  xml <primitive id=\"web\" class=\"lsb\" type=\"httpd\"/>",
      .run = run_define},
     {.name = "show",
-     .usage = "[xml] [changed] [<id>... | type:<kind> | tag:<tag> | related:<id> | <pattern>]",
+     .usage = "[xml] [changed] [<id>... | type:<kind> | tag:<tag> | related:<id or agent> | <pattern> | and "
+              "| or | obscure:<pattern>]",
      .brief = "the configuration",
      .help = "  show                 everything\n  show WebIP           one object\n  show xml WebIP       "
              "as XML\n"
              "  show changed         what differs from the cluster\n  show type:location   one kind\n"
-             "  show related:WebIP   what names it\n  show 'web*'          by pattern",
+             "  show related:WebIP   what names it\n  show 'web*'          by pattern\n"
+             "  show type:primitive and tag:web\n  show 'obscure:passw*'  with those values hidden",
      .run = run_show,
      .args = {Arg::kObject}},
     {.name = "edit",
@@ -189,10 +222,37 @@ constexpr Command kCommands[] = {
              "out is deleted.",
      .run = run_edit,
      .args = {Arg::kObject}},
+    {.name = "filter",
+     .usage = "<command> [xml] [<id>... | changed]",
+     .brief = "change objects by a program",
+     .help =
+         "Like edit, but a command of /bin/sh reads the objects, one a line, and prints what they become.\n\n"
+         "  filter \"sed s/eth0/bond0/\" type:primitive",
+     .run = run_filter,
+     .args = {Arg::kNone, Arg::kObject},
+     .minor = true},
+    {.name = "default-timeouts",
+     .usage = "<primitive>...",
+     .brief = "take the timeouts that the agent advises",
+     .help = "Sets them for start, stop and the other configured operations. They are minimums: measure your "
+             "own.",
+     .run = run_default_timeouts,
+     .args = {Arg::kPrimitive},
+     .other_names = "default_timeouts",
+     .minor = true},
+    {.name = "graph",
+     .usage = "[dot [<file> [<image format>]]]",
+     .brief = "resources and constraints for Graphviz",
+     .help = "Orders are arrows, colocations dashed lines. An image format needs the program dot.\n\n  graph "
+             "dot cluster.svg svg",
+     .run = run_graph,
+     .args = {Arg::kNone, Arg::kFile},
+     .minor = true},
     {.name = "set",
-     .usage = "<id>.<attribute> <value>",
+     .usage = "<id>.[<operation>.[<interval>.]]<attribute> <value>",
      .brief = "change one attribute",
-     .help = "  set WebIP.ip 192.0.2.11",
+     .help =
+         "  set WebIP.ip 192.0.2.11\n  set WebIP.monitor.timeout 30s\n  set db.monitor.10s.on-fail restart",
      .run = run_set,
      .args = {Arg::kObject}},
     {.name = "modgroup",
@@ -204,7 +264,8 @@ constexpr Command kCommands[] = {
     {.name = "delete",
      .usage = "[--force] <id> [<id>...]",
      .brief = "delete objects",
-     .help = "Deletes the objects and what hangs on them (constraints, their place in tags and sets). A "
+     .help = "Deletes the objects and what hangs on them (constraints, their place in tags and sets). The "
+             "constraints of a group or clone go to its first member. A "
              "running resource is\n"
              "not deleted, unless forced.",
      .run = run_delete,
@@ -234,7 +295,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kPrimitive},
      .other_names = "validate-all"},
     {.name = "commit",
-     .usage = "[force]",
+     .usage = "[force] [replace]",
      .brief = "put the changes into the cluster",
      .help = "The changes are checked and merged into what the cluster has by now; what others changed "
              "meanwhile stays. Where\n"
@@ -256,21 +317,22 @@ constexpr Command kCommands[] = {
      .run = run_load,
      .args = {Arg::kMethod, Arg::kFile}},
     {.name = "save",
-     .usage = "[xml] {<file> | -} [<id>...]",
+     .usage = "[xml] [<id>...] {<file> | -}",
      .brief = "write objects to a file",
-     .help = "  save /root/cluster.crm\n  save xml - WebIP",
+     .help = "  save /root/cluster.crm\n  save xml WebIP -",
      .run = run_save,
      .args = {Arg::kFile, Arg::kObject}},
     {.name = "simulate",
-     .usage = "[nograph] [scores] [utilization] [actions]",
+     .usage = "[nograph] [scores] [utilization] [actions] [v]",
      .brief = "what the cluster would do",
      .help = "Shows what would happen if the changes were committed now; nothing is committed.",
      .run = run_simulate,
      .other_names = "ptest"},
     {.name = "get_property",
-     .usage = "[-t] <name>...",
+     .usage = "[-t | --true] [<name>...]",
      .brief = "value of a cluster property",
-     .help = "  get_property stonith-enabled\n\nThe default where it is not set.",
+     .help = "  get_property stonith-enabled\n\nThe default where it is not set. With -t: true or false. "
+             "Without a name: all names.",
      .run = run_get_property,
      .args = {Arg::kProperty},
      .other_names = "get-property"},

@@ -39,11 +39,19 @@ bool show_entry(Shell& shell, cli::Session& session, const cli::JournalVersion& 
 
 bool run_log(Shell& shell, const Invocation& call) {
   unsigned most = 20;
+  if (call.raw.starts_with("show") && !call.args.empty() &&
+      call.args[0].find_first_not_of("0123456789") != std::string::npos)
+    return shell.error(
+        "showing a transition's CIB is not offered: use `CIB_file=FILE crm configure show`, or `crm explain "
+        "--at TIME`");
   if (call.args.size() > 1) return shell.usage(call);
   if (!call.args.empty()) {
     const std::string& text = call.args[0];
     if (std::from_chars(text.data(), text.data() + text.size(), most).ec != std::errc{} || most == 0)
-      return shell.usage(call);
+      return shell.error(
+          fmt::format("'{}' is no number of versions. A node's log is not offered here: use `journalctl -u "
+                      "systole` on it",
+                      text));
   }
   auto session = shell.session();
   if (!session) return shell.error(session.error());
@@ -54,6 +62,10 @@ bool run_log(Shell& shell, const Invocation& call) {
 }
 
 bool run_diff(Shell& shell, const Invocation& call) {
+  if (call.args.size() > 1)
+    return shell.error(
+        "comparing two transitions is not offered: use `crm_diff -o FILE -n FILE`, or `history diff "
+        "VERSION`");
   if (call.args.size() != 1) return shell.usage(call);
   auto session = shell.session();
   if (!session) return shell.error(session.error());

@@ -1,11 +1,13 @@
 // The node level.
 #include <algorithm>
 
+#include "cib/document/nearest.h"
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
 #include "cli/crm/running.h"
 #include "cli/crm/shell.h"
+#include "cli/session/node_names.h"
 
 namespace systole::crm {
 namespace {
@@ -30,9 +32,30 @@ std::optional<std::string> node_argument(Shell& shell, const Invocation& call) {
   }
   auto document = (*session)->document();
   if (!document) return shell.error(document.error()), std::nullopt;
-  if (!Configuration(document->root()).find_node(name))
-    return shell.error(fmt::format("node {} does not exist in the cluster", name)), std::nullopt;
-  return name;
+  const Configuration configuration(document->root());
+  if (const auto node = configuration.find_node(name)) return object_id(node);
+  Words names;
+  for (const auto node : configuration.section("nodes").children("node")) names.push_back(object_id(node));
+  shell.error(fmt::format("node {} does not exist in the cluster{}", name, cib::did_you_mean(name, names)));
+  return std::nullopt;
+}
+
+// The nodes named, all with --all, or this one.
+std::optional<Words> node_arguments(Shell& shell, const Invocation& call) {
+  Words nodes;
+  if (call.args == Words{"--all"}) {
+    const auto document = live_document(shell);
+    if (!document) return shell.error(document.error()), std::nullopt;
+    for (const auto& state : node_states(*document)) nodes.push_back(state.name);
+    return nodes;
+  }
+  for (std::size_t i = 0; i < std::max<std::size_t>(1, call.args.size()); ++i) {
+    auto node =
+        node_argument(shell, {call.command, call.args.empty() ? Words{} : Words{call.args[i]}, call.raw});
+    if (!node) return std::nullopt;
+    nodes.push_back(std::move(*node));
+  }
+  return nodes;
 }
 
 std::string describe_node(const NodeState& state, pugi::xml_node node) {
@@ -54,7 +77,7 @@ bool run_show(Shell& shell, const Invocation& call) {
   bool any = call.args.empty();
   const Configuration configuration(document->root());
   for (const auto& state : node_states(*document)) {
-    if (!call.args.empty() && call.args[0] != state.name) continue;
+    if (!call.args.empty() && !same_nocase(call.args[0], state.name)) continue;
     any = true;
     shell.out(describe_node(state, configuration.find_node(state.name)));
   }
@@ -66,7 +89,7 @@ bool run_status(Shell& shell, const Invocation& call) {
   if (!document) return shell.error(document.error());
   for (const auto state : elements(document->section("status"))) {
     if (name_of(state) != "node_state") continue;
-    if (!call.args.empty() && attr(state, "uname") != call.args[0]) continue;
+    if (!call.args.empty() && !same_nocase(attr(state, "uname"), call.args[0])) continue;
     std::string line = "<node_state";
     for (const auto& a : state.attributes()) line += fmt::format(" {}=\"{}\"", a.name(), a.value());
     shell.out(line + "/>\n");
@@ -74,11 +97,21 @@ bool run_status(Shell& shell, const Invocation& call) {
   return true;
 }
 
-bool change_attribute(Shell& shell, const std::string& node, const char* name, const char* value) {
+bool run_server(Shell& shell, const Invocation& call) {
+  const auto nodes =
+      node_arguments(shell, {call.command, call.args.empty() ? Words{"--all"} : call.args, call.raw});
+  if (nodes) shell.out(join(*nodes, "\n") + '\n');
+  return nodes.has_value();
+}
+
+// In one commit, so that resources do not move from one of the nodes to the next.
+bool change_attribute(Shell& shell, const Words& nodes, const char* name, const char* value) {
   return shell.change([&](Configuration& configuration) -> Result<void> {
-    const auto element = configuration.find_node(node);
-    if (!element) return fail(Errc::kNotFound, "node {} does not exist in the cluster", node);
-    set_node_attribute(configuration, element, "instance_attributes", name, value);
+    for (const auto& node : nodes) {
+      const auto element = configuration.find_node(node);
+      if (!element) return fail(Errc::kNotFound, "node {} does not exist in the cluster", node);
+      set_node_attribute(configuration, element, "instance_attributes", name, value);
+    }
     return {};
   });
 }
@@ -90,41 +123,38 @@ bool run_standby(Shell& shell, const Invocation& call) {
     until_reboot = rest.args.back() == "reboot";
     rest.args.pop_back();
   }
-  if (rest.args.size() > 1) return shell.usage(call);
-  const auto node = node_argument(shell, rest);
-  if (!node) return false;
-  if (until_reboot) {
-    auto done = (*shell.session())->set_attribute(*node, "standby", "on");
-    if (!done) return shell.error(done.error());
-  } else if (!change_attribute(shell, *node, "standby", "on")) {
-    return false;
+  const auto nodes = node_arguments(shell, rest);
+  if (!nodes || (!until_reboot && !change_attribute(shell, *nodes, "standby", "on"))) return false;
+  for (const auto& node : *nodes) {
+    if (until_reboot)
+      if (auto done = (*shell.session())->set_attribute(node, "standby", "on"); !done)
+        return shell.error(done.error());
+    shell.info(fmt::format("standby node {}", node));
   }
-  shell.info(fmt::format("standby node {}", *node));
   return shell.settle();
 }
 
 bool run_online(Shell& shell, const Invocation& call) {
-  if (call.args.size() > 1) return shell.usage(call);
-  const auto node = node_argument(shell, call);
-  if (!node || !change_attribute(shell, *node, "standby", "off")) return false;
-  // A standby until reboot would still hold.
-  if (auto set = (*shell.session())->attributes("standby", *node); set && !set->empty())
-    if (auto done = (*shell.session())->delete_attribute(*node, "standby"); !done)
-      return shell.error(done.error());
-  shell.info(fmt::format("online node {}", *node));
+  const auto nodes = node_arguments(shell, call);
+  if (!nodes || !change_attribute(shell, *nodes, "standby", "off")) return false;
+  for (const auto& node : *nodes) {
+    // A standby until reboot would still hold.
+    if (auto set = (*shell.session())->attributes("standby", node); set && !set->empty())
+      if (auto done = (*shell.session())->delete_attribute(node, "standby"); !done)
+        return shell.error(done.error());
+    shell.info(fmt::format("online node {}", node));
+  }
   return shell.settle();
 }
 
 bool run_maintenance(Shell& shell, const Invocation& call) {
-  if (call.args.size() > 1) return shell.usage(call);
-  const auto node = node_argument(shell, call);
-  return node && change_attribute(shell, *node, "maintenance", "true") && shell.settle();
+  const auto nodes = node_arguments(shell, call);
+  return nodes && change_attribute(shell, *nodes, "maintenance", "true") && shell.settle();
 }
 
 bool run_ready(Shell& shell, const Invocation& call) {
-  if (call.args.size() > 1) return shell.usage(call);
-  const auto node = node_argument(shell, call);
-  return node && change_attribute(shell, *node, "maintenance", "false") && shell.settle();
+  const auto nodes = node_arguments(shell, call);
+  return nodes && change_attribute(shell, *nodes, "maintenance", "false") && shell.settle();
 }
 
 bool run_attribute(Shell& shell, const Invocation& call) {
@@ -135,12 +165,13 @@ bool run_utilization(Shell& shell, const Invocation& call) {
 }
 
 bool run_status_attr(Shell& shell, const Invocation& call) {
-  const Words& a = call.args;
+  Words a = call.args;
   const bool set = a.size() == 4 && a[1] == "set",
              other = a.size() == 3 && (a[1] == "delete" || a[1] == "show");
   if (!set && !other) return shell.usage(call);
   auto session = shell.session();
   if (!session) return shell.error(session.error());
+  a[0] = cli::node_name(**session, a[0]);
   if (set || a[1] == "delete") {
     auto done = set ? (*session)->set_attribute(a[0], a[2], a[3]) : (*session)->delete_attribute(a[0], a[2]);
     return done ? shell.settle() : shell.error(done.error());
@@ -186,15 +217,17 @@ bool run_delete(Shell& shell, const Invocation& call) {
   auto document = live_document(shell);
   if (!document) return shell.error(document.error());
   for (const auto& state : node_states(*document)) {
-    if (state.name != *node || shell.options().force) continue;
-    if (state.online)
-      return shell.error(
-          fmt::format("node {} is online: stop the cluster there first (crm cluster stop)", *node));
-    if (state.lost)
-      return shell.error(fmt::format(
-          "node {0} was lost and not fenced: its resources may still run there, and would be started "
-          "elsewhere. Make sure that it is off, then: crm -F node clearstate {0}",
-          *node));
+    if (state.name != *node) continue;
+    if (state.online && !shell.overrides(fmt::format("node {} is online", *node),
+                                         ": stop the cluster there first (crm cluster stop)"))
+      return false;
+    if (state.lost &&
+        !shell.overrides(
+            fmt::format("node {} was lost and not fenced: its resources may still run there, and would be "
+                        "started elsewhere",
+                        *node),
+            fmt::format(". Make sure that it is off, then: crm -F node clearstate {}", *node)))
+      return false;
   }
   const bool done = shell.change([&](Configuration& configuration) -> Result<void> {
     // Not by its name alone: a resource may have the same.
@@ -228,15 +261,22 @@ constexpr Command kCommands[] = {
      .help = "",
      .run = run_status,
      .args = {Arg::kNode, Arg::kNone}},
+    {.name = "server",
+     .usage = "[<node>...]",
+     .brief = "the names by which nodes are reached",
+     .help = "",
+     .run = run_server,
+     .args = {Arg::kNode},
+     .minor = true},
     {.name = "standby",
-     .usage = "[<node>] [reboot|forever]",
+     .usage = "[--all | <node>...] [reboot|forever]",
      .brief = "move everything off a node",
      .help = "Resources leave the node; it stays a member and votes. With `reboot` only until it "
              "restarts.\n\n  standby node1",
      .run = run_standby,
      .args = {Arg::kNode, Arg::kNone}},
     {.name = "online",
-     .usage = "[<node>]",
+     .usage = "[--all | <node>...]",
      .brief = "let a node run resources again",
      .help = "The end of standby.",
      .run = run_online,

@@ -2,6 +2,9 @@
 #include <algorithm>
 #include <set>
 
+#include "cib/document/nearest.h"
+#include "cli/crm/language/xml.h"
+#include "cli/crm/levels/tools.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -18,6 +21,7 @@ Result<Name> find_agent_name(cli::Session& session, std::string text) {
   if (first == std::string::npos) {
     auto classes = session.agent_classes();
     if (!classes) return fail(classes.error());
+    Words all;
     // ocf before the others, its provider heartbeat before others.
     std::stable_partition(classes->begin(), classes->end(), [](const auto& c) { return c == "ocf"; });
     for (const auto& agent_class : *classes) {
@@ -29,10 +33,12 @@ Result<Name> find_agent_name(cli::Session& session, std::string text) {
         auto types = session.agent_types(agent_class, provider);
         if (types && std::find(types->begin(), types->end(), text) != types->end())
           return Name{agent_class, provider, text};
+        if (types) all.insert(all.end(), types->begin(), types->end());
       }
     }
     return fail(Errc::kNotFound,
-                "no agent {} in any class; `ra classes` and `ra list CLASS` show what there is", text);
+                "no agent {} in any class; `ra classes` and `ra list CLASS` show what there is{}", text,
+                cib::did_you_mean(text, all));
   }
   if (first != last)
     return Name{text.substr(0, first), text.substr(first + 1, last - first - 1), text.substr(last + 1)};
@@ -90,8 +96,22 @@ bool run_list(Shell& shell, const Invocation& call) {
   return print_list(shell, Words(names.begin(), names.end()));
 }
 
+// Pacemaker's daemons describe the options that they read. Here one program reads them all.
+std::optional<Agent> options_of_daemon(std::string_view name) {
+  if (name.starts_with("pacemaker-")) name.remove_prefix(10);
+  if (name == "stonithd" || name == "fenced")
+    return describe_options(cib::OptionScope::kFencing, "Parameters of all fencing devices");
+  for (const std::string_view each : {"pengine", "schedulerd", "crmd", "controld", "cib", "based", "cluster"})
+    if (name == each) return describe_options(cib::OptionScope::kCluster, "Cluster properties");
+  return std::nullopt;
+}
+
 bool run_info(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 3) return shell.usage(call);
+  if (const auto options = call.args.size() == 1 ? options_of_daemon(call.args[0]) : std::nullopt) {
+    shell.out(format_agent_info(*options));
+    return true;
+  }
   auto session = shell.session();
   if (!session) return shell.error(session.error());
   // crmsh's older order too: TYPE CLASS PROVIDER.
@@ -127,8 +147,11 @@ bool run_providers(Shell& shell, const Invocation& call) {
 
 bool run_validate(Shell& shell, const Invocation& call) {
   if (call.args.empty()) return shell.usage(call);
-  Words words = {"primitive", "resource"};
-  words.insert(words.end(), call.args.begin(), call.args.end());
+  const auto name = shell.session().and_then(
+      [&](cli::Session* session) { return find_agent_name(*session, call.args[0]); });
+  if (!name) return shell.error(name.error());
+  Words words = {"primitive", "resource", Agent{name->agent_class, name->provider, name->type}.name()};
+  words.insert(words.end(), call.args.begin() + 1, call.args.end());
   auto object = parse_object(words);
   if (!object) return shell.error(object.error());
   const auto node = object->node();
@@ -140,8 +163,11 @@ bool run_validate(Shell& shell, const Invocation& call) {
   const auto checked = check_resource(node, sets, *agent, "20s");
   for (const auto& message : checked.warnings) shell.warn(message);
   for (const auto& message : checked.errors) shell.error(message);
-  if (checked.errors.empty()) shell.info("the parameters are what the agent wants");
-  return checked.errors.empty();
+  if (!checked.errors.empty()) return false;
+  const auto document = cib::Document::empty();
+  if (!validate_by_agent(shell, document, document.section("resources").append_copy(node))) return false;
+  shell.info("the parameters are what the agent wants");
+  return true;
 }
 
 constexpr Command kCommands[] = {
@@ -159,7 +185,8 @@ constexpr Command kCommands[] = {
     {.name = "info",
      .usage = "[<class>:[<provider>:]]<type>",
      .brief = "what an agent does and which parameters it has",
-     .help = "  info ocf:heartbeat:IPaddr2",
+     .help = "  info ocf:heartbeat:IPaddr2\n  info cluster     the cluster properties (also: pengine, crmd, "
+             "cib)\n  info stonithd    the parameters of all fencing devices",
      .run = run_info,
      .args = {Arg::kAgent, Arg::kNone},
      .other_names = "meta"},
@@ -172,7 +199,8 @@ constexpr Command kCommands[] = {
     {.name = "validate",
      .usage = "[<class>:[<provider>:]]<type> [<name>=<value>...]",
      .brief = "are these the parameters that it wants?",
-     .help = "  validate ocf:heartbeat:IPaddr2 ip=192.0.2.10",
+     .help = "Checks them against the agent's metadata, then runs its validate-all on this node.\n\n  "
+             "validate ocf:heartbeat:IPaddr2 ip=192.0.2.10",
      .run = run_validate,
      .args = {Arg::kAgent, Arg::kDefinition}},
 };

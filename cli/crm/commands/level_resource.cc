@@ -6,6 +6,8 @@
 #include "cli/crm/commands/move.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
+#include "cli/crm/levels/operations.h"
+#include "cli/crm/levels/tools.h"
 #include "cli/crm/running.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/simulate.h"
@@ -36,15 +38,27 @@ void clear_members(pugi::xml_node resource, std::string_view name, std::vector<s
   }
 }
 
+// A tag stands for the resources in it.
+Words without_tags(const Configuration& configuration, const Words& ids) {
+  Words resources;
+  for (const auto& id : ids) {
+    const auto tag = configuration.find("tag:" + id);
+    if (!tag) resources.push_back(id);
+    for (const auto ref : tag.children("obj_ref"))
+      if (configuration.find_resource(attr(ref, "id"))) resources.emplace_back(attr(ref, "id"));
+  }
+  return resources;
+}
+
 // Sets a meta attribute on every resource named.
 bool set_meta(Shell& shell, const Words& ids, const char* name, const char* value) {
   std::vector<std::string> cleared;
   const bool done = shell.change([&](Configuration& configuration) -> Result<void> {
-    for (const auto& id : ids) {
+    for (const auto& id : without_tags(configuration, ids)) {
       const auto resource = configuration.find_resource(id);
       if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
       set_resource_attribute(configuration, resource, "meta_attributes", name, value);
-      clear_members(resource, name, cleared);
+      if (shell.options().clear_children) clear_members(resource, name, cleared);
     }
     return {};
   });
@@ -98,7 +112,8 @@ bool run_restart(Shell& shell, const Invocation& call) {
   const Configuration configuration(document->root());
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
   TargetRoles before;
-  for (const auto& id : call.args) {
+  const Words ids = without_tags(configuration, call.args);
+  for (const auto& id : ids) {
     const auto resource = configuration.find_resource(id);
     if (!resource) return shell.error(configuration.missing("resource", id));
     if (places_of(status, id).empty())
@@ -112,7 +127,7 @@ bool run_restart(Shell& shell, const Invocation& call) {
   shell.info(fmt::format("ordering {} to stop", names));
   TargetRoles stopped;
   for (const auto& [id, role] : before) stopped[id] = std::nullopt;
-  for (const auto& id : call.args) stopped[id] = kStopped;
+  for (const auto& id : ids) stopped[id] = kStopped;
   if (!shell.change([&](Configuration& c) { return put_roles(c, stopped); })) return false;
   // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
   const bool waited = shell.settle(true);
@@ -141,11 +156,14 @@ std::string where(const pengine::ClusterStatus& status, const std::string& id) {
 }
 
 bool run_locate(Shell& shell, const Invocation& call) {
-  if (call.args.empty()) return shell.usage(call);
   auto document = live_document(shell);
   if (!document) return shell.error(document.error());
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
-  for (const auto& id : call.args) {
+  Words ids = without_tags(Configuration(document->root()), call.args);
+  if (call.args.empty())
+    for (const auto resource : Configuration(document->root()).resources())
+      ids.push_back(object_id(resource));
+  for (const auto& id : ids) {
     if (!Configuration(document->root()).find_resource(id))
       return shell.error(Configuration(document->root()).missing("resource", id));
     shell.out(where(status, id));
@@ -170,12 +188,14 @@ bool run_status(Shell& shell, const Invocation& call) {
 }
 
 bool clean(Shell& shell, const Invocation& call, bool refresh) {
-  if (call.args.size() > 3) return shell.usage(call);
+  Words args = call.args;
+  if (args.size() > 1 && args.back() == "force") args.pop_back();  // Only what is named is cleaned anyway.
+  if (args.size() > 2) return shell.usage(call);
   auto document = live_document(shell);
   if (!document) return shell.error(document.error());
   cli::Cleanup what;
-  if (!call.args.empty()) what.resource = call.args[0];
-  if (call.args.size() > 1) what.node = call.args[1];
+  if (!args.empty()) what.resource = args[0];
+  if (args.size() > 1) what.node = args[1];
   what.refresh = refresh;
   const Configuration configuration(document->root());
   // A deleted resource keeps its history until it has stopped, which may never happen.
@@ -188,7 +208,8 @@ bool clean(Shell& shell, const Invocation& call, bool refresh) {
       !document->section("status").find_node(is_history))
     return shell.error(configuration.missing("resource", what.resource));
   if (!what.node.empty() && !configuration.find_node(what.node))
-    return shell.error(fmt::format("node {} does not exist", what.node));
+    return shell.error(configuration.missing("node", what.node));
+  if (!what.node.empty()) what.node = object_id(configuration.find_node(what.node));
   if (auto done = (*shell.session())->cleanup(what); !done) return shell.error(done.error());
   for (const auto& node : node_states(*document))
     if (node.online && (what.node.empty() || what.node == node.name))
@@ -211,17 +232,20 @@ bool run_utilization(Shell& shell, const Invocation& call) {
 }
 
 bool run_failcount(Shell& shell, const Invocation& call) {
-  // RSC {show|set|delete} NODE [VALUE]
-  const Words& a = call.args;
+  // RSC {show|set|delete} NODE [VALUE [OPERATION [INTERVAL]]]
+  Words a = call.args;
   const bool known =
-      a.size() >= 3 && (a[1] == "show" || a[1] == "delete" || (a[1] == "set" && a.size() == 4));
+      a.size() >= 3 && (a[1] == "show" || a[1] == "delete" ||
+                        (a[1] == "set" && a.size() >= 4 && a.size() <= 6 && !parse_score(a[3]).empty() &&
+                         (a.size() < 6 || parse_interval(a[5]) >= 0)));
   if (!known) return shell.usage(call);
   auto document = live_document(shell);
   if (!document) return shell.error(document.error());
   if (!Configuration(document->root()).find_resource(a[0]))
     return shell.error(Configuration(document->root()).missing("resource", a[0]));
   if (!Configuration(document->root()).find_node(a[2]))
-    return shell.error(fmt::format("node {} does not exist", a[2]));
+    return shell.error(Configuration(document->root()).missing("node", a[2]));
+  a[2] = object_id(Configuration(document->root()).find_node(a[2]));
   if (a[1] == "show") {
     const int count = fail_count(*document, a[0], a[2]);
     shell.out(fmt::format("scope=status  name=fail-count-{} value={}\n", a[0],
@@ -233,13 +257,27 @@ bool run_failcount(Shell& shell, const Invocation& call) {
     return done ? shell.settle() : shell.error(done.error());
   }
   // The cluster counts by operation ("fail-count-web#monitor_10000"), and the sum is what matters.
-  const std::string name = "fail-count-" + a[0];
+  std::string name = "fail-count-" + a[0];
+  if (a.size() > 4) name += fmt::format("#{}_{}", a[4], a.size() == 6 ? parse_interval(a[5]) : 0);
   for (const auto& counted : cli::transient_attributes(*document, "", a[2]))
     if (counted.name.starts_with(name + '#'))
       if (auto done = (*shell.session())->delete_attribute(a[2], counted.name); !done)
         return shell.error(done.error());
-  auto done = (*shell.session())->set_attribute(a[2], name, a[3]);
+  auto done = (*shell.session())->set_attribute(a[2], name, parse_score(a[3]));
   return done ? shell.settle() : shell.error(done.error());
+}
+
+bool run_constraints(Shell& shell, const Invocation& call) {
+  if (call.args.size() != 1) return shell.usage(call);
+  return run_tool(shell, "crm_resource", {"--stack", "--resource", call.args[0]});
+}
+
+bool run_operations(Shell& shell, const Invocation& call) {
+  if (call.args.size() > 2) return shell.usage(call);
+  Words args = {"--list-operations"};
+  if (!call.args.empty()) args.insert(args.end(), {"--resource", call.args[0]});
+  if (call.args.size() == 2) args.insert(args.end(), {"--node", call.args[1]});
+  return run_tool(shell, "crm_resource", std::move(args));
 }
 
 bool run_secret(Shell& shell, const Invocation& call) {
@@ -307,7 +345,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
      .other_names = "migrate"},
     {.name = "ban",
-     .usage = "<rsc> [<node>] [<lifetime>]",
+     .usage = "<rsc> [<node>] [<lifetime>] [force]",
      .brief = "keep it off a node",
      .help = "Makes the location constraint cli-ban-RSC-on-NODE; `clear` takes it away.",
      .run = run_ban,
@@ -334,7 +372,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
      .other_names = "reprobe"},
     {.name = "locate",
-     .usage = "<rsc>...",
+     .usage = "[<rsc>...]",
      .brief = "where it runs",
      .help = "",
      .run = run_locate,
@@ -386,11 +424,43 @@ constexpr Command kCommands[] = {
      .run = run_utilization,
      .args = {Arg::kResource, Arg::kAction, Arg::kNone}},
     {.name = "failcount",
-     .usage = "<rsc> {show <node> | delete <node> | set <node> <value>}",
+     .usage = "<rsc> {show <node> | delete <node> | set <node> <value> [<operation> [<interval>]]}",
      .brief = "how often it failed on a node",
      .help = "  failcount WebIP show node1",
      .run = run_failcount,
      .args = {Arg::kResource, Arg::kAction, Arg::kNode, Arg::kNone}},
+    {.name = "constraints",
+     .usage = "<rsc>",
+     .brief = "the locations and colocations that affect it",
+     .help = "",
+     .run = run_constraints,
+     .args = {Arg::kResource},
+     .minor = true},
+    {.name = "operations",
+     .usage = "[<rsc> [<node>]]",
+     .brief = "the operations that are active",
+     .help = "",
+     .run = run_operations,
+     .args = {Arg::kResource, Arg::kNode},
+     .minor = true},
+    {.name = "trace",
+     .usage = "<primitive> [<operation> [<interval>]] [<directory>]",
+     .brief = "let its agent log each command",
+     .help = "Sets trace_ra=1 on the operation, or on all. OCF agents that use ocf-shellfuncs then write one "
+             "file for "
+             "each run, which may hold passwords. The parameters of start change, so tracing it restarts the "
+             "resource.\n\n"
+             "  trace WebFS monitor\n  trace WebFS probe /var/log/trace",
+     .run = run_trace,
+     .args = {Arg::kPrimitive, Arg::kNone},
+     .minor = true},
+    {.name = "untrace",
+     .usage = "<primitive> [<operation> [<interval>]]",
+     .brief = "the end of trace",
+     .help = "",
+     .run = run_untrace,
+     .args = {Arg::kPrimitive, Arg::kNone},
+     .minor = true},
     {.name = "scores",
      .usage = "",
      .brief = "the scores of all resources on all nodes",

@@ -4,7 +4,9 @@
 #include "cli/crm/commands/explain.h"
 #include "cli/crm/commands/whatif.h"
 #include "cli/crm/commit.h"
+#include "cli/crm/levels/report.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/simulate.h"
 #include "cli/status/status.h"
 
 namespace systole::crm {
@@ -68,21 +70,14 @@ bool run_status(Shell& shell, const Invocation& call) {
   return true;
 }
 
-bool run_verify(Shell& shell, const Invocation&) {
+bool run_verify(Shell& shell, const Invocation& call) {
+  if (!call.args.empty() && call.args != Words{"scores"}) return shell.usage(call);
   auto session = shell.session();
   if (!session) return shell.error(session.error());
   auto document = (*session)->document();
   if (!document) return shell.error(document.error());
-  return judge(shell, nullptr, *document, true).report(shell);
-}
-
-bool run_maintenance(Shell& shell, const Invocation& call) {
-  if (call.args.size() != 1 || (call.args[0] != "on" && call.args[0] != "off")) return shell.usage(call);
-  const auto property =
-      parse_object({"property", call.args[0] == "on" ? "maintenance-mode=true" : "maintenance-mode=false"});
-  return shell.change([&](Configuration& configuration) {
-    return configuration.put(*property, Configuration::Put::kUpdate);
-  }) && shell.settle();
+  const bool good = judge(shell, nullptr, *document, true).report(shell);
+  return (call.args.empty() || run_scores(shell, call)) && good;
 }
 
 constexpr Command kCommands[] = {
@@ -95,16 +90,25 @@ constexpr Command kCommands[] = {
              "  status full       with operations, fail counts and tickets\n  status xml        for programs",
      .run = run_status},
     {.name = "verify",
-     .usage = "",
+     .usage = "[scores]",
      .brief = "look for mistakes in the cluster's configuration",
      .help = "Structure, references, the agents' parameters and timeouts, and what the scheduler says.",
      .run = run_verify},
-    {.name = "maintenance",
-     .usage = "{on | off}",
-     .brief = "leave all resources alone, or take care of them again",
-     .help = "Sets the property maintenance-mode. For one node: `node maintenance`.",
-     .run = run_maintenance,
-     .args = {Arg::kOnOff, Arg::kNone}},
+    {.name = "report",
+     .usage = "[-f <time>] [-t <time>] [-l <log file>]... [-p <pattern>]... [-d] [-Z] [<name>]",
+     .brief = "an archive of configuration, status, history and logs",
+     .help =
+         "Writes NAME.tar.gz with this node's view of the cluster and its logs. Passwords, keys and tokens "
+         "are replaced by ******, also where a log repeats them.\n\n"
+         "  -f, -t TIME  the part of the system journal (default: the last 12 hours)\n"
+         "  -l, -E FILE  another log file\n"
+         "  -p PATTERN   also hide attributes whose names match this regular expression\n"
+         "  -d           write a directory, not an archive\n"
+         "  -Z           overwrite an earlier report\n\n"
+         "  report -f '2026-03-01 02:00' failover",
+     .run = run_report,
+     .args = {Arg::kFile},
+     .minor = true},
     {.name = "explain",
      .usage = "[<resource> [on <node>]] [--at <time> | -x <file>] [--output-as=text|json|xml]",
      .brief = "why a resource is where it is, and what would change that",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "cib/document/nearest.h"
 #include "cib/document/values.h"
 #include "cli/crm/edit/agents.h"
 #include "cli/crm/language/xml.h"
@@ -26,12 +27,18 @@ Result<Request> parse_request(const Words& args, const Configuration& configurat
     if (args[i] == "force" || args[i] == "-f") {
       request.force = true;
     } else if (request.node.empty() && configuration.find_node(args[i])) {
-      request.node = args[i];
+      request.node = object_id(configuration.find_node(args[i]));
     } else if (auto lifetime = parse_lifetime(args[i]); lifetime && !request.lifetime) {
       request.lifetime = *lifetime;
     } else {
-      return fail(Errc::kInvalidArgument,
-                  "'{}' is neither a node of this cluster nor a lifetime (PT1H, 30min)", args[i]);
+      Words nodes;
+      for (const auto node : configuration.section("nodes").children("node"))
+        nodes.push_back(object_id(node));
+      return fail(
+          Errc::kInvalidArgument,
+          "'{}' is neither a node of this cluster nor a lifetime (PT1H, P30D, 30min; months, years and dates "
+          "are not offered){}",
+          args[i], cib::did_you_mean(args[i], nodes));
     }
   }
   return request;
@@ -97,7 +104,7 @@ Result<std::string> only_place(const pengine::ClusterStatus& status, const std::
 }
 
 std::string use_clear(const std::string& rsc) {
-  return fmt::format("Use `crm resource clear {}` to remove this constraint", rsc);
+  return fmt::format("It stays until `crm resource clear {}`", rsc);
 }
 
 }  // namespace
@@ -160,7 +167,7 @@ bool run_move(Shell& shell, const Invocation& call) {
 }
 
 bool run_ban(Shell& shell, const Invocation& call) {
-  if (call.args.empty() || call.args.size() > 3) return shell.usage(call);
+  if (call.args.empty() || call.args.size() > 4) return shell.usage(call);
   auto document = live_document(shell);
   if (!document) return shell.error(document.error());
   auto request = parse_request(call.args, Configuration(document->root()));
@@ -193,8 +200,8 @@ bool run_clear(Shell& shell, const Invocation& call) {
       const std::string id(attr(constraint, "id"));
       const bool ours = id == prefer || id == standby || id.starts_with(ban);
       if (!ours || attr(constraint, "rsc") != rsc) continue;
-      const bool of_node =
-          call.args.size() == 1 || node_of(constraint) == call.args[1] || id == ban + call.args[1];
+      const bool of_node = call.args.size() == 1 || same_nocase(node_of(constraint), call.args[1]) ||
+                           same_nocase(id, ban + call.args[1]);
       if (of_node) place.remove_child(constraint);
     }
     return {};

@@ -95,9 +95,9 @@ bool always_known(const Agent& agent, string_view name) {
          name == "nodeid";
 }
 
-// What the fencer itself reads of every device.
-void add_fencer_parameters(Agent& agent) {
-  for (const cib::Option& option : cib::options_of(cib::OptionScope::kFencing)) {
+// What the cluster itself reads.
+void add_options(Agent& agent, cib::OptionScope scope) {
+  for (const cib::Option& option : cib::options_of(scope)) {
     if (option.support != cib::OptionSupport::kImplemented || agent.parameter(option.name) != nullptr)
       continue;
     using enum cib::OptionType;
@@ -105,7 +105,8 @@ void add_fencer_parameters(Agent& agent) {
     AgentParameter parameter;
     parameter.name = option.name;
     parameter.type = type == kDuration || type == kTimeout || type == kDelays ? "time"
-                     : type == kInteger || type == kCount                     ? "integer"
+                     : type == kInteger || type == kCount || type == kScore   ? "integer"
+                     : type == kBoolean                                       ? "boolean"
                                                                               : "string";
     parameter.default_value = option.default_value;
     parameter.has_default = !option.default_value.empty();
@@ -141,17 +142,22 @@ void check_timeout(pugi::xml_node resource, string_view op_name, string_view giv
                    bool is_default, Checked& checked) {
   const auto have = parse_interval(given), want = parse_interval(advised);
   if (have < 0 || want < 0 || have >= want) return;
-  checked.warnings.push_back(fmt::format("{}: {} timeout {} for {} is smaller than the advised {}",
-                                         attr(resource, "id"), is_default ? "default" : "specified", given,
-                                         op_name, advised));
+  checked.warnings.push_back(fmt::format("{}: {} times out after {}{}, but its agent asks for at least {}",
+                                         attr(resource, "id"), op_name, given,
+                                         is_default ? " by default" : "", advised));
 }
 
 void check_operations(pugi::xml_node resource, const Agent& agent, string_view default_timeout,
                       Checked& checked) {
   std::set<string_view> configured;
+  std::set<std::pair<string_view, std::int64_t>> recurring;
   for (const auto op : elements(resource.child("operations"))) {
     const auto name = attr(op, "name");
     configured.insert(name);
+    const auto interval = parse_interval(attr(op, "interval"));
+    if (interval > 0 && !recurring.emplace(name, interval).second)
+      checked.warnings.push_back(fmt::format("{}: two {} operations have the interval {}; each needs its own",
+                                             attr(resource, "id"), name, attr(op, "interval")));
     const AgentAction* advised = nullptr;
     bool known = false;
     for (const auto& action : agent.actions) {
@@ -214,7 +220,7 @@ Result<Agent> parse_metadata(string_view xml, string_view agent_class, string_vi
   agent.longdesc = description(root, "longdesc");
   for (const auto node : root.child("parameters").children("parameter"))
     agent.parameters.push_back(parse_parameter(node));
-  if (agent_class == "stonith") add_fencer_parameters(agent);
+  if (agent_class == "stonith") add_options(agent, cib::OptionScope::kFencing);
   for (const auto node : root.child("actions").children("action")) {
     AgentAction action;
     for (const auto& a : node.attributes())
@@ -227,9 +233,17 @@ Result<Agent> parse_metadata(string_view xml, string_view agent_class, string_vi
   return agent;
 }
 
+Agent describe_options(cib::OptionScope scope, string_view title) {
+  Agent agent;
+  agent.shortdesc = title;
+  add_options(agent, scope);
+  return agent;
+}
+
 std::string format_agent_info(const Agent& agent) {
-  std::string text =
-      agent.shortdesc.empty() ? agent.name() : fmt::format("{} ({})", agent.shortdesc, agent.name());
+  std::string text = agent.type.empty()        ? agent.shortdesc
+                     : agent.shortdesc.empty() ? agent.name()
+                                               : fmt::format("{} ({})", agent.shortdesc, agent.name());
   text += "\n\n";
   if (const std::string longdesc = paragraphs(agent.longdesc, ""); !longdesc.empty()) text += longdesc + '\n';
   if (!agent.parameters.empty()) text += "Parameters (*: required, []: default):\n\n";

@@ -11,6 +11,7 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "cib/document/options.h"
 
 namespace systole::crm {
 
@@ -37,6 +38,8 @@ struct Agent {
 // kParse.
 Result<Agent> parse_metadata(std::string_view xml, std::string_view agent_class, std::string_view provider,
                              std::string_view type);
+// The implemented options of a scope as the parameters of an agent without a name.
+Agent describe_options(cib::OptionScope scope, std::string_view title);
 std::string format_agent_info(const Agent& agent);
 
 struct Checked {

@@ -8,9 +8,13 @@
 #include <vector>
 
 #include "base/result.h"
+#include "cli/crm/edit/id_index.h"
 #include "cli/crm/language/parse.h"
 
 namespace systole::crm {
+
+// The attributes by which a constraint names resources.
+inline constexpr const char* kRscAttributes[] = {"rsc", "with-rsc", "first", "then"};
 
 class Configuration {
  public:
@@ -24,11 +28,12 @@ class Configuration {
   // Every object, members of containers too, in the order of `show`: by kind, then by id (numbers within ids
   // as numbers).
   std::vector<pugi::xml_node> objects() const;
-  // By id; nodes also by name; "fencing_topology". Null when there is none.
+  // By id; nodes also by name; "fencing_topology"; "KIND:ID" where a node or a user has the name of
+  // another object. Null when there is none.
   pugi::xml_node find(std::string_view id) const;
   pugi::xml_node find_resource(std::string_view id) const;
-  pugi::xml_node find_node(std::string_view name) const;
-  std::vector<pugi::xml_node> resources() const;  // Top ones.
+  pugi::xml_node find_node(std::string_view name) const;  // In any case of letters.
+  std::vector<pugi::xml_node> resources() const;          // Top ones.
   // "WHAT ID does not exist", with the nearest id if there is one. `what`: "resource", "object", "group"…
   std::string missing(std::string_view what, std::string_view id) const;
   // A cluster property's value in any set; empty when not set.
@@ -43,10 +48,13 @@ class Configuration {
   // Places the object; its members are moved into it. kExists, kNotFound (a member), kInvalidConfig (a member
   // that is another container's, an id used by something else).
   Result<void> put(const Object& object, Put how);
+  // The same for many in a row: `ids` is kept up to date.
+  Result<void> put(const Object& object, Put how, IdIndex& ids);
 
   // Removes objects with everything that hangs on them: constraints that name them, their places in sets,
-  // tags and topology, containers that become empty. Members of a removed container are freed. Says what went
-  // besides. kNotFound; kInvalidConfig for a template that is used.
+  // tags and topology, containers that become empty. Members of a removed group or clone are freed, and the
+  // first of them takes over its constraints. Says what changed besides. kNotFound; kInvalidConfig for a
+  // template that is used.
   Result<std::vector<std::string>> remove(const std::vector<std::string>& ids);
   // Everywhere where the id is named. kNotFound, kExists.
   Result<void> rename(std::string_view from, std::string_view to);
@@ -57,19 +65,20 @@ class Configuration {
   void erase(bool nodes_too);
 
  private:
-  Result<void> put_attribute_set(const Object& object, Put how);
-  Result<void> put_node(const Object& object, Put how);
-  Result<void> put_topology(const Object& object);
-  Result<void> put_object(const Object& object, Put how);
-  Result<void> check_members(pugi::xml_node fresh, pugi::xml_node old) const;
-  void take_members(pugi::xml_node fresh, pugi::xml_node old);
-  void make_ids_unique(pugi::xml_node fresh, pugi::xml_node old);
+  Result<void> put_attribute_set(const Object& object, Put how, IdIndex& ids);
+  Result<void> put_node(const Object& object, Put how, IdIndex& ids);
+  Result<void> put_topology(const Object& object, IdIndex& ids);
+  Result<void> put_object(const Object& object, Put how, IdIndex& ids);
+  Result<void> check_members(pugi::xml_node fresh, pugi::xml_node old, const IdIndex& ids) const;
+  void take_members(pugi::xml_node fresh, pugi::xml_node old, const IdIndex& ids);
   void remove_object(pugi::xml_node object, std::vector<std::string>& also);
   void remove_references(std::string_view id, std::vector<std::string>& also);
 
   pugi::xml_node cib_;
 };
 
+// A set, operations or a rule may be shared by naming the object that has it: puts the real ids into `tree`.
+void resolve_shared_parts(pugi::xml_node tree, IdIndex& ids);
 // "order:o1" for messages.
 std::string describe(pugi::xml_node object);
 // The id an object goes by in the shell: a node's name, "fencing_topology", else its id.
@@ -79,7 +88,7 @@ bool refers_to(pugi::xml_node object, std::string_view id);
 // Names what points at nothing: constraints, tags and topology without their resource, unknown templates,
 // id-refs without a target. With `suggest`, the first ones also name the nearest id.
 std::vector<std::string> dangling_references(const Configuration& configuration, bool suggest = false);
-// Locations that name an unknown node: legal, and mostly a slip.
+// Locations and fencing levels that name an unknown node: legal, and mostly a slip.
 std::vector<std::string> unknown_nodes(const Configuration& configuration);
 bool natural_less(std::string_view a, std::string_view b);  // "n2" before "n10".
 

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "cli/crm/edit/configuration.h"
+#include "cli/crm/language/comments.h"
 #include "cli/crm/language/xml.h"
 
 namespace systole::crm {
@@ -57,6 +58,8 @@ class Merge {
 
   void node(pugi::xml_node base, pugi::xml_node mine, pugi::xml_node live) {
     attributes(base, mine, live);
+    // Comments never conflict: the later ones hold.
+    if (const Words comments = comments_of(mine); comments != comments_of(base)) set_comments(live, comments);
     const auto in_base = keyed(base), in_mine = keyed(mine), in_live = keyed(live);
     for (const auto& [key, old] : in_base)
       if (!at(in_mine, key)) removed(old, at(in_live, key));
@@ -208,10 +211,8 @@ void check_moves(pugi::xml_node base, pugi::xml_node mine, pugi::xml_node live,
 void check_ids(pugi::xml_node merged, std::vector<Conflict>& conflicts) {
   std::set<std::string> seen;
   walk(merged, [&](pugi::xml_node node) {
-    const auto name = name_of(node);
     const std::string id(attr(node, "id"));
-    if (id.empty() || name == "resource_ref" || name == "obj_ref" || name == "role") return;
-    if (!seen.insert(id).second)
+    if (has_unique_id(node) && !seen.insert(id).second)
       conflicts.push_back(
           {id, fmt::format("the id {} was given here and, to something else, meanwhile", id)});
   });

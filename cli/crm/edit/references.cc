@@ -2,7 +2,9 @@
 // checks for references that point at nothing.
 #include <algorithm>
 
+#include "cib/document/nearest.h"
 #include "cli/crm/edit/configuration.h"
+#include "cli/crm/edit/follow.h"
 #include "cli/crm/language/cursor.h"
 #include "cli/crm/language/xml.h"
 
@@ -10,8 +12,6 @@ namespace systole::crm {
 namespace {
 
 using std::string_view;
-
-constexpr const char* kRscAttributes[] = {"rsc", "with-rsc", "first", "then"};
 
 bool is_reference(pugi::xml_node node) {
   return name_of(node) == "resource_ref" || name_of(node) == "obj_ref" || name_of(node) == "role";
@@ -60,6 +60,47 @@ void drop_device(pugi::xml_node topology, string_view id) {
   }
 }
 
+// Permissions for the object, and the role's place among those of users.
+void drop_from_acls(pugi::xml_node acls, string_view id, std::vector<std::string>& also) {
+  for (auto object : elements(acls))
+    for (const auto part : elements(object)) {
+      if (attr(part, name_of(part) == "role" ? "id" : "reference") != id) continue;
+      also.push_back(fmt::format("{} no longer names {}", describe(object), id));
+      object.remove_child(part);
+    }
+}
+
+using Renamed = std::map<std::string, std::string, std::less<>>;
+
+// Parts are named after their object; members of a container are objects of their own.
+void rename_parts(pugi::xml_node tree, const std::string& from, const std::string& to, Renamed& renamed) {
+  for (auto part : elements(tree)) {
+    if (is_resource(part)) continue;
+    if (const std::string id(attr(part, "id")); id.starts_with(from + '-') && !is_reference(part))
+      set_attr(part, "id", renamed[id] = to + id.substr(from.size()));
+    rename_parts(part, from, to, renamed);
+  }
+}
+
+// `resource clear` finds what `move` and `ban` made by these ids.
+void rename_moves(pugi::xml_node constraints, const std::string& from, const std::string& to,
+                  Renamed& renamed) {
+  for (const auto location : constraints.children("rsc_location"))
+    for (const std::string prefix : {"cli-prefer-", "cli-ban-", "cli-standby-"}) {
+      const std::string id(attr(location, "id"));
+      if (attr(location, "rsc") != from || !id.starts_with(prefix + from)) continue;
+      set_attr(location, "id", prefix + to + id.substr(prefix.size() + from.size()));
+      rename_parts(location, id, std::string(attr(location, "id")), renamed);
+    }
+}
+
+void rename_in_xpath(pugi::xml_node permission, const std::string& from, const std::string& to) {
+  std::string xpath(attr(permission, "xpath"));
+  for (const std::string prefix : {"@id='", "@rsc='", "@id='cli-prefer-"})
+    if (const auto at = xpath.find(prefix + from + '\''); at != std::string::npos)
+      set_attr(permission, "xpath", xpath.replace(at + prefix.size(), from.size(), to));
+}
+
 }  // namespace
 
 bool refers_to(pugi::xml_node object, string_view id) {
@@ -97,8 +138,9 @@ void Configuration::remove_object(pugi::xml_node object, std::vector<std::string
   const Kind* kind = kind_of(object);
   auto parent = object.parent();
   const std::string id(attr(object, "id"));
+  const bool unique = has_unique_id(object);
   if (kind->keyword == "fencing_topology") {
-    for (auto level : elements(object)) object.remove_child(level);
+    object.remove_children();
     return;
   }
   if (kind->container && kind->keyword != "bundle")
@@ -107,8 +149,8 @@ void Configuration::remove_object(pugi::xml_node object, std::vector<std::string
   parent.remove_child(object);
   if (kind->resource || kind->keyword == "tag" || kind->keyword == "rsc_template")
     remove_references(id, also);
-  const auto left = elements(parent);
-  const bool emptied = is_resource(parent) && std::none_of(left.begin(), left.end(), is_resource);
+  if (unique) drop_from_acls(section("acls"), id, also);
+  const bool emptied = is_resource(parent) && !parent.find_child(is_resource);
   if (emptied && name_of(parent) != "bundle") {
     also.push_back(describe(parent) + " deleted, because it would be empty");
     remove_object(parent, also);
@@ -116,16 +158,28 @@ void Configuration::remove_object(pugi::xml_node object, std::vector<std::string
 }
 
 Result<std::vector<std::string>> Configuration::remove(const std::vector<std::string>& ids) {
+  std::vector<pugi::xml_node> found;
+  std::set<std::string> deleted;
   for (const auto& id : ids) {
-    const auto object = find(id);
-    if (!object) return fail(Errc::kNotFound, "{}", missing("object", id));
-    if (name_of(object) != "template") continue;
-    for (const auto user : objects())
-      if (attr(user, "template") == id && std::find(ids.begin(), ids.end(), attr(user, "id")) == ids.end())
+    found.push_back(find(id));
+    if (!found.back()) return fail(Errc::kNotFound, "{}", missing("object", id));
+    if (has_unique_id(found.back())) deleted.emplace(attr(found.back(), "id"));
+  }
+  Successors heirs;
+  Words first, last;  // What names resources goes first: it would be reported as hanging.
+  for (const auto object : found) {
+    const auto id = attr(object, "id");
+    for (const auto user : name_of(object) == "template" ? objects() : std::vector<pugi::xml_node>{})
+      if (attr(user, "template") == id && !deleted.contains(object_id(user)))
         return fail(Errc::kInvalidConfig, "template {} is used by {}: delete that first", id, describe(user));
+    if (const auto heir = heir_of(object, deleted); !heir.empty()) heirs.emplace(id, heir);
+    (kind_of(object)->section == "resources" ? last : first).push_back(describe(object));
   }
   std::vector<std::string> also;
-  for (const auto& id : ids)
+  for (const auto& id : first)
+    if (const auto object = find(id)) remove_object(object, also);
+  for (auto& note : redirect_all(section("constraints"), heirs)) also.push_back(std::move(note));
+  for (const auto& id : last)
     if (const auto object = find(id)) remove_object(object, also);
   return also;
 }
@@ -136,27 +190,26 @@ Result<void> Configuration::rename(string_view from, string_view to) {
   if (name_of(object) == "node" || name_of(object) == "fencing-topology")
     return fail(Errc::kInvalidConfig, "{} cannot be renamed", describe(object));
   if (!valid_id(to)) return fail(Errc::kInvalidArgument, "'{}' cannot be an id", to);
-  if (find(to) || has_id(node(), to)) return fail(Errc::kExists, "{}: id is already in use", to);
-  const std::string old(from), prefix = old + '-';
+  const bool unique = has_unique_id(object);
+  if (unique ? IdIndex(node()).holder(to) : find(fmt::format("{}:{}", kind_of(object)->keyword, to)))
+    return fail(Errc::kExists, "{}: id is already in use", to);
+  const std::string old(attr(object, "id")), fresh(to);
   set_attr(object, "id", to);
-  // Parts are named after their object; members of a container are objects of their own.
-  const auto rename_parts = [&](auto&& self, pugi::xml_node tree) -> void {
-    for (auto part : elements(tree)) {
-      if (is_resource(part)) continue;
-      if (const std::string id(attr(part, "id")); id.starts_with(prefix) && !is_reference(part))
-        set_attr(part, "id", std::string(to) + id.substr(old.size()));
-      if (const std::string id(attr(part, "id-ref")); id.starts_with(prefix))
-        set_attr(part, "id-ref", std::string(to) + id.substr(old.size()));
-      self(self, part);
-    }
-  };
-  rename_parts(rename_parts, object);
+  if (!unique) return {};
+  Renamed renamed = {{old, fresh}};
+  rename_parts(object, old, fresh, renamed);
+  rename_moves(section("constraints"), old, fresh, renamed);
   walk(node(), [&](pugi::xml_node part) {
     for (const char* name : kRscAttributes)
       if (attr(part, name) == old) set_attr(part, name, to);
     if (attr(part, "template") == old) set_attr(part, "template", to);
-    if (attr(part, "id-ref").starts_with(prefix))
-      set_attr(part, "id-ref", std::string(to) + std::string(attr(part, "id-ref")).substr(old.size()));
+    for (const char* name : {"id-ref", "reference"})
+      if (const auto target = renamed.find(attr(part, name)); target != renamed.end())
+        set_attr(part, name, target->second);
+    if (name_of(part.parent()) == "meta_attributes" && attr(part, "name") == "container" &&
+        attr(part, "value") == old)
+      set_attr(part, "value", to);
+    if (name_of(part) == "acl_permission") rename_in_xpath(part, old, fresh);
     if (is_reference(part) && attr(part, "id") == old) set_attr(part, "id", to);
     if (name_of(part) != "fencing-level") return;
     auto devices = split_list(attr(part, "devices"));
@@ -210,7 +263,9 @@ std::vector<std::string> dangling_references(const Configuration& configuration,
   constexpr std::size_t kMostSuggestions = 25;  // Each looks at all objects.
   std::set<std::string> known, nodes;
   std::vector<std::string> problems;
-  for (const auto object : configuration.objects()) known.insert(std::string(attr(object, "id")));
+  const auto objects = configuration.objects();
+  for (const auto object : objects)
+    if (has_unique_id(object)) known.insert(std::string(attr(object, "id")));
   const auto ids = ids_in(configuration.node());
   const auto missing = [&](pugi::xml_node object, string_view id) {
     if (id.empty() || known.contains(std::string(id))) return;
@@ -219,7 +274,7 @@ std::vector<std::string> dangling_references(const Configuration& configuration,
                                        ? configuration.missing("object", id)
                                        : fmt::format("object {} does not exist", id)));
   };
-  for (const auto object : configuration.objects()) {
+  for (const auto object : objects) {
     const Kind* kind = kind_of(object);
     if (kind->constraint)
       for (const char* name : kRscAttributes) missing(object, attr(object, name));
@@ -242,16 +297,28 @@ std::vector<std::string> dangling_references(const Configuration& configuration,
 
 std::vector<std::string> unknown_nodes(const Configuration& configuration) {
   std::vector<std::string> problems;
-  for (const auto object : elements(configuration.section("constraints"))) {
-    const auto name = attr(object, "node");
-    if (name_of(object) != "rsc_location" || name.empty() || configuration.find_node(name)) continue;
-    bool remote = static_cast<bool>(configuration.find_resource(name));
-    walk(configuration.section("resources"), [&](pugi::xml_node part) {
-      remote |= attr(part, "name") == "remote-node" && attr(part, "value") == name;
+  Words names;
+  for (const auto node : configuration.section("nodes").children("node")) names.push_back(object_id(node));
+  std::set<string_view> remote;  // Remote and guest nodes go by the name of a resource, or of its attribute.
+  walk(configuration.section("resources"), [&](pugi::xml_node part) {
+    if (attr(part, "type") == "remote") remote.insert(attr(part, "id"));
+    if (attr(part, "name") == "remote-node") remote.insert(attr(part, "value"));
+  });
+  const auto check = [&](pugi::xml_node object, string_view name) {
+    if (!name.empty() && !configuration.find_node(name) && !remote.contains(name))
+      problems.push_back(fmt::format("{}: node {} is not known in the cluster{}", object_id(object), name,
+                                     cib::did_you_mean(name, names)));
+  };
+  for (const auto location : configuration.section("constraints").children("rsc_location")) {
+    check(location, attr(location, "node"));
+    walk(location, [&](pugi::xml_node part) {
+      if (attr(part, "attribute") == "#uname" && !part.attribute("value-source") &&
+          (attr(part, "operation") == "eq" || attr(part, "operation") == "ne"))
+        check(location, attr(part, "value"));
     });
-    if (!remote)
-      problems.push_back(fmt::format("{}: node {} is not known in the cluster", attr(object, "id"), name));
   }
+  const auto topology = configuration.section("fencing-topology");
+  for (const auto level : topology.children("fencing-level")) check(topology, attr(level, "target"));
   return problems;
 }
 

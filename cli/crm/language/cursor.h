@@ -1,6 +1,7 @@
 // Cursor: reads words one after the other, and makes the messages that say where reading stopped.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -24,30 +25,41 @@ class Cursor {
     ++at_;
     return true;
   }
-  // kParse: "syntax in primitive: WHAT near 'word'".
-  tl::unexpected<Error> error(std::string_view what) const {
-    const std::string_view object = words_.empty() ? std::string_view{} : std::string_view(words_.front());
-    if (done())
-      return fail(Errc::kParse, "syntax in {}: {} at the end of: {}", object, what, join(words_, " "));
-    return fail(Errc::kParse, "syntax in {}: {} near <{}>", object, what, peek());
-  }
+  std::size_t words_left() const { return done() ? 0 : words_.size() - at_; }
+  // kParse: "syntax in primitive: WHAT near <word>", with the one of `known` that is nearest to `name`.
+  tl::unexpected<Error> error(std::string_view what, std::string_view name = {},
+                              const Words& known = {}) const;
+
+  // What was read in a way that the writer may not expect.
+  void warn(std::string message) { warnings_.push_back(std::move(message)); }
+  const Words& warnings() const { return warnings_; }
+  // Ids that the text gives to parts of the object; the others are made up.
+  void note_id(const std::string& id) { given_ids_.insert(id); }
+  const std::set<std::string>& given_ids() const { return given_ids_; }
 
  private:
   const Words& words_;
   std::size_t at_;
+  Words warnings_;
+  std::set<std::string> given_ids_;
 };
 
 struct Assignment {
   std::string name, value;
 };
-// name=value, where name begins with a letter, '_', '#' or digit (heartbeat's 1=, 2=) and holds no blank,
-// bracket or quote.
+// name=value, where name holds no blank or quote and does not begin with '$', '@', '/' or a bracket.
 bool is_assignment(std::string_view word);
 Assignment split_assignment(std::string_view word);
 
-// A score as the CIB has it: "inf" -> "INFINITY". Empty when `text` is none.
+// A score as the CIB has it: "inf" and "mandatory" -> "INFINITY", "advisory" -> "0". Empty when `text` is
+// none.
 std::string parse_score(std::string_view text);
 std::string format_score(std::string_view score);  // "INFINITY" -> "inf"
 bool valid_id(std::string_view id);                // May stand for an object in the CIB (an XML NCName).
+std::string as_id(std::string_view text);          // With '_' for each sign that an id may not hold.
+// Enters an id that the text gives. kParse: it is not valid, or the object has it already.
+Result<void> take_given_id(Cursor& c, const std::string& id, std::set<std::string>& used);
+// The CIB's spelling of a role in any case of letters. kParse.
+Result<std::string> parse_role_name(const Cursor& c, std::string_view text);
 
 }  // namespace systole::crm

@@ -1,12 +1,15 @@
 #include "cli/crm/language/format.h"
 
+#include <algorithm>
 #include <functional>
 #include <sstream>
 
+#include "cli/crm/language/comments.h"
 #include "cli/crm/language/kinds.h"
 #include "cli/crm/language/parse.h"
 #include "cli/crm/language/rsc_sets.h"
 #include "cli/crm/language/rules.h"
+#include "cli/crm/language/text.h"
 #include "cli/crm/language/xml.h"
 
 namespace systole::crm {
@@ -22,7 +25,8 @@ std::string head(string_view keyword, pugi::xml_node node) {
 
 // Words outside of NAME=VALUE hold more signs as they are: quoted only where reading would go wrong.
 std::string bare(string_view word) {
-  return word.find_first_of(" \t\"'\\") == string_view::npos ? std::string(word) : quote(word);
+  const bool plain = word.find_first_of(" \t\"'\\") == string_view::npos && !has_typography(word);
+  return plain ? std::string(word) : quote(word);
 }
 
 void add_description(pugi::xml_node node, Parts& parts) {
@@ -129,7 +133,8 @@ MaybeParts format_location(pugi::xml_node node, string_view keyword, const Ids& 
 }
 
 std::string ref(pugi::xml_node node, const char* id, const char* qualifier) {
-  const auto mark = attr(node, qualifier);
+  const auto instance = attr(node, fmt::format("{}-instance", id).c_str());
+  const auto mark = instance.empty() ? attr(node, qualifier) : instance;
   return fmt::format(" {}{}{}", attr(node, id), mark.empty() ? "" : ":", mark);
 }
 
@@ -202,21 +207,16 @@ MaybeParts format_options(pugi::xml_node set, string_view keyword, const Ids& na
   Parts parts = {head(keyword, set) + ':'};
   if (set.attribute("score")) parts.push_back(format_score(attr(set, "score")) + ':');
   for (const auto part : elements(set)) {
-    if (name_of(part) == "rule") {
-      auto rule = format_rule(part, named.contains(std::string(attr(part, "id"))));
-      if (!rule) return std::nullopt;
-      parts.push_back(std::move(*rule));
-    } else if (name_of(part) == "nvpair" && part.attribute("value")) {
-      parts.push_back(format_pair(attr(part, "name"), attr(part, "value")));
-    } else {
-      return std::nullopt;
-    }
+    auto text = format_set_part(part, named);
+    if (!text) return std::nullopt;
+    parts.push_back(std::move(*text));
   }
   return parts;
 }
 
 MaybeParts format_tag(pugi::xml_node node, string_view keyword, const Ids&) {
   std::string line = head(keyword, node) + ':';
+  add_attributes(node, {"description"}, line);
   for (const auto object : elements(node)) line += fmt::format(" {}", attr(object, "id"));
   return Parts{line};
 }
@@ -254,10 +254,12 @@ MaybeParts format_topology(pugi::xml_node node, string_view keyword, const Ids&)
 
 MaybeParts format_role(pugi::xml_node node, string_view keyword, const Ids&) {
   Parts parts = {head(keyword, node)};
+  add_description(node, parts);
   static constexpr std::pair<const char*, const char*> kNames[] = {
       {"xpath", "xpath"}, {"reference", "ref"}, {"object-type", "type"}, {"attribute", "attr"}};
   for (const auto permission : elements(node)) {
     std::string line(attr(permission, "kind"));
+    add_attributes(permission, {"description"}, line);
     for (const auto& [attribute, name] : kNames) {
       if (!permission.attribute(attribute)) continue;
       line += ' ' + bare(fmt::format("{}:{}", name, attr(permission, attribute)));
@@ -268,9 +270,71 @@ MaybeParts format_role(pugi::xml_node node, string_view keyword, const Ids&) {
 }
 
 MaybeParts format_acl_target(pugi::xml_node node, string_view keyword, const Ids&) {
-  std::string line = head(keyword, node);
+  std::string line = fmt::format("{} {}", keyword, bare(attr(node, "id")));
+  add_attributes(node, {"name"}, line);
   for (const auto role : elements(node)) line += fmt::format(" {}", attr(role, "id"));
   return Parts{line};
+}
+
+std::string format_select(pugi::xml_node select) {
+  std::string line = "select";
+  for (const auto event : elements(select)) {
+    line += fmt::format(" {}", name_of(event).substr(name_of(event).find('_') + 1));
+    if (name_of(event) != "select_attributes") continue;
+    line += " {";
+    for (const auto attribute : elements(event)) line += ' ' + bare(attr(attribute, "name"));
+    line += " }";
+  }
+  return line;
+}
+
+// Of an alert or one of its recipients.
+bool add_alert_parts(pugi::xml_node node, const Ids& named, Parts& parts) {
+  add_description(node, parts);
+  for (const auto part : elements(node)) {
+    const auto name = name_of(part);
+    if (name == "select") {
+      parts.push_back(format_select(part));
+    } else if (name == "recipient") {
+      Parts words = {quote(attr(part, "value"))};
+      if (!add_alert_parts(part, named, words)) return false;
+      const bool followed = part.next_sibling("meta_attributes") || part.next_sibling("instance_attributes");
+      parts.push_back(followed ? "to { " + join(words, " ") + " }" : "to " + join(words, " "));
+    } else if (!add_set(part, name == "meta_attributes" ? "meta" : "attributes", named, parts)) {
+      return false;
+    }
+  }
+  return true;
+}
+
+MaybeParts format_alert(pugi::xml_node node, string_view keyword, const Ids& named) {
+  Parts parts = {fmt::format("{} {}", head(keyword, node), quote(attr(node, "path")))};
+  if (!add_alert_parts(node, named, parts)) return std::nullopt;
+  return parts;
+}
+
+// The container, the network or the storage of a bundle, with its mappings.
+std::string format_bundle_part(pugi::xml_node part) {
+  std::string line(name_of(part));
+  for (const auto& a : part.attributes())
+    if (string_view(a.name()) != "id") line += ' ' + format_pair(a.name(), a.value());
+  for (const auto mapping : elements(part)) line += ' ' + format_bundle_part(mapping);
+  return line;
+}
+
+MaybeParts format_bundle(pugi::xml_node node, string_view keyword, const Ids& named) {
+  Parts parts = {head(keyword, node)};
+  add_description(node, parts);
+  for (const auto part : elements(node)) {
+    const auto name = name_of(part);
+    if (name == "primitive" || name == kMember)
+      parts.push_back(fmt::format("primitive {}", attr(part, "id")));
+    else if (!name.ends_with("_attributes"))
+      parts.push_back(format_bundle_part(part));
+    else if (!add_set(part, name == "meta_attributes" ? "meta" : "params", named, parts))
+      return std::nullopt;
+  }
+  return parts;
 }
 
 using Formatter = MaybeParts (*)(pugi::xml_node, string_view, const Ids&);
@@ -291,6 +355,8 @@ Formatter formatter_of(string_view keyword) {
                                                                       {"property", format_options},
                                                                       {"rsc_defaults", format_options},
                                                                       {"op_defaults", format_options},
+                                                                      {"alert", format_alert},
+                                                                      {"bundle", format_bundle},
                                                                       {"role", format_role},
                                                                       {"acl_target", format_acl_target},
                                                                       {"acl_group", format_acl_target}};
@@ -301,10 +367,14 @@ Formatter formatter_of(string_view keyword) {
 
 // Whether the text says all of what the element says.
 bool says_all(const std::string& text, pugi::xml_node object, const Kind& kind) {
-  auto words = split_words(logical_lines(text).front().text);
+  const auto lines = logical_lines(text);
+  if (lines.size() != 1 || text.find('\r') != std::string::npos) return false;
+  auto words = split_words(lines.front().text);
   if (!words) return false;
   auto parsed = parse_object(*words);
   if (!parsed) return false;
+  if (kind.keyword != "node" && kind.keyword != "fencing_topology")
+    return same_definition(object, parsed->node());
   pugi::xml_document copy;
   auto expected = copy.append_copy(object);
   if (kind.keyword == "node") {
@@ -317,7 +387,7 @@ bool says_all(const std::string& text, pugi::xml_node object, const Kind& kind) 
   return same_definition(expected, parsed->node());
 }
 
-std::string xml_text(pugi::xml_node object) {
+std::string xml_text(pugi::xml_node object, bool one_line) {
   pugi::xml_document wrapped;
   if (const Kind* kind = kind_of(object); kind != nullptr && kind->keyword == "op_defaults") {
     // By itself it would be read as one of rsc_defaults.
@@ -330,8 +400,8 @@ std::string xml_text(pugi::xml_node object) {
   while (!text.empty() && text.back() == '\n') text.pop_back();
   std::string continued;
   for (const char c : text) {
-    if (c == '\n') continued += " \\";
-    continued += c;
+    if (c == '\n') continued += one_line ? " " : " \\";
+    if (c != '\n' || !one_line) continued += c;
   }
   return continued;
 }
@@ -358,11 +428,12 @@ Ids referenced_ids(pugi::xml_node configuration) {
 std::string format_object(pugi::xml_node object, const FormatOptions& options) {
   const Kind* kind = kind_of(object);
   const Formatter formatter = kind == nullptr ? nullptr : formatter_of(kind->keyword);
-  if (formatter == nullptr) return xml_text(object);
-  const auto parts = formatter(object, kind->keyword, options.referenced);
-  if (!parts) return xml_text(object);
-  std::string text = join(*parts, " \\\n\t");
-  return says_all(text, object, *kind) ? text : xml_text(object);
+  const auto parts =
+      formatter == nullptr ? std::nullopt : formatter(object, kind->keyword, options.referenced);
+  const std::string text = parts ? join(*parts, options.one_line ? " " : " \\\n\t") : "";
+  if (!parts || !says_all(text, object, *kind)) return xml_text(object, options.one_line);
+  const Words comments = comments_of(object);
+  return comments.empty() ? text : join(comments, "\n") + '\n' + text;
 }
 
 std::string colourise(string_view text) {

@@ -16,6 +16,7 @@ namespace systole::crm {
 
 struct FormatOptions {
   Ids referenced;  // Ids that others refer to by id-ref: shown as $id=.
+  bool one_line = false;
 };
 
 std::string format_object(pugi::xml_node object, const FormatOptions& options = {});

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "cib/document/values.h"
+#include "cli/crm/language/words.h"
 #include "cli/crm/language/xml.h"
 
 namespace systole::crm {
@@ -80,12 +82,32 @@ constexpr std::array kKinds = {
     Kind{.keyword = "alert", .element = "alert", .section = "alerts", .place = 18},
 };
 
-constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kOtherNames = {
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kOtherNames = {
     {{"master", "ms"},
+     {"user", "acl_target"},
      {"promotable", "clone"},
      {"collocation", "colocation"},
      {"template", "rsc_template"},
      {"ticket", "rsc_ticket"}}};
+
+// Takes away what is the same as its absence.
+void drop_defaults(pugi::xml_node part) {
+  const auto name = name_of(part);
+  if (attr(part, "score") == "+INFINITY") set_attr(part, "score", "INFINITY");
+  if (name == "rule") {
+    if (attr(part, "boolean-op") == "and" || elements(part).size() == 1) part.remove_attribute("boolean-op");
+    if (name_of(part.parent()) != "rsc_location" && attr(part, "score") == "INFINITY")
+      part.remove_attribute("score");
+  } else if (name == "resource_set") {
+    for (const char* flag : {"sequential", "require-all"})
+      if (cib::is_true(attr(part, flag))) part.remove_attribute(flag);
+  } else if (name == "expression" && attr(part, "value-source") == "literal") {
+    part.remove_attribute("value-source");
+  } else if (const auto operations = part.child("operations");
+             operations && !operations.first_child() && !operations.first_attribute()) {
+    part.remove_child(operations);
+  }
+}
 
 }  // namespace
 
@@ -93,23 +115,18 @@ std::span<const Kind> kinds() { return kKinds; }
 
 const Kind* kind_named(std::string_view keyword) {
   for (const auto& [other, name] : kOtherNames)
-    if (keyword == other) keyword = name;
-  const auto it =
-      std::find_if(kKinds.begin(), kKinds.end(), [&](const Kind& k) { return k.keyword == keyword; });
+    if (same_nocase(keyword, other)) keyword = name;
+  const auto it = std::find_if(kKinds.begin(), kKinds.end(),
+                               [&](const Kind& k) { return same_nocase(k.keyword, keyword); });
   return it == kKinds.end() ? nullptr : &*it;
 }
 
 const Kind* kind_of(pugi::xml_node element) {
   const auto name = name_of(element);
-  auto parent = element.parent();
-  while (const Kind* container = parent ? kind_of(parent) : nullptr) {
-    if (!container->container) break;
-    parent = parent.parent();
-  }
   // rsc_defaults and op_defaults hold the same elements: there the section decides.
   for (const Kind& kind : kKinds) {
     if (kind.element != name) continue;
-    if (!kind.attribute_set || name_of(parent) == kind.section) return &kind;
+    if (!kind.attribute_set || name_of(element.parent()) == kind.section) return &kind;
   }
   return nullptr;
 }
@@ -140,6 +157,7 @@ bool same_definition(pugi::xml_node a, pugi::xml_node b) {
     with_placeholders(copy);
     for (const auto part : elements(copy))
       if (name_of(part) == kMember) copy.append_move(part);
+    walk(copy, drop_defaults);
     return copy;
   };
   return same_tree(plain(a), plain(b), true);

@@ -190,11 +190,11 @@ TEST(Show, WhatTheLanguageCannotSayIsShownAsXmlThatIsReadBack) {
   for (
       const auto& [section, xml] : std::vector<std::pair<std::string, std::string>>{
           {"resources",
-           R"(<bundle id="b"><podman image="x"/><primitive id="p" class="ocf" provider="a" type="b"/></bundle>)"},
+           R"(<bundle id="b" unknown="1"><podman image="x"/><primitive id="p" class="ocf" provider="a" type="b"/></bundle>)"},
           {"constraints",
            R"(<rsc_location id="l" rsc="a"><rule id="r" score="1" boolean-op="or"><rule id="r1" boolean-op="and"><expression id="e" operation="defined" attribute="x"/></rule></rule></rsc_location>)"},
           {"resources", R"(<primitive id="p" class="ocf" provider="a" type="b" unknown="1"/>)"},
-          {"alerts", R"(<alert id="a" path="/x y"><recipient id="r" value="v"/></alert>)"},
+          {"alerts", R"(<alert id="a" path="/x y"><recipient id="r" value="v" unknown="1"/></alert>)"},
           {"resources",
            R"(<primitive id="p" class="ocf" provider="a" type="b"><instance_attributes id="i"><nvpair id="n" name="empty"/></instance_attributes></primitive>)"}}) {
     const std::string text = to_text(xml, section);

@@ -1,5 +1,9 @@
 #include "cli/crm/language/parse.h"
 
+#include "base/text.h"
+#include "cib/document.h"
+#include "cib/document/nearest.h"
+#include "cli/crm/language/comments.h"
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/xml.h"
 
@@ -24,6 +28,8 @@ Parser parser_of(std::string_view keyword) {
                                                                      {"property", parse_options},
                                                                      {"rsc_defaults", parse_options},
                                                                      {"op_defaults", parse_options},
+                                                                     {"alert", parse_alert},
+                                                                     {"bundle", parse_bundle},
                                                                      {"role", parse_role},
                                                                      {"acl_target", parse_acl_target},
                                                                      {"acl_group", parse_acl_target}};
@@ -44,27 +50,53 @@ const Kind* kind_of_loose(pugi::xml_node element) {
   return nullptr;
 }
 
+tl::unexpected<Error> unknown_keyword(std::string_view word) {
+  Words names = {"xml"};
+  for (const Kind& kind : kinds()) names.emplace_back(kind.keyword);
+  std::string hint = cib::did_you_mean(word, names);
+  if (is_clause_word(word) || is_assignment(word)) hint = "; does the line before lack its backslash?";
+  for (const std::string_view command :
+       {"crm", "sudo", "configure", "commit", "verify", "delete", "end", "cib"})
+    if (word == command) hint = "; a file of commands is run with `crm -f FILE` or by a shell";
+  return fail(Errc::kParse, "'{}' is no kind of object{}", beginning(word, 80),
+              hint.empty() ? "; `crm help configure` lists them" : hint);
+}
+
+tl::unexpected<Error> unexpected_word(const Cursor& c) {
+  if (c.peek().starts_with('#')) return c.error("not understood: a comment needs a line of its own,");
+  if (c.peek().starts_with('=') || c.peek(1).starts_with('='))
+    return c.error("not understood: NAME=VALUE is written without blanks,");
+  if (kind_named(c.peek()) != nullptr)
+    return c.error("not understood: does the line before end in a backslash by mistake?");
+  return c.error("not understood", c.peek(), clause_words());
+}
+
 }  // namespace
 
-Result<Object> parse_object(const Words& words) {
+Result<Object> parse_object(const Words& words, std::size_t* words_left) {
   Cursor c(words);
-  const std::string keyword = c.next();
-  const Kind* kind = kind_named(keyword);
+  const Kind* kind = kind_named(c.peek());
+  if (words_left != nullptr) *words_left = words.size();
   const Parser parser = kind == nullptr ? nullptr : parser_of(kind->keyword);
-  if (parser == nullptr)
-    return fail(Errc::kParse,
-                "'{}' is no kind of object; `help` lists them (bundle and alert are given as xml)", keyword);
+  if (parser == nullptr) return unknown_keyword(c.peek());
+  const std::string keyword = lower(c.next());
   Object object{kind, std::make_unique<pugi::xml_document>()};
   Parsing p{c, add_child(*object.document, kind->element), keyword, {}};
-  if (auto parsed = parser(p); !parsed) return fail(parsed.error());
-  if (!c.done()) return c.error("not understood");
+  const auto parsed = parser(p);
+  if (words_left != nullptr) *words_left = c.words_left();
+  if (!parsed) return fail(parsed.error());
+  if (!c.done()) return unexpected_word(c);
+  const auto name = attr(p.node, kind->keyword == "node" ? "uname" : "id");
+  for (const auto& warning : c.warnings()) object.warnings.push_back(fmt::format("{}: {}", name, warning));
+  object.given_ids = c.given_ids();
+  object.provider_assumed = p.provider_assumed;
   return object;
 }
 
 Result<Object> parse_xml_object(std::string_view xml) {
-  Object object{nullptr, std::make_unique<pugi::xml_document>()};
-  const auto loaded = object.document->load_buffer(xml.data(), xml.size());
-  if (!loaded) return fail(Errc::kParse, "xml: {} at offset {}", loaded.description(), loaded.offset);
+  auto tree = cib::parse_xml(xml, kMaxStatement);
+  if (!tree) return fail(Errc::kParse, "xml: {}", tree.error().message);
+  Object object{nullptr, std::make_unique<pugi::xml_document>(std::move(*tree))};
   // The sections of defaults hold the same elements, so one may be given with its section around it.
   if (const Kind* kind = kind_named(name_of(object.node())); kind != nullptr && kind->attribute_set) {
     const auto sets = elements(object.node());
@@ -81,14 +113,30 @@ Result<Object> parse_xml_object(std::string_view xml) {
   return object;
 }
 
-Result<Object> parse_statement(std::string_view line) {
+Result<Object> parse_statement(std::string_view line, std::size_t* words_left) {
   line = trim_left(line);
-  if (line.starts_with("xml ") || line.starts_with("xml\t"))
-    return parse_xml_object(trim_left(line.substr(4)));
+  if (line.starts_with("xml ") || line.starts_with("xml\t")) {
+    const auto xml = trim_left(line.substr(4));
+    if (xml.starts_with('<')) return parse_xml_object(xml);
+    const auto quoted = split_words(xml);
+    if (!quoted) return fail(quoted.error());
+    return parse_xml_object(join(*quoted, " "));
+  }
   auto words = split_words(line);
   if (!words) return fail(words.error());
   if (words->empty()) return fail(Errc::kParse, "an empty line");
-  return parse_object(*words);
+  return parse_object(*words, words_left);
+}
+
+Result<Object> parse_line(const LogicalLine& line) {
+  std::size_t words_left = std::string::npos;
+  auto object = parse_statement(line.text, &words_left);
+  if (!object)
+    return fail(Errc::kParse, "line {}: {}", line.line_of_word(words_left), object.error().message);
+  if (!line.comments.empty()) set_comments(object->node(), line.comments);
+  object->warnings.insert(object->warnings.begin(), line.warnings.begin(), line.warnings.end());
+  object->line = line.number;
+  return object;
 }
 
 }  // namespace systole::crm

@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <pugixml.hpp>
+#include <set>
 #include <string_view>
 
 #include "base/result.h"
@@ -20,14 +21,21 @@ namespace systole::crm {
 struct Object {
   const Kind* kind = nullptr;
   std::unique_ptr<pugi::xml_document> document;
+  Words warnings;                   // What was read in a way that the writer may not expect.
+  std::set<std::string> given_ids;  // Of parts: those that are not made up, and have to stay.
+  bool provider_assumed = false;    // Its agent was named without one.
+  int line = 0;                     // In its text; 0: not known.
   pugi::xml_node node() const { return document->document_element(); }
 };
 
-// words[0] is the keyword. kParse, with the word at which reading stopped.
-Result<Object> parse_object(const Words& words);
+// words[0] is the keyword. kParse, with the word at which reading stopped;
+// `words_left` counts that word and those behind it.
+Result<Object> parse_object(const Words& words, std::size_t* words_left = nullptr);
 // What stands behind the keyword `xml`: one element, as in the CIB.
 Result<Object> parse_xml_object(std::string_view xml);
 // A logical line: either of the two.
-Result<Object> parse_statement(std::string_view line);
+Result<Object> parse_statement(std::string_view line, std::size_t* words_left = nullptr);
+// The same with the line's comments. An error begins with the number of the word's physical line.
+Result<Object> parse_line(const LogicalLine& line);
 
 }  // namespace systole::crm

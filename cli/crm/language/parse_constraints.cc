@@ -1,6 +1,8 @@
 // location, colocation, order, rsc_ticket.
+#include <algorithm>
 #include <array>
 
+#include "cib/document/nearest.h"
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/rsc_sets.h"
 #include "cli/crm/language/rules.h"
@@ -17,8 +19,8 @@ Result<std::string> accept_score(Parsing& p) {
   const std::string_view word = p.c.peek();
   std::string score = parse_score(word.substr(0, word.size() - 1));
   if (score.empty())
-    return p.c.error(
-        fmt::format("'{}' is no score (a number, inf or -inf)", word.substr(0, word.size() - 1)));
+    return p.c.error(fmt::format("'{}' is no score (a number, inf or -inf)", word.substr(0, word.size() - 1)),
+                     word, {"inf:", "-inf:", "infinity:", "-infinity:"});
   p.c.next();
   return score;
 }
@@ -30,9 +32,14 @@ void drop_sets(pugi::xml_node constraint) {
 Result<void> apply_rest(Parsing& p, const RscSets& sets, std::initializer_list<string_view> allowed) {
   for (const auto& a : sets.rest) {
     if (std::find(allowed.begin(), allowed.end(), a.name) == allowed.end())
-      return fail(Errc::kParse, "syntax in {}: attribute {} is unknown here", p.keyword, a.name);
+      return fail(Errc::kParse, "syntax in {}: attribute {} is unknown here{}", p.keyword, a.name,
+                  cib::did_you_mean(a.name, {allowed.begin(), allowed.end()}));
     set_attr(p.node, a.name, a.value);
   }
+  for (const auto& rsc : sets.plain)
+    if (!rsc.instance.empty() && (p.node.child("resource_set") || p.node.attribute("ticket")))
+      return fail(Errc::kParse, "syntax in {}: the instance {}:{} can only be named in a pair of resources",
+                  p.keyword, rsc.id, rsc.instance);
   return {};
 }
 
@@ -44,18 +51,13 @@ Result<void> location_rsc(Parsing& p) {
     return {};
   }
   if (word.starts_with('{')) {
-    Words words;
-    while (!p.c.done()) {
-      words.push_back(p.c.next());
-      if (words.back().back() == '}') break;
-    }
-    Cursor inner(words);
-    auto sets = parse_rsc_sets(inner, p.node, Qualifier::kRole, p.used);
+    auto sets = parse_rsc_sets(p.c, p.node, Qualifier::kRole, p.used);
     if (!sets) return fail(sets.error());
     return apply_rest(p, *sets, {});
   }
   auto rsc = parse_rsc(p.c, word, Qualifier::kRole);
   if (!rsc) return fail(rsc.error());
+  if (!rsc->instance.empty()) return p.c.error("a location cannot name an instance of a clone");
   set_attr(p.node, "rsc", rsc->id);
   if (!rsc->qualifier.empty()) set_attr(p.node, "role", rsc->qualifier);
   p.c.next();
@@ -66,12 +68,17 @@ Result<void> location_options(Parsing& p) {
   while (!p.c.done()) {
     string_view word = p.c.peek();
     if (word.starts_with('$')) word.remove_prefix(1);
-    if (word.starts_with("role="))
-      set_attr(p.node, "role", split_assignment(word).value);
-    else if (word.starts_with("resource-discovery=") || word.starts_with("description="))
+    if (word.starts_with("role=")) {
+      const auto role = parse_role_name(p.c, split_assignment(word).value);
+      if (!role) return fail(role.error());
+      set_attr(p.node, "role", *role);
+    } else if (word.starts_with("resource-discovery=") || word.starts_with("description=")) {
       set_attr(p.node, split_assignment(word).name, split_assignment(word).value);
-    else
+    } else if (is_assignment(word)) {
+      return p.c.error("unknown option", split_assignment(word).name, {"role", "resource-discovery"});
+    } else {
       break;
+    }
     p.c.next();
   }
   return {};
@@ -81,10 +88,11 @@ Result<void> location_options(Parsing& p) {
 std::string parse_kind(string_view word) {
   for (const char* kind : {"Mandatory", "Optional", "Serialize"})
     if (same_nocase(kind, word)) return kind;
-  return {};
+  return same_nocase(word, "advisory") ? "Optional" : "";
 }
 
 Result<void> order_head(Parsing& p) {
+  if (p.c.accept(":")) return {};  // As crmsh 1 showed an order without a score.
   if (!ends_in_colon(p.c.peek())) return {};
   const string_view word = p.c.peek().substr(0, p.c.peek().size() - 1);
   if (const std::string kind = parse_kind(word); !kind.empty()) {
@@ -93,7 +101,9 @@ Result<void> order_head(Parsing& p) {
     return {};
   }
   const std::string score = parse_score(word);
-  if (score.empty()) return p.c.error("expected Mandatory:, Optional:, Serialize: or a score");
+  if (score.empty())
+    return p.c.error("expected Mandatory:, Optional:, Serialize: or a score", word,
+                     {"Mandatory", "Optional", "Serialize"});
   set_attr(p.node, "score", score);
   p.c.next();
   return {};
@@ -104,6 +114,8 @@ void set_pair(Parsing& p, const RscSets& sets, std::array<const char*, 4> names)
   for (std::size_t i = 0; i < 2; ++i) {
     set_attr(p.node, names[i * 2], sets.plain[i].id);
     if (!sets.plain[i].qualifier.empty()) set_attr(p.node, names[i * 2 + 1], sets.plain[i].qualifier);
+    if (!sets.plain[i].instance.empty())
+      set_attr(p.node, fmt::format("{}-instance", names[i * 2]), sets.plain[i].instance);
   }
 }
 
@@ -123,7 +135,8 @@ Result<void> parse_location(Parsing& p) {
   }
   auto score = accept_score(p);
   if (!score) return fail(score.error());
-  if (score->empty()) return p.c.error("expected SCORE: NODE (such as 100: node1) or rule");
+  if (score->empty())
+    return p.c.error("expected SCORE: NODE (such as 100: node1) or rule", p.c.peek(), {"rule"});
   if (p.c.done()) return p.c.error("the node's name is missing");
   set_attr(p.node, "score", *score);
   set_attr(p.node, "node", p.c.next());
@@ -142,6 +155,8 @@ Result<void> parse_colocation(Parsing& p) {
     return p.c.error("two resources are needed: the one placed, and the one it follows");
   if (!sets->sets && sets->plain.size() == 2)
     set_pair(p, *sets, {"rsc", "rsc-role", "with-rsc", "with-rsc-role"});
+  else if (std::ranges::find(sets->rest, "node-attribute", &Assignment::name) != sets->rest.end())
+    p.c.warn("Pacemaker's schema allows node-attribute only for a pair of resources, not for sets");
   return apply_rest(p, *sets, {"node-attribute", "influence", "description"});
 }
 

@@ -1,4 +1,4 @@
-// node, property, rsc_defaults, op_defaults, tag, fencing_topology, role, acl_target.
+// node, property, rsc_defaults, op_defaults, tag, fencing_topology.
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/xml.h"
 
@@ -6,14 +6,6 @@ namespace systole::crm {
 namespace {
 
 using std::string_view;
-
-// An id that may hold what ids may not: node names and regular expressions.
-std::string as_id(string_view text) {
-  std::string id(text);
-  for (char& sign : id)
-    if (!valid_id(std::string("x") + sign)) sign = '_';
-  return id;
-}
 
 struct Target {
   std::string attribute, name, value;  // target, target-pattern, or target-attribute with its value.
@@ -59,6 +51,11 @@ Result<void> parse_node(Parsing& p) {
     type = name.substr(colon + 1);
     name.erase(colon);
   }
+  if (name.empty() || is_assignment(name))
+    return fail(Errc::kParse, "syntax in node: '{}' is no node's name", name);
+  if (type == "normal") type.clear();  // Later schemas only have "member", which is the default.
+  if (!type.empty() && type != "member" && type != "ping" && type != "remote")
+    return fail(Errc::kParse, "syntax in node: '{}' is no type of node (member, ping, remote)", type);
   if (!id.empty()) set_attr(p.node, "id", id);
   set_attr(p.node, "uname", name);
   if (!type.empty()) set_attr(p.node, "type", type);
@@ -67,12 +64,10 @@ Result<void> parse_node(Parsing& p) {
   while (!p.c.done()) {
     Result<pugi::xml_node> set;
     if (p.c.accept("attributes"))
-      set = parse_set(p.c, p.node, "instance_attributes", owner, p.used);
+      set = parse_set(p.c, p.node, "instance_attributes", owner, p.used, Bare::kNames);
     else if (p.c.accept("utilization"))
       set = parse_set(p.c, p.node, "utilization", owner + "-utilization", p.used);
-    else if (p.c.peek().starts_with("description="))
-      set_attr(p.node, "description", split_assignment(p.c.next()).value);
-    else
+    else if (!accept_description(p.c, p.node))
       break;
     if (!set) return fail(set.error());
   }
@@ -81,16 +76,21 @@ Result<void> parse_node(Parsing& p) {
 
 Result<void> parse_options(Parsing& p) {
   std::string id(default_set_id(p.keyword));
+  bool named = true;
   if (p.c.peek().starts_with("$id=")) {
     id = split_assignment(p.c.next().substr(1)).value;
   } else if (ends_in_colon(p.c.peek()) && parse_score(p.c.peek().substr(0, p.c.peek().size() - 1)).empty()) {
     id = p.c.next();
     id.pop_back();
+  } else {
+    named = false;
   }
   if (!valid_id(id)) return p.c.error(fmt::format("'{}' cannot be an id", id));
-  if (p.c.done()) return p.c.error("NAME=VALUE is missing");
+  if (p.c.done() && !named) return p.c.error("NAME=VALUE is missing");
+  bool any_value = false;
+  for (std::size_t i = 0; i < p.c.words_left(); ++i) any_value |= is_assignment(p.c.peek(i));
   pugi::xml_document holder;
-  auto set = parse_set(p.c, holder, name_of(p.node), id, p.used);
+  auto set = parse_set(p.c, holder, name_of(p.node), id, p.used, any_value ? Bare::kNames : Bare::kEnds);
   if (!set) return fail(set.error());
   for (const auto& a : set->attributes()) set_attr(p.node, a.name(), a.value());
   for (const auto part : elements(*set)) p.node.append_copy(part);
@@ -104,6 +104,7 @@ Result<void> parse_tag(Parsing& p) {
   if (!valid_id(id)) return p.c.error(fmt::format("'{}' cannot be a tag's id", id));
   set_attr(p.node, "id", id);
   p.c.accept(":");
+  accept_description(p.c, p.node);
   if (p.c.done()) return p.c.error("a tag needs at least one object");
   while (!p.c.done()) {
     if (!valid_id(p.c.peek())) return p.c.error("an object's id is expected");
@@ -135,39 +136,6 @@ Result<void> parse_topology(Parsing& p) {
     }
   }
   if (index == 0) return p.c.error(fmt::format("the target {} has no fencing devices", target.name));
-  return {};
-}
-
-Result<void> parse_role(Parsing& p) {
-  auto id = parse_id(p, "the role's id");
-  if (!id) return fail(id.error());
-  while (!p.c.done()) {
-    const std::string kind = lower(p.c.peek());
-    if (kind != "read" && kind != "write" && kind != "deny") return p.c.error("expected read, write or deny");
-    p.c.next();
-    auto permission = add_child(p.node, "acl_permission", unused_id(*id + '-' + kind, p.used));
-    set_attr(permission, "kind", kind);
-    const auto apply = [&](string_view prefix, const char* attribute) {
-      if (!p.c.peek().starts_with(prefix)) return false;
-      set_attr(permission, attribute, p.c.next().substr(prefix.size()));
-      return true;
-    };
-    bool any = false;
-    while (apply("xpath:", "xpath") || apply("ref:", "reference") || apply("reference:", "reference") ||
-           apply("tag:", "object-type") || apply("type:", "object-type") || apply("attr:", "attribute") ||
-           apply("attribute:", "attribute"))
-      any = true;
-    if (!any) return p.c.error("expected xpath:PATH, ref:ID, type:ELEMENT or attr:NAME");
-  }
-  return {};
-}
-
-Result<void> parse_acl_target(Parsing& p) {
-  if (auto id = parse_id(p, "the user's or group's name"); !id) return fail(id.error());
-  while (!p.c.done()) {
-    if (!valid_id(p.c.peek())) return p.c.error("a role's id is expected");
-    add_child(p.node, "role", p.c.next());
-  }
   return {};
 }
 

@@ -1,5 +1,6 @@
 #include "cli/crm/language/rsc_sets.h"
 
+#include <algorithm>
 #include <array>
 
 #include "cib/document/values.h"
@@ -10,43 +11,43 @@ namespace {
 
 using std::string_view;
 
-constexpr std::array<string_view, 6> kRoles = {"Started",    "Stopped", "Promoted",
-                                               "Unpromoted", "Master",  "Slave"};
 constexpr std::array<string_view, 4> kActions = {"start", "stop", "promote", "demote"};
+
+constexpr const char* kRareSetAttributes[] = {"ordering", "score", "kind"};
 
 const char* qualifier_name(Qualifier q) { return q == Qualifier::kRole ? "role" : "action"; }
 
 bool is_bracket(char c) { return string_view("()[]{}").find(c) != string_view::npos; }
 
 // Brackets may touch the names that they hold: "(a b)" is read as "( a b )".
-Words spread_brackets(Cursor& c) {
+Words spread_brackets(string_view word) {
   Words words;
-  while (!c.done()) {
-    std::string word = c.next();
-    while (word.size() > 1 && is_bracket(word.front())) {
-      words.push_back(word.substr(0, 1));
-      word.erase(0, 1);
-    }
-    std::size_t closing = 0;
-    while (closing + 1 < word.size() && is_bracket(word[word.size() - 1 - closing])) ++closing;
-    const std::string tail = word.substr(word.size() - closing);
-    words.push_back(word.substr(0, word.size() - closing));
-    for (const char bracket : tail) words.emplace_back(1, bracket);
-  }
+  for (; word.size() > 1 && is_bracket(word.front()); word.remove_prefix(1))
+    words.emplace_back(1, word.front());
+  std::size_t end = word.size();
+  while (end > 1 && is_bracket(word[end - 1])) --end;
+  words.emplace_back(word.substr(0, end));
+  for (const char bracket : word.substr(end)) words.emplace_back(1, bracket);
   return words;
 }
 
 class SetReader {
  public:
-  SetReader(const Cursor& where, pugi::xml_node constraint, Qualifier qualifier, std::set<std::string>& used)
+  SetReader(Cursor& where, pugi::xml_node constraint, Qualifier qualifier, std::set<std::string>& used)
       : where_(where), constraint_(constraint), qualifier_(qualifier), used_(used) {}
 
-  Result<RscSets> read(const Words& words) {
-    for (const auto& word : words) {
-      auto step = read_word(word);
-      if (!step) return fail(step.error());
+  Result<RscSets> read() {
+    const bool only_braces = where_.peek().starts_with('{') && name_of(constraint_) == "rsc_location";
+    while (!where_.done()) {
+      for (const auto& word : spread_brackets(where_.peek()))
+        if (auto step = read_word(word); !step) return fail(step.error());
+      where_.next();
+      if (only_braces && !in_braces_) break;
     }
-    if (open_ != 0) return where_.error(fmt::format("a set is opened by '{}' and not closed", open_));
+    if (open_ != 0 || in_braces_)
+      return where_.error(fmt::format("a set is opened by '{}' and not closed", open_ != 0 ? open_ : '{'));
+    // Behind the last closing bracket.
+    for (const auto& a : pending_) set_attr(constraint_.last_child(), a.name, a.value);
     return std::move(result_);
   }
 
@@ -56,12 +57,23 @@ class SetReader {
       result_.sets = true;
       return {};
     }
-    if (word == "(" || word == "[" || word == "{") return open(word[0]);
-    if (word == ")" || word == "]" || word == "}") return close(word[0]);
+    if (word == "(" || word == "[") return open(word[0]);
+    if (word == ")" || word == "]") return close(word[0]);
+    if (word == "{" || word == "}") return brace(word == "{");
     if (is_assignment(word)) return assign(split_assignment(word));
     auto ref = parse_rsc(where_, word, qualifier_);
     if (!ref) return fail(ref.error());
     add(*ref);
+    return {};
+  }
+
+  Result<void> brace(bool opens) {
+    if (open_ != 0 || opens == in_braces_)
+      return where_.error(opens ? "a set within a set" : "'}' closes nothing");
+    if (!opens && result_.plain.empty()) return where_.error("an empty set");
+    in_braces_ = opens;
+    result_.sets = true;
+    set_ = {};
     return {};
   }
 
@@ -74,7 +86,7 @@ class SetReader {
   }
 
   Result<void> close(char bracket) {
-    const char opened = bracket == ')' ? '(' : bracket == ']' ? '[' : '{';
+    const char opened = bracket == ')' ? '(' : '[';
     if (open_ != opened) return where_.error(fmt::format("'{}' closes nothing", bracket));
     if (!set_) return where_.error("an empty set");
     open_ = 0;
@@ -83,9 +95,14 @@ class SetReader {
     return {};
   }
 
-  Result<void> assign(const Assignment& a) {
-    const bool of_set = a.name == "sequential" || a.name == "require-all" ||
-                        (open_ != 0 && a.name == "role") || (open_ != 0 && a.name == "action");
+  Result<void> assign(Assignment a) {
+    const bool boolean = a.name == "sequential" || a.name == "require-all" || a.name == "symmetrical";
+    if (boolean && !cib::parse_boolean(a.value)) return where_.error("expected true or false");
+    if (boolean) a.value = cib::is_true(a.value) ? "true" : "false";
+    const bool rare = a.name == "role" || a.name == "action" ||
+                      std::ranges::find(kRareSetAttributes, a.name) != std::end(kRareSetAttributes);
+    const bool of_set =
+        a.name == "sequential" || a.name == "require-all" || ((open_ != 0 || in_braces_) && rare);
     if (!of_set) {
       result_.rest.push_back(a);
       return {};
@@ -118,7 +135,7 @@ class SetReader {
     if (open_ == 0) pending_.clear();
   }
 
-  const Cursor& where_;
+  Cursor& where_;
   pugi::xml_node constraint_;
   Qualifier qualifier_;
   std::set<std::string>& used_;
@@ -126,6 +143,7 @@ class SetReader {
   pugi::xml_node set_;
   std::vector<Assignment> pending_;  // Attributes written before the set's first resource.
   char open_ = 0;
+  bool in_braces_ = false;
   int count_ = 0;
 };
 
@@ -137,21 +155,19 @@ Result<RscRef> parse_rsc(const Cursor& c, string_view word, Qualifier qualifier)
   if (!valid_id(ref.id)) return c.error(fmt::format("'{}' cannot be a resource's id", ref.id));
   if (colon == string_view::npos) return ref;
   const auto given = word.substr(colon + 1);
-  if (qualifier == Qualifier::kRole) {
-    for (const auto role : kRoles)
-      if (same_nocase(role, given)) return RscRef{ref.id, std::string(role)};
-    return c.error(
-        fmt::format("'{}' is no role (Started, Stopped, Promoted, Unpromoted, Master, Slave)", given));
-  }
+  if (!given.empty() && given.find_first_not_of("0123456789") == string_view::npos)
+    return RscRef{ref.id, {}, std::string(given)};
+  if (qualifier == Qualifier::kRole)
+    return parse_role_name(c, given).map([&](const std::string& role) { return RscRef{ref.id, role}; });
   for (const auto action : kActions)
     if (same_nocase(action, given)) return RscRef{ref.id, std::string(action)};
-  return c.error(fmt::format("'{}' is no action (start, stop, promote, demote)", given));
+  return c.error(fmt::format("'{}' is no action (start, stop, promote, demote)", given), given,
+                 {kActions.begin(), kActions.end()});
 }
 
 Result<RscSets> parse_rsc_sets(Cursor& c, pugi::xml_node constraint, Qualifier qualifier,
                                std::set<std::string>& used) {
-  const Words words = spread_brackets(c);
-  return SetReader(c, constraint, qualifier, used).read(words);
+  return SetReader(c, constraint, qualifier, used).read();
 }
 
 std::optional<std::string> format_rsc_sets(pugi::xml_node constraint, Qualifier qualifier,
@@ -159,30 +175,28 @@ std::optional<std::string> format_rsc_sets(pugi::xml_node constraint, Qualifier 
   Words words;
   std::size_t count = 0;
   bool bracketed = false, before_open = false;
+  string_view mark_before;
   for (const auto set : elements(constraint)) {
     if (name_of(set) != "resource_set") continue;
     const bool any = cib::is_false(attr(set, "require-all")),
                parallel = cib::is_false(attr(set, "sequential"));
-    const bool brackets = any || parallel;
+    Words rare;
+    for (const char* name : kRareSetAttributes)
+      if (set.attribute(name)) rare.push_back(fmt::format("{}={}", name, attr(set, name)));
     // Two open runs next to each other would be read as one, unless the role or action changes between them.
     const auto mark = attr(set, qualifier_name(qualifier));
-    if (!brackets && before_open && attr(set.previous_sibling(), qualifier_name(qualifier)) == mark)
-      return std::nullopt;
+    const bool brackets = any || parallel || !rare.empty() || (before_open && mark_before == mark);
     before_open = !brackets;
+    mark_before = mark;
     bracketed |= brackets;
-    if (any)
-      words.emplace_back("[");
-    else if (parallel)
-      words.emplace_back("(");
-    if (any && !parallel) words.push_back("sequential=true");
+    if (brackets) words.emplace_back(any ? "[" : "(");
+    if (brackets && !parallel) words.emplace_back("sequential=true");
+    words.insert(words.end(), rare.begin(), rare.end());
     for (const auto ref : elements(set)) {
       words.push_back(std::string(attr(ref, "id")) + (mark.empty() ? "" : ":" + std::string(mark)));
       ++count;
     }
-    if (any)
-      words.emplace_back("]");
-    else if (parallel)
-      words.emplace_back(")");
+    if (brackets) words.emplace_back(any ? "]" : ")");
   }
   if (!bracketed && count <= plain_count) words.insert(words.begin(), "_rsc_set_");
   return join(words, " ");

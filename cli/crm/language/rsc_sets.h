@@ -22,10 +22,11 @@ namespace systole::crm {
 // A resource as a constraint names it: "drbd:Master".
 struct RscRef {
   std::string id, qualifier;
+  std::string instance;  // "web:1"
 };
 enum class Qualifier { kRole, kAction };
 // kParse: not a role (Started, Stopped, Promoted, Unpromoted, Master, Slave) or action (start, stop, promote,
-// demote).
+// demote), nor the number of a clone's instance.
 Result<RscRef> parse_rsc(const Cursor& c, std::string_view word, Qualifier qualifier);
 
 struct RscSets {
@@ -33,8 +34,8 @@ struct RscSets {
   bool sets = false;             // Brackets, attributes or _rsc_set_ were used.
   std::vector<Assignment> rest;  // Assignments that belong to the constraint itself.
 };
-// Reads to the end of the words. <resource_set> elements are appended to `constraint`; the caller drops them
-// again when a plain pair was meant.
+// Reads to the end of the words or, if they begin with '{', to the closing brace. <resource_set> elements are
+// appended to `constraint`; the caller drops them again when a plain pair was meant.
 Result<RscSets> parse_rsc_sets(Cursor& c, pugi::xml_node constraint, Qualifier qualifier,
                                std::set<std::string>& used);
 

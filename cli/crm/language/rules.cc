@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "cib/document/nearest.h"
 #include "cli/crm/language/xml.h"
 
 namespace systole::crm {
@@ -11,9 +12,9 @@ using std::string_view;
 
 constexpr std::array<string_view, 6> kBinary = {"lt", "gt", "lte", "gte", "eq", "ne"};
 constexpr std::array<string_view, 4> kTypes = {"string", "integer", "number", "version"};
-constexpr std::array<string_view, 12> kDateFields = {"seconds",   "minutes",   "hours",    "days",
-                                                     "monthdays", "weekdays",  "yeardays", "months",
-                                                     "weeks",     "weekyears", "years",    "moon"};
+constexpr std::array<string_view, 13> kDateFields = {"yearsdays", "seconds",  "minutes",  "hours",  "days",
+                                                     "monthdays", "weekdays", "yeardays", "months", "weeks",
+                                                     "weekyears", "years",    "moon"};
 
 template <std::size_t N>
 bool one_of(const std::array<string_view, N>& list, string_view word) {
@@ -33,12 +34,19 @@ bool is_date_field(string_view word) {
 }
 
 Result<void> date_fields(Cursor& c, pugi::xml_node parent, string_view element, const RuleIds& ids) {
-  if (!is_date_field(c.peek())) return c.error("a date needs fields such as hours=9-16 or weekdays=1-5");
+  if (!is_date_field(c.peek()))
+    return c.error("a date needs fields such as hours=9-16 or weekdays=1-5", split_assignment(c.peek()).name,
+                   {kDateFields.begin(), kDateFields.end()});
   auto node = add_child(parent, element, ids.next(element));
   while (is_date_field(c.peek())) {
     const auto field = split_assignment(c.next());
-    set_attr(node, field.name, field.value);
+    // crmsh's manual has "yearsdays", which the scheduler does not read.
+    set_attr(node, same_nocase(field.name, "yearsdays") ? "yeardays" : lower(field.name), field.value);
   }
+  // In a set a mistyped field would pass for the set's first attribute, and the rule would match too often.
+  const std::string name = is_assignment(c.peek()) ? split_assignment(c.peek()).name : "";
+  if (const Words known(kDateFields.begin(), kDateFields.end()); !cib::nearest_name(name, known).empty())
+    return c.error("unknown field of a date", name, known);
   return {};
 }
 
@@ -48,7 +56,8 @@ Result<void> parse_date(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
   if (operation == "lt" || operation == "gt") {
     if (c.done()) return c.error("`date lt` and `date gt` need a moment, such as 2026-12-24");
     set_attr(node, "operation", operation);
-    set_attr(node, operation == "lt" ? "end" : "start", c.next());
+    const std::string limit = operation == "lt" ? "end" : "start", moment = c.next();
+    set_attr(node, limit, moment.starts_with(limit + '=') ? moment.substr(limit.size() + 1) : moment);
     return {};
   }
   if (operation == "spec" || operation == "date_spec") {
@@ -66,8 +75,21 @@ Result<void> parse_date(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
   return {};
 }
 
+void set_compared_value(pugi::xml_node expression, string_view value) {
+  for (const string_view source : {"param", "meta"}) {
+    if (!value.starts_with(source) || !value.substr(source.size()).starts_with('{') || !value.ends_with('}'))
+      continue;
+    set_attr(expression, "value", value.substr(source.size() + 1, value.size() - source.size() - 2));
+    set_attr(expression, "value-source", source);
+    return;
+  }
+  set_attr(expression, "value", value);
+}
+
 Result<void> parse_comparison(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
   const std::string attribute = c.next();
+  if (attribute == "uname" || !cib::nearest_name(attribute, {"#uname"}).empty())
+    c.warn(fmt::format("the rule tests the node attribute {}; the node's name is #uname", attribute));
   if (c.done()) return c.error("an operation (eq, ne, lt, lte, gt, gte) is missing");
   std::string operation = lower(c.peek()), type;
   if (const auto colon = operation.find(':'); colon != std::string::npos) {
@@ -76,19 +98,22 @@ Result<void> parse_comparison(Cursor& c, pugi::xml_node rule, const RuleIds& ids
   }
   if (!one_of(kBinary, operation)) return c.error("expected eq, ne, lt, lte, gt or gte");
   if (!type.empty() && !one_of(kTypes, type))
-    return c.error("a value's type is string, integer, number or version");
+    return c.error("a value's type is string, integer, number or version", type,
+                   {kTypes.begin(), kTypes.end()});
   c.next();
   if (c.done()) return c.error("the value to compare with is missing");
   auto node = add_child(rule, "expression", ids.next("expression"));
   set_attr(node, "operation", operation);
   set_attr(node, "attribute", attribute);
-  set_attr(node, "value", c.next());
+  set_compared_value(node, c.next());
   if (!type.empty()) set_attr(node, "type", type);
   return {};
 }
 
 Result<void> parse_simple(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
-  if (c.done()) return c.error("an expression is missing");
+  if (c.done())
+    return c.error(
+        "an expression is missing (on a command line, write \\#uname: '#' begins a comment there)");
   const string_view second = c.peek(1);
   if (c.accept("defined") || same_nocase(c.peek(), "not_defined")) {
     const bool negated = c.accept("not_defined");
@@ -106,20 +131,26 @@ Result<void> parse_simple(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
 }
 
 Result<void> parse_head(Cursor& c, pugi::xml_node rule) {
-  for (;;) {
-    const string_view word = c.peek();
-    if (word.starts_with("$role=") || word.starts_with("role="))
-      set_attr(rule, "role", split_assignment(c.next()).value);
-    else
-      break;
+  if (c.peek().starts_with("$role=") || c.peek().starts_with("role=")) {
+    const auto role = parse_role_name(c, split_assignment(c.peek()).value);
+    if (!role) return fail(role.error());
+    set_attr(rule, "role", *role);
+    c.next();
   }
-  if (c.peek().size() < 2 || c.peek().back() != ':') return {};
-  const std::string word = c.next();
-  const std::string score = parse_score(word.substr(0, word.size() - 1));
-  if (score.empty())
-    set_attr(rule, "score-attribute", word.substr(0, word.size() - 1));
-  else
-    set_attr(rule, "score", score);
+  if (!ends_in_colon(c.peek())) {
+    set_attr(rule, "score", "INFINITY");
+    return {};
+  }
+  const string_view word = c.peek().substr(0, c.peek().size() - 1);
+  const std::string score = parse_score(word);
+  const Words scores = {"inf", "-inf", "infinity", "-infinity", "mandatory"};
+  // Any other word names a node attribute; a mistyped score would silently count as 0.
+  const bool attribute = word.starts_with('#') || (valid_id(word) && cib::nearest_name(word, scores).empty());
+  if (score.empty() && !attribute)
+    return c.error(fmt::format("'{}' is no score (a number, inf, -inf or a node attribute)", word), word,
+                   scores);
+  set_attr(rule, score.empty() ? "score-attribute" : "score", score.empty() ? word : score);
+  c.next();
   return {};
 }
 
@@ -145,8 +176,11 @@ std::optional<std::string> format_expression(pugi::xml_node node) {
     return fmt::format("{} {}", operation, attr(node, "attribute"));
   const auto type = attr(node, "type");
   const auto name = attr(node, "attribute");
+  const auto source = attr(node, "value-source");
+  std::string value = quote(attr(node, "value"));
+  if (!source.empty() && source != "literal") value = fmt::format("{}{{{}}}", source, value);
   return fmt::format("{} {}{}{} {}", name.starts_with('#') ? std::string(name) : quote(name), type,
-                     type.empty() ? "" : ":", operation, quote(attr(node, "value")));
+                     type.empty() ? "" : ":", operation, value);
 }
 
 }  // namespace
@@ -159,8 +193,9 @@ Result<void> parse_rule(Cursor& c, pugi::xml_node parent, const std::string& bas
   }
   std::string id;
   if (c.peek().starts_with("$id=")) {
-    id = split_assignment(c.next().substr(1)).value;
-    used.insert(id);
+    id = split_assignment(c.peek()).value;
+    if (auto taken = take_given_id(c, id, used); !taken) return taken;
+    c.next();
   } else {
     id = unused_id(base + "-rule", used);
   }
@@ -185,7 +220,9 @@ std::optional<std::string> format_rule(pugi::xml_node rule, bool with_id) {
   std::string text = "rule";
   if (with_id) text += " $id=" + quote(attr(rule, "id"));
   if (rule.attribute("role")) text += fmt::format(" $role={}", quote(attr(rule, "role")));
-  if (rule.attribute("score")) text += ' ' + format_score(attr(rule, "score")) + ':';
+  // Only a location's rule has use for a score.
+  const bool implied = attr(rule, "score") == "INFINITY" && name_of(rule.parent()) != "rsc_location";
+  if (rule.attribute("score") && !implied) text += ' ' + format_score(attr(rule, "score")) + ':';
   if (rule.attribute("score-attribute")) text += fmt::format(" {}:", attr(rule, "score-attribute"));
   const auto boolean = attr(rule, "boolean-op");
   bool first = true;

@@ -1,11 +1,12 @@
 // Rules, in both directions:
 //
-//   rule [$id=ID] [$role=ROLE] SCORE: EXPRESSION [and|or EXPRESSION]...
+//   rule [$id=ID] [$role=ROLE] [SCORE:] EXPRESSION [and|or EXPRESSION]...
 //   EXPRESSION ::  ATTRIBUTE [string:|integer:|number:|version:]OP VALUE      OP: lt gt lte gte eq ne
 //               |  defined ATTRIBUTE | not_defined ATTRIBUTE
 //               |  date lt END | date gt START | date in start=START {end=END | DURATION} | date spec SPEC
 //
-// `and` and `or` cannot be mixed: a rule of the CIB has one of them. SCORE may also name a node attribute.
+// `and` and `or` cannot be mixed: a rule of the CIB has one of them. SCORE may also name a node attribute;
+// without one it is INFINITY. VALUE may be param{NAME} or meta{NAME}: that attribute of the resource.
 #pragma once
 
 #include <optional>

@@ -1,18 +1,31 @@
 #include "cli/crm/language/xml.h"
 
 #include <algorithm>
+#include <map>
+
+#include "cli/crm/language/comments.h"
 
 namespace systole::crm {
 namespace {
 
-using Attributes = std::vector<std::pair<std::string_view, std::string_view>>;
+bool same_attributes(pugi::xml_node a, pugi::xml_node b, bool with_id) {
+  const auto counts = [&](pugi::xml_attribute each) {
+    return with_id || std::string_view(each.name()) != "id";
+  };
+  int surplus = 0;
+  for (auto each = a.first_attribute(); each; each = each.next_attribute()) {
+    if (!counts(each)) continue;
+    const auto other = b.attribute(each.name());
+    if (!other || std::string_view(other.value()) != each.value()) return false;
+    ++surplus;
+  }
+  for (auto each = b.first_attribute(); each; each = each.next_attribute()) surplus -= counts(each) ? 1 : 0;
+  return surplus == 0;
+}
 
-Attributes sorted_attributes(pugi::xml_node node, bool with_id) {
-  Attributes list;
-  for (const auto& a : node.attributes())
-    if (with_id || std::string_view(a.name()) != "id") list.emplace_back(a.name(), a.value());
-  std::sort(list.begin(), list.end());
-  return list;
+pugi::xml_node element_from(pugi::xml_node node) {
+  while (node && node.type() != pugi::node_element) node = node.next_sibling();
+  return node;
 }
 
 bool is_object_reference(pugi::xml_node node) {
@@ -23,12 +36,13 @@ bool is_object_reference(pugi::xml_node node) {
 
 bool same(pugi::xml_node a, pugi::xml_node b, bool ignore_ids, bool top) {
   const bool with_id = top || !ignore_ids || is_object_reference(a);
-  if (name_of(a) != name_of(b) || sorted_attributes(a, with_id) != sorted_attributes(b, with_id))
-    return false;
+  if (name_of(a) != name_of(b) || !same_attributes(a, b, with_id)) return false;
+  if (!ignore_ids && comments_of(a) != comments_of(b)) return false;
   if (std::string_view(a.text().get()) != std::string_view(b.text().get())) return false;
-  const auto in_a = elements(a), in_b = elements(b);
-  return std::equal(in_a.begin(), in_a.end(), in_b.begin(), in_b.end(),
-                    [&](auto x, auto y) { return same(x, y, ignore_ids, false); });
+  auto x = element_from(a.first_child()), y = element_from(b.first_child());
+  for (; x && y; x = element_from(x.next_sibling()), y = element_from(y.next_sibling()))
+    if (!same(x, y, ignore_ids, false)) return false;
+  return !x && !y;
 }
 
 // What makes two parts "the same part" of two versions of one object.
@@ -39,16 +53,19 @@ std::string likeness(pugi::xml_node node) {
   return key;
 }
 
-void adopt_children(pugi::xml_node fresh, pugi::xml_node old, std::set<std::string>& taken) {
-  auto candidates = elements(old);
+void adopt_children(pugi::xml_node fresh, pugi::xml_node old, const std::set<std::string>& given,
+                    std::set<std::string>& taken) {
+  std::multimap<std::string, pugi::xml_node> candidates;
+  for (const auto part : elements(old)) candidates.emplace(likeness(part), part);
   for (const auto part : elements(fresh)) {
     if (is_object_reference(part)) continue;
-    const auto it = std::find_if(candidates.begin(), candidates.end(),
-                                 [&](auto c) { return likeness(c) == likeness(part); });
-    if (it == candidates.end()) continue;
-    const std::string id(attr(*it, "id"));
-    if (!id.empty() && !attr(part, "id").empty() && taken.insert(id).second) set_attr(part, "id", id);
-    adopt_children(part, *it, taken);
+    const std::string key = likeness(part), own(attr(part, "id"));
+    const auto it = candidates.lower_bound(key);
+    if (it == candidates.end() || it->first != key) continue;
+    const std::string id(attr(it->second, "id"));
+    if (!id.empty() && !own.empty() && !given.contains(own) && taken.insert(id).second)
+      set_attr(part, "id", id);
+    adopt_children(part, it->second, given, taken);
     candidates.erase(it);
   }
 }
@@ -107,18 +124,25 @@ std::set<std::string> ids_in(pugi::xml_node tree) {
 }
 
 std::string unused_id(const std::string& base, std::set<std::string>& used) {
-  std::string id = base;
-  for (int i = 0; !used.insert(id).second; ++i) id = base + '-' + std::to_string(i);
-  return id;
+  if (used.insert(base).second) return base;
+  // Numbers are given in sequence, so a free one is found by doubling and halving.
+  const auto numbered = [&](long number) { return base + '-' + std::to_string(number); };
+  long taken = -1, vacant = 0;
+  for (; used.contains(numbered(vacant)); vacant = 2 * vacant + 1) taken = vacant;
+  while (vacant - taken > 1) {
+    const long middle = (taken + vacant) / 2;
+    (used.contains(numbered(middle)) ? taken : vacant) = middle;
+  }
+  return *used.insert(numbered(vacant)).first;
 }
 
 bool same_tree(pugi::xml_node a, pugi::xml_node b, bool ignore_inner_ids) {
   return same(a, b, ignore_inner_ids, true);
 }
 
-void adopt_ids(pugi::xml_node fresh, pugi::xml_node old) {
-  std::set<std::string> taken;
-  adopt_children(fresh, old, taken);
+void adopt_ids(pugi::xml_node fresh, pugi::xml_node old, const std::set<std::string>& given) {
+  std::set<std::string> taken = given;
+  adopt_children(fresh, old, given, taken);
 }
 
 }  // namespace systole::crm

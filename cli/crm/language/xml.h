@@ -23,14 +23,14 @@ bool names_object(pugi::xml_node node);
 bool has_id(pugi::xml_node tree, std::string_view id);  // Of an element that is there itself.
 std::set<std::string> ids_in(pugi::xml_node tree);
 
-// base, base-0, base-1…: the first that is not in `used`; it is entered there.
+// base, base-0, base-1…: one that is not in `used`; it is entered there.
 std::string unused_id(const std::string& base, std::set<std::string>& used);
 
-// Equal but for the order of attributes, comments, and (with `ignore_inner_ids`) the ids below the top.
+// Equal but for the order of attributes and (with `ignore_inner_ids`) comments and the ids below the top.
 bool same_tree(pugi::xml_node a, pugi::xml_node b, bool ignore_inner_ids = false);
 
 // Gives the parts of `fresh` the ids that the corresponding parts of `old` have: the same set, operation or
-// nvpair keeps its id when an object is written anew.
-void adopt_ids(pugi::xml_node fresh, pugi::xml_node old);
+// nvpair keeps its id when an object is written anew. Ids in `given` stay.
+void adopt_ids(pugi::xml_node fresh, pugi::xml_node old, const std::set<std::string>& given = {});
 
 }  // namespace systole::crm

@@ -1,0 +1,17 @@
+// One file on several nodes, over ssh as root: `cluster copy` and `diff`, `corosync push`, `pull` and `diff`.
+#pragma once
+
+#include "cli/crm/shell.h"
+
+namespace systole::crm {
+
+// Without `nodes`: all others of corosync.conf. False: said why.
+bool copy_to_nodes(Shell& shell, const std::string& file, const Words& nodes);
+// `words`: nodes, and --checksum. One node is compared with this one, several with the first.
+bool compare_on_nodes(Shell& shell, const std::string& file, Words words);
+Result<std::string> read_from_node(Shell& shell, const std::string& file, const std::string& node);
+
+bool run_cluster_copy(Shell& shell, const Invocation& call);
+bool run_cluster_diff(Shell& shell, const Invocation& call);
+
+}  // namespace systole::crm
