@@ -20,7 +20,7 @@ constexpr ToolEntry kTools[] = {
     {"crm_resource", run_crm_resource, "resources"},
     {"crm_rule", run_crm_rule, "whether rules are in effect"},
     {"crm_shadow", run_crm_shadow, "shadow configurations"},
-    {"crm_simulate", run_crm_simulate, "what the cluster would do"},
+    {"crm_simulate", run_crm_simulate, "show what the cluster would do"},
     {"crm_standby", run_crm_standby, "put nodes into standby"},
     {"crm_ticket", run_crm_ticket, "tickets of multi-site clusters"},
     {"crm_verify", run_crm_verify, "check a configuration"},

@@ -77,7 +77,7 @@ bool run_ls(Shell& shell, const Invocation&) {
 constexpr Command kCommon[] = {
     {.name = "help",
      .usage = "[<topic>]",
-     .brief = "what there is here, or how one command works",
+     .brief = "list this level's commands, or explain one",
      .help = "Without a topic: the commands of this level. With the name of a command or level: what it "
              "does, with an\n"
              "example. `help configure primitive` works from everywhere.",

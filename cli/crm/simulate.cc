@@ -4,8 +4,8 @@
 
 #include "cli/crm/language/xml.h"
 #include "cli/crm/running.h"
-#include "pengine/crm_simulate.h"
 #include "pengine/scheduler.h"
+#include "report/crm_simulate.h"
 
 namespace systole::crm {
 namespace {
@@ -25,7 +25,7 @@ const char* severity_name(pengine::Problem::Severity severity) {
 }  // namespace
 
 bool simulate_document(Shell& shell, const Invocation& call, cib::Document document, bool execute) {
-  pengine::SimulationRequest request;
+  report::SimulationRequest request;
   for (const auto& word : call.args) {
     const bool verbose = !word.empty() && word.find_first_not_of('v') == std::string::npos;
     if (!verbose && word != "scores" && word != "utilization" && word != "actions" && word != "nograph")
@@ -38,7 +38,7 @@ bool simulate_document(Shell& shell, const Invocation& call, cib::Document docum
   request.zone = local_time;
   request.run = request.strict = true;
   request.execute = execute;
-  const auto report = pengine::run_simulation(std::move(document), request);
+  const auto report = systole::report::run_simulation(std::move(document), request);
   if (!report) return shell.error(report.error());
   shell.out(report->text);
   return true;

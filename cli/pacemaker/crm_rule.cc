@@ -4,7 +4,7 @@
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
-#include "pengine/rules.h"
+#include "pengine/config/rules.h"
 
 namespace systole::cli {
 namespace {

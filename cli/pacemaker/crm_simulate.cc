@@ -144,7 +144,7 @@ Result<report::SimulationRequest> request_of(const Context& context, const Parse
 }
 
 // Node names in the CIB's spelling, also those behind the @ of an operation.
-void spell_node_names(pengine::SimulationRequest& request, const cib::Document& document) {
+void spell_node_names(report::SimulationRequest& request, const cib::Document& document) {
   const auto spelled = [nodes = document.section("nodes")](const std::string& name) -> std::string {
     return find_node_entry(nodes, name).attribute("uname").as_string(name.c_str());
   };

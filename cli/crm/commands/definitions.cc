@@ -101,7 +101,8 @@ Result<void> add_monitor(pugi::xml_node primitive, std::string_view target, std:
                          Ids& used) {
   const auto [id, given_role] = split_at_colon(target);
   const auto [interval, timeout] = split_at_colon(times);
-  if (parse_interval(interval) <= 0) return fail(Errc::kParse, "'{}' is no interval (10s, 1min)", interval);
+  if (parse_interval(interval) <= 0)
+    return fail(Errc::kParse, "'{}' is not an interval (examples: 10s, 1min)", interval);
   const Words words = {"monitor", std::string(target)};
   const auto role = given_role.empty() ? std::string{} : parse_role_name(Cursor(words, 1), given_role);
   if (!role) return fail(role.error());

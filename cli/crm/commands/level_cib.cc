@@ -233,7 +233,7 @@ bool run_import(Shell& shell, const Invocation& call) {
 constexpr Command kCommands[] = {
     {.name = "new",
      .usage = "<name> [force] [withstatus] [empty]",
-     .brief = "a copy of the configuration to play with",
+     .brief = "create a shadow copy of the configuration",
      .help = "Makes the shadow and uses it: what follows changes the copy only.\n\n  cib new test\n  "
              "configure property "
              "maintenance-mode=true\n  cib commit test",
@@ -246,7 +246,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kShadow, Arg::kNone}},
     {.name = "commit",
      .usage = "[<name>]",
-     .brief = "put a shadow into the cluster",
+     .brief = "apply a shadow to the cluster",
      .help = "Brings what was changed in the shadow into the cluster; what others changed there meanwhile "
              "stays.\n"
              "With `crm -F`, and for a shadow that was imported or began empty, the whole configuration "
@@ -256,7 +256,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kShadow, Arg::kNone}},
     {.name = "reset",
      .usage = "[<name>]",
-     .brief = "copy the cluster's configuration anew",
+     .brief = "reset a shadow to the cluster's configuration",
      .help = "",
      .run = run_reset,
      .args = {Arg::kShadow, Arg::kNone}},

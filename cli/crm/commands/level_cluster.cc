@@ -123,7 +123,7 @@ bool run_reload(Shell& shell, const Invocation& call) {
   const auto warnings = (*session)->reload_ring();
   if (!warnings) return shell.error(warnings.error());
   for (const std::string& warning : *warnings) shell.warn("corosync.conf: " + warning);
-  shell.info("corosync.conf was read again by all members");
+  shell.info("all members have reloaded corosync.conf");
   // Which nodes are configured is what the new file says.
   if (const auto info = (*session)->info()) {
     if (const std::string missed = cli::reload_missed(*info); !missed.empty()) shell.warn(missed);
@@ -214,12 +214,12 @@ constexpr Command kCommands[] = {
      .args = {Arg::kNode}},
     {.name = "wait_for_startup",
      .usage = "[TIME]",
-     .brief = "wait until this node takes part",
+     .brief = "wait until this node has joined",
      .help = "At most TIME (60s).",
      .run = run_wait_for_startup},
     {.name = "reload",
      .usage = "",
-     .brief = "read corosync.conf again on all members",
+     .brief = "reload corosync.conf on all members",
      .help =
          "Nodes and links are added and removed, timers changed, while the cluster runs. The file must be "
          "the same\n"
@@ -235,10 +235,8 @@ constexpr Command kCommands[] = {
     {.name = "health",
      .usage = "",
      .brief = "what is wrong, and what to do about it",
-     .help = "Looks at ring, nodes, quorum, links, refused frames, this host's clock and disk, corosync.conf "
-             "and\n"
-             "the key on it, and fencing.\n"
-             "Exit code 1 when something is wrong; a note is no fault.",
+     .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, and this host's clock, disk, "
+             "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.",
      .run = run_health},
     {.name = "copy",
      .usage = "FILE [NODE...]",

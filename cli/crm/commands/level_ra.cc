@@ -166,7 +166,7 @@ bool run_validate(Shell& shell, const Invocation& call) {
   if (!checked.errors.empty()) return false;
   const auto document = cib::Document::empty();
   if (!validate_by_agent(shell, document, document.section("resources").append_copy(node))) return false;
-  shell.info("the parameters are what the agent wants");
+  shell.info("the parameters are valid");
   return true;
 }
 
@@ -192,13 +192,13 @@ constexpr Command kCommands[] = {
      .other_names = "meta"},
     {.name = "providers",
      .usage = "<type> [<class>]",
-     .brief = "who has an agent of that name",
+     .brief = "the providers of an agent",
      .help = "",
      .run = run_providers,
      .args = {Arg::kNone, Arg::kClass}},
     {.name = "validate",
      .usage = "[<class>:[<provider>:]]<type> [<name>=<value>...]",
-     .brief = "are these the parameters that it wants?",
+     .brief = "check parameters against an agent",
      .help = "Checks them against the agent's metadata, then runs its validate-all on this node.\n\n  "
              "validate ocf:heartbeat:IPaddr2 ip=192.0.2.10",
      .run = run_validate,
@@ -206,8 +206,8 @@ constexpr Command kCommands[] = {
 };
 
 constexpr Level kLevel = {.name = "ra",
-                          .brief = "resource agents: what is installed, what they want",
-                          .help = "Resource agents: the programs that start, stop and watch resources.",
+                          .brief = "installed resource agents and their parameters",
+                          .help = "Resource agents: the programs that start, stop and monitor resources.",
                           .commands = kCommands};
 
 }  // namespace

@@ -64,7 +64,7 @@ bool set_meta(Shell& shell, const Words& ids, const char* name, const char* valu
   });
   if (done)
     for (const auto& id : cleared)
-      shell.info(fmt::format("{} of member {} removed, so that the container's holds", name, id));
+      shell.info(fmt::format("{} of member {} removed, so that the container's value applies", name, id));
   return done;
 }
 
@@ -352,7 +352,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource, Arg::kNode, Arg::kNone}},
     {.name = "clear",
      .usage = "<rsc> [<node>]",
-     .brief = "take away what move and ban made",
+     .brief = "remove the constraints of move and ban",
      .help = "",
      .run = run_clear,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
@@ -360,13 +360,13 @@ constexpr Command kCommands[] = {
     {.name = "cleanup",
      .usage = "[<rsc>] [<node>]",
      .brief = "forget failures",
-     .help = "Forgets failed operations and fail counts, of one resource or all: the cluster looks again and "
+     .help = "Clears failed operations and fail counts, of one resource or all; the cluster probes again and "
              "recovers.",
      .run = run_cleanup,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone}},
     {.name = "refresh",
      .usage = "[<rsc>] [<node>]",
-     .brief = "forget all history and ask the agents anew",
+     .brief = "clear all history and probe again",
      .help = "Like cleanup, and also where nothing failed.",
      .run = run_refresh,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
@@ -379,14 +379,14 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource}},
     {.name = "manage",
      .usage = "<rsc>...",
-     .brief = "let the cluster take care of it again",
+     .brief = "let the cluster manage it again",
      .help = "Sets is-managed=true.",
      .run = run_set_meta<kIsManaged, kTrue>,
      .args = {Arg::kResource}},
     {.name = "unmanage",
      .usage = "<rsc>...",
      .brief = "leave it alone",
-     .help = "Sets is-managed=false: it is watched, but not started or stopped.",
+     .help = "Sets is-managed=false: it is monitored, but not started or stopped.",
      .run = run_set_meta<kIsManaged, kFalse>,
      .args = {Arg::kResource}},
     {.name = "maintenance",
@@ -419,7 +419,7 @@ constexpr Command kCommands[] = {
      .args = {Arg::kResource, Arg::kAction, Arg::kMetaAttribute, Arg::kNone}},
     {.name = "utilization",
      .usage = "<rsc> {set <name> <value> | delete <name> | show <name>}",
-     .brief = "what it uses of a node",
+     .brief = "the capacity that it uses",
      .help = "  utilization db set memory 4096",
      .run = run_utilization,
      .args = {Arg::kResource, Arg::kAction, Arg::kNone}},
@@ -471,9 +471,8 @@ constexpr Command kCommands[] = {
 constexpr Level kLevel = {.name = "resource",
                           .brief = "start, stop, move, clean up resources",
                           .help =
-                              "What is done to resources that are configured. Commands take effect at once; "
-                              "with `crm -w` they wait until the\n"
-                              "cluster has done what follows.",
+                              "Commands on configured resources. They take effect at once; with `crm -w` "
+                              "they wait until the\ncluster is idle again.",
                           .commands = kCommands};
 
 }  // namespace

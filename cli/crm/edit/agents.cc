@@ -213,7 +213,7 @@ Result<Agent> parse_metadata(string_view xml, string_view agent_class, string_vi
   const auto loaded = document.load_buffer(xml.data(), xml.size());
   const auto root = document.child("resource-agent");
   if (!loaded || !root)
-    return fail(Errc::kParse, "{}: the agent's metadata is not what it should be: {}", agent.name(),
+    return fail(Errc::kParse, "{}: the agent's metadata is invalid: {}", agent.name(),
                 loaded ? "no <resource-agent>" : loaded.description());
   agent.shortdesc = squeeze(description(root, "shortdesc"));
   if (agent.shortdesc.empty()) agent.shortdesc = squeeze(attr(root, "shortdesc"));

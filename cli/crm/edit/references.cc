@@ -290,7 +290,7 @@ std::vector<std::string> dangling_references(const Configuration& configuration,
   walk(configuration.node(), [&](pugi::xml_node part) {
     const auto id = attr(part, "id-ref");
     if (!id.empty() && !ids.contains(std::string(id)))
-      problems.push_back(fmt::format("id-ref {} points at nothing", id));
+      problems.push_back(fmt::format("id-ref {} refers to an id that does not exist", id));
   });
   return problems;
 }

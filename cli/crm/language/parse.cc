@@ -107,7 +107,7 @@ Result<Object> parse_xml_object(std::string_view xml) {
   }
   object.kind = kind_of_loose(object.node());
   if (object.kind == nullptr)
-    return fail(Errc::kParse, "xml: <{}> is no object of the configuration", name_of(object.node()));
+    return fail(Errc::kParse, "xml: <{}> is not a configuration object", name_of(object.node()));
   if (elements(*object.document).size() != 1)
     return fail(Errc::kParse, "xml: exactly one element is expected");
   return object;

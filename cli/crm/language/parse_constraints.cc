@@ -19,8 +19,9 @@ Result<std::string> accept_score(Parsing& p) {
   const std::string_view word = p.c.peek();
   std::string score = parse_score(word.substr(0, word.size() - 1));
   if (score.empty())
-    return p.c.error(fmt::format("'{}' is no score (a number, inf or -inf)", word.substr(0, word.size() - 1)),
-                     word, {"inf:", "-inf:", "infinity:", "-infinity:"});
+    return p.c.error(
+        fmt::format("'{}' is not a score (a number, inf or -inf)", word.substr(0, word.size() - 1)), word,
+        {"inf:", "-inf:", "infinity:", "-infinity:"});
   p.c.next();
   return score;
 }

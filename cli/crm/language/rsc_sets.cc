@@ -161,7 +161,7 @@ Result<RscRef> parse_rsc(const Cursor& c, string_view word, Qualifier qualifier)
     return parse_role_name(c, given).map([&](const std::string& role) { return RscRef{ref.id, role}; });
   for (const auto action : kActions)
     if (same_nocase(action, given)) return RscRef{ref.id, std::string(action)};
-  return c.error(fmt::format("'{}' is no action (start, stop, promote, demote)", given), given,
+  return c.error(fmt::format("'{}' is not an action (start, stop, promote, demote)", given), given,
                  {kActions.begin(), kActions.end()});
 }
 

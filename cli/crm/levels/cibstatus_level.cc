@@ -7,7 +7,7 @@
 #include "cli/crm/running.h"
 #include "cli/crm/simulate.h"
 #include "cli/session/host.h"
-#include "pengine/crm_simulate.h"
+#include "report/crm_simulate.h"
 
 namespace systole::crm {
 namespace {
@@ -41,13 +41,13 @@ bool save_status(Shell& shell, const EditedStatus& status, const std::string& wh
   return written ? true : shell.error(written.error());
 }
 
-bool inject_event(Shell& shell, const Invocation& call, pengine::SimulationRequest request,
+bool inject_event(Shell& shell, const Invocation& call, report::SimulationRequest request,
                   const std::function<void(cib::Document&)>& then = {}) {
   const auto status = status_in_use(shell);
   if (!status) return shell.error(status.error());
   request.clock = shell.context().now();
   request.quiet = true;
-  auto report = pengine::run_simulation((*status)->cib.clone(), request);
+  auto report = systole::report::run_simulation((*status)->cib.clone(), request);
   if (!report) return shell.error(report.error());
   (*status)->cib = std::move(report->input);
   if (then) then((*status)->cib);
@@ -103,7 +103,7 @@ bool run_status_node(Shell& shell, const Invocation& call) {
   const Configuration configuration((*status)->cib.root());
   const auto node = configuration.find_node(call.args[0]);
   if (!node) return shell.error(configuration.missing("node", call.args[0]));
-  pengine::SimulationRequest request;
+  report::SimulationRequest request;
   const std::string& state = call.args[1];
   if (state != "online" && state != "offline" && state != "unclean") return shell.usage(call);
   (state == "online"    ? request.nodes_up
@@ -114,13 +114,13 @@ bool run_status_node(Shell& shell, const Invocation& call) {
 
 bool run_status_quorum(Shell& shell, const Invocation& call) {
   if (call.args.size() != 1 || !cib::parse_boolean(call.args[0])) return shell.usage(call);
-  pengine::SimulationRequest request;
+  report::SimulationRequest request;
   request.quorum = cib::is_true(call.args[0]) ? "1" : "0";
   return inject_event(shell, call, request);
 }
 
 bool run_status_ticket(Shell& shell, const Invocation& call) {
-  pengine::SimulationRequest request;
+  report::SimulationRequest request;
   const std::pair<std::string_view, Words*> verbs[] = {{"grant", &request.tickets_granted},
                                                        {"revoke", &request.tickets_revoked},
                                                        {"activate", &request.tickets_activated},
@@ -199,7 +199,7 @@ bool run_status_op(Shell& shell, const Invocation& call) {
     outcome->node = places.front().node;
   }
   const std::string key = fmt::format("{}_{}", id, operation_key(call.args[0], primitive));
-  pengine::SimulationRequest request;
+  report::SimulationRequest request;
   request.inject = {fmt::format("{}@{}={}", key, outcome->node, *outcome->code)};
   return inject_event(shell, call, request,
                       [&](cib::Document& document) { set_op_status(document, key, *outcome); });
@@ -262,7 +262,7 @@ constexpr Command kStatusCommands[] = {
      .run = run_status_ticket},
     {.name = "run",
      .usage = "[scores] [utilization] [v]",
-     .brief = "what the cluster would do",
+     .brief = "show what the cluster would do",
      .help = "",
      .run = run_status_schedule},
     {.name = "simulate",
