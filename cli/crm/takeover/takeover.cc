@@ -72,7 +72,9 @@ bool tell_findings(Shell& shell, const Conversion& conversion) {
 bool dry_run(Shell& shell, cib::Document pacemaker) {
   const Paths& paths = shell.context().paths;
   const auto members = members_from_file(paths);
-  auto conversion = convert(std::move(pacemaker), cib::Document::empty(), members.value_or(Members{}));
+  const cib::Document fresh = cib::Document::empty();
+  cli::set(fresh.root(), "have-quorum", "1");  // As the cluster will have, when the import runs.
+  auto conversion = convert(std::move(pacemaker), fresh, members.value_or(Members{}));
   if (!conversion) return shell.error(conversion.error());
   if (!members && cli::file_exists(paths.conf))
     conversion->errors.push_back(members.error().message);
