@@ -2,7 +2,7 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit system readme asan-core
+  default parts   layout fmt lint models sim unit conformance system readme asan-core
   further parts   servers fencing lvs clients migration asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
@@ -19,7 +19,7 @@ from typing import Callable, Iterable, Optional
 from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "system", "readme", "asan-core"]
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "system", "readme", "asan-core"]
 NAMED = ["servers", "fencing", "lvs", "clients", "migration", "asan", "tsan", "deadlines"]
 SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
@@ -31,8 +31,6 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "qdevice_test", "pengine_test"]
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
-# A seed that the simulator rightly fails, for a fault of the scheduler that docs/guide/stop-failures.md lists as a limit.
-FAULTY_SEED, FAULT = 23, "a failed resource restarts while a group with a blocked member, ordered after it, still runs"
 
 Filter = Callable[[str], bool]
 
@@ -109,10 +107,8 @@ class Plan:
 
     def sim(self) -> None:
         program, seeds = "build/release/bin/systole-sim", int(os.environ.get("SYSTOLE_SIM_SEEDS", "120"))
-        jobs = [Job(f"sim-from-{first}", [program, "--twice", "--first", str(first), "--seeds", str(last - first + 1)])
-                for first, last in ((1, min(seeds, FAULTY_SEED - 1)), (FAULTY_SEED + 1, seeds)) if first <= last]
-        skip = f"skipped: simulator seed {FAULTY_SEED}: known fault: {FAULT}\n0 passed, 0 failed, 1 skipped"
-        jobs += [Job("sim-known-fault", ["echo", skip], results.of_script), Job("sim-large", [program, "--seed", LARGE_SEED])]
+        jobs = [Job("sim-seeds", [program, "--twice", "--first", "1", "--seeds", str(seeds)]),
+                Job("sim-large", [program, "--seed", LARGE_SEED])]
         self.add("sim", jobs, self.programs(), background=True)
 
     def models(self) -> None:
@@ -133,6 +129,8 @@ def plan_parts(parts: list[str]) -> Plan:
     for part in ("system", "servers", "fencing", "lvs", "clients", "migration"):
         if part in parts:
             plan.real(part, scripts_in(part))
+    if "conformance" in parts:
+        plan.real("conformance", scripts_in("conformance"))
     if "readme" in parts and "servers" not in parts:  # One scenario of that part.
         command = [sys.executable, "tests/servers/test_real_servers.py", "--only", "readme"]
         plan.add("readme", [Job("readme", command, results.of_script)], plan.programs())

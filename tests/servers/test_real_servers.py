@@ -78,13 +78,11 @@ def packages(suite):
         installed = set(re.findall(r"^Inst (\S+)", plan, re.M))
         expect({"systole", "resource-agents", "fence-agents"} <= installed, plan)
         expect(not [name for name in installed if name.startswith(("pacemaker", "corosync", "crmsh"))], plan)
-    with suite.step("the copyright file names the files that follow Pacemaker's source"):
+    with suite.step("the copyright file names one licence"):
         root = scratch_directory()
         run("dpkg-deb", "--extract", built["systole"], root)
         text = (root / "usr/share/doc/systole/copyright").read_text()
-        stanza = next(part for part in text.split("\n\n") if part.startswith("Files") and "License: GPL-2+" in part)
-        named = set(re.findall(r"pengine/\S+\.(?:cc|h)", (ROOT / "NOTICE").read_text()))
-        expect(named and named <= set(stanza.split()), f"missing: {named - set(stanza.split())}")
+        expect(set(re.findall(r"^License: (.*)", text, re.M)) == {"Apache-2.0"}, text)
 
 
 def another_prefix(suite):
