@@ -1,8 +1,8 @@
 #include "pengine/analysis/fencing_paths.h"
 
 #include <algorithm>
-#include <regex>
 
+#include "cib/document/topology.h"
 #include "cib/document/values.h"
 
 #include "pengine/analysis/watchdogs.h"
@@ -25,25 +25,6 @@ std::string pair_of(pugi::xml_node owner, const char* sets, const char* name) {
     for (const pugi::xml_node pair : set.children("nvpair"))
       if (std::string_view(pair.attribute("name").value()) == name) return pair.attribute("value").value();
   return "";
-}
-
-bool matches(const std::string& pattern, const std::string& name) {
-  try {
-    return std::regex_search(name, std::regex(pattern, std::regex::extended));
-  } catch (const std::regex_error&) {
-    return false;
-  }
-}
-
-// Whether a level of the topology is about the node.
-bool targets(pugi::xml_node level, pugi::xml_node node) {
-  const std::string name = node.attribute("uname").value();
-  if (const std::string target = level.attribute("target").value(); !target.empty()) return target == name;
-  if (const std::string pattern = level.attribute("target-pattern").value(); !pattern.empty())
-    return name.size() < 256 && pattern.size() < 256 && matches(pattern, name);
-  const std::string attribute = level.attribute("target-attribute").value();
-  return !attribute.empty() &&
-         pair_of(node, "instance_attributes", attribute.c_str()) == level.attribute("target-value").value();
 }
 
 }  // namespace
@@ -75,16 +56,15 @@ FencingPaths::FencingPaths(const cib::Document& document) {
   });
   for (const pugi::xml_node state : document.section("status").children("node_state"))
     if (has_armed_watchdog(state)) watchdogs_.insert(state.attribute("uname").value());
-  for (const pugi::xml_node level : document.section("fencing-topology").children("fencing-level")) {
-    for (const pugi::xml_node node : document.section("nodes").children("node")) {
-      if (!targets(level, node)) continue;
-      levels_.push_back(
-          {node.attribute("uname").value(),
-           {level.attribute("index").as_int(), split(level.attribute("devices").value(), ", ")}});
-    }
+  const auto levels = cib::read_fencing_levels(document.section("fencing-topology"));
+  for (const pugi::xml_node node : document.section("nodes").children("node")) {
+    const std::string name = node.attribute("uname").value();
+    const auto attribute = [&](const std::string& key) {
+      return pair_of(node, "instance_attributes", key.c_str());
+    };
+    for (const cib::FencingLevel& level : cib::levels_of(levels, name, attribute))
+      levels_.push_back({name, {level.index, level.devices}});
   }
-  std::stable_sort(levels_.begin(), levels_.end(),
-                   [](const auto& a, const auto& b) { return a.second.level < b.second.level; });
 }
 
 bool FencingPaths::Device::reaches(const std::string& node) const {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cstring>
-#include <regex>
 
 #include "cib/document/options.h"
 #include "cib/document/values.h"
@@ -219,31 +218,6 @@ std::optional<Device> read_device(Reading reading, pugi::xml_node primitive) {
   return device;
 }
 
-void read_levels(pugi::xml_node topology, Registry& registry) {
-  for (const auto element : topology.children("fencing-level")) {
-    Level level;
-    level.index = to_number(element.attribute("index").value()).value_or(0);
-    level.target = element.attribute("target").value();
-    level.pattern = element.attribute("target-pattern").value();
-    level.attribute = element.attribute("target-attribute").value();
-    level.value = element.attribute("target-value").value();
-    level.devices = split(element.attribute("devices").value(), ", ");
-    if (level.index >= 1 && level.index <= 9 && !level.devices.empty())
-      registry.levels.push_back(std::move(level));
-  }
-  std::stable_sort(registry.levels.begin(), registry.levels.end(),
-                   [](const Level& a, const Level& b) { return a.index < b.index; });
-}
-
-bool matches(const std::string& pattern, const std::string& name) {
-  if (pattern.empty() || pattern.size() > 256 || name.size() > 256) return false;
-  try {
-    return std::regex_search(name, std::regex(pattern, std::regex::extended));
-  } catch (const std::regex_error&) {
-    return false;
-  }
-}
-
 // Whether a location constraint is about `primitive`, itself or through its group, clone or template.
 bool constrains(pugi::xml_node location, pugi::xml_node primitive) {
   const std::string pattern = location.attribute("rsc-pattern").value();
@@ -261,7 +235,8 @@ bool constrains(pugi::xml_node location, pugi::xml_node primitive) {
     if (names(top.c_str())) return true;
   }
   if (names(primitive.attribute("template").value())) return true;
-  return pattern.starts_with('!') ? !matches(pattern.substr(1), top) : matches(pattern, top);
+  return pattern.starts_with('!') ? !cib::matches_pattern(pattern.substr(1), top)
+                                  : cib::matches_pattern(pattern, top);
 }
 
 void read_bans(const Reading& reading, const Registry& registry, pugi::xml_node primitive, Device& device) {
@@ -322,21 +297,10 @@ Milliseconds Device::delay_for(const std::string& node) const {
 }
 
 std::vector<Level> Registry::topology_of(const std::string& target) const {
-  const auto select = [&](const auto& fits) {
-    std::vector<Level> chosen;
-    for (const auto& level : levels) {
-      if (fits(level)) chosen.push_back(level);
-    }
-    return chosen;
-  };
-  auto chosen = select([&](const Level& l) { return !l.target.empty() && l.target == target; });
-  if (chosen.empty()) chosen = select([&](const Level& l) { return matches(l.pattern, target); });
-  if (!chosen.empty()) return chosen;
-  const auto node = attributes.find(target);
-  if (node == attributes.end()) return {};
-  return select([&](const Level& l) {
-    const auto value = node->second.find(l.attribute);
-    return !l.attribute.empty() && value != node->second.end() && value->second == l.value;
+  return cib::levels_of(levels, target, [&](const std::string& name) -> std::optional<std::string> {
+    const auto node = attributes.find(target);
+    if (node == attributes.end() || !node->second.contains(name)) return std::nullopt;
+    return node->second.at(name);
   });
 }
 
@@ -356,7 +320,7 @@ Registry parse_registry(pugi::xml_node cib, const std::string& node, const RuleT
     registry.devices.emplace(device->id, std::move(*device));
   }
   read_properties(reading, registry);
-  read_levels(configuration.child("fencing-topology"), registry);
+  registry.levels = cib::read_fencing_levels(configuration.child("fencing-topology"));
   return registry;
 }
 

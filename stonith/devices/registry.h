@@ -15,6 +15,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
+#include "cib/document/topology.h"
 
 namespace systole::stonith {
 
@@ -49,11 +50,7 @@ struct Device {
   Milliseconds delay_for(const std::string& node) const;  // pcmk_delay_base, without what is drawn.
 };
 
-struct Level {
-  int index = 1;
-  std::string target, pattern, attribute, value;  // One of name, regular expression, node attribute.
-  std::vector<std::string> devices;               // All must succeed.
-};
+using Level = cib::FencingLevel;
 
 struct Registry {
   std::map<std::string, Device> devices;
