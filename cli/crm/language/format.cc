@@ -226,9 +226,9 @@ std::string target_of(pugi::xml_node level) {
     return attr(each, "target-pattern") == ".*" && attr(each, "id").starts_with("fencing-all-");
   };
   if (std::ranges::all_of(elements(level.parent()), implied)) return {};
-  if (level.attribute("target-pattern")) return fmt::format("pattern:{}:", attr(level, "target-pattern"));
+  if (level.attribute("target-pattern")) return fmt::format("pattern:{}", attr(level, "target-pattern"));
   if (level.attribute("target-attribute"))
-    return fmt::format("attr:{}={}:", attr(level, "target-attribute"), attr(level, "target-value"));
+    return fmt::format("attr:{}={}", attr(level, "target-attribute"), attr(level, "target-value"));
   return level.attribute("target") ? fmt::format("{}:", attr(level, "target")) : std::string{};
 }
 

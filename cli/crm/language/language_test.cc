@@ -169,7 +169,7 @@ INSTANTIATE_TEST_SUITE_P(
         "order o Optional: a b c:stop", "rsc_ticket t T1: a:Master loss-policy=fence", "rsc_ticket t T1: a b",
         "rsc_ticket t T1: _rsc_set_ a", "tag T: a b",
         "fencing_topology n1: poison power \\\n\tn2: ipmi serial,reset", "fencing_topology a b",
-        "fencing_topology pattern:web.*: a \\\n\tattr:rack=1: b",
+        "fencing_topology pattern:web.* a \\\n\tattr:rack=1 b",
         "property cib-bootstrap-options: \\\n\tdc-version=2.1.5-a3f44 \\\n\tstonith-enabled=false",
         "property extra: \\\n\trule date gt 2026-01-01 \\\n\tmaintenance-mode=true",
         "rsc_defaults rsc-options: \\\n\tresource-stickiness=100",
