@@ -116,6 +116,8 @@ TEST(Grammar, SlipsAreRefusedAtTheirLineAndWord) {
       {"op monitor interval=1", "lack its backslash"},
       {"group g a b op monitor interval=1", "syntax in group"},
       {"bundle b docker imge=x", "did you mean image?"},
+      {"primitive p Dummy @", "near <@>"},
+      {"bundle b docker image=x primitive p Description=x", "near <Description=x>"},
       {"bundle b network", "docker, podman or rkt"},
       {"alert a /x to { r", "'}'"},
       {"role r read xpath:/a xpath:/b", "its own read"},

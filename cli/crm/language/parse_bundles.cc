@@ -63,7 +63,7 @@ Result<void> parse_bundle(Parsing& p) {
       parsed = bundle_mapping(p, word == "port-mapping" ? "network" : "storage", word);
     } else if (p.c.accept("primitive")) {
       parsed = bundle_primitive(p);
-    } else if (word == "meta" || word == "params" || word.starts_with("description=")) {
+    } else if (word == "meta" || word == "params" || p.c.peek().starts_with("description=")) {
       parsed = parse_clauses(p, false);
     } else {
       return {};

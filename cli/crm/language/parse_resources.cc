@@ -206,7 +206,7 @@ Result<void> parse_clauses(Parsing& p, bool bare_attributes_are_params) {
     else if (accept_description(p.c, p.node))
       continue;
     else if (bare_attributes_are_params &&
-             (is_assignment(p.c.peek()) || p.c.peek().starts_with('@') ||
+             (is_assignment(p.c.peek()) || (p.c.peek().size() > 1 && p.c.peek().starts_with('@')) ||
               (p.c.peek().starts_with('$') && is_assignment(p.c.peek().substr(1)))))
       parsed = parse_named_set(p, "instance_attributes");
     else
