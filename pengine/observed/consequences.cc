@@ -91,7 +91,7 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
   state.online = !connection.active.empty() && !connection.failed;
   state.shutting_down |= is_to_stay_stopped(config, observed, node.connection);
   state.maintenance |=
-      !config.settings(node.connection).managed && !config.policy.maintenance && !state.unseen;
+      !config.settings(node.connection).managed && !config.policy.maintenance && !connection.active.empty();
   if (!node.container) {
     const bool broken = connection.failed && connection.failure &&
                         observed.failures[connection.failure].policy == OnFail::kReconnect;

@@ -47,8 +47,8 @@ Sequel sequel_of(std::span<const Entry> after, const Entry& departure, const std
 
 }  // namespace
 
-void account_for_migration(const Configuration& config, NodeId source, const HistoryOn& history,
-                           ResourceState& state) {
+void account_for_migration(const Configuration& config, NodeId source, bool source_online,
+                           const HistoryOn& history, ResourceState& state) {
   const std::vector<Entry> at_source = history(source);
   const auto last = std::find_if(at_source.rbegin(), at_source.rend(),
                                  [](const Entry& e) { return e.task == Task::kMigrateTo; });
@@ -68,7 +68,12 @@ void account_for_migration(const Configuration& config, NodeId source, const His
     return;
   }
   // A target without any history is probed before anything relies on it.
-  if (at_target.empty() || departure.pending()) return;
+  if (at_target.empty()) return;
+  if (departure.pending()) {
+    // Nobody will tell how it ended, and some agents bring it up on the target with this half already.
+    if (!source_online && !state.on(target) && !sequel.target_settled) state.left_behind.push_back(target);
+    return;
+  }
   if (sequel.target_settled && !state.on(target)) {
     // It has left the source, and is not on the target either.
     if (state.on(source)) {

@@ -15,7 +15,7 @@ namespace systole::pengine::engine {
 using HistoryOn = std::function<std::vector<Entry>(NodeId)>;
 
 // `source` has a migrate_to in its history.
-void account_for_migration(const Configuration& config, NodeId source, const HistoryOn& history,
-                           ResourceState& state);
+void account_for_migration(const Configuration& config, NodeId source, bool source_online,
+                           const HistoryOn& history, ResourceState& state);
 
 }  // namespace systole::pengine::engine

@@ -141,7 +141,7 @@ struct ResourceState {
   std::vector<FailCount> fail_counts;
   std::vector<Recurring> recurring;  // Also where it is stopped (role=Stopped).
   std::optional<PartialMigration> migration;
-  std::vector<NodeId> left_behind;  // It has migrated away from these; only their stop is missing.
+  std::vector<NodeId> left_behind;  // A migration may have left remains there; only a stop is due.
   NodeId locked_to;                 // Shutdown lock, since `locked_at` (Unix seconds).
   std::int64_t locked_at = 0;
   // If it may migrate or has migrated: the newest time (Unix seconds) in its history on any node.

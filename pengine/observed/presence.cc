@@ -187,6 +187,7 @@ class Fold {
     if (!entry.recurring()) state_.pending.reset();
     if (entry.task == Task::kStart || entry.task == Task::kMigrateFrom) change_life(state_.role);
     state_.role = role_after_failure(entry, policy);
+    state_.ignored_failure |= !state_.active();
     if (!unhealed() || unhealed()->policy <= policy) state_.unhealed = state_.incidents.size();
     state_.incidents.push_back({&entry, policy, state_.active() ? reach_of(entry) : Reach::kNowhere});
     const bool waits_to_reconnect = policy == OnFail::kReconnect && settings_.reconnect_interval.count() > 0;

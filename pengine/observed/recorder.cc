@@ -151,7 +151,6 @@ void Recorder::enter_policy(const Visit& visit) {
     ResourceState& container = observed_.resources[config_[visit.resource].container];
     container.recovery = Recovery::kRestart;
     if (!container.failure) container.failure = visit.unhealed;
-    state.failure_ignored |= !visit.presence.active();
   }
   if (!visit.presence.active() && failure.policy != OnFail::kRestartContainer &&
       failure.policy != OnFail::kReconnect)
@@ -225,10 +224,13 @@ void Recorder::enter_cleanups(const Visit& visit) {
   // New parameters may be the cure, so they get a new chance.
   const auto differs = [&](const Entry* entry) { return change(visit, *entry) != Change::kNone; };
   const auto failed_otherwise = [&](const Incident& i) {
-    return (i.entry->task == Task::kStart || i.entry->task == Task::kMonitor) && differs(i.entry);
+    return (i.entry->task == Task::kStart || i.entry->task == Task::kMonitor) && *i.entry->digest != '\0' &&
+           differs(i.entry);
   };
   if (std::ranges::any_of(visit.presence.incidents, failed_otherwise) ||
-      std::ranges::any_of(visit.presence.definitive, differs))
+      std::ranges::any_of(visit.presence.definitive, differs) ||
+      std::ranges::any_of(observed_[visit.resource].recurring,
+                          [&](const Recurring& r) { return r.node == visit.node && r.changed; }))
     outdated_.emplace(visit.history.owner, visit.node);
 }
 
@@ -277,7 +279,8 @@ void Recorder::account_for_migrations(const Table<NodeId, std::vector<History>>&
         read_entries(found->xml, entries);
       return entries;
     };
-    account_for_migration(config_, departure.second, history, observed_.resources[resource]);
+    account_for_migration(config_, departure.second, observed_[departure.second].online, history,
+                          observed_.resources[resource]);
   }
   departures_.clear();
 }

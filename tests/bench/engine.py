@@ -3,7 +3,8 @@
 CPU seconds (user and system) of whole processes, the document's parsing included; what parsing and planning take apart,
 with and without the recording of reasons, and what planning again after one status change takes, comes from
 systole-bench-engine. The documents are those of gen_cib.py in the folder that SYSTOLE_SUITE names. The peer takes up
-to minutes for one run: beyond PEER_ENOUGH seconds one is enough. `--part` runs some parts alone.
+to minutes for one run: beyond PEER_ENOUGH seconds one is enough. `--part` runs some parts alone. `--baseline DIR` also runs
+the crm_simulate of another release of ours in the same turns; we must not be slower than that.
 """
 import json
 import math
@@ -25,6 +26,7 @@ PEER_ENOUGH = 5.0
 TIMES_LESS = {(8, 500): 20, (16, 2000): 50, (32, 1000): 50}
 LARGE = (32, 10000)
 PLAN_LIMIT, WHOLE_LIMIT, MEMORY_LIMIT = 1.0, 3.0, 1.5  # Of the large one: seconds, seconds, GiB.
+BASELINE_LIMIT = 1.05  # Of our time to the baseline's: runs of one program differ as much.
 AGAIN_LIMIT, EXPONENT_LIMIT = 0.020, 1.15
 BY_RESOURCES = [(8, n) for n in (250, 500, 1000, 2000, 4000)]
 BY_NODES = [(n, 1000) for n in (4, 8, 16, 32)]
@@ -91,6 +93,9 @@ class Bench:
     def __init__(self, options, directory):
         self.runs, self.directory, self.rows, self.missed = options.runs or 5, directory, [], []
         self.peer = os.access(PEER, os.X_OK)
+        self.baseline = options.baseline and f"{options.baseline}/crm_simulate"
+        if self.baseline and not os.access(self.baseline, os.X_OK):
+            raise LabError(f"--baseline: there is no program {self.baseline}")
         self.generator = _generator()
 
     def document(self, nodes, resources, state):
@@ -112,18 +117,23 @@ class Bench:
 
     def row(self, name, path, with_peer, times_less=None):
         """Ours and the peer's in turns; medians."""
-        ours, theirs, memory = [], [], 0
+        ours, before, theirs, memory = [], [], [], 0
         for turn in range(self.runs):
             self.progress(f"{name}: run {turn + 1} of {self.runs}")
             seconds, mib = _cpu(f"{binaries()}/crm_simulate", "--xml-file", path, "--run")
             ours.append(seconds)
             memory = max(memory, mib)
+            if self.baseline:
+                before.append(_cpu(self.baseline, "--xml-file", path, "--run")[0])
             if with_peer and self.peer and sum(theirs) < PEER_ENOUGH:
                 self.progress(f"{name}: run {turn + 1} of the peer")
                 theirs.append(_cpu(PEER, "--xml-file", path, "--run")[0])
         self.progress(f"{name}: planning again and again")
         row = {"name": name, "mb": os.path.getsize(path) / 1e6, "ours": statistics.median(ours), "memory_mib": memory,
                **_inside(path)}
+        if before:
+            row["baseline"] = statistics.median(before)
+            self.limit(f"{name}: our time over the baseline's", row["ours"] / row["baseline"], BASELINE_LIMIT)
         if theirs:
             row["theirs"] = statistics.median(theirs)
             row["ratio"] = row["theirs"] / row["ours"]
@@ -135,6 +145,7 @@ class Bench:
         print(f"{name:24} {row['mb']:6.1f} MB {row['ours']:8.3f} {row['parse']:8.3f} {row['plan']:8.3f} {row['reasons']:8.3f}"
               f" {1e3 * row['again']:8.2f} ms"
               f" {memory:7.0f} MiB {row['actions']:7}"
+              + (f" {row['baseline']:10.3f}" if before else "")
               + (f" {row['theirs']:8.2f} {row['ratio']:7.1f}" if theirs else "")
               + (f"   >= {times_less}" if theirs and times_less else ""), flush=True)
         return row
@@ -199,7 +210,7 @@ def measure(options):
             print(f"   {PEER} (pacemaker-cli-utils) is not installed: nothing to compare with")
         if set(parts) != {"growth"}:
             print(f"{'':24} {'document':>9} {'ours s':>8} {'parse':>8} {'plan':>8} {'reasons':>8} {'again':>11} {'memory':>11}"
-                  f" {'actions':>7} {'peer s':>8} {'times':>7}")
+                  f" {'actions':>7}{' baseline s' if bench.baseline else ''} {'peer s':>8} {'times':>7}")
         _sizes(bench, parts)
         if "large" in parts:
             _large(bench)
