@@ -255,7 +255,7 @@ TEST_F(Tools, CrmVerifyNamesTheRemedyWhenThereIsNoFencing) {
   Bench bench(fencing);
   const Outcome got = bench.run({"crm_verify", "-L"});
   EXPECT_EQ(got.code, 78);
-  EXPECT_NE(got.err.find("no STONITH resources have been defined"), std::string::npos) << got.err;
+  EXPECT_NE(got.err.find("no fencing device is configured"), std::string::npos) << got.err;
   EXPECT_NE(got.err.find("stonith-enabled"), std::string::npos) << got.err;
   bench.down = true;
   EXPECT_EQ(bench.run({"crm_verify", "-L"}).code, 66);

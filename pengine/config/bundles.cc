@@ -94,11 +94,13 @@ class BundleReader {
 
   void arrange(Definition& definition, bool has_addresses) const {
     Arrangement& a = definition.arrangement;
-    const int by_meta = cib::is_true(definition.meta.get("promotable")) ? 1 : 0;
+    const int by_meta = cib::is_true(definition.meta.get("promotable"))
+                            ? std::max(1, parse_score(definition.meta.get("promoted-max")))
+                            : 0;
     a.promoted_max = count("promoted-max", count("masters", by_meta));
     a.promotable = a.promoted_max > 0;
     a.promoted_node_max = a.promotable ? 1 : 0;
-    a.max = count("replicas", std::max(1, a.promoted_max));
+    a.max = count("replicas", count("promoted-max", count("masters", 1)));
     // Replicas that share the host's address would share its control port.
     a.node_max = primitive_ && !has_addresses ? 1 : count("replicas-per-host", 1);
     a.unique = a.node_max > 1;

@@ -60,6 +60,19 @@ std::vector<Amount> Reading::utilization(const AttributeMap& amounts) {
   return out;
 }
 
+std::vector<pugi::xml_node> sorted_children(pugi::xml_node parent, const char* attribute,
+                                            const std::function<bool(pugi::xml_node)>& skip) {
+  std::vector<std::pair<std::string_view, pugi::xml_node>> keyed;
+  for (const pugi::xml_node xml : parent.children())
+    if (xml.type() == pugi::node_element && !(skip && skip(xml)))
+      keyed.emplace_back(xml.attribute(attribute).value(), xml);
+  std::ranges::stable_sort(keyed, [](const auto& a, const auto& b) { return a.first < b.first; });
+  std::vector<pugi::xml_node> elements;
+  elements.reserve(keyed.size());
+  for (const auto& each : keyed) elements.push_back(each.second);
+  return elements;
+}
+
 ResourceId Configuration::find_resource(std::string_view id) const {
   auto found = resource_ids.find(id);
   if (found == resource_ids.end()) found = resource_ids.find(std::string(id) + ":0");

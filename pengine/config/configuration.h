@@ -126,12 +126,12 @@ struct Definition {
   bool cloned = false;    // It is a clone.
   Settings settings;
   Arrangement arrangement;
-  AttributeMap meta;  // All meta-attributes in effect, as text.
-  std::vector<Operation> operations;
-  std::vector<NvSet> parameters;    // Its own. In effect: parameters() of operations.h.
-  DefinitionId parent;              // From which it inherits parameters.
-  std::string image;                // Of a bundle.
-  std::vector<Amount> utilization;  // A bundle's container has that of the primitive in it.
+  AttributeMap meta;                  // All meta-attributes in effect, as text.
+  std::vector<Operation> operations;  // By name and interval.
+  std::vector<NvSet> parameters;      // Its own. In effect: parameters() of operations.h.
+  DefinitionId parent;                // From which it inherits parameters.
+  std::string image;                  // Of a bundle.
+  std::vector<Amount> utilization;    // A bundle's container has that of the primitive in it.
 };
 
 // One copy of a bundle. Only `container` is always there.
@@ -168,7 +168,7 @@ struct Resource {
   bool is_primitive() const { return kind == Kind::kPrimitive; }
 };
 
-// ---- Constraints, in the document's order. They name resources as the administrator did, so collections
+// ---- Constraints, by id. They name resources as the administrator did, so collections
 // stay collections; what a group, clone, bundle or container implies follows from the tree and is not listed.
 
 struct NodeScore {
@@ -232,7 +232,7 @@ struct TicketDependency {
 struct Configuration {
   LocalTime now;
   Policy policy;
-  Table<NodeId, Node> nodes;  // In the document's order; remote and guest nodes without an entry follow.
+  Table<NodeId, Node> nodes;  // By name; remote and guest nodes without an entry follow.
   Table<DefinitionId, Definition> definitions;
   Table<ResourceId, Resource> resources;  // A parent comes before its children.
   std::vector<ResourceId> roots;          // Top-level resources by falling priority, then as configured.

@@ -31,9 +31,6 @@ class ConstraintReader {
   explicit ConstraintReader(Reading& reading) : reading_(reading), config_(reading.config) {}
 
   void read(pugi::xml_node xml) {
-    if (reading_.left_out &&
-        reading_.leaves_out(xml.attribute("rsc").as_string(xml.attribute("first").value())))
-      return;
     xml_ = xml;
     id_ = xml.attribute("id").value();
     const std::string_view tag = xml.name();
@@ -363,7 +360,13 @@ void read_constraints(Reading& reading) {
     for (const pugi::xml_node ref : tag.children("obj_ref")) ids.emplace_back(ref.attribute("id").value());
   }
   ConstraintReader reader(reading);
-  for (const pugi::xml_node xml : reading.configuration.child("constraints").children()) reader.read(xml);
+  const auto is_left_out = [&](pugi::xml_node xml) {
+    return reading.left_out &&
+           reading.leaves_out(xml.attribute("rsc").as_string(xml.attribute("first").value()));
+  };
+  for (const pugi::xml_node xml :
+       sorted_children(reading.configuration.child("constraints"), "id", is_left_out))
+    reader.read(xml);
 }
 
 }  // namespace systole::pengine::engine

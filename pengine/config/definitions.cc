@@ -184,6 +184,8 @@ Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId pa
   if (definition.agent.agent_class == "ocf" && definition.agent.provider.empty())
     definition.agent.provider = "heartbeat";
   definition.fence_device = definition.agent.agent_class == "stonith";
+  std::ranges::sort(definition.operations, {},
+                    [](const Operation& op) { return std::tie(op.name, op.interval, op.id); });
   check_operations(reading, definition);
   evaluate_sets(meta, reading.rule_input(), definition.meta);
   AttributeMap amounts;

@@ -47,7 +47,8 @@ void add_built_in_attributes(const Reading& reading, Node& node) {
 }  // namespace
 
 void read_nodes(Reading& reading) {
-  for (const pugi::xml_node xml : reading.configuration.child("nodes").children("node")) {
+  for (const pugi::xml_node xml : sorted_children(reading.configuration.child("nodes"), "uname")) {
+    if (std::string_view(xml.name()) != "node") continue;
     const std::string id = xml.attribute("id").value(), name = xml.attribute("uname").value();
     const std::string_view type = xml.attribute("type").value();
     if (id.empty() || name.empty()) {

@@ -32,6 +32,10 @@ struct Reading {
   std::vector<Amount> utilization(const AttributeMap& amounts);
 };
 
+// The child elements by an attribute's value, so that their order in the document has no effect.
+std::vector<pugi::xml_node> sorted_children(pugi::xml_node parent, const char* attribute,
+                                            const std::function<bool(pugi::xml_node)>& skip = {});
+
 void read_policy(Reading& reading);
 void read_nodes(Reading& reading);
 void read_resources(Reading& reading);

@@ -52,6 +52,9 @@ Change ChangeDetector::change(ResourceId resource, NodeId node, const Entry& ent
       digest_of(digest_parameters(config_, {resource, node, entry.operation}, host)) == entry.digest)
     return Change::kNone;
   if (only_masked_differ(resource, entry, parameters)) return Change::kNone;
+  // A reload cannot follow a start that is under way, nor pass on parameters that only the start has.
+  const Operation* start = find_operation(config_.definition(resource), "start", {});
+  if (entry.pending() || (start && !start->parameters.empty())) return Change::kRestart;
   const std::string_view needs_restart = entry.text("op-force-restart"),
                          recorded = entry.text("op-restart-digest");
   parameters.erase_if([&](const auto& each) { return !has_word(needs_restart, each.first); });

@@ -90,8 +90,9 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
   const ResourceState& connection = observed[node.connection];
   state.online = !connection.active.empty() && !connection.failed;
   state.shutting_down |= is_to_stay_stopped(config, observed, node.connection);
-  state.maintenance |=
-      !config.settings(node.connection).managed && !config.policy.maintenance && !connection.active.empty();
+  state.maintenance |= std::ranges::any_of(connection.active, [&](const Activity& at) {
+    return !config.settings(node.connection).managed || observed[at.node].maintenance;
+  });
   if (!node.container) {
     const bool broken = connection.failed && connection.failure &&
                         observed.failures[connection.failure].policy == OnFail::kReconnect;

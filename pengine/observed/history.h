@@ -31,6 +31,7 @@ struct Entry {
   std::int64_t time = 0;  // Unix seconds by the node's clock; 0: unknown.
   const char* key = "";   // transition-key: "action:transition:expected exit code:DC".
   const char* digest = "";
+  bool last_failure = false;  // It is kept beside later entries until the failure is cleared.
 
   bool pending() const { return status == op_status::kPending; }
   bool recurring() const { return interval.count() > 0; }

@@ -88,8 +88,9 @@ NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node
   const FencingPolicy& fencing = config.policy.fencing;
   NodeState state;
   state.unseen = !xml;
-  state.standby = cib::is_true(node.attributes.get("standby"));
-  state.maintenance = cib::is_true(node.attributes.get("maintenance"));
+  const bool has_state = xml || node.kind != Node::Kind::kCluster;
+  state.standby = has_state && cib::is_true(node.attributes.get("standby"));
+  state.maintenance = has_state && cib::is_true(node.attributes.get("maintenance"));
   state.shutting_down = is_nonzero(node.attributes.get("shutdown"));
   state.unfenced = is_nonzero(node.attributes.get("#node-unfenced"));
   if (fencing.unfencing) state.stale_unfencing = stale_unfencing(config, id);

@@ -43,7 +43,7 @@ struct Setting {
   Tally tally;
   bool may_expire = true;    // False: failures stay, however old they are.
   bool stop_blocks = false;  // A failed stop blocks the resource instead of fencing the node.
-  bool doomed = false;       // The node is lost, and will be fenced whatever its history says.
+  bool doomed = false;       // The node is to be fenced whatever this history says.
 };
 
 Presence fold(const Setting& setting, std::span<const Entry> entries);

@@ -29,7 +29,7 @@ Failure failure_from(const Incident& incident, ResourceId resource, NodeId node)
 // Nearly all histories are this: a probe that found nothing.
 bool is_idle(const std::vector<Entry>& entries) {
   return entries.size() == 1 && entries[0].probe() && entries[0].status == op_status::kDone &&
-         entries[0].exit_code == ocf::kNotRunning;
+         entries[0].exit_code == ocf::kNotRunning && !entries[0].last_failure;
 }
 
 }  // namespace
@@ -62,7 +62,7 @@ Setting Recorder::setting(NodeId node, const History& history) const {
       tally(node, history.owner),
       may_expire(history.owner),
       stop_failed && stop_failure_blocks(document_, config_[node].name, history.xml.attribute("id").value()),
-      observed_[node].cause == FenceCause::kLost && config_[node].kind == Node::Kind::kCluster};
+      observed_[node].unclean && config_[node].kind == Node::Kind::kCluster};
 }
 
 void Recorder::record(NodeId node, const History& history) {
@@ -73,6 +73,7 @@ void Recorder::record(NodeId node, const History& history) {
   if (is_idle(entries_) && !anonymous && !history.other_agent && !config_[owner].removed) {
     observed_.resources[owner].known.insert(node);
     observed_.resources[owner].recorded.insert(node);
+    if (tally(node, owner).count > 0 && observed_[node].online) bearers_[{owner, node}] = owner;
     return;
   }
   const Presence presence = fold(setting(node, history), entries_);
@@ -111,7 +112,7 @@ void Recorder::enter_failures(Visit& visit) {
     Failure failure = failure_from(incident, visit.resource ? visit.resource : owner, visit.node);
     if (id.index() == observed_.failures.size())
       observed_.failures.add(std::move(failure));
-    else if (failure.entry.ends_with("_last_failure_0"))
+    else if (incident.entry->last_failure)
       observed_.failures[id] = std::move(failure);
     if (visit.presence.unhealed == i) visit.unhealed = id;
     if (incident.reach != Reach::kNowhere)
@@ -209,29 +210,36 @@ void Recorder::enter_recurring(const Visit& visit) {
   }
 }
 
+// New parameters may be the cure, so they get a new chance. Without a digest nothing shows that they are new.
+bool Recorder::has_outdated_failures(const Visit& visit) {
+  const auto differs = [&](const Entry& entry) {
+    return *entry.digest != '\0' && change(visit, entry) != Change::kNone;
+  };
+  const auto failed_otherwise = [&](const Entry& e) {
+    return e.last_failure && (e.task == Task::kStart || e.task == Task::kMonitor) && differs(e);
+  };
+  if (std::ranges::any_of(entries_, failed_otherwise)) return true;
+  if (tally(visit.node, visit.resource).count == 0) return false;
+  const auto replaced = [&](const Recurring& r) { return r.node == visit.node && (r.changed || r.removed); };
+  return std::ranges::any_of(visit.presence.definitive, [&](const Entry* e) { return differs(*e); }) ||
+         std::ranges::any_of(observed_[visit.resource].recurring, replaced);
+}
+
 void Recorder::enter_cleanups(const Visit& visit) {
   const NodeState& node = observed_[visit.node];
   const Resource& resource = config_[visit.resource];
   if (!node.online || node.unclean) return;
-  if (resource.removed && !resource.clone)
-    observed_.cleanups.push_back(
-        {Cleanup::Kind::kHistory, visit.resource, visit.node, "it is no longer configured"});
-  else if (visit.history.other_agent)
-    observed_.cleanups.push_back(
-        {Cleanup::Kind::kHistory, visit.resource, visit.node, "its agent has changed"});
-  if (tally(visit.node, visit.resource).count == 0) return;
-  bearers_[{visit.history.owner, visit.node}] = visit.resource;
-  // New parameters may be the cure, so they get a new chance.
-  const auto differs = [&](const Entry* entry) { return change(visit, *entry) != Change::kNone; };
-  const auto failed_otherwise = [&](const Incident& i) {
-    return (i.entry->task == Task::kStart || i.entry->task == Task::kMonitor) && *i.entry->digest != '\0' &&
-           differs(i.entry);
-  };
-  if (std::ranges::any_of(visit.presence.incidents, failed_otherwise) ||
-      std::ranges::any_of(visit.presence.definitive, differs) ||
-      std::ranges::any_of(observed_[visit.resource].recurring,
-                          [&](const Recurring& r) { return r.node == visit.node && r.changed; }))
-    outdated_.emplace(visit.history.owner, visit.node);
+  const bool removed = resource.removed && !resource.clone;
+  if ((removed || visit.history.other_agent) && !node.shutting_down)
+    observed_.cleanups.push_back({Cleanup::Kind::kHistory, visit.resource, visit.node,
+                                  removed ? "it is no longer configured" : "its agent has changed"});
+  if (has_outdated_failures(visit)) {
+    if (outdated_.emplace(visit.history.owner, visit.node).second)
+      observed_.cleanups.push_back(
+          {Cleanup::Kind::kFailures, visit.resource, visit.node, "its parameters have changed"});
+  } else if (tally(visit.node, visit.resource).count > 0) {
+    bearers_[{visit.history.owner, visit.node}] = visit.resource;
+  }
 }
 
 void Recorder::record_lock(NodeId node, const History& history) {
@@ -253,16 +261,18 @@ void Recorder::record_lock(NodeId node, const History& history) {
 }
 
 void Recorder::count_failures(NodeId node, ResourceId owner, const Tally& tally) {
-  const bool removed = config_[owner].removed && !config_[owner].clone;
-  const bool expired = has_expired(config_, owner, tally) && !kept_counts_.contains({owner, node});
-  const char* reason = removed                             ? "it is no longer configured"
-                       : expired                           ? "its failures have expired"
-                       : outdated_.contains({owner, node}) ? "its parameters have changed"
-                                                           : nullptr;
-  const auto bearer = bearers_.find({owner, node});
-  if (reason && bearer != bearers_.end())
-    observed_.cleanups.push_back({Cleanup::Kind::kFailures, bearer->second, node, reason});
-  if (reason) return;
+  if (outdated_.contains({owner, node})) return;
+  if (config_[owner].removed && !config_[owner].clone) {
+    if (observed_[node].online)
+      observed_.cleanups.push_back({Cleanup::Kind::kFailures, owner, node, "it is no longer configured"});
+    return;
+  }
+  if (has_expired(config_, owner, tally) && !kept_counts_.contains({owner, node})) {
+    if (const auto bearer = bearers_.find({owner, node}); bearer != bearers_.end())
+      observed_.cleanups.push_back(
+          {Cleanup::Kind::kFailures, bearer->second, node, "its failures have expired"});
+    return;
+  }
   observed_.resources[owner].fail_counts.push_back({node, tally.count});
   if (const std::int64_t timeout = config_.settings(owner).failure_timeout.count();
       timeout > 0 && tally.last > 0)

@@ -49,6 +49,7 @@ class Recorder {
   void enter_policy(const Visit& visit);
   void enter_activity(const Visit& visit);
   void enter_recurring(const Visit& visit);
+  bool has_outdated_failures(const Visit& visit);
   void enter_cleanups(const Visit& visit);
   Change change(const Visit& visit, const Entry& entry);
   void count_failures(NodeId node, ResourceId resource, const Tally& tally);

@@ -38,7 +38,7 @@ def fencing_and_first_resource(suite, lab, cluster, ping):
         verify = lab.exec("n1", "crm_verify", "-L", "-V")
         text = verify.stdout + verify.stderr
         expect(verify.returncode != 0, f"crm_verify exited with 0:\n{text}")
-        expect(re.search("no STONITH resources have been defined", text, re.I), text)
+        expect(re.search("no fencing device is configured", text, re.I), text)
         expect("stonith-enabled" in text, text)
     with suite.step("crm configure property stonith-enabled=false satisfies crm_verify"):
         cluster.crm("n1", "configure", "property", "stonith-enabled=false")
