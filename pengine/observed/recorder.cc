@@ -164,11 +164,13 @@ void Recorder::enter_policy(const Visit& visit) {
 Change Recorder::change(const Visit& visit, const Entry& entry) {
   const Resource& resource = config_[visit.resource];
   if (resource.removed && !resource.clone) return Change::kNone;
-  // Containers are not always read before their connections; a connection follows its container in any case.
-  NodeId host = visit.node;
-  if (resource.container && !observed_[resource.container].active.empty())
-    host = observed_[resource.container].active.front().node;
-  return changes_.change(visit.resource, visit.node, entry, host);
+  if (!resource.connects || resource.replica < 0) return changes_.change(visit.resource, visit.node, entry);
+  // A bundle's connection may be addressed to its container's host. Which one that was does not matter: it
+  // restarts when the container moves.
+  for (const NodeId host : config_.nodes.ids())
+    if (!config_[host].bundle && changes_.change(visit.resource, visit.node, entry, host) == Change::kNone)
+      return Change::kNone;
+  return changes_.change(visit.resource, visit.node, entry, visit.node);
 }
 
 void Recorder::enter_activity(const Visit& visit) {
