@@ -6,10 +6,10 @@
 namespace systole::pengine::engine {
 namespace {
 
-// Without quorum a partition fences only its own members.
+// Nothing is fenced in maintenance mode. Without quorum a partition fences only its own members.
 bool may_fence(const Cluster& cluster, NodeId node) {
   const Policy& policy = cluster.config.policy;
-  if (!policy.fencing.enabled || !policy.fencing.has_device) return false;
+  if (!policy.fencing.enabled || !policy.fencing.has_device || policy.maintenance) return false;
   if (policy.quorate || policy.no_quorum == NoQuorum::kIgnore) return true;
   if (cluster.config[node].kind == Node::Kind::kRemote) return policy.fencing.remote_without_quorum;
   return cluster.observed[node].online;
@@ -43,7 +43,7 @@ void add_fencing(const Cluster& cluster, const Placement& placement, NodeId id, 
   const bool unclean = cluster.observed[id].unclean;
   Step step{.verb = Verb::kFence, .node = id, .name = cluster.config.policy.fencing.action};
   if (node.kind == Node::Kind::kGuest) {
-    if (!unclean || !can_fence_guest(cluster, id)) return;
+    if (!unclean || cluster.config.policy.maintenance || !can_fence_guest(cluster, id)) return;
     step.name = node.container && !placement[node.container].node ? "off" : "reboot";
     out.nodes[id].fence = out.add(step, {.due = Motive::Kind::kNone, .if_taken = Fate::kImplied});
   } else if ((unclean || is_cut_off(cluster, placement, out, id)) && may_fence(cluster, id)) {

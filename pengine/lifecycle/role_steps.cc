@@ -126,9 +126,8 @@ class InstancePlanner {
 
   // The node from which it can move live, if it moves.
   NodeId migration_source() const {
-    if (!settings_.allow_migrate || !may_act(cluster_, id_) || state_.failed || !wanted_.node ||
-        !state_.left_behind.empty())
-      return {};
+    if (!settings_.allow_migrate || !may_act(cluster_, id_) || !wanted_.node) return {};
+    if (state_.failed || state_.recovery != Recovery::kNone || !state_.left_behind.empty()) return {};
     NodeId source;
     if (state_.migration) {
       if (state_.migration->target != wanted_.node || state_.active.size() > 2) return {};
