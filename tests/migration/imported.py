@@ -1,5 +1,6 @@
 """Starts a lab's nodes from another cluster manager's files, with the commands of docs/guide/importing.md."""
 import pathlib
+import shutil
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
@@ -12,7 +13,7 @@ ADDRESS = "10.77.0.100"
 
 
 def import_and_start(lab, *arguments):
-    """The files are on n1. Returns the cluster, and what the import has reported."""
+    """The files are on n1."""
     imported = lab.exec("n1", "crm", "--force", "import", *arguments, "--corosync-conf", "/etc/corosync/corosync.conf", check=True)
     conf = pathlib.Path(lab.disk("n1", "/etc/corosync/corosync.conf")).read_text()
     for node in lab.names:
@@ -20,8 +21,10 @@ def import_and_start(lab, *arguments):
         lab.start(node)
     cluster = Cluster(lab)
     cluster.wait_online(*lab.names, seconds=PATIENCE)
-    lab.exec("n1", "crm", "configure", "load", "update", "-", input=imported.stdout, check=True)
-    return cluster, imported.stderr
+    shutil.copy(TESTS.parent / "agents" / "alerts" / "alert_mail", lab.shared("alert_mail"))  # The lab does not install it.
+    text = imported.stdout.replace("/usr/share/systole/alerts/", "/run/lab/")
+    lab.exec("n1", "crm", "configure", "load", "update", "-", input=text, check=True)
+    return cluster
 
 
 def wait_holder(cluster, *nodes):

@@ -15,7 +15,7 @@ def start_pair(lab, settings, *options):
         lab.write(node, "/etc/ha.d/authkeys", "auth 1\n1 md5 a-secret-of-the-laboratory\n", 0o600)
     lab.write("n1", "/etc/ha.d/ha.cf", "node n1\nnode n2\nudpport 694\n" + settings)
     lab.write("n1", "/etc/ha.d/haresources", f"n1 {ADDRESS} httpd\n")
-    return import_and_start(lab, "heartbeat", *(f"/etc/ha.d/{name}" for name in ("ha.cf", "haresources", "authkeys")), *options)[0]
+    return import_and_start(lab, "heartbeat", *(f"/etc/ha.d/{name}" for name in ("ha.cf", "haresources", "authkeys")), *options)
 
 
 def web_pair(suite):
