@@ -25,8 +25,8 @@ bool is_cut_off(const Cluster& cluster, const Placement& placement, Lifecycles& 
   };
   if (!state.managed || (!state.failed && std::ranges::any_of(state.active, works))) return false;
   if (!cluster.observed[node].active.empty()) return true;
-  return !state.active.empty() && !cluster.observed[node].was_fenced &&
-         has_unknown_resources(cluster, placement, lifecycles, node);
+  if (state.active.empty() || cluster.observed[node].was_fenced) return false;
+  return state.failed || has_unknown_resources(cluster, placement, lifecycles, node);
 }
 
 // A guest is fenced by the stop of its container, or with its host.

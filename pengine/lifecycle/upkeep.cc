@@ -177,10 +177,12 @@ Verb verb_of(Cleanup::Kind kind) {
 }
 
 // The history of what may still be active must stay.
-bool can_clean(const Cluster& cluster, const Agenda& agenda, const Cleanup& cleanup) {
+bool can_clean(const Cluster& cluster, const Lifecycles& lifecycles, const Agenda& agenda,
+               const Cleanup& cleanup) {
   if (cleanup.kind == Cleanup::Kind::kLock) return true;
   const NodeState& node = cluster.observed[cleanup.node];
-  if (!node.online || node.unclean) return false;
+  if (!node.online || node.unclean || lifecycles.nodes[cleanup.node].fence) return false;
+  if (cluster.config[cleanup.resource].removed && !may_act(cluster, cleanup.resource)) return false;
   return cleanup.kind != Cleanup::Kind::kHistory ||
          std::ranges::all_of(agenda.of[cleanup.resource].stops, [&](StepId stop) {
            return agenda.steps[stop].node != cleanup.node || agenda.in_graph(stop);
@@ -194,7 +196,7 @@ void add_upkeep(const Cluster& cluster, const Placement& placement, const Lifecy
   for (const ResourceId id : cluster.config.resources.ids())
     if (cluster.config[id].is_primitive()) UpkeepPlanner(cluster, placement, lifecycles, id, agenda).plan();
   for (const Cleanup& cleanup : cluster.observed.cleanups)
-    if (can_clean(cluster, agenda, cleanup))
+    if (can_clean(cluster, lifecycles, agenda, cleanup))
       agenda.add({.verb = verb_of(cleanup.kind),
                   .resource = cleanup.resource,
                   .node = cleanup.node,
