@@ -154,7 +154,7 @@ def misconfigured(suite, lab, cluster, others):
     """n4's corosync.conf has a mistake: the others are to have no new view, and to say once what is wrong and with whom."""
     exchanged = lambda text: text.replace("nodeid: 3", "nodeid: x").replace("nodeid: 4", "nodeid: 3").replace("nodeid: x", "nodeid: 4")
     impostor, twin = ("impostor", "in the name of node 3, which has a different address"), ("twin", "uses this node's id, 3")
-    stranger = ("cluster", "another cluster_name")
+    stranger = ("cluster", "a different cluster_name")
     for what, change, told in (
             ("the node id of n3", exchanged, {"n1": impostor, "n2": impostor, "n3": twin}),
             ("another cluster_name", lambda text: text.replace("cluster_name: ", "cluster_name: x"), dict.fromkeys(others, stranger))):

@@ -28,7 +28,11 @@ def configuration_script(guide):
     for block in blocks_of(guide):
         if any(NOT_INSTALLED.search(line) for line in block):
             continue
-        script += [line for line in block if line.startswith("crm configure ")]
+        for line in block:
+            if made := re.match(r"crm configure primitive (\S+)", line):
+                script.append(f"if crm configure show {made[1]} >/dev/null 2>&1; then crm -F configure delete {made[1]}; fi")
+            if line.startswith("crm configure "):
+                script.append(line)
         if statements := [line for line in block if STATEMENT.match(line)]:
             script.append("\n".join(["crm configure load update - <<'END'", *statements, "END"]))
     return "\n".join(script)
