@@ -110,6 +110,12 @@ std::string consequence(const FailedOperation& f) {
                      f.resource, f.bars == Bars::kAllNodes ? "all nodes" : f.node, first);
 }
 
+// A node's name at the beginning keeps its case.
+std::string as_sentence(std::string clause) {
+  if (clause.starts_with("the ")) clause.front() = 'T';
+  return clause + ".";
+}
+
 std::string changes_text(const std::vector<Change>& changes) {
   std::vector<std::string> parts;
   parts.reserve(changes.size());
@@ -146,7 +152,7 @@ class ExplanationPrinter {
 
  private:
   void cluster() {
-    if (!e_.quorum.held) text_ += quorum_loss(e_.quorum) + ".\n";
+    if (!e_.quorum.held) text_ += as_sentence(quorum_loss(e_.quorum)) + "\n";
     if (e_.quorum.matters()) text_ += quorum_remedy(e_.quorum) + ".\n";
     if (e_.maintenance_mode) text_ += "The cluster is in maintenance mode: it starts and stops nothing.\n";
     if (e_.stop_all) text_ += "stop-all-resources is set: nothing is to run.\n";
@@ -330,6 +336,7 @@ class ExplanationPrinter {
   }
 
   static std::string rival(const InstancePlacement& p, const NodeVerdict& v) {
+    if (!p.managed) return fmt::format("it is not managed, so it stays on {}", p.to);
     for (const NodeVerdict& other : p.nodes) {
       if (other.node != p.to) continue;
       if (other.score > v.score)
@@ -431,7 +438,7 @@ std::string reason_text(const Reason& r) {
       return fmt::format("the {}, which bars it from {}", failure_text(*r.failure),
                          r.failure->bars == FailedOperation::Bars::kAllNodes ? "all nodes" : "this node");
     case Cause::kColocation:
-      if (r.id.starts_with("#")) return fmt::format("it belongs together with {}, which {}", r.other, what);
+      if (r.id.starts_with("#")) return fmt::format("it must run with {}, which {}", r.other, what);
       return fmt::format("colocation constraint {} with {} {}", r.id, r.other, what);
     case Cause::kUtilization:
       return r.other.empty() ? "the node has not enough capacity left for it and what must be with it"
@@ -468,7 +475,7 @@ std::string reason_text(const Reason& r) {
     case Cause::kPromotion:
       if (!r.promotion) return fmt::format("its promotion score there {}", what);
       if (r.id == "none") return "neither the agent nor a constraint has given it a promotion score";
-      if (!r.other.empty()) return fmt::format("what {} is worth there {}", r.other, what);
+      if (!r.other.empty()) return fmt::format("the score of {} on the node {}", r.other, what);
       return fmt::format("the promotion score that its agent has set {}", what);
     case Cause::kNewcomer:
       return "the node has had no quorum since it started: a part that has it may count on the node being "

@@ -142,8 +142,7 @@ class PlacementReader {
     const engine::Account& account = placement_.accounts[resource];
     for (const Term& term : account.terms)
       if (term.kind != Term::Kind::kNotEnabled) reasons.records.push_back(reason_for(resource, term));
-    for (const Term& term : account.promotion_terms)
-      reasons.records.emplace_back(reason_for(resource, term)).promotion = true;
+    if (!account.promotion_terms.empty()) read_promotion(resource, reasons.records);
   }
 
   Quorum quorum() const {
@@ -191,6 +190,45 @@ class PlacementReader {
     return p;
   }
 
+  void read_promotion(ResourceId resource, std::vector<Reason>& records) const {
+    const engine::Assignment& assignment = placement_[resource];
+    int sum = 0;
+    for (const Term& term : placement_.accounts[resource].promotion_terms) {
+      Reason& r = records.emplace_back(reason_for(resource, term));
+      r.promotion = true;
+      if (r.cause == Cause::kPromotion && r.score == -1 &&
+          !promotion_attribute(cluster_, resource, term.node))
+        r.id = "none";
+      sum = add_scores(sum, term.score);
+    }
+    // The rest comes from the clone's other instances on the node.
+    if (!assignment.node || sum < 0 || sum >= assignment.promotion_score) return;
+    records.push_back({.resource = config_[resource].id,
+                       .node = config_[assignment.node].name,
+                       .cause = Cause::kPromotion,
+                       .score = assignment.promotion_score - sum,
+                       .other = config_[config_[resource].clone].id,
+                       .promotion = true});
+  }
+
+  // "memory: 1024 needed, 512 left"; empty if it is short of room only together with its partners.
+  std::string shortage(ResourceId resource, NodeId node) const {
+    std::vector<std::int64_t> left(config_.utilization_names.size());
+    for (const engine::Amount& amount : config_[node].capacity) left[amount.name] = amount.value;
+    for (const ResourceId earlier : placement_.sequence) {
+      if (earlier == resource) break;
+      if (placement_[earlier].node != node) continue;
+      for (const engine::Amount& amount : config_.definition(earlier).utilization)
+        left[amount.name] -= amount.value;
+    }
+    std::vector<std::string> parts;
+    for (const engine::Amount& need : config_.definition(resource).utilization)
+      if (need.value > left[need.name])
+        parts.push_back(fmt::format("{}: {} needed, {} left", config_.utilization_names[need.name],
+                                    need.value, left[need.name]));
+    return fmt::format("{}", fmt::join(parts, "; "));
+  }
+
   Reason reason_for(ResourceId resource, const Term& term) const {
     Reason r{config_[resource].id, term.node ? config_[term.node].name : "", cause_of(term.kind), term.score,
              std::string(term.id), term.other ? config_[term.other].id : "", term.count,          term.limit};
@@ -198,7 +236,7 @@ class PlacementReader {
     if (r.cause == Cause::kColocation && !colocation_ids_.contains(term.id)) r.id.insert(0, "#");
     if (r.cause == Cause::kStickiness && term.other == resource) r.other.clear();
     if (r.cause == Cause::kTicket) r.other = config_.tickets[static_cast<std::size_t>(term.count)].ticket;
-    if (r.cause == Cause::kUtilization) r.other = std::exchange(r.id, "");
+    if (r.cause == Cause::kUtilization) r.other = shortage(resource, term.node);
     if (r.cause == Cause::kFailure && term.failure) {
       const engine::Failure& failure = cluster_.observed.failures[term.failure];
       r.id = engine::op_key(r.failure->resource, failure.operation, failure.interval);

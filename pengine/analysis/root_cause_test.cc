@@ -67,6 +67,26 @@ TEST(RootCause, ABlockedStartIsTracedToTheEndOfItsChain) {
   EXPECT_THAT(text, HasSubstr("it depends on the start of a, but no node can run a"));
 }
 
+TEST(RootCause, AShortageIsToldInNumbers) {
+  const auto needing = [](const std::string& id, const char* memory) {
+    return fmt::format(
+        R"(<primitive id="{0}" class="ocf" provider="pacemaker" type="Dummy"><utilization id="{0}-u">{1}</utilization></primitive>)",
+        id, nv("memory", memory));
+  };
+  std::string xml = cib(nv("stonith-enabled", "false") + nv("placement-strategy", "utilization"),
+                        needing("a", "3") + needing("b", "2"), "", online("1") + online("2"));
+  xml.replace(xml.find(R"(uname="n1"/>)"), 12,
+              R"(uname="n1"><utilization id="u">)" + nv("memory", "4") + "</utilization></node>");
+  EXPECT_THAT(explained(*cib::Document::parse(xml), "b"), HasSubstr("(memory: 2 needed, 1 left)"));
+}
+
+TEST(RootCause, AMissingPromotionScoreIsNamed) {
+  const std::string clone = R"(<clone id="c"><meta_attributes id="m">)" + nv("promotable", "true") +
+                            "</meta_attributes>" + dummy("d") + "</clone>";
+  EXPECT_THAT(explained(two_nodes(clone, "", online("1") + online("2")), "c"),
+              HasSubstr("neither the agent nor a constraint has given it a promotion score"));
+}
+
 TEST(RootCause, NothingToDoIsSaidSo) {
   const cib::Document document =
       two_nodes(dummy("d"), "", online("1", started("d")) + online("2", stopped("d")));
