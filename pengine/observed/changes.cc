@@ -57,7 +57,8 @@ Change ChangeDetector::change(ResourceId resource, NodeId node, const Entry& ent
   if (entry.pending() || (start && !start->parameters.empty())) return Change::kRestart;
   const std::string_view needs_restart = entry.text("op-force-restart"),
                          recorded = entry.text("op-restart-digest");
-  parameters.erase_if([&](const auto& each) { return !has_word(needs_restart, each.first); });
+  if (entry.xml.attribute("op-force-restart"))
+    parameters.erase_if([&](const auto& each) { return !has_word(needs_restart, each.first); });
   return digest_of(parameters) == recorded ? Change::kReload : Change::kRestart;
 }
 
