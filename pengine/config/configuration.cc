@@ -22,7 +22,7 @@ void collect_primitives(const Configuration& config, ResourceId id, std::vector<
 
 void check_fencing(Reading& reading) {
   const Policy& policy = reading.config.policy;
-  if (!policy.fencing.enabled || policy.fencing.has_device || reading.config.resources.empty()) return;
+  if (!policy.fencing.enabled || policy.fencing.has_device) return;
   reading.error("No resource can start: fencing is enabled, but no fencing device is configured");
   reading.error(
       "Add a fencing device or a watchdog; stonith-enabled=false is safe only if the nodes share no data");

@@ -95,14 +95,14 @@ bool meta_flag(const AttributeMap& meta, std::string_view name, bool fallback) {
   return text.empty() ? fallback : cib::parse_boolean(text).value_or(fallback);
 }
 
-Settings read_settings(const Policy& policy, const Definition& definition) {
+Settings read_settings(Reading& reading, const Definition& definition) {
   const AttributeMap& meta = definition.meta;
   Settings settings;
   settings.priority = parse_score(meta.get("priority"));
   const std::string_view stickiness = meta.get("resource-stickiness", "default");
   settings.stickiness_set = stickiness != "default";
   settings.stickiness = parse_score(stickiness);
-  settings.maintenance = policy.maintenance || meta_flag(meta, "maintenance", false);
+  settings.maintenance = reading.config.policy.maintenance || meta_flag(meta, "maintenance", false);
   settings.managed = !settings.maintenance && meta_flag(meta, "is-managed", true);
   settings.critical = meta_flag(meta, "critical", true);
   settings.allow_migrate =
@@ -111,7 +111,10 @@ Settings read_settings(const Policy& policy, const Definition& definition) {
   settings.attributes_of_host = meta.get("container-attribute-target") == "host";
   settings.multiple_active = read_multiple_active(meta.get("multiple-active"));
   settings.migration_threshold = parse_score(meta.get("migration-threshold"), kInfinity);
-  if (settings.migration_threshold < 0) settings.migration_threshold = 1;
+  if (settings.migration_threshold < 0) {
+    reading.error(fmt::format("Resource {}: a negative migration-threshold is ignored", definition.id));
+    settings.migration_threshold = kInfinity;
+  }
   if (const std::string_view timeout = meta.get("failure-timeout"); !timeout.empty())
     settings.failure_timeout = Seconds(std::max<std::int64_t>(0, parse_interval_ms(timeout) / 1000));
   return settings;
@@ -142,7 +145,7 @@ void settle_options(Reading& reading, Definition& definition) {
   input.provider = &definition.agent.provider;
   input.agent_type = &definition.agent.type;
   evaluate_sets(reading.resource_defaults, input, definition.meta);
-  definition.settings = read_settings(config.policy, definition);
+  definition.settings = read_settings(reading, definition);
   if (definition.cloned && meta_flag(definition.meta, "promotable", false))
     definition.arrangement.promotable = true;
   const Definition* clone = enclosing_clone(config, definition);

@@ -80,9 +80,13 @@ NodeId node_of_state(const Configuration& config, pugi::xml_node state) {
 
 void read_node_attributes(Reading& reading) {
   Configuration& config = reading.config;
-  for (const pugi::xml_node state : reading.cib.child("status").children("node_state"))
+  for (const pugi::xml_node state : reading.cib.child("status").children("node_state")) {
     if (const NodeId node = node_of_state(config, state))
       add_transient_attributes(reading, state, config.nodes[node]);
+    else if (!state.attribute("remote_node"))
+      reading.warning(fmt::format("The status of node {} is ignored: it is not in the nodes section",
+                                  state.attribute("uname").value()));
+  }
   for (Node& node : config.nodes) {
     add_built_in_attributes(reading, node);
     node.health = health_of(config.policy, node);

@@ -167,12 +167,11 @@ class TreeReader {
     for (const ResourceId id : config_.resources.ids()) {
       Resource& resource = config_.resources[id];
       const std::string_view name = config_.definition(id).meta.get("container");
-      if (name.empty() || !resource.is_primitive() || resource.container) continue;
+      if (name.empty() || name == resource.id || !resource.is_primitive() || resource.container) continue;
       const auto found = config_.resource_ids.find(name);
-      if (found == config_.resource_ids.end() || found->second == id ||
-          !config_[found->second].is_primitive())
-        reading_.error(fmt::format("Resource {}: its container '{}' is no other primitive and is ignored",
-                                   resource.id, name));
+      if (found == config_.resource_ids.end() || !config_[found->second].is_primitive())
+        reading_.error(
+            fmt::format("Resource {}: its container '{}' is no primitive and is ignored", resource.id, name));
       else if (encloses(id, found->second))
         reading_.error(fmt::format("Resource {}: its container '{}' is ignored because it closes a loop",
                                    resource.id, name));
@@ -239,6 +238,9 @@ Requires requirement(Reading& reading, const Definition& definition) {
   const FencingPolicy& fencing = reading.config.policy.fencing;
   const std::string_view text = definition.meta.get("requires");
   if (text == "nothing") return Requires::kNothing;
+  if (!fencing.enabled && text.ends_with("fencing"))
+    reading.warning(fmt::format("Resource {}: requires={} acts as quorum while fencing is disabled",
+                                definition.id, text));
   if (text == "quorum" || !fencing.enabled) return Requires::kQuorum;
   if (text == "fencing") return Requires::kFencing;
   if (text == "unfencing" && !definition.fence_device) return Requires::kUnfencing;

@@ -106,6 +106,13 @@ class Fold {
     state_.checking = false;
   }
 
+  // It ends the recurring operations. The starts that lie between it and an earlier probe are not recorded.
+  void change_role(Role role) {
+    state_.role = role;
+    state_.recurring.clear();
+    std::erase_if(state_.definitive, [](const Entry* e) { return e->probe(); });
+  }
+
   void begin(const Entry& entry) {
     if (entry.probe()) {
       state_.probing = true;
@@ -139,13 +146,11 @@ class Fold {
         state_.definitive.push_back(&entry);
         return heal();
       case Task::kPromote:
-        state_.role = Role::kPromoted;
-        state_.recurring.clear();  // A change of role ends them.
+        change_role(Role::kPromoted);
         state_.definitive.push_back(&entry);
         return heal();
       case Task::kDemote:
-        state_.role = Role::kStarted;
-        state_.recurring.clear();
+        change_role(Role::kStarted);
         if (unhealed() && unhealed()->policy == OnFail::kDemote) heal();
         return;
       case Task::kMonitor:

@@ -232,7 +232,7 @@ void Recorder::enter_cleanups(const Visit& visit) {
   const Resource& resource = config_[visit.resource];
   if (!node.online || node.unclean) return;
   const bool removed = resource.removed && !resource.clone;
-  if ((removed || visit.history.other_agent) && !node.shutting_down)
+  if ((removed || visit.history.other_agent) && !node.shutting_down && !node.standby)
     observed_.cleanups.push_back({Cleanup::Kind::kHistory, visit.resource, visit.node,
                                   removed ? "it is no longer configured" : "its agent has changed"});
   if (has_outdated_failures(visit)) {
