@@ -55,7 +55,8 @@ ResourceId Numbering::assign(Configuration& config, ResourceId like, NodeId node
   const std::vector<Replica>& replicas = config[config[like].top].replicas;
   if (const auto home = std::ranges::find(replicas, node, &Replica::node); home != replicas.end())
     return home->inner;
-  std::vector<Seat>& seats = seats_[{clone, node}];
+  if (seats_.size() <= node.index()) seats_.resize(node.index() + 1);
+  std::vector<Seat>& seats = seats_[node][clone.index()];
   for (Seat& seat : seats) {
     if (claim.occupies && std::ranges::count(seat.taken, definition) > 0) continue;
     if (claim.occupies) seat.taken.push_back(definition);

@@ -34,7 +34,7 @@ class Numbering {
     ResourceId instance;
     std::vector<DefinitionId> taken;  // Its members that are active there.
   };
-  std::map<std::pair<ResourceId, NodeId>, std::vector<Seat>> seats_;  // By clone and node.
+  Table<NodeId, std::unordered_map<std::size_t, std::vector<Seat>>> seats_;  // By the index of the clone.
   std::map<ResourceId, std::size_t> next_;  // By clone: the first instance that no node has.
 };
 

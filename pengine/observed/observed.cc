@@ -76,9 +76,10 @@ class Observer {
     states_.resize(config_.nodes.size());
     histories_.resize(config_.nodes.size());
     if (std::exchange(states_[node], state).empty()) sequence_.push_back(node);
-    histories_[node].reserve(config_.resources.size());
+    histories_[node].reserve(config_.definitions.size());
+    std::size_t position = 0;
     for (const pugi::xml_node xml : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
-      if (left_out_ && left_out_(xml.attribute("id").value())) continue;
+      if (left_out_ && leaves_out(xml.attribute("id").value(), position++)) continue;
       const Heading heading(xml);
       if (*heading.id == '\0') continue;
       const ResourceId owner = owner_of(heading.id, xml);
@@ -86,6 +87,14 @@ class Observer {
           {xml, owner, !config_[owner].removed && heading.differs_from(config_.definition(owner).agent)});
     }
     return true;
+  }
+
+  // Nodes mostly list their histories in the same order, so the answer for the node before is tried first.
+  bool leaves_out(const char* id, std::size_t position) {
+    if (position >= verdicts_.size()) verdicts_.resize(position + 1);
+    auto& [last_id, verdict] = verdicts_[position];
+    if (last_id != id) verdict = left_out_(last_id = id);
+    return verdict;
   }
 
   ResourceId owner_of(std::string_view id, pugi::xml_node xml) {
@@ -159,6 +168,7 @@ class Observer {
   Table<NodeId, std::vector<History>> histories_;
   std::vector<NodeId> sequence_;  // Of the status section.
   std::unordered_map<std::string_view, ResourceId> owners_;
+  std::vector<std::pair<std::string, bool>> verdicts_;  // Of left_out_, by position in the list of a node.
   std::vector<std::pair<ResourceId, std::string_view>> removed_containers_;
 };
 

@@ -3,8 +3,7 @@
 #include <tuple>
 
 #include "cib/schema/upgrade.h"
-#include "pengine/graph/plan.h"
-#include "pengine/replan/turns.h"
+#include "pengine/replan/pieces.h"
 
 namespace systole::pengine {
 namespace {
@@ -25,7 +24,8 @@ std::vector<NodeSummary> summarize_nodes(const Cluster& cluster) {
 // Whether it reads the clock, or an attribute that is recorded for a resource.
 bool reads_what_changes(pugi::xml_node xml) {
   const std::string_view tag = xml.name();
-  if (tag == "date_expression") return true;
+  if (tag == "date_expression" || (tag == "op" && xml.attribute("interval-origin"))) return true;
+  if (tag == "nvpair") return std::string_view(xml.attribute("name").value()) == "interval-origin";
   const char* attribute = tag == "expression"       ? "attribute"
                           : tag == "rule"           ? "score-attribute"
                           : tag == "rsc_colocation" ? "node-attribute"
@@ -49,13 +49,13 @@ bool is_separable(const Cluster& cluster) {
          std::ranges::count(config.resources, engine::Resource::Kind::kBundle, &engine::Resource::kind) == 0;
 }
 
-// Whether a primitive has a part in plans even while nothing is done with it.
+// Whether a primitive has to be in every plan: time changes it, or fencing or a shutdown depends on it.
 bool always_matters(const Cluster& cluster, ResourceId id) {
   const engine::ResourceState& state = cluster.observed[id];
   const bool expires = cluster.config.settings(id).failure_timeout.count() > 0 && !state.fail_counts.empty();
   return expires || cluster.config.definition(id).fence_device ||
          std::ranges::any_of(state.active, [&](const engine::Activity& at) {
-           return cluster.observed[at.node].unclean || cluster.observed[at.node].shutting_down;
+           return cluster.observed[at.node].shutting_down;
          });
 }
 
@@ -77,14 +77,16 @@ struct Scheduler::Memory {
   Memory(const Cluster& cluster, const cib::Document& planned, const Options& options)
       : document(planned.root().internal_object()),
         strict(options.strict),
+        attributes(options.attributes),
         parts(cluster.config),
         turns(cluster.config, parts),
+        pieces(turns.count()),
         busy(parts.count()),
         nodes(summarize_nodes(cluster)),
         problems(cluster.config.problems) {}
 
-  // Of the parts that the attempt has looked at.
-  void note(const Cluster& cluster, const Attempt& attempt) {
+  // Of the parts that the attempt has looked at. False: it does not fit the other parts.
+  bool note(const Cluster& cluster, const Attempt& attempt) {
     const engine::Configuration& config = cluster.config;
     const auto mark = [&](std::string_view id) {
       if (const auto part = parts.find(id)) busy[*part] = true;
@@ -96,18 +98,24 @@ struct Scheduler::Memory {
       if (config[id].removed || always_matters(cluster, id)) mark(config[id].id);
     for (const engine::Failure& failure : cluster.observed.failures)
       if (config.settings(failure.resource).failure_timeout.count() > 0) mark(config[failure.resource].id);
-    ResourceId last;
-    for (const engine::Source& source : attempt.sources)
-      if (source.resource && std::exchange(last, source.resource) != source.resource)
-        mark(config[source.resource].id);
-    for (const Decision& decision : attempt.plan.decisions) mark(decision.resource);
+    // What is tied to an action of no resource cannot be taken over, unless it just waits for fencing.
+    const Graph& graph = attempt.plan.graph;
+    for (std::size_t then = 0; then < graph.synapses.size(); ++then)
+      for (const int input : graph.synapses[then].inputs) {
+        const auto first = static_cast<std::size_t>(input);
+        const ResourceId before = attempt.sources[first].resource, after = attempt.sources[then].resource;
+        if (before && !after) mark(config[before].id);
+        if (after && !before && !engine::is_fencing(graph.actions[first])) mark(config[after].id);
+      }
+    return pieces.take(config, turns, attempt.plan, attempt.sources);
   }
 
   const void* document;  // Its root element.
-  bool strict;
+  bool strict, attributes;
   WallTime now;
   engine::Parts parts;
   engine::Turns turns;
+  engine::Pieces pieces;
   std::vector<bool> busy;  // By part: it has to be in the next plan.
   std::vector<NodeSummary> nodes;
   std::vector<Problem> problems;
@@ -150,9 +158,10 @@ std::optional<Plan> Scheduler::some(const cib::Document& document, const Options
   Attempt attempt(cluster, options, {.ties = true, .strict = options.strict, .before_turn = before_turn});
   for (const std::size_t part : replay.overturned()) selected[part] = true;
   if (!replay.overturned().empty()) return std::nullopt;
-  if (attempt.plan.problems.size() != cluster.config.problems.size()) return all(document, options);
+  if (attempt.plan.problems.size() != cluster.config.problems.size() || !memory.note(cluster, attempt))
+    return all(document, options);
   planned_ = cluster.config.roots.size();
-  memory.note(cluster, attempt);
+  memory.pieces.complete(attempt.plan);
   attempt.plan.problems = memory.problems;
   return std::move(attempt.plan);
 }
@@ -163,7 +172,8 @@ Plan Scheduler::plan(const cib::Document& document, const Changes& changes, cons
     return schedule(document, options);
   }
   if (!memory_ || changes.anything || memory_->document != document.root().internal_object() ||
-      memory_->strict != options.strict || engine::planning_time(document, options) < memory_->now)
+      memory_->strict != options.strict || memory_->attributes != options.attributes ||
+      engine::planning_time(document, options) < memory_->now)
     return all(document, options);
   std::vector<bool> selected = memory_->busy;
   for (const std::string& id : changes.resources)

@@ -1,8 +1,8 @@
-// Scheduler: schedule() again and again, of one document that changes a little at a time. A part (parts.h)
-// for which the last plan had nothing to do, and of which nothing has changed since, is left out of the next
-// one. It is looked at again where it chose the emptier of two nodes, and that would be another one now.
-// Where more hangs together than that (remote nodes, utilization, unfencing, rules with dates), or a node's
-// state changes, all is planned anew.
+// Scheduler: schedule() again and again, of one document that changes a little at a time. A part (parts.h) of
+// which nothing has changed is left out of the next plan, and what was to be done there is taken over from
+// the last one. It is looked at again where it chose the emptier of two nodes, and that would be another one
+// now. Where more hangs together than that (remote nodes, utilization, unfencing, rules with dates), or a
+// node's state changes, all is planned anew.
 #pragma once
 
 #include <memory>

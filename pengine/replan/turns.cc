@@ -10,6 +10,11 @@ Turns::Turns(const Configuration& config, const Parts& parts) {
   }
 }
 
+std::size_t Turns::rank(std::string_view root) const {
+  const auto found = rank_.find(root);
+  return found == rank_.end() ? count() : found->second;
+}
+
 void Turns::remember(const Configuration& config, const Placement& placement) {
   std::size_t at = 0;
   auto tie = placement.ties.begin();
@@ -24,15 +29,13 @@ void Turns::remember(const Configuration& config, const Placement& placement) {
         picks.push_back({placement[id].node, {}});
       }
     }
-    if (const auto rank = rank_.find(config[config.roots[turn]].id); rank != rank_.end())
-      turns_[rank->second].picks = std::move(picks);
+    if (const std::size_t place = rank(config[config.roots[turn]].id); place < count())
+      turns_[place].picks = std::move(picks);
   }
 }
 
 void Turns::Replay::advance(std::string_view root, Table<NodeId, int>& load) {
-  const auto rank = turns_.rank_.find(root);
-  for (const std::size_t end = rank == turns_.rank_.end() ? turns_.turns_.size() : rank->second; next_ < end;
-       ++next_) {
+  for (const std::size_t end = turns_.rank(root); next_ < end; ++next_) {
     const Turn& turn = turns_.turns_[next_];
     if (selected_[turn.part]) continue;
     for (const Pick& pick : turn.picks) {

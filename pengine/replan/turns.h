@@ -14,6 +14,10 @@ class Turns {
   // From a configuration of all resources.
   Turns(const Configuration& config, const Parts& parts);
 
+  std::size_t count() const { return turns_.size(); }
+  // The place of a top-level resource among the turns; count() if it is not configured.
+  std::size_t rank(std::string_view root) const;
+
   // Notes the turns of a placement of all or some resources, made with PlacementOptions::ties.
   void remember(const Configuration& config, const Placement& placement);
 
