@@ -95,8 +95,10 @@ void Board::open_remote_node(NodeId node, bool connected) {
   const NodeState& state = cluster_.observed[node];
   const bool reachable = state.online || cluster_.observed[config()[node].connection].managed;
   const bool sound = !state.unclean || state.unseen || config()[node].kind == Node::Kind::kGuest;
-  usable_[node] =
-      connected && reachable && sound && !state.shutting_down && !state.standby && !state.maintenance;
+  // What is in a bundle can be nowhere else. It keeps its node, and goes down with its container.
+  const bool kept = config()[node].bundle && state.online;
+  usable_[node] = (connected || kept) && reachable && sound && !state.shutting_down && !state.standby &&
+                  !state.maintenance;
 }
 
 void Board::report(ResourceId primitive) {

@@ -79,8 +79,7 @@ class Follower {
 
   bool at(NodeId node, const Position& position) const {
     // A mandatory colocation with a clone is about the very node of an instance.
-    const bool exact =
-        link_.binds() && config_[link_.primary].kind == Resource::Kind::kClone && !interleaved();
+    const bool exact = link_.binds() && config_[link_.primary].kind == Resource::Kind::kClone;
     return board_.same_place(
         runs_in_bundle(config_, subject_) && !config_[position.node].bundle ? board_.host(node) : node,
         position.node, exact ? std::string_view() : link_.attribute);

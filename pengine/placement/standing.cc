@@ -204,7 +204,7 @@ class Standing {
       if (only_demotes(dependency) || !ticket_withheld(cluster_, dependency)) continue;
       const Term term{.kind = Term::Kind::kTicket, .id = dependency.id, .count = static_cast<int>(index)};
       const ResourceId named = constrained(config_, dependency.resource);
-      if (!config_[named].is_primitive()) sheets_[named].rule_out(term, Obstacle::kTicket);
+
       each_primitive(config_, named, [&](ResourceId id) { sheets_[id].rule_out(term, Obstacle::kTicket); });
     }
   }

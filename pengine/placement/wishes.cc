@@ -26,10 +26,9 @@ int weighted(int score, double weight) {
   return weight < 0 ? -1 : 1;
 }
 
-// The scores with which a resource speaks. A later member that is reached from outside speaks for its group
+// A later member that is reached from outside speaks for its group
 // too.
-void voice_of(const Board& board, const Link& link, ResourceId speaker, Row& voice) {
-  voice = board.sheet(speaker).scores();
+void add_group_voice(const Board& board, const Link& link, ResourceId speaker, Row& voice) {
   if (link.in_group || !follows_in_group(board.config(), speaker)) return;
   const Sheet& group = board.sheet(board.config()[speaker].parent);
   for (const NodeId node : voice.ids())
@@ -54,6 +53,8 @@ class Hearing {
  public:
   Hearing(const Board& board, ResourceId subject, Side side, Force force, Sheet& sheet)
       : board_(board),
+        subject_(subject),
+        own_scores_(board.sheet(subject).scores()),
         in_bundle_(runs_in_bundle(board.config(), subject)),
         side_(side),
         force_(force),
@@ -110,7 +111,9 @@ class Hearing {
   }
 
   void weigh(const Link& link, ResourceId named, double weight) {
-    voice_of(board_, link, head_of(board_.config(), named), voice_);
+    const ResourceId speaker = head_of(board_.config(), named);
+    voice_ = speaker == subject_ ? own_scores_ : board_.sheet(speaker).scores();
+    add_group_voice(board_, link, speaker, voice_);
     const bool only_likes = weight < 0 && !cornered(link, named);
     const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), named);
     for (const NodeId node : amounts_.ids()) {
@@ -126,6 +129,8 @@ class Hearing {
   }
 
   const Board& board_;
+  const ResourceId subject_;
+  const Row own_scores_;  // As they were before: a loop of colocations leads back to the subject.
   const bool in_bundle_;
   const Side side_;
   const Force force_;
