@@ -49,7 +49,8 @@ class Board {
   bool decided(ResourceId id) const { return undecided_[id] == 0; }  // A collection: all of its primitives.
   const Assignment& operator[](ResourceId id) const { return result_.resources[id]; }
 
-  // The instances of a clone, or the containers of a bundle, in the order of their claims.
+  // The instances of a clone, or the containers of a bundle, in the order of their claims. Of those that are
+  // stopped, no more than there are nodes.
   std::span<const ResourceId> ranking(ResourceId collection) const { return rankings_[collection]; }
 
   void set_ranking(ResourceId collection, std::vector<ResourceId> instances) {

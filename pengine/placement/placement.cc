@@ -19,7 +19,10 @@ auto urgency(const Board& board, ResourceId root, std::span<const NodeId> nodes)
   const ResourceId head = head_of(board.config(), root);
   Sheet sheet = board.sheet(head);
   add_outlook(board, head, sheet);
-  const NodeId home = board.host(home_of(board.cluster(), root));
+  const auto& replicas = board.config()[root].replicas;
+  NodeId home = replicas.empty() ? home_of(board.cluster(), root) : NodeId();
+  for (const Replica& replica : replicas)
+    if (!home) home = home_of(board.cluster(), replica.container);
   std::vector<int> scores;
   scores.reserve(nodes.size());
   for (const NodeId node : nodes) scores.push_back(sheet[node]);

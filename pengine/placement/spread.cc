@@ -51,6 +51,11 @@ class Spreader {
     for (const ResourceId instance : instances_) try_to_stay(instance, share);
     for (const ResourceId instance : instances_)
       if (!board_.decided(instance)) settle(instance, appraise_head(instance, {}, {}));
+    // Those that follow the clone need not look at thousands of stopped instances.
+    std::size_t stopped = 0;
+    std::erase_if(instances_, [&](ResourceId id) {
+      return !board_[head_of(config_, id)].node && ++stopped > config_.nodes.size();
+    });
     board_.set_ranking(collection_, std::move(instances_));
   }
 
