@@ -97,7 +97,8 @@ void Links::inherit(ResourceId id) {
   // A later member needs only those that would hold even if the one before it were left where it is.
   const bool follows = follows_in_group(config_, id);
   for (const Link* link : from.primaries)
-    if (!follows || link->mandatory()) to.primaries.push_back(link);
+    if (!follows || (link->mandatory() && !config_.contains(resource.parent, link->primary)))
+      to.primaries.push_back(link);
   // The wishes of a group's dependents reach the other members through the last one.
   if (is_group(parent) && config_.arrangement(resource.parent).colocated && id != parent.children.back())
     return;

@@ -34,7 +34,6 @@ struct Term {
     kPromotion,     // The promotion score that the agent has set.
     kNewcomer,      // no-quorum-policy=freeze, and the node has had no quorum since it started.
     kNotEnabled,    // symmetric-cluster=false, and no location constraint names the node.
-    kGuestDown,     // Not used.
   };
   Kind kind = Kind::kLocation;
   NodeId node;  // None: a colocation that changes nothing as things are.

@@ -62,19 +62,15 @@ class Follower {
   }
 
   // Only complete instances of the primary count for an interleaved one. If there is one on its own node, the
-  // others do not. It avoids only one in any case.
+  // others do not.
   void keep_partner() {
     const ResourceId group = group_of(config_, subject_);
     const NodeId home = follows_in_group(config_, subject_)
                             ? board_[head_of(config_, group)].node
                             : home_of(board_.cluster(), group ? group : subject_);
     std::erase_if(positions_, [](const Position& position) { return bool(position.missing); });
-    if (positions_.empty()) return;
-    const Position best = *std::ranges::min_element(positions_, {}, [&](const Position& position) {
-      return std::tuple(position.node != home, -sheet_[position.node],
-                        std::string_view(config_[position.node].name));
-    });
-    if (best.node == home || link_.score < 0) positions_ = {best};
+    const auto partner = std::ranges::find(positions_, home, &Position::node);
+    if (partner != positions_.end()) positions_ = {*partner};
   }
 
   bool at(NodeId node, const Position& position) const {

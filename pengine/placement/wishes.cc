@@ -114,7 +114,7 @@ class Hearing {
     const ResourceId speaker = head_of(board_.config(), named);
     voice_ = speaker == subject_ ? own_scores_ : board_.sheet(speaker).scores();
     add_group_voice(board_, link, speaker, voice_);
-    const bool only_likes = weight < 0 && !cornered(link, named);
+    const bool only_likes = weight < 0 && (side_ == Side::kPrimaries || !cornered(link, named));
     const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), named);
     for (const NodeId node : amounts_.ids()) {
       const int score = best_at(board_, voice_, by_host ? board_.host(node) : node, link.attribute);
