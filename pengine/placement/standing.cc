@@ -188,13 +188,17 @@ class Standing {
       if (node != locked_to) sheets_[id].ban({.kind = Term::Kind::kShutdownLock}, node);
   }
 
-  // The partition with quorum may have fenced such a node, and rely on its running nothing.
+  // The partition with quorum may have fenced such a node, and rely on its running nothing. So it is given
+  // nothing, and what it has is neither restarted nor moved.
   void add_newcomers(ResourceId id) {
     if (config_.policy.quorate || config_.policy.no_quorum != NoQuorum::kFreeze) return;
     if (config_.settings(id).needs == Requires::kNothing) return;
     const ResourceState& state = cluster_.observed[id];
+    if (state.active.empty()) return;
+    const auto newcomer = [&](NodeId node) { return !cluster_.observed[node].had_quorum; };
+    const bool only_there = std::ranges::all_of(state.active, newcomer, &Activity::node);
     for (const NodeId node : config_.nodes.ids())
-      if (!state.active.empty() && !cluster_.observed[node].had_quorum && (!state.on(node) || state.failed))
+      if ((newcomer(node) || only_there) && (!state.on(node) || state.failed))
         sheets_[id].ban({.kind = Term::Kind::kNewcomer}, node);
   }
 

@@ -72,13 +72,18 @@ void each_primitive(const Configuration& config, ResourceId id, const Visit& vis
   });
 }
 
-// The node on which the first active primitive of a resource is; none if it is stopped.
+// The node on which the first active primitive of a resource is; none if it is stopped. Of several, a lost
+// one counts if the resource has to be fenced there, and else a sound one.
 inline NodeId home_of(const Cluster& cluster, ResourceId id) {
   NodeId home;
   any_primitive(cluster.config, id, [&](ResourceId primitive) {
     const auto& active = cluster.observed[primitive].active;
-    if (!active.empty()) home = active.front().node;
-    return !active.empty();
+    if (active.empty()) return false;
+    const bool fenced = cluster.config.settings(primitive).needs >= Requires::kFencing;
+    const auto found = std::ranges::find(
+        active, fenced, [&](const Activity& on) { return cluster.observed[on.node].unclean; });
+    home = (found == active.end() ? active.front() : *found).node;
+    return true;
   });
   return home;
 }
