@@ -1,6 +1,7 @@
 // Constraints: tags, templates and resource sets are expanded to pairs, and rules to scores.
 #include <fmt/format.h>
 
+#include "base/mutation.h"
 #include "cib/document/values.h"
 #include "pengine/config/operations.h"
 #include "pengine/config/pattern.h"
@@ -158,7 +159,8 @@ class ConstraintReader {
   void locate(ResourceId resource, std::string_view role, const std::vector<std::string>* matches) {
     if (role.empty()) role = text("role");
     Location location{.id = id_, .resource = resource};
-    if (text("resource-discovery") == "never") location.discovery = Discovery::kNever;
+    if (text("resource-discovery") == "never" && !mutation("discovery-ignored"))
+      location.discovery = Discovery::kNever;
     if (text("resource-discovery") == "exclusive") location.discovery = Discovery::kExclusive;
     const auto add = [&](Location added, std::string_view role_text) {
       if (!role_text.empty() && role_from(role_text) == Role::kUnknown)
@@ -213,7 +215,7 @@ class ConstraintReader {
 
   void colocate(ResourceId dependent, std::string_view dependent_role, ResourceId primary,
                 std::string_view primary_role, int score) {
-    if (score == 0 || dependent == primary) return;
+    if (score == 0 || dependent == primary || (score == -kInfinity && mutation("apart-dropped"))) return;
     const std::string_view attribute = text("node-attribute");
     config_.colocations.push_back(
         {id_, dependent, primary, constraint_role(dependent_role), constraint_role(primary_role), score,
@@ -274,7 +276,8 @@ class ConstraintReader {
       return reject("its actions must be start, stop, promote or demote");
     model.first = first;
     model.then = then;
-    model.symmetrical &= model.kind != OrderKind::kSerialize;
+    model.symmetrical &= model.kind != OrderKind::kSerialize && !mutation("stops-unordered");
+    if (model.kind == OrderKind::kMandatory && mutation("order-dropped")) model.kind = OrderKind::kOptional;
     config_.orders.push_back(std::move(model));
   }
 

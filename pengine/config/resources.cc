@@ -1,6 +1,7 @@
 // The tree of resources: groups, the instances of clones, and the nodes that resources provide.
 #include <fmt/format.h>
 
+#include "base/mutation.h"
 #include "cib/document/values.h"
 #include "pengine/config/operations.h"
 #include "pengine/config/reader.h"
@@ -119,6 +120,7 @@ class TreeReader {
     }
     if (a.promotable) {
       a.promoted_max = count_option(meta, "promoted-max", "master-max", 1);
+      if (mutation("promoted-max-ignored")) a.promoted_max = a.max;
       a.promoted_node_max = count_option(meta, "promoted-node-max", "master-node-max", 1);
     }
     if (const int most = a.unique ? kMostUniqueInstances : kMostInstances; a.max > most) {
