@@ -3,11 +3,15 @@
 namespace systole::pengine::engine {
 namespace {
 
-// The agent or its software is missing there, so the resource cannot be active either.
+constexpr int kStatusInvalid = 9;  // The executor did not run the agent.
+
+// The agent or its software is missing there, or its parameters cannot be passed, so the resource cannot be
+// active either.
 bool finds_nothing_installed(const Entry& entry) {
   if (!entry.probe()) return false;
   return entry.exit_code == ocf::kNotInstalled || entry.exit_code == ocf::kBadArguments ||
          entry.status == op_status::kNotInstalled ||
+         (entry.status == kStatusInvalid && entry.exit_code == ocf::kNotConfigured) ||
          (entry.status == op_status::kNotSupported && entry.exit_code == ocf::kUnimplemented);
 }
 
