@@ -59,6 +59,11 @@ Engine::~Engine() {
 }
 
 void Engine::on_view(const membership::View& view, const membership::Quorum& quorum) {
+  if (!departure_at_ && !std::ranges::includes(view.members, view_.members))
+    departure_at_ = ports_.clock->now();
+  if (dc_of(view) != self_.node) departure_at_.reset();
+  if (runner_.active())
+    log_.notice("transition {} is abandoned: the membership changed", runner_.next_id() - 1);
   view_ = view;
   synced_ = false;
   note_quorum(quorum);
@@ -321,6 +326,10 @@ void Engine::evaluate() {
   if (!runner_.active()) stop_failures_.revise(true);
   if (stop_failures_.writing()) return;
   if (!due_) {
+    if (idle() && departure_at_) {
+      const std::chrono::duration<double> took = ports_.clock->now() - *std::exchange(departure_at_, {});
+      log_.notice("The cluster is idle again, {:.2f} s after the node left the membership", took.count());
+    }
     if (idle() && effects_.idle) effects_.idle();
     return;
   }

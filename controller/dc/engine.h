@@ -113,6 +113,7 @@ class Engine {
   Duration waited_{};  // For members to say what runs there, since all had last done so.
   Time waited_at_{};
   std::vector<NodeId> joined_;
+  std::optional<Time> departure_at_;  // Of the first node whose leaving the cluster has not recovered from.
   FencingRecords fencing_;
   ActivationTokens tokens_;
   TransitionRunner runner_;

@@ -93,6 +93,10 @@ def device_fails(suite):
         with suite.step("a person's confirmation that the node is off lets it be recovered"):
             lab.exec("n1", "stonith_admin", "--confirm", "n3", check=True)
             cluster.wait_running("app", "n1", "n2", asking="n1", seconds=20)
+        with suite.step("the DC's log tells who left and why, what moved, and how long the recovery took"):
+            wait_for(lambda: "The cluster is idle again, " in lab.log("n1"), 120, "the recovery's end in the log")
+            for words in ("Node n3 left the membership: ", "n3 is confirmed down", "n3 -> n"):
+                expect(words in lab.log("n1"), f"not in the log: {words}")
 
 
 def settle_app(cluster):

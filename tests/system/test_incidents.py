@@ -347,7 +347,7 @@ def hung_main_loop(suite):
             began = time.time()
             with lab.main_thread_held("n1"):
                 time.sleep(5)
-            wait_for(lambda: "the main loop goes on" in lab.log("n1"), 5, "a word of the log", last=lambda: lab.log("n1")[-500:])
+            wait_for(lambda: "the main loop is responding again" in lab.log("n1"), 5, "a word of the log", last=lambda: lab.log("n1")[-500:])
             expect(not cluster.views("n2", began), f"views: {cluster.views('n2', began)}")
         with suite.step("it hangs, and n3 loses its power: the daemon ends itself, its next life has n3 shot, and the address answers"):
             began = time.time()

@@ -293,7 +293,7 @@ def steps_of_disk(suite, lab, cluster, path, ping):
         os.truncate(path, 0)
         for node in lab.names:
             wait_for(lambda n=node: quorum(lab, n)[:2] == (True, 2), 20, f"two votes on {node}", last=lambda n=node: str(quorum(lab, n)))
-            expect("the quorum disk /run/lab/qdisk fails" in lab.log(node), lab.log(node)[-2000:])
+            expect("The quorum disk /run/lab/qdisk failed" in lab.log(node), lab.log(node)[-2000:])
 
 
 if __name__ == "__main__":

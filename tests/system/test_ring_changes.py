@@ -173,7 +173,7 @@ def keys(suite):
             time.sleep(11)  # Until the old key is forgotten.
             lab.start("n3")
             wait_for(lambda: int(key(lab, "n1", "stats.refused.key.node_3") or 0) > 0, 10, "refused frames of node 3")
-            expect("another cluster key" in lab.log("n1"), lab.log("n1")[-2000:])
+            expect("a different cluster key" in lab.log("n1"), lab.log("n1")[-2000:])
             expect(cluster.view("n1").online == ["n1", "n2"], cluster.text("n1"))
 
 

@@ -55,7 +55,7 @@ def corosync_tools(suite, lab):
         listed = tool(lab, "n1", "corosync-quorumtool", "-lai")
         expect(f"3          1 {lab.address('n3', 0)}, {lab.address('n3', 1)}\n" in listed, listed)
         refused = lab.exec("n1", "corosync-quorumtool", "-e", "0")
-        expect(refused.returncode == 1 and "positive number" in refused.stderr, refused.stderr)
+        expect(refused.returncode == 1 and "from 1 to 65535" in refused.stderr, refused.stderr)
         refused = lab.exec("n1", "corosync-quorumtool", "-e", "2")
         expect(refused.returncode == 1 and "CS_ERR_INVALID_PARAM" in refused.stderr, f"-e 2 with three votes: {refused.stderr}")
 

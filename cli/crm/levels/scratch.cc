@@ -66,7 +66,7 @@ Result<std::string> text_difference(const cli::Context& context, const std::stri
                                     std::string_view new_text) {
   if (old_text == new_text) return std::string{};
   const ScratchDirectory scratch(context);
-  const auto old_file = scratch.write("old", old_text);
+  auto old_file = scratch.write("old", old_text);
   if (!old_file) return old_file;
   auto ran = run_with_input(context, {"diff", "-u", "--label", old_name, "--label", new_name, *old_file, "-"},
                             new_text);
