@@ -64,6 +64,10 @@ class Notifier {
         if (in_graph(end)) earlier.push_back(outline_.of_step[end]);
         continue;
       }
+      // A bundle promotes after its containers have stopped, and says so no sooner.
+      if (task == Task::kPromote && config_[clone].top != clone)
+        for (const StepId stop : transition_.of[config_[clone].top].stops)
+          if (in_graph(end_of(stop))) earlier.push_back(outline_.of_step[end_of(stop)]);
       const Round pre = add_round(clone, instances, task, false);
       outline_.vertices[outline_.of_step[begin]].inputs.push_back(pre.close);
       for (const VertexId first : earlier) edges_.push_back({first, pre.open});
