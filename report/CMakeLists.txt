@@ -2,5 +2,3 @@
 component(report DIRECTORIES . USES pengine)
 compile_apart(format/json.cc)
 component(report_status DIRECTORIES format status USES report LINKS nlohmann_json::nlohmann_json)
-
-program(crm_simulate_engine SOURCES crm_simulate_main.cc USES report LINKS CLI11::CLI11)
