@@ -10,7 +10,7 @@ namespace systole::pengine::engine::placing {
 Board::Board(const Cluster& cluster, const PlacementOptions& options)
     : cluster_(cluster),
       options_(options),
-      links_(cluster.config),
+      links_(cluster),
       sheets_(standing_scores(cluster, options.reasons)),
       promotion_locations_(cluster.config.resources.size()),
       load_(cluster.config.nodes.size()),

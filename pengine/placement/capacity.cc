@@ -20,8 +20,8 @@ void add_demand(const Board& board, ResourceId primitive, Demand& demand) {
   }
 }
 
-// Follows the mandatory colocations in both directions, up to what is placed. Of a clone or bundle, one copy
-// counts.
+// Follows the mandatory colocations in both directions, up to what is placed. Of another clone or bundle
+// one copy counts, and nothing beyond it.
 class Company {
  public:
   Company(const Board& board, ResourceId primitive)
@@ -29,10 +29,11 @@ class Company {
     meet(primitive);
     for (std::size_t next = 0; next < members_.size(); ++next) {
       const ResourceId id = members_[next];
+      if (const ResourceId top = config_[id].top; top != own_top_ && has_instances(config_[top])) continue;
       for (const Link* link : board.links().primaries(id))
-        if (link->binds()) meet_all(link->primary, id);
+        if (link->binds()) meet_all(link->primary);
       for (const Link* link : board.links().dependents(id))
-        if (link->binds()) meet_all(link->dependent, id);
+        if (link->binds()) meet_all(link->dependent);
     }
   }
 
@@ -47,10 +48,10 @@ class Company {
     if (!board_.decided(primitive) && seen_.insert(primitive.index()).second) members_.push_back(primitive);
   }
 
-  void meet_all(ResourceId id, ResourceId from) {
+  void meet_all(ResourceId id) {
     const Resource& resource = config_[id];
     if (has_instances(resource)) {
-      if (resource.top == own_top_ || resource.top == config_[from].top || resource.children.empty()) return;
+      if (resource.top == own_top_ || resource.children.empty()) return;
       id = resource.replicas.empty() ? resource.children.front() : resource.replicas.front().container;
     }
     each_primitive(config_, id, [&](ResourceId primitive) { meet(primitive); });

@@ -12,7 +12,9 @@ constexpr int kConnectionWithContainer = 10'000;
 
 }  // namespace
 
-Links::Links(const Configuration& config) : config_(config), lists_(config.resources.size()) {
+Links::Links(const Cluster& cluster)
+    : config_(cluster.config), observed_(cluster.observed), lists_(config_.resources.size()) {
+  const Configuration& config = config_;
   for (const Colocation& colocation : config.colocations)
     add({.id = colocation.id,
          .dependent = constrained(config, colocation.dependent),
@@ -94,11 +96,12 @@ void Links::inherit(ResourceId id) {
   }
   const Lists& from = lists_[resource.parent];
   Lists& to = lists_[id];
-  // A later member needs only those that would hold even if the one before it were left where it is.
+  // A later member has its node from the one before it. If that is left where it is, the mandatory ones still
+  // hold.
   const bool follows = follows_in_group(config_, id);
+  const bool adrift = follows && !observed_[*std::prev(std::ranges::find(parent.children, id))].managed;
   for (const Link* link : from.primaries)
-    if (!follows || (link->mandatory() && !config_.contains(resource.parent, link->primary)))
-      to.primaries.push_back(link);
+    if (!follows || (adrift && link->mandatory())) to.primaries.push_back(link);
   // The wishes of a group's dependents reach the other members through the last one.
   if (is_group(parent) && config_.arrangement(resource.parent).colocated && id != parent.children.back())
     return;

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "pengine/config/configuration.h"
+#include "pengine/observed/observed.h"
 
 namespace systole::pengine::engine::placing {
 
@@ -30,7 +30,7 @@ using LinkList = std::span<const Link* const>;
 // primitives, then by id.
 class Links {
  public:
-  explicit Links(const Configuration& config);
+  explicit Links(const Cluster& cluster);
 
   // With those that the resource has from its group, clone or bundle.
   LinkList primaries(ResourceId id) const { return lists_[id].primaries; }
@@ -50,6 +50,7 @@ class Links {
   void sort(List& list, ResourceId Link::*other) const;
 
   const Configuration& config_;
+  const Observed& observed_;
   std::deque<Link> links_;
   Table<ResourceId, Lists> lists_;
 };

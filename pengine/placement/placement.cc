@@ -62,6 +62,29 @@ void take(Board& board, const Step& step) {
   }
 }
 
+// The colocation that closes a loop was skipped. If it is mandatory and its primary has turned out to be
+// stopped, its dependent is not started, nor what follows that. What is active stays.
+void close_loops(const Cluster& cluster, const Links& links, Placement& placement) {
+  const Configuration& config = cluster.config;
+  for (const ResourceId id : placement.sequence) {
+    if (!placement[id].node || !cluster.observed[id].active.empty()) continue;
+    for (const Link* link : links.primaries(id)) {
+      const bool whole = config[link->primary].is_primitive() || config.arrangement(link->primary).colocated;
+      if (!link->binds() || !whole || link->dependent_role != Role::kUnknown ||
+          link->primary_role != Role::kUnknown)
+        continue;
+      each_primitive(config, link->primary, [&](ResourceId primary) {
+        if (placement[primary].node) return;
+        Assignment& assignment = placement.resources[id];
+        assignment.node = {};
+        assignment.role = Role::kStopped;
+        assignment.obstacle = Obstacle::kPrimary;
+        assignment.blocker = placement[primary].blocker ? placement[primary].blocker : primary;
+      });
+    }
+  }
+}
+
 // Without quorum, what is active is stopped or demoted as no-quorum-policy says, and nothing else may start.
 void apply_quorum_policy(const Cluster& cluster, Placement& placement) {
   const Policy& policy = cluster.config.policy;
@@ -85,9 +108,11 @@ void apply_quorum_policy(const Cluster& cluster, Placement& placement) {
 
 Placement place(const Cluster& cluster, const PlacementOptions& options) {
   placing::Board board(cluster, options);
-  for (const placing::Step& step : make_agenda(cluster.config, board.links(), placing::order_of_turns(board)))
+  const placing::Links& links = board.links();
+  for (const placing::Step& step : make_agenda(cluster.config, links, placing::order_of_turns(board)))
     placing::take(board, step);
   Placement placement = std::move(board).finish();
+  placing::close_loops(cluster, links, placement);
   placing::apply_quorum_policy(cluster, placement);
   return placement;
 }

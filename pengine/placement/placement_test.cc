@@ -254,6 +254,13 @@ TEST_F(Placing, ALoopOfColocationsEnds) {
   EXPECT_EQ(placed(), "a=n2 b=n2");
 }
 
+TEST_F(Placing, NothingInALoopRunsWithoutItsPrimary) {
+  add(primitive("a", {{"target-role", "Stopped"}}) + primitive("b"));
+  colocate("a", "b", "INFINITY");
+  colocate("b", "a", "INFINITY");
+  EXPECT_EQ(placed(), "a=- b=-");
+}
+
 TEST_F(Placing, ExponentiallyManyChainsOfWishesEnd) {
   constexpr int kCount = 40;
   for (int i = 0; i < kCount; ++i) {

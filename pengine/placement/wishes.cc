@@ -93,7 +93,8 @@ class Hearing {
     weigh(link, named, weight);
     const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = named};
     if (side_ == Side::kDependents && !board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
-    if (force_ == Force::kGentle) soften();
+    const ResourceId group = group_of(board_.config(), subject_);
+    if (force_ == Force::kGentle && (!group || group != board_.config()[named].parent)) soften();
     sheet_.add(term, amounts_);
     const LinkList behind =
         side_ == Side::kDependents ? board_.links().dependents(id) : board_.links().primaries(id);

@@ -8,7 +8,7 @@ namespace systole::pengine::engine::placing {
 // How far a wish can lower a score.
 enum class Force : std::uint8_t {
   kFull,
-  kGentle,  // It makes no score negative: a positive one stays 1 at least.
+  kGentle,  // It makes no score negative: a positive one stays 1 at least. Not within a group.
 };
 
 // Adds to the sheet of `subject` the scores of the link's dependent, and of all that depend on that in turn.
