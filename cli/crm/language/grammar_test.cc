@@ -133,8 +133,8 @@ TEST(PastedText, MeansWhatItsPlainFormMeans) {
   for (const char* text :
        {"\ufeffprimitive p Dummy \\\r\n\tparams a=\"x y\" b=-1 \\\r\n\tmeta target-role=Stopped\r\n",
         "primitive p Dummy \\\r params a=\"x y\" b=-1 \\\r meta target-role=Stopped\r",
-        "primitive\u00a0p\u00a0Dummy\u00a0\\\u00a0\n\u00a0\u00a0params\u00a0a=\"x\u00a0y\"\u00a0b=-1 meta "
-        "target-role=Stopped",
+        ("primitive\u00a0p\u00a0Dummy\u00a0\\\u00a0\n\u00a0\u00a0params\u00a0a=\"x\u00a0y\"\u00a0b=-1 meta "
+         "target-role=Stopped"),
         "primitive p Dummy params a=\u201dx y\u2033 b=\u20131 meta target\u2011role=\u2018Stopped\u2019",
         "primitive p Dum\u200bmy params a=\u201cx y\" b=\u22121 meta target-role=Stopped\u200b",
         "primitive p Dummy \\ \n\n  params a=\"x y\" b=-1 \\\n\n  meta target-role=Stopped\n",
