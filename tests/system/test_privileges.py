@@ -177,7 +177,7 @@ print("connected")
 
 
 def door(suite):
-    """field.md's T13: an unprivileged local user at the local API's socket."""
+    """An unprivileged local user at the local API's socket."""
     if not possible(suite):
         return
     user, group = accounts.cluster_user(accounts.for_node())
