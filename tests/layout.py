@@ -56,6 +56,8 @@ SHARED = {
     "controller/fencing/watchdog_policy.h",  # Pure; the DC writes have-watchdog by it.
     "cib/schema/schema.h",  # kFeatureSet.
     "cli/findings/health.h",  # The type Finding.
+    # Commands that the further levels reuse.
+    "cli/crm/commands/attribute_commands.h", "cli/crm/commands/configure_commands.h", "cli/crm/commands/move.h",
     "sim/fencing/wiring.h",  # The cabling is part of the simulated world.
 }
 MOST_FILES = 48  # In one source directory.
