@@ -58,7 +58,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refused{"<primitive id=\"a\" class=\"lsb\"/>", "", "type is missing"},
         Refused{"<primitive id=\"a\" class=\"ocf\" type=\"Dummy\"/>", "", "provider is missing"},
         Refused{"<primitive id=\"a\" class=\"osf\" provider=\"x\" type=\"Dummy\"/>", "",
-                "is none of ocf, lsb"},
+                "is not one of ocf, lsb"},
         Refused{"<primitive id=\"a\" class=\"lsb\" type=\"a\" colour=\"red\"/>", "",
                 "colour is not known; known are id"},
         Refused{"<primitive class=\"lsb\" type=\"a\"/>", "", "the attribute id is missing"},
@@ -74,7 +74,7 @@ INSTANTIATE_TEST_SUITE_P(
                 "one of these is required: rsc rsc-pattern"},
         Refused{kA, "<rsc_location id=\"a\" rsc=\"a\" node=\"n\" score=\"1\"/>", "the id 'a' is used twice"},
         Refused{kA, "<rsc_order id=\"o\" first=\"a\" then=\"a\" kind=\"maybe\"/>",
-                "is none of Optional, Mandatory"},
+                "is not one of Optional, Mandatory"},
         Refused{kA,
                 "<rsc_colocation id=\"c\"><resource_set id=\"s\"><resource_ref "
                 "id=\"x\"/></resource_set></rsc_colocation>",

@@ -167,7 +167,7 @@ class FencingReader {
     std::vector<std::string> nodes, mapped;
     for (const auto& [node, plug] : device.plugs) {
       nodes.push_back(node);
-      if (!plug.empty()) mapped.push_back(node + ":" + plug);
+      if (!plug.empty()) mapped.push_back(fmt::format("{}:{}", node, plug));
     }
     const std::string node_list = fmt::format("{}", fmt::join(nodes, " "));
     if (device.agent == kManualAgent)

@@ -133,7 +133,7 @@ INSTANTIATE_TEST_SUITE_P(
         Bad{"}\n", "line 1: unmatched closing brace"}, Bad{"token: 1000\n", "line 1: token stands outside"},
         Bad{"totem {\nhello\n}\n", "line 2"}, Bad{"{\n}\n", "line 1: a section needs a name"},
         Bad{"to tem {\n}\n", "line 1"}, Bad{"totem {\n: 5\n}\n", "line 2: there is no key"},
-        Bad{std::string("totem {\nto\0ken: 5\n}\n", 18), "line 2: a zero byte"},
+        Bad{std::string("totem {\nto\0ken: 5\n}\n", 18), "line 2: the file contains a zero byte"},
         Bad{"a {\nb {\nc {\nd {\ne {\n", "line 5: sections are nested"},
         Bad{nodes("totem {\nversion: 3\n}\n"), "line 8: version"},
         Bad{nodes("totem {\ntoken: soon\n}\n"),

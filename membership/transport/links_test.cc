@@ -265,7 +265,7 @@ TEST(Bindings, ANameThatStandsForThisHostAloneIsToldOf) {
   config.nodes[0].addresses[0] = "127.0.1.1";
   (void)resolve_bindings(config, NodeId{1}, host);
   ASSERT_EQ(config.warnings.size(), 1U);
-  EXPECT_NE(config.warnings[0].find("10.0.0.1 has the address 127.0.1.1 here"), std::string::npos);
+  EXPECT_NE(config.warnings[0].find("10.0.0.1 resolves to 127.0.1.1 on this host"), std::string::npos);
   EXPECT_NE(config.warnings[0].find("/etc/hosts"), std::string::npos);
   config.nodes[1].addresses[0] = "127.0.1.2";  // A cluster of one host.
   config.warnings.clear();

@@ -56,8 +56,10 @@ TEST_F(RefusalsTest, StrangersDoNotSilenceWhatIsSaidOfNodes) {
     lines += comes(Refusal::kMalformed, fmt::format("10.9.{}.{}", i / 250, i % 250), 0).size();
   EXPECT_EQ(lines, Refusals::kMaxStrangers + 1);
   EXPECT_THAT(senders(), SizeIs(Refusals::kMaxStrangers + 1));
-  EXPECT_THAT(comes(Refusal::kKey, "10.0.0.3", 3), ElementsAre(HasSubstr("node 3 (n3, 10.0.0.3) seals")));
-  EXPECT_THAT(comes(Refusal::kKey, "10.0.9.9", 2), ElementsAre(HasSubstr("node 2 (n2, 10.0.9.9) seals")));
+  EXPECT_THAT(comes(Refusal::kKey, "10.0.0.3", 3),
+              ElementsAre(HasSubstr("node 3 (n3, 10.0.0.3) uses a different")));
+  EXPECT_THAT(comes(Refusal::kKey, "10.0.9.9", 2),
+              ElementsAre(HasSubstr("node 2 (n2, 10.0.9.9) uses a different")));
   at += Refusals::kForgotten + Seconds(1);
   EXPECT_THAT(senders(), IsEmpty());
   EXPECT_THAT(comes(Refusal::kMalformed, "10.9.99.1", 0), SizeIs(1));
