@@ -50,6 +50,7 @@ Result<void> DeviceVote::set(const RingId& view, const QuorumDeviceVote& vote) {
   if (vote.casts && context_.judge.voted_for(context_.self.node, vote)) context_.host.tell_facts();
   const std::tuple said(view, vote.casts, vote.master_wins, vote.rival);
   if (std::exchange(told_, said) == said) return {};
+  note_own_vote(vote);
   // Others may have the vote soon, so here it ends at once: the ring may already be held up by a member that
   // sleeps. Where it has broken up nobody will hear of this, and with a full disk no other may follow for
   // long.
@@ -85,10 +86,37 @@ bool DeviceVote::take_message(NodeId sender, ByteView message) {
   const std::uint8_t flags = r.u8();
   const std::uint64_t rival = (flags & 4) != 0 ? r.u64() : 0;
   if (!r.done() || ring != context_.judge.view().id) return true;
-  context_.judge.set_device_vote(
-      sender, {.casts = (flags & 1) != 0, .master_wins = (flags & 2) != 0, .rival = rival});
+  const QuorumDeviceVote vote{.casts = (flags & 1) != 0, .master_wins = (flags & 2) != 0, .rival = rival};
+  if (vote.casts && refusal_timer_.pending() && counted_ && !context_.quorum.device_casts) {
+    late_votes_[sender] = vote;
+    return true;
+  }
+  late_votes_.erase(sender);
+  counted_ = counted_ || vote.casts;
+  context_.judge.set_device_vote(sender, vote);
   context_.host.judge_again();
   return true;
+}
+
+// Once a vote that the device took back has stopped counting here, this node confirms that, and the device
+// may give it to another partition. A member's yes from before may still be in the ring, followed by its no.
+// Such votes wait until the no must have arrived, or the ring has broken up.
+void DeviceVote::note_own_vote(const QuorumDeviceVote& vote) {
+  if (vote.casts) {
+    end_refusal(true);
+    counted_ = context_.quorum.device_casts;
+  } else if (vote.refuses) {
+    const auto token = std::chrono::ceil<Milliseconds>(ring_parameters(context_.config).token);
+    refusal_timer_.start(2 * token, [this] { end_refusal(context_.settled()); });
+  }
+}
+
+void DeviceVote::end_refusal(bool count_late_votes) {
+  refusal_timer_.cancel();
+  const auto late = std::exchange(late_votes_, {});
+  if (late.empty() || !count_late_votes) return;
+  for (const auto& [member, vote] : late) context_.judge.set_device_vote(member, vote);
+  context_.host.post_step([this] { context_.host.judge_again(); });
 }
 
 // The others may have moved on while this node slept, and the device's vote with them. While the ring that
@@ -146,6 +174,8 @@ void DeviceVote::release() {
 
 // A view that is quorate without the device's vote need not wait for it.
 void DeviceVote::view_installed(bool has_device) {
+  end_refusal(false);
+  counted_ = false;
   held_ = !context_.judge.device_has_spoken() && has_device && !context_.quorum.quorate;
 }
 
@@ -159,7 +189,7 @@ void DeviceVote::quorum_judged() {
 }
 
 void DeviceVote::stop() {
-  for (Timer* timer : {&hold_timer_, &doubt_timer_, &lease_timer_}) timer->cancel();
+  for (Timer* timer : {&hold_timer_, &doubt_timer_, &lease_timer_, &refusal_timer_}) timer->cancel();
 }
 
 }  // namespace systole::membership

@@ -2,6 +2,7 @@
 // back until the vote is known, and until then the node goes by the previous view.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <tuple>
 
@@ -16,7 +17,8 @@ class DeviceVote {
       : context_(context),
         hold_timer_(*context.ports.timers),
         doubt_timer_(*context.ports.timers),
-        lease_timer_(*context.ports.timers) {}
+        lease_timer_(*context.ports.timers),
+        refusal_timer_(*context.ports.timers) {}
 
   bool holds_views() const { return held_; }
   // Two steps, because the device may answer while it is being asked in between.
@@ -35,14 +37,19 @@ class DeviceVote {
   Milliseconds longest_hold() const;
   void hold_for(Milliseconds most);
   void release();
+  void note_own_vote(const QuorumDeviceVote& vote);
+  void end_refusal(bool count_late_votes);
 
   const RingContext& context_;
   bool held_ = false;
   Time hold_until_{};
   std::uint64_t doubts_ = 0;  // How often this node has asked whether the ring still stands.
   std::optional<std::tuple<RingId, bool, bool, std::uint64_t>>
-      told_;  // This node's last report to the others.
-  Timer hold_timer_, doubt_timer_, lease_timer_;
+      told_;              // This node's last report to the others.
+  bool counted_ = false;  // The vote has counted here since this node last received a yes.
+  // Votes that members reported after this node gave the vote back, while refusal_timer_ runs.
+  std::map<NodeId, QuorumDeviceVote> late_votes_;
+  Timer hold_timer_, doubt_timer_, lease_timer_, refusal_timer_;
 };
 
 }  // namespace systole::membership

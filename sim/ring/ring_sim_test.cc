@@ -367,6 +367,30 @@ TEST_F(RingSim, AQuorumDevicesVoteEndsInTimeThoughAMemberSleeps) {
   EXPECT_FALSE(cluster->quorum(1).quorate);
 }
 
+TEST_F(RingSim, AMembersLateYesDoesNotRestoreAVoteThatWasGivenBack) {
+  membership::ClusterConfig config = RingCluster::make_config(3);
+  config.quorum.device.model = membership::DeviceOptions::Model::kDisk;
+  config.quorum.device_votes = 2;
+  config.quorum.expected_votes = 5;
+  build(3, config);
+  cluster->power_off(2);
+  time_to_agree();
+  const RingId view = cluster->view(0)->id;
+  const auto quorate_after = [&](std::size_t member, const membership::QuorumDeviceVote& vote) {
+    EXPECT_TRUE(cluster->ring(member).set_device_vote(view, vote));
+    world.run_for(Milliseconds(300));
+    return cluster->quorum(0).quorate;
+  };
+  ASSERT_TRUE(quorate_after(0, {.casts = true}));
+  ASSERT_FALSE(quorate_after(0, {.refuses = true}));
+  EXPECT_FALSE(quorate_after(1, {.casts = true}));
+  EXPECT_FALSE(quorate_after(1, {.refuses = true}));
+  // A yes that no refusal follows is a new vote, of which this node did not hear from the device.
+  (void)quorate_after(1, {.casts = true});
+  world.run_for(Seconds(10));
+  EXPECT_TRUE(cluster->quorum(0).quorate);
+}
+
 // While the device says nothing of the next view, members go by the last one, but no longer than its vote.
 TEST_F(RingSim, AViewThatWaitsForItsQuorumDeviceDoesNotOutliveTheLastVote) {
   membership::ClusterConfig config = RingCluster::make_config(2);
