@@ -87,7 +87,8 @@ TEST_F(Status, SaysWhatANodeThatStopsWaitsFor) {
   EXPECT_TRUE(has(said(history("d1", "stop", 1, 4)), "crm resource cleanup d1"));
   EXPECT_TRUE(has(said(history("d1", "stop", 0, 4)), "the DC node1 has not confirmed it yet"));
   const std::string maintenance = R"(<nvpair id="m" name="maintenance-mode" value="true"/>)";
-  EXPECT_TRUE(has(said(history("d1", "start", 0, 3), maintenance), "nothing")) << "it runs on";
+  EXPECT_TRUE(has(said(history("d1", "start", 0, 3), maintenance), "has not confirmed it yet"))
+      << "it runs on";
 }
 
 TEST_F(Status, ShowsWhereAPrimitiveRuns) {

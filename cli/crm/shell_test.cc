@@ -658,7 +658,7 @@ TEST_F(CompletionTest, AgentsStepByStepAndTheirParameters) {
   EXPECT_EQ(complete("configure", "primitive x ocf:heartbeat:IPaddr2 params n"), Words{"nic="});
   EXPECT_EQ(complete("configure", "primitive x ocf:heartbeat:IPaddr2 params ip=1 op m"), Words{"monitor"});
   EXPECT_EQ(complete("configure", "primitive x ocf:heartbeat:IPaddr2 params ip=1 op monitor int"),
-            Words{"interval="});
+            (Words{"interval-origin=", "interval="}));
   EXPECT_EQ(complete("configure", "primitive x Dummy meta target"), Words{"target-role="});
   EXPECT_EQ(complete("configure", "property no-q"), Words{"no-quorum-policy="});
 }

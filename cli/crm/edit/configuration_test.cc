@@ -254,7 +254,7 @@ TEST(Configuration, FindsReferencesThatPointAtNothing) {
                                 "ox: object c does not exist", "fencing_topology: object st does not exist",
                                 "id-ref nothing refers to an id that does not exist"}));
   EXPECT_EQ(unknown_nodes(cib.configuration),
-            std::vector<std::string>{"lx: node node9 is not known in the cluster"});
+            std::vector<std::string>{"lx: node node9 is not known in the cluster; did you mean node1?"});
 }
 
 TEST(Configuration, EraseLeavesWhatTheClusterItselfKeeps) {

@@ -250,11 +250,12 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"colocation c inf: a ) b", "closes nothing"},
         Wrong{"colocation c inf: ( ( a ) )", "set within a set"},
         Wrong{"colocation c inf: ( ) a", "empty set"}, Wrong{"order o sometimes: a b", "expected Mandatory:"},
-        Wrong{"order o a b:Master", "no action"}, Wrong{"rsc_ticket t a", "ticket's name"},
+        Wrong{"order o a b:Master", "not an action"}, Wrong{"rsc_ticket t a", "ticket's name"},
         Wrong{"property", "NAME=VALUE"}, Wrong{"property foo", "not understood"},
         Wrong{"tag t", "at least one"}, Wrong{"fencing_topology", "missing"},
         Wrong{"role r own xpath:/", "read, write or deny"}, Wrong{"xml <a", "xml:"},
-        Wrong{"xml <a/>", "no object"}, Wrong{"primitive a lsb:b params x=\"y", "not closed"}));
+        Wrong{"xml <a/>", "not a configuration object"},
+        Wrong{"primitive a lsb:b params x=\"y", "not closed"}));
 
 TEST(Parse, AnythingIsAnswered) {
   // No input makes the parser fall over: words of the language thrown together in all orders.

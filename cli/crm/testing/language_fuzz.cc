@@ -4,12 +4,14 @@
 
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/language/format.h"
+#include "cli/crm/language/text.h"
 #include "cli/crm/language/xml.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   using namespace systole::crm;
-  const std::string_view text(reinterpret_cast<const char*>(data), size);
-  for (const auto& line : logical_lines(text)) {
+  const auto text = decode_text(std::string_view(reinterpret_cast<const char*>(data), size));
+  if (!text) return 0;
+  for (const auto& line : logical_lines(*text)) {
     auto object = parse_statement(line.text);
     if (!object || object->kind->container) continue;
     pugi::xml_document document;
