@@ -169,6 +169,7 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return secret(request.secret(), caller, reply);
     case Request::kInput:
       return inputs(request.input(), reply);
+    case Request::kAvailability:
     case Request::BODY_NOT_SET:
       break;
   }
