@@ -40,7 +40,8 @@ std::vector<ResourceId> order_of_turns(const Board& board) {
     for (const ResourceId root : roots) urgencies[root] = urgency(board, root, nodes);
     std::ranges::stable_sort(roots, [&](ResourceId a, ResourceId b) { return urgencies[a] > urgencies[b]; });
   }
-  std::ranges::stable_partition(roots, [&](ResourceId root) { return bool(config[root].connects); });
+  std::stable_partition(roots.begin(), roots.end(),
+                        [&](ResourceId root) { return bool(config[root].connects); });
   return roots;
 }
 
