@@ -142,14 +142,6 @@ class Processes {
   virtual void kill(Id id, int signal) = 0;
 };
 
-class Watchdog {
- public:
-  virtual ~Watchdog() = default;
-  virtual Result<void> arm(Duration timeout) = 0;  // kUnsupported without a device.
-  virtual void tickle() = 0;
-  virtual void disarm() = 0;
-};
-
 // What a module gets at construction. The pointers outlive it.
 struct Ports {
   Clock* clock = nullptr;
@@ -158,7 +150,6 @@ struct Ports {
   Network* network = nullptr;
   Files* files = nullptr;
   Processes* processes = nullptr;
-  Watchdog* watchdog = nullptr;
 };
 
 }  // namespace systole
