@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """./dev lint: clang-tidy over the sources, all or the named ones; with --paths also clang's analyzer, which follows every
 path through each function and takes five times as long. What was found clean is not looked at again until it, a header
-that it includes, its flags or .clang-tidy change: build/tidy/clean keeps a digest for each source.
+that it includes, its flags or .clang-tidy change: build/tidy/clean keeps a digest for each source. The web console's
+pages (web/ui) are checked with tsc and Biome.
 """
 import argparse
 import concurrent.futures
@@ -14,6 +15,8 @@ import re
 import subprocess
 import sys
 import time
+
+from tools import lint_ui
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 BUILD = ROOT / "build" / "tidy"
@@ -86,6 +89,25 @@ def stands_for(header, sources):
     return next((source for source in sources if header in reached(source)), None)
 
 
+def is_in_ui(path):
+    return f"{path}/".startswith(lint_ui.DIRECTORY)
+
+
+def ui_is_chosen(arguments):
+    if not arguments.names and arguments.changed is None:
+        return True
+    paths = {os.path.relpath(name, ROOT) for name in arguments.names}
+    if arguments.changed is not None:
+        paths |= changed(arguments.changed)
+    return any(path in (".", "web") or is_in_ui(path) for path in paths)
+
+
+def ui_is_clean():
+    problem = lint_ui.complaints()
+    print(f"lint: {lint_ui.DIRECTORY}: FAIL\n{problem}" if problem else f"lint: {lint_ui.DIRECTORY} is clean")
+    return not problem
+
+
 def choose(arguments):
     """The sources to look at, in order."""
     files = tracked()
@@ -96,7 +118,7 @@ def choose(arguments):
     for name in arguments.names:
         path = os.path.relpath(name, ROOT).rstrip("/")
         matching = {f for f in files if f == path or f.startswith(path + "/") or path == "."}
-        if not matching:
+        if not matching and not is_in_ui(path):
             sys.exit(f"./dev lint: {name}: no source and no folder of sources")
         wanted |= matching
     if arguments.changed is not None:
@@ -160,7 +182,8 @@ def main():
     for name in unbuilt:
         print(f"{name}: no target builds it, so it is not checked")
     print(f"lint: {len(ahead) - len(bad)} sources clean, {len(bad)} not{': ' if bad else ''}{' '.join(sorted(bad))}")
-    return 1 if bad or unbuilt else 0
+    ui_failed = ui_is_chosen(arguments) and not ui_is_clean()
+    return 1 if bad or unbuilt or ui_failed else 0
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Lints the files that were created after the first release: clang-tidy, flake8, mypy and shellcheck.
+"""Lints the files that were created after the first release: clang-tidy, flake8, mypy, shellcheck, tsc and Biome.
 
 Run as  python3 -m tools.lint_new [FILE...]  with tests/ in PYTHONPATH; without names, all such files are checked.
 """
@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tempfile
 
-from . import history
+from . import history, lint_ui
 
 ROOT = history.ROOT
 BUILD = ROOT / "build" / "tidy"
@@ -22,6 +22,8 @@ DATA = ("tests/corpus/", "tests/fixtures/", "tests/inputs/")
 
 
 def language_of(name: str) -> str:
+    if name.startswith(lint_ui.DIRECTORY):
+        return "ui"
     by_suffix = {".cc": "c++", ".h": "c++", ".py": "python", ".sh": "shell"}.get(pathlib.PurePath(name).suffix)
     if by_suffix:
         return by_suffix
@@ -90,6 +92,8 @@ def main(names: list[str]) -> int:
             (["flake8"], files["python"]),
             (["mypy", "--strict", "--scripts-are-modules", "--cache-dir", "build/mypy"], typed),
             (["shellcheck", "--external-sources"], files["shell"])) if checked]
+        if files["ui"]:
+            checks.append(("tsc, biome", [lint_ui.DIRECTORY], pool.submit(lint_ui.complaints)))
         if files["c++"]:
             checks += [("clang-tidy", batch, pool.submit(tidy, batch, flags))
                        for batch, flags in batches(files["c++"], compiler_flags())]

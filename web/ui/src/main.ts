@@ -1,0 +1,3 @@
+import { h } from "./dom/build";
+
+document.body.append(h("h1", {}, "Systole"));
