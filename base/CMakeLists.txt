@@ -1,5 +1,6 @@
 # Heavy headers that nobody else includes; and libraries that tools do not need, and would load at each start.
-set_source_files_properties(os/asio_impl.cc command_line.cc os/log_writer.cc os/system_random.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(os/asio_impl.cc command_line.cc os/log_writer.cc os/run_program.cc os/system_random.cc
+                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 component(base
   SOURCES command_line.cc local_time.cc log.cc paths.cc result.cc roff.cc sha256.cc
   TESTS base_test.cc command_line_test.cc

@@ -1,18 +1,13 @@
 // ocf:systole:LVS and ocf:systole:ldirectord. Both run `ldirectord --resource NAME COMMAND`, which reads the
 // parameters from the environment and exits with an OCF code.
-#include <spawn.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 
 #include <array>
-#include <cerrno>
 #include <cstdlib>
-#include <cstring>
 #include <filesystem>
-#include <fstream>
+#include <sstream>
 
 #include "agents/lvs/agent.h"
-#include "base/os/fd.h"
+#include "base/os/run_program.h"
 
 namespace systole::agents {
 namespace {
@@ -35,39 +30,28 @@ std::string resource_name() {
 }
 
 // Copies the director's messages to the log. The last one says why a command failed.
-void relay_messages(const Fd& messages, bool failed) {
-  std::ifstream lines(fmt::format("/proc/self/fd/{}", messages.get()));
+void relay_messages(const std::string& messages, bool failed) {
+  std::istringstream lines(messages);
   std::string last;
   for (std::string line; std::getline(lines, line); last = line)
     if (!last.empty()) say(last);
   if (!last.empty()) (failed ? exit_reason : say)(last);
 }
 
-Ocf run_director(std::string program, std::string_view action) {
-  std::string option = "--resource", name = resource_name(), command(action);
+Ocf run_director(const std::string& program, std::string_view action) {
+  std::string command(action);
   if (action == "monitor") command = "status";
   if (action == "validate-all") command = "validate";
-  // A file, not a pipe: the director outlives this agent.
-  const Fd messages(::memfd_create("messages", MFD_CLOEXEC));
-  const std::array<char*, 5> arguments{program.data(), option.data(), name.data(), command.data(), nullptr};
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, messages.get(), STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, messages.get(), STDERR_FILENO);
-  pid_t pid = 0;
-  const int problem = posix_spawn(&pid, program.c_str(), &actions, nullptr, arguments.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (problem != 0) {
-    exit_reason(fmt::format("Could not run {}: {}", program, std::strerror(problem)));
-    return problem == ENOENT ? Ocf::kNotInstalled : Ocf::kGeneric;
+  const auto end =
+      run_program({.words = {program, "--resource", resource_name(), command}, .with_errors = true});
+  if (!end) {
+    exit_reason(end.error().message);
+    return end.error().code == Errc::kNotFound ? Ocf::kNotInstalled : Ocf::kGeneric;
   }
-  int status = -1;
-  while (::waitpid(pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  const bool known = WIFEXITED(status) && WEXITSTATUS(status) <= static_cast<int>(Ocf::kNotRunning);
-  const Ocf code = known ? static_cast<Ocf>(WEXITSTATUS(status)) : Ocf::kGeneric;
+  const Ocf code =
+      end->code <= static_cast<int>(Ocf::kNotRunning) ? static_cast<Ocf>(end->code) : Ocf::kGeneric;
   if (action != "monitor" || (code != Ocf::kSuccess && code != Ocf::kNotRunning))
-    relay_messages(messages, code != Ocf::kSuccess);
+    relay_messages(end->output, code != Ocf::kSuccess);
   return code;
 }
 

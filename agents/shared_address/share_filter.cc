@@ -2,49 +2,29 @@
 
 #include <fcntl.h>
 #include <net/if.h>
-#include <spawn.h>
 #include <sys/file.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <cerrno>
 #include <cstring>
 
 #include "agents/ocf.h"
+#include "base/os/run_program.h"
 
 namespace systole::agents {
 namespace {
 
 // Its output. kNotFound: the program is not installed; kIo: it failed.
-Result<std::string> run_nft(std::string commands) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0)
-    return fail(Errc::kIo, "cannot run nft: {}", std::strerror(errno));
-  const Fd reading(ends[0]);
-  Fd writing(ends[1]);
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_adddup2(&actions, writing.get(), STDOUT_FILENO);
-  ::posix_spawn_file_actions_adddup2(&actions, writing.get(), STDERR_FILENO);
-  std::string program = "nft", numeric = "-n";
-  const std::array<char*, 4> arguments{program.data(), numeric.data(), commands.data(), nullptr};
-  pid_t child = 0;
-  const int problem = ::posix_spawnp(&child, "nft", &actions, nullptr, arguments.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  if (problem == ENOENT)
+Result<std::string> run_nft(const std::string& commands) {
+  const auto end = run_program({.words = {"nft", "-n", commands}, .with_errors = true});
+  if (!end && end.error().code == Errc::kNotFound)
     return fail(Errc::kNotFound, "a shared address needs the program nft: install the package nftables");
-  if (problem != 0) return fail(Errc::kIo, "cannot run nft: {}", std::strerror(problem));
-  writing.reset();
-  std::string output;
-  std::array<char, 4096> buffer{};
-  for (ssize_t got = 0; (got = ::read(reading.get(), buffer.data(), buffer.size())) > 0;)
-    output.append(buffer.data(), static_cast<std::size_t>(got));
-  int status = 0;
-  if (::waitpid(child, &status, 0) == child && status == 0) return output;
-  return fail(Errc::kIo, "nft failed: {}", output.substr(0, output.find('\n')));
+  if (!end) return fail(end.error());
+  if (end->code != 0) return fail(Errc::kIo, "nft failed: {}", end->output.substr(0, end->output.find('\n')));
+  return end->output;
 }
 
 // A kernel without nftables has no tables either, so only a table that is listed has to be readable.

@@ -1,21 +1,17 @@
 #include "balancer/ipvs/machine.h"
 
 #include <fcntl.h>
-#include <poll.h>
-#include <spawn.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <chrono>
-#include <csignal>
 #include <cstring>
 #include <filesystem>
 #include <sstream>
 
 #include "base/os/fd.h"
+#include "base/os/run_program.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -36,40 +32,6 @@ Result<std::string> find_system_program(const std::string& name) {
   for (const char* directory : {"/usr/local/sbin/", "/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"})
     if (::access((directory + name).c_str(), X_OK) == 0) return directory + name;
   return fail(Errc::kUnsupported, "The program {} is not installed", name);
-}
-
-Result<pid_t> spawn_program(const std::string& path, std::vector<std::string> words, int input, int output) {
-  std::vector<char*> arguments;
-  arguments.reserve(words.size() + 1);
-  for (std::string& word : words) arguments.push_back(word.data());
-  arguments.push_back(nullptr);
-  std::string search_path = "PATH=/usr/sbin:/usr/bin:/sbin:/bin";
-  const std::array<char*, 2> environment{search_path.data(), nullptr};
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-  posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
-  pid_t pid = 0;
-  const int problem =
-      posix_spawn(&pid, path.c_str(), &actions, nullptr, arguments.data(), environment.data());
-  posix_spawn_file_actions_destroy(&actions);
-  if (problem != 0) return fail(Errc::kIo, "Could not run {}: {}", path, std::strerror(problem));
-  return pid;
-}
-
-// False if the time ran out before the end of the output.
-bool collect_output(int descriptor, std::string& output) {
-  const auto deadline = std::chrono::steady_clock::now() + kProgramTimeout;
-  std::array<char, 4096> buffer{};
-  while (std::chrono::steady_clock::now() < deadline) {
-    pollfd readable{descriptor, POLLIN, 0};
-    if (::poll(&readable, 1, 1000) <= 0) continue;
-    const ssize_t count = ::read(descriptor, buffer.data(), buffer.size());
-    if (count == 0) return true;
-    if (count > 0) output.append(buffer.data(), static_cast<std::size_t>(count));
-  }
-  return false;
 }
 
 class RealMachine : public Machine {
@@ -102,27 +64,14 @@ class RealMachine : public Machine {
   Result<std::string> run(const std::vector<std::string>& words, const std::string& input) override {
     auto path = find_system_program(words.front());
     if (!path) return path;
-    const Fd source(::memfd_create("input", MFD_CLOEXEC));
-    std::array<int, 2> ends{-1, -1};
-    if (!source.open() ||
-        ::pwrite(source.get(), input.data(), input.size(), 0) != static_cast<ssize_t>(input.size()) ||
-        ::pipe2(ends.data(), O_CLOEXEC) != 0)
-      return fail(Errc::kIo, "Could not run {}: {}", *path, std::strerror(errno));
-    const Fd reader(ends[0]);
-    Fd writer(ends[1]);
-    const auto pid = spawn_program(*path, words, source.get(), writer.get());
-    if (!pid) return fail(pid.error());
-    writer.reset();
-    std::string output;
-    const bool in_time = collect_output(reader.get(), output);
-    if (!in_time) ::kill(*pid, SIGKILL);
-    int status = -1;
-    while (::waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
-    }
-    if (!in_time) return fail(Errc::kIo, "{} did not finish within {} s", *path, kProgramTimeout.count());
-    if (status != 0)
-      return fail(Errc::kIo, "{} failed: {}", *path, beginning(output.substr(0, output.find('\n')), 300));
-    return output;
+    ProgramCall call{words, std::vector<std::string>{"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, input, true,
+                     kProgramTimeout};
+    call.words.front() = *path;
+    const auto end = run_program(std::move(call));
+    if (!end) return fail(end.error());
+    if (end->code == 0) return end->output;
+    return fail(Errc::kIo, "{} failed: {}", *path,
+                beginning(end->output.substr(0, end->output.find('\n')), 300));
   }
 };
 

@@ -3,9 +3,10 @@
 #include <iostream>
 #include <iterator>
 
-#include "agents/fence/glue/child.h"
+#include "agents/fence/glue/call.h"
 #include "agents/fence/glue/metadata.h"
 #include "base/os/asio_runtime.h"
+#include "base/os/run_program.h"
 #include "lrmd/glue_plugins.h"
 
 namespace systole::fence::glue {
@@ -28,7 +29,9 @@ Result<std::string> perform(const Call& call) {
   }
   std::error_code ignored;
   const auto self = std::filesystem::read_symlink("/proc/self/exe", ignored);
-  const auto ended = command_for(call, self.parent_path()).and_then(run_child);
+  const auto ended = command_for(call, self.parent_path()).and_then([](const Command& command) {
+    return run_program({.words = command.argv, .environment = command.environment});
+  });
   if (!ended) return fail(ended.error());
   if (ended->code != 0) {
     std::cerr << ended->output;

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "agents/fence/glue/child.h"
+#include "agents/fence/glue/call.h"
 #include "agents/fence/glue/metadata.h"
 
 namespace systole::fence::glue {
@@ -47,13 +47,7 @@ TEST(Glue, MetadataOffersNoPowerStatus) {
   EXPECT_FALSE(agent_metadata("<resource-agent><parameters>"));
 }
 
-TEST(Glue, APluginThatIsKilledHasFailed) {
-  const auto ended = run_child({{"/bin/sh", "-c", "echo $hosts; kill -KILL $$"}, {"hosts=n1 n2"}});
-  ASSERT_TRUE(ended);
-  EXPECT_EQ(ended->code, 137);
-  EXPECT_EQ(host_lines(ended->output), "n1,\nn2,\n");
-  EXPECT_FALSE(run_child({{"/no/such/plugin"}, {}}));
-}
+TEST(Glue, ListsOneHostOnEachLine) { EXPECT_EQ(host_lines("n1 n2\n"), "n1,\nn2,\n"); }
 
 }  // namespace
 }  // namespace systole::fence::glue

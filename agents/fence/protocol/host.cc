@@ -2,54 +2,24 @@
 
 #include <fcntl.h>
 #include <netdb.h>
-#include <spawn.h>
-#include <sys/wait.h>
 
 #include <array>
 #include <cstring>
 #include <memory>
 
 #include "base/os/fd.h"
+#include "base/os/run_program.h"
 
 namespace systole::fence {
 namespace {
 
-constexpr std::size_t kMostScriptOutput = 65536;
-
-Result<pid_t> spawn_script(std::vector<std::string> words, const Fd& output) {
-  std::vector<char*> argv;
-  argv.reserve(words.size() + 1);
-  for (std::string& word : words) argv.push_back(word.data());
-  argv.push_back(nullptr);
-  posix_spawn_file_actions_t actions;
-  posix_spawn_file_actions_init(&actions);
-  posix_spawn_file_actions_adddup2(&actions, output.get(), STDOUT_FILENO);
-  pid_t pid = 0;
-  const int error = ::posix_spawnp(&pid, words.at(0).c_str(), &actions, nullptr, argv.data(), environ);
-  posix_spawn_file_actions_destroy(&actions);
-  if (error != 0) return fail(Errc::kIo, "could not be run: {}", std::strerror(error));
-  return pid;
-}
-
 Result<std::string> first_line_of_script(const std::string& command) {
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return fail(Errc::kIo, "has no pipe: {}", std::strerror(errno));
-  Fd reader(ends[0]);
-  const auto pid = spawn_script(split_list(command, " \t"), Fd(ends[1]));
-  if (!pid) return fail(pid.error());
-  std::string output;
-  std::array<char, 512> chunk{};
-  for (ssize_t size = 0;
-       output.size() < kMostScriptOutput && (size = ::read(reader.get(), chunk.data(), chunk.size())) > 0;) {
-    output.append(chunk.data(), static_cast<std::size_t>(size));
-  }
-  reader.reset();
-  int status = 0;
-  if (::waitpid(*pid, &status, 0) < 0 || !WIFEXITED(status)) return fail(Errc::kIo, "did not exit normally");
-  if (WEXITSTATUS(status) != 0) return fail(Errc::kIo, "exited with status {}", WEXITSTATUS(status));
-  output.resize(std::min(output.find_first_of("\r\n"), output.size()));
-  if (output.empty()) return fail(Errc::kIo, "printed nothing");
-  return output;
+  const auto end = run_program({.words = split_list(command, " \t")});
+  if (!end) return fail(Errc::kIo, "failed: {}", end.error().message);
+  if (end->code != 0) return fail(Errc::kIo, "exited with status {}", end->code);
+  std::string line = end->output.substr(0, end->output.find_first_of("\r\n"));
+  if (line.empty()) return fail(Errc::kIo, "printed nothing");
+  return line;
 }
 
 }  // namespace
