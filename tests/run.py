@@ -3,7 +3,7 @@
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
   default parts   layout fmt lint models sim unit conformance system readme asan-core
-  further parts   servers fencing lvs clients migration asan tsan deadlines
+  further parts   servers fencing lvs clients migration web asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
 
@@ -20,7 +20,7 @@ from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "system", "readme", "asan-core"]
-NAMED = ["servers", "fencing", "lvs", "clients", "migration", "asan", "tsan", "deadlines"]
+NAMED = ["servers", "fencing", "lvs", "clients", "migration", "web", "asan", "tsan", "deadlines"]
 SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -126,7 +126,7 @@ def is_simulated(suite: str) -> bool:
 def plan_parts(parts: list[str]) -> Plan:
     plan = Plan()
     plan.sources(parts)
-    for part in ("system", "servers", "fencing", "lvs", "clients", "migration"):
+    for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "web"):
         if part in parts:
             plan.real(part, scripts_in(part))
     if "conformance" in parts:

@@ -2,7 +2,7 @@
 
 CPU seconds (user and system) of whole processes, the document's parsing included; what parsing and planning take apart,
 with and without the recording of reasons, and what planning again after one status change takes, comes from
-systole-bench-engine. The documents are those of gen_cib.py in the folder that SYSTOLE_SUITE names. The peer takes up
+systole-bench-engine. The documents are those of gen_cib.py. The peer takes up
 to minutes for one run: beyond PEER_ENOUGH seconds one is enough. `--part` runs some parts alone. `--baseline DIR` also runs
 the crm_simulate of another release of ours in the same turns; we must not be slower than that.
 """
@@ -30,15 +30,7 @@ BASELINE_LIMIT = 1.05  # Of our time to the baseline's: runs of one program diff
 AGAIN_LIMIT, EXPONENT_LIMIT = 0.020, 1.15
 BY_RESOURCES = [(8, n) for n in (250, 500, 1000, 2000, 4000)]
 BY_NODES = [(n, 1000) for n in (4, 8, 16, 32)]
-
-
-def _generator():
-    suite = os.environ.get("SYSTOLE_SUITE") or pathlib.Path(__file__).resolve().parents[3] / "shared/scheduler-suite"
-    path = pathlib.Path(suite) / "gen_cib.py"
-    if not path.is_file():
-        raise LabError("the generator of documents is not there: SYSTOLE_SUITE has to name the folder with gen_cib.py")
-    return path
-
+GENERATOR = pathlib.Path(__file__).with_name("gen_cib.py")
 
 # Of no parameters, and of none with a timeout of 20 seconds.
 DIGESTS = {"start": "f2317cad3d54cec5d7d7aa7d0bf35cf8", "monitor": "4811cef7f7f94e3a35a70be7916cb2fd"}
@@ -96,12 +88,11 @@ class Bench:
         self.baseline = options.baseline and f"{options.baseline}/crm_simulate"
         if self.baseline and not os.access(self.baseline, os.X_OK):
             raise LabError(f"--baseline: there is no program {self.baseline}")
-        self.generator = _generator()
 
     def document(self, nodes, resources, state):
         path = f"{self.directory}/{state}-{nodes}x{resources}.xml"
         if not os.path.exists(path):
-            subprocess.run([sys.executable, self.generator, "--nodes", str(nodes), "--resources", str(resources), "--state",
+            subprocess.run([sys.executable, GENERATOR, "--nodes", str(nodes), "--resources", str(resources), "--state",
                             state, "--output", path], check=True)
         return path
 
