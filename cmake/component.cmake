@@ -42,7 +42,7 @@ add_custom_target(suites)
 
 # What has no hot path is optimised less, which takes a third less time: tests, programs' main functions, and these.
 set(seldom_run agents balancer_config balancer_director balancer_ipvs cli crm_language crm_shell daemon_parts
-               fence_plugins importers lvs_agents qdevice report_status stonith)
+               fence_plugins importers lvs_agents qdevice report_status stonith web_access web_console web_http web_server)
 function(optimise_less target)
   if(CMAKE_CXX_FLAGS MATCHES "-O2")
     # At -O1, GCC 12 reports overflows in std::string that cannot happen, depending on what it inlines.

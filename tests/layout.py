@@ -27,8 +27,8 @@ MAY_USE = {
     "agents": {"base", "balancer", "lrmd"},
     "importers": {"base", "cib", "balancer"},
     "cli": {"importers", "base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
-    "web": {"base", "ipc", "cib", "pengine"},
-    "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller", "web"},
+    "web": {"base", "ipc", "cib", "pengine", "report", "balancer", "lrmd", "cli"},
+    "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller"},
     "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
 }
 
@@ -39,14 +39,15 @@ LAYERS = {
     "membership": "config crypto transport quorum totem node corosync",
     "cib": "document schema ops acl journal replica",
     "pengine": "config observed placement lifecycle dependencies graph replan analysis",
-    "report": "format status",
+    "report": "format status availability",
     "lrmd": "execd secrets systemd",
     "stonith": "watchdog devices power requests",
     "qdevice": "votes qnetd net disk",
-    "controller": "records attributes inputs local dc alerts fencing access api",
+    "controller": "records attributes inputs local dc alerts fencing availability access api",
     "balancer": "config checks ipvs director",
     "cli": "session fencing findings agent pacemaker corosync crm",
-    "cli/crm": "language edit bootstrap fencing takeover import levels commands lvs",
+    "cli/crm": "language edit changes bootstrap fencing takeover import levels commands availability lvs",
+    "web": "http access api history metrics server",
     "sim": "world ring cluster faults fencing checks",
 }
 # Headers that lower subdirectories may include all the same.
@@ -58,6 +59,7 @@ SHARED = {
     "cli/findings/health.h",  # The type Finding.
     # Commands that the further levels reuse.
     "cli/crm/commands/attribute_commands.h", "cli/crm/commands/configure_commands.h", "cli/crm/commands/move.h",
+    "cli/crm/availability/availability_command.h",
     "sim/fencing/wiring.h",  # The cabling is part of the simulated world.
 }
 MOST_FILES = 48  # In one source directory.
@@ -96,7 +98,7 @@ def allowed():
 
 def sources(folder):
     for path in sorted((ROOT / folder).rglob("*")):
-        if path.suffix in (".cc", ".h"):
+        if path.suffix in (".cc", ".h") and "node_modules" not in path.parts:
             yield path, path.relative_to(ROOT).as_posix()
 
 
