@@ -1,3 +1,9 @@
-import { h } from "./dom/build";
+import { resumeSession } from "./api/session";
+import { Console } from "./app/console";
+import { askForLogin } from "./app/login";
+import { restoreTheme } from "./app/theme";
 
-document.body.append(h("h1", {}, "Systole"));
+restoreTheme();
+void resumeSession()
+  .catch(() => askForLogin())
+  .then((session) => new Console(session.user).start());

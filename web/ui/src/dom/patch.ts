@@ -1,5 +1,6 @@
 // Updates a part of the page in place, so that focus, selection, scroll positions and open <details> survive live updates.
 // Siblings are matched by `data-key`, or else by order. Form fields keep their own state, so they stay outside patched parts.
+// An element with `data-self-updating` is left as it is once it is on the page.
 
 import { type Child, copyListeners, toNodes } from "./build";
 
@@ -18,6 +19,7 @@ function patchAttributes(target: Element, source: Element): void {
 
 function patchNode(target: Node, source: Node): void {
   if (target instanceof Element && source instanceof Element) {
+    if (target.hasAttribute("data-self-updating")) return;
     patchAttributes(target, source);
     copyListeners(target, source);
     patch(target, [...source.childNodes]);

@@ -1,0 +1,143 @@
+// The dialog through which every action goes: preview first, then confirm exactly what was previewed.
+
+import { type ApiError, asApiError } from "../api/client";
+import { type Action, confirm, type ForcedAction, type Preview, preview } from "../api/configuration";
+import { type Child, h, toNodes } from "../dom/build";
+import { button, empty, errorNotice, notice } from "../widgets/blocks";
+import { toast } from "../widgets/toast";
+import { previewView } from "./preview";
+
+export interface Proposal {
+  title: string;
+  /** The label of the confirming button. */
+  verb: string;
+  action: () => Action;
+  /** Makes the button red, and is shown above the preview. */
+  danger?: string;
+  /** Further choices. They call `changed` when `action` would give another result. */
+  fields?: (changed: () => void) => Child;
+  /** The way out of a conflict that previewing again cannot resolve. */
+  reload?: { label: string; run: () => void };
+  done?: () => void;
+}
+
+const FORCIBLE = ["create", "edit", "text"];
+
+class ActionDialog {
+  private readonly dialog: HTMLDialogElement;
+  private readonly body = h("div", { class: "stack", "aria-live": "polite" });
+  private readonly cancelButton = button("Cancel", () => this.dialog.close());
+  private readonly confirmButton: HTMLButtonElement;
+  private readonly fields: HTMLFieldSetElement;
+  private previewed: { action: ForcedAction; preview: Preview } | undefined;
+  private latestRequest = 0;
+  private forced = false;
+
+  constructor(private readonly proposal: Proposal) {
+    const { title, verb, danger, fields } = proposal;
+    this.confirmButton = button(verb, () => void this.confirm(), { class: danger ? "danger" : "primary", name: "confirm" });
+    this.fields = h(
+      "fieldset",
+      { class: "fields" },
+      fields?.(() => void this.preview()),
+    );
+    this.dialog = h(
+      "dialog",
+      { class: "action", "aria-label": title, on: { close: () => this.dialog.remove() } },
+      h("header", {}, h("h2", {}, title)),
+      h("div", { class: "content stack" }, danger && notice("warn", "", danger), fields && this.fields, this.body),
+      h("footer", {}, this.cancelButton, this.confirmButton),
+    );
+  }
+
+  open(): void {
+    document.body.append(this.dialog);
+    this.dialog.showModal();
+    addEventListener("hashchange", () => this.dialog.close(), { once: true });
+    void this.preview();
+  }
+
+  /** Only `previewed` can be confirmed. The button stays focusable without it. */
+  private show(content: Child, previewed?: typeof this.previewed): void {
+    const hadFocus = this.body.contains(document.activeElement);
+    this.previewed = previewed;
+    this.confirmButton.ariaDisabled = String(!previewed);
+    this.body.replaceChildren(...toNodes(content));
+    if (hadFocus) this.cancelButton.focus();
+  }
+
+  private async preview(preface?: Child): Promise<void> {
+    const request = ++this.latestRequest;
+    const action: ForcedAction = this.forced ? { ...this.proposal.action(), force: true } : this.proposal.action();
+    this.show(empty("Working out what will happen…"));
+    try {
+      const answer = await preview(action);
+      if (request === this.latestRequest) this.show([preface, previewView(answer)], { action, preview: answer });
+    } catch (thrown) {
+      if (request === this.latestRequest) this.showRefusal(asApiError(thrown));
+    }
+  }
+
+  private async confirm(): Promise<void> {
+    const { previewed } = this;
+    if (!previewed) return;
+    this.show([notice("info", "", "Applying…"), previewView(previewed.preview)]);
+    this.setApplying(true);
+    try {
+      const { notes } = await confirm(previewed.action, previewed.preview.token);
+      this.dialog.close();
+      toast("good", `${this.proposal.title}: applied`, notes);
+      this.proposal.done?.();
+    } catch (thrown) {
+      this.setApplying(false);
+      this.confirmFailed(asApiError(thrown));
+    }
+  }
+
+  private setApplying(applying: boolean): void {
+    this.fields.disabled = applying;
+    this.cancelButton.textContent = applying ? "Close" : "Cancel";
+  }
+
+  private confirmFailed(error: ApiError): void {
+    if (!this.dialog.open) {
+      toast("bad", `${this.proposal.title}: not confirmed`, [error.message]);
+    } else if (error.code === "conflict") {
+      void this.preview(
+        errorNotice(error, h("p", {}, "Nothing was changed. Check the new preview below before you confirm again.")),
+      );
+    } else if (error.code === "network" || error.code === "unavailable") {
+      this.show(
+        errorNotice(error, h("p", {}, "The action may have been applied all the same. Check the history."), this.remedy(error)),
+      );
+    } else {
+      this.showRefusal(error);
+    }
+  }
+
+  private showRefusal(error: ApiError): void {
+    this.show(errorNotice(error, this.remedy(error)));
+  }
+
+  private remedy({ code }: ApiError): Child {
+    const offer = (label: string, run: () => void) => h("p", {}, button(label, run, { class: "small" }));
+    const { reload, action } = this.proposal;
+    if (code === "conflict" && reload) {
+      return offer(reload.label, () => {
+        this.dialog.close();
+        reload.run();
+      });
+    }
+    if (code === "rejected" && !this.forced && FORCIBLE.includes(action().action)) {
+      return offer("Preview with force", () => {
+        this.forced = true;
+        void this.preview();
+      });
+    }
+    return !["forbidden", "rejected", "invalid"].includes(code) && offer("Preview again", () => void this.preview());
+  }
+}
+
+export function propose(proposal: Proposal): void {
+  new ActionDialog(proposal).open();
+}

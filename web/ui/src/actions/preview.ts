@@ -1,0 +1,71 @@
+// What an action will do: its transition, its changes to the configuration, and its command.
+
+import type { Preview, Step } from "../api/configuration";
+import { type Child, h } from "../dom/build";
+import { capitalize, count } from "../format";
+import { button, codeBlock, detail, disclosure, list, muted, notice } from "../widgets/blocks";
+import { difference } from "../widgets/difference";
+import type { IconName } from "../widgets/icons";
+import { badge, type Tone } from "../widgets/states";
+import { table } from "../widgets/table";
+
+const STEP_LOOKS = new Map<string, [Tone, IconName]>([
+  ["Start", ["good", "check"]],
+  ["Promote", ["good", "star"]],
+  ["Stop", ["warn", "stop"]],
+  ["Demote", ["warn", "down"]],
+  ["Restart", ["warn", "clock"]],
+  ["Recover", ["warn", "wrench"]],
+  ["Fence", ["bad", "bolt"]],
+]);
+
+function stepBadge({ action, blocked }: Step): HTMLElement {
+  const [tone, shape] = STEP_LOOKS.get(action) ?? ["info", "arrow"];
+  return blocked ? badge("bad", "barred", `${action} (blocked)`) : badge(tone, shape, action);
+}
+
+function place({ from, to }: Step): string {
+  return from && to && from !== to ? `${from} → ${to}` : from || to;
+}
+
+function steps(rows: Step[]): HTMLElement {
+  return table(rows, (step) => `${step.action} ${step.resource} ${step.from}`, [
+    { title: "Step", cell: stepBadge },
+    { title: "Resource", cell: (step) => step.resource },
+    { title: "Node", kind: "wide", cell: (step) => [place(step), detail(step.reason)] },
+  ]);
+}
+
+function transition(all: Step[]): Child {
+  const caused = all.filter((step) => step.caused);
+  const anyway = all.filter((step) => !step.caused);
+  return [
+    caused.length > 0 ? steps(caused) : h("p", {}, muted("This starts, stops and moves nothing.")),
+    anyway.length > 0 && disclosure(`${count(anyway.length, "step")} that the cluster is about to take anyway`, steps(anyway)),
+  ];
+}
+
+function copyButton(text: string): Child {
+  const copy = () =>
+    navigator.clipboard.writeText(text).then(
+      () => element.replaceChildren("Copied"),
+      () => element.replaceChildren("Not copied"),
+    );
+  const element: HTMLElement = button("Copy", () => void copy(), { class: "small quiet" });
+  return element;
+}
+
+function part(name: string, title: string, content: Child, tool?: Child): HTMLElement {
+  return h("section", { class: `part ${name}` }, h("header", {}, h("h3", {}, title), tool), content);
+}
+
+export function previewView(preview: Preview): Child {
+  const changes = preview.difference.map(({ before, after }) => difference(before, after));
+  return [
+    preview.warnings.map((warning) => notice("warn", "", capitalize(warning))),
+    part("transition", "What will happen", transition(preview.transition)),
+    changes.length > 0 && part("changes", "Configuration changes", changes),
+    part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),
+    detail(list(preview.notes)),
+  ];
+}

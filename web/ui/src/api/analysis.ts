@@ -1,0 +1,78 @@
+// Explanations, constraints and single failures, as in docs/reference/web-api.md.
+
+import { get } from "./client";
+
+export interface Way {
+  outcome: string;
+  changes: { text: string; command: string }[];
+}
+
+export interface Candidate {
+  name: string;
+  chosen: boolean;
+  score: string;
+  reasons: { text: string }[];
+  ways?: Way[];
+}
+
+export interface Instance {
+  id: string;
+  from: string[];
+  to: string;
+  role: string;
+  next_role: string;
+  nodes: Candidate[];
+}
+
+export interface Explanation {
+  text: string;
+  complete: boolean;
+  instances: Instance[];
+  decisive: Way[];
+  together: Way[];
+  failures: { text: string; remedy: string }[];
+  blocked: { resource: string; task: string; node: string; reason: string }[];
+  actions: { text: string; why: string; waits: { text: string; why: string }[] }[];
+}
+
+export interface Vertex {
+  id: string;
+  kind: string;
+  name: string;
+}
+
+export interface Edge {
+  kind: string;
+  constraint: string;
+  from: string;
+  to: string;
+  score: string;
+  label: string;
+  text: string;
+}
+
+export interface Constraints {
+  resource: string;
+  truncated: boolean;
+  vertices: Vertex[];
+  edges: Edge[];
+}
+
+export interface SingleFailure {
+  kind: string;
+  name: string;
+  text: string;
+  lost?: string[];
+  unfenced?: string[];
+}
+
+export interface Survey {
+  cases: number;
+  not_running: string[];
+  casualties: SingleFailure[];
+  harmless: SingleFailure[];
+}
+
+export const getExplanation = (resource: string) => get<Explanation>("explanation", { resource });
+export const getConstraints = (resource: string) => get<Constraints>("constraints", { resource });
+export const getSurvey = () => get<Survey>("whatif");

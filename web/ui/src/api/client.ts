@@ -1,0 +1,66 @@
+// Requests to the JSON API, and their errors.
+
+export const PREFIX = "/api/v1/";
+
+export class ApiError extends Error {
+  constructor(
+    /** One of the API's codes, or `network` if no answer came. */
+    readonly code: string,
+    message: string,
+    readonly details: string[] = [],
+  ) {
+    super(message);
+  }
+}
+
+export interface ErrorBody {
+  error?: { code: string; message: string; details?: string[] };
+}
+
+export function errorOf({ error }: ErrorBody, fallback: string): ApiError {
+  return new ApiError(error?.code ?? "failed", error?.message ?? fallback, error?.details);
+}
+
+export function asApiError(thrown: unknown): ApiError {
+  return thrown instanceof ApiError ? thrown : new ApiError("failed", String(thrown));
+}
+
+let csrfToken = "";
+let sessionEnded = () => {};
+
+export function setCsrfToken(token: string): void {
+  csrfToken = token;
+}
+
+export function onSessionEnd(listener: () => void): void {
+  sessionEnded = listener;
+}
+
+async function request<Answer>(path: string, options: RequestInit): Promise<Answer> {
+  const response = await fetch(PREFIX + path, { ...options, cache: "no-store" }).catch(() => {
+    throw new ApiError("network", "The console's server did not answer");
+  });
+  const body: unknown = await response.json().catch(() => undefined);
+  if (response.ok && body) return body as Answer;
+  if (response.ok) throw new ApiError("network", "The answer of the console's server was cut short");
+  const error = errorOf(body ?? {}, `The server answered with status ${response.status}`);
+  if (error.code === "unauthenticated") sessionEnded();
+  throw error;
+}
+
+export type Query = Record<string, string | undefined>;
+
+/** With its question mark. Empty values are left out. */
+export function queryString(query: Query): string {
+  const pairs = Object.entries(query).flatMap(([name, value]) => (value ? [`${name}=${encodeURIComponent(value)}`] : []));
+  return pairs.length > 0 ? `?${pairs.join("&")}` : "";
+}
+
+export function get<Answer>(path: string, query: Query = {}): Promise<Answer> {
+  return request(path + queryString(query), {});
+}
+
+export function post<Answer>(path: string, body: object): Promise<Answer> {
+  const headers = { "Content-Type": "application/json", "X-CSRF-Token": csrfToken };
+  return request(path, { method: "POST", headers, body: JSON.stringify(body) });
+}

@@ -1,0 +1,117 @@
+// The overview, as in docs/reference/web-api.md.
+
+export interface Overview {
+  cluster: string;
+  version: string;
+  time: number;
+  view: View;
+  properties: { fencing: boolean; can_fence: boolean; maintenance: boolean; stop_all: boolean; no_quorum_policy: string };
+  user: { name: string; read_only: boolean };
+  nodes: ClusterNode[];
+  resources: Resource[];
+  failures: Failure[];
+  fencing: FencingEvent[];
+  links: Link[];
+  lvs: Director[];
+  warnings: string[];
+}
+
+export interface View {
+  node: string;
+  quorate: boolean;
+  dc: string;
+  members: string[];
+  absent: string[];
+  votes: number;
+  expected_votes: number;
+  needed_votes: number;
+}
+
+export interface ClusterNode {
+  name: string;
+  kind: string;
+  state: string;
+  text: string;
+  online: boolean;
+  standby: boolean;
+  maintenance: boolean;
+  dc: boolean;
+  resources: number;
+}
+
+export interface Resource {
+  id: string;
+  kind: string;
+  state: string;
+  on: { node: string; state: string }[];
+  parent?: string;
+  agent?: string;
+  description?: string;
+  promotable?: boolean;
+  disabled?: boolean;
+  unmanaged?: boolean;
+  maintenance?: boolean;
+  orphaned?: boolean;
+  moved?: boolean;
+}
+
+export interface Failure {
+  resource: string;
+  node: string;
+  operation: string;
+  interval_ms: number;
+  exit_code: number;
+  result: string;
+  status: string;
+  reason: string;
+  time: number;
+  fail_count: string;
+}
+
+export interface FencingEvent {
+  target: string;
+  action: string;
+  state: string;
+  device: string;
+  executed_by: string;
+  origin: string;
+  remark: string;
+  time: number;
+}
+
+export interface Link {
+  peer: string;
+  link: number;
+  local: string;
+  remote: string;
+  up: boolean;
+  used: boolean;
+  latency_us: number;
+  loss: number;
+}
+
+export interface Director {
+  resource: string;
+  nodes: string[];
+  live: boolean;
+  note: string;
+  services: VirtualService[];
+}
+
+export interface VirtualService {
+  service: string;
+  scheduler: string;
+  panic: boolean | null;
+  servers: RealServer[];
+}
+
+export interface RealServer {
+  address: string;
+  port: number;
+  method: string;
+  state: string;
+  reason: string | null;
+  configured_weight: number;
+  weight: number | null;
+  active_connections: number | null;
+}

@@ -1,0 +1,87 @@
+// What every page shows: whose view this is, whether it has quorum, and whether it is current.
+
+import { clusterMaintenance } from "../actions/catalog";
+import type { Feed } from "../api/feed";
+import type { Overview, View } from "../api/overview";
+import { type Child, h } from "../dom/build";
+import { capitalize, moment, someOf } from "../format";
+import { button, errorNotice, muted, notice } from "../widgets/blocks";
+import { icon } from "../widgets/icons";
+import { badge } from "../widgets/states";
+
+function connectionBadge({ connection }: Feed): HTMLElement {
+  switch (connection.state) {
+    case "live":
+      return badge("good", "pulse", "Live");
+    case "connecting":
+      return badge("idle", "clock", "Connecting");
+    case "lost":
+      return badge("bad", "warning", "Connection lost");
+    case "problem":
+      return badge("bad", "warning", "No status");
+  }
+}
+
+function quorum(view: View, live: boolean): Child {
+  if (!live) return badge("idle", "question", "Quorum unknown");
+  return [
+    view.quorate ? badge("good", "check", "Quorum") : badge("bad", "cross", "No quorum"),
+    view.expected_votes > 0 && muted(`${view.votes} of ${view.expected_votes} votes`),
+  ];
+}
+
+export function statusBar(feed: Feed): Child {
+  const { overview } = feed;
+  const live = feed.connection.state === "live";
+  return [
+    overview && [
+      h("span", { "data-key": "view" }, icon("server"), h("span", {}, "View of ", h("strong", {}, overview.view.node))),
+      h("span", { "data-key": "quorum" }, quorum(overview.view, live)),
+      live && h("span", { "data-key": "dc" }, muted("DC"), h("strong", {}, overview.view.dc || "none")),
+      overview.user.read_only && badge("idle", "lock", "Read-only"),
+    ],
+    h("span", { "data-key": "connection", class: "connection" }, connectionBadge(feed)),
+  ];
+}
+
+function connectionNotice({ connection, overview, currentAt }: Feed): Child {
+  const age = overview && h("p", {}, `What you see is from ${moment(currentAt)} and may be wrong by now.`);
+  if (connection.state === "problem") return errorNotice(connection.error, age);
+  if (connection.state !== "lost") return undefined;
+  const advice = h("p", {}, "Reconnecting. If this node is down, open the console on another node.");
+  return notice("bad", `The connection to ${overview?.view.node ?? location.host} is lost`, age, advice);
+}
+
+function partitionNotice({ view, properties }: Overview): Child {
+  const reach = `${view.node} does not reach ${someOf(view.absent, 8)}.`;
+  if (view.quorate) return undefined;
+  return notice(
+    "bad",
+    `This partition (${someOf(view.members, 8)}) has no quorum`,
+    view.absent.length > 0 && h("p", {}, `${reach} They may be running resources that this view does not show.`),
+    h(
+      "p",
+      {},
+      `It needs ${view.needed_votes} votes and has ${view.votes}. The no-quorum-policy is ${properties.no_quorum_policy}.`,
+    ),
+  );
+}
+
+function clusterNotices(overview: Overview): Child {
+  const { maintenance } = overview.properties;
+  const end = clusterMaintenance(false);
+  return [
+    partitionNotice(overview),
+    maintenance &&
+      notice(
+        "warn",
+        "The cluster is in maintenance mode",
+        h("p", {}, "It does not start, stop or monitor resources. ", button(end.label, end.run, { class: "small" })),
+      ),
+    overview.warnings.map((warning) => notice("warn", "", capitalize(warning))),
+  ];
+}
+
+export function banners(feed: Feed): Child {
+  return feed.connection.state === "live" && feed.overview ? clusterNotices(feed.overview) : connectionNotice(feed);
+}

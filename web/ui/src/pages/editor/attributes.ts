@@ -1,0 +1,109 @@
+// Fields for parameters or meta attributes, made from an agent's metadata.
+
+import type { Parameter, Values } from "../../api/configuration";
+import { type Child, h } from "../../dom/build";
+import { button, disclosure, muted } from "../../widgets/blocks";
+import { type Choice, field, input, labelled, select } from "../../widgets/fields";
+import { tag } from "../../widgets/states";
+
+function choicesOf({ type, options = [] }: Parameter): string[] {
+  return type === "boolean" ? ["true", "false"] : options;
+}
+
+function help({ summary, description }: Parameter): Child {
+  if (!description || description.trim() === summary?.trim()) return summary;
+  return disclosure(summary || "Description", h("p", { class: "lines" }, description.trim()));
+}
+
+export class AttributeFields {
+  readonly element = h("div", { class: "stack" });
+  /** Changes only when the user types, so values that a field cannot show exactly stay as they are. */
+  private readonly current: Map<string, string>;
+  private readonly controls = new Map<string, HTMLElement>();
+  private specifications: Parameter[] = [];
+
+  constructor(
+    private readonly noun: string,
+    values: Values,
+  ) {
+    this.current = new Map(Object.entries(values));
+    this.draw();
+  }
+
+  get values(): Values {
+    return Object.fromEntries(this.current);
+  }
+
+  /** Values that the metadata does not know keep a field of their own. */
+  describe(specifications: Parameter[]): void {
+    this.specifications = specifications;
+    this.draw();
+  }
+
+  private draw(): void {
+    const known = new Set(this.specifications.map(({ name }) => name));
+    const others = [...this.current.keys()].filter((name) => !known.has(name)).map((name) => ({ name }));
+    const isMain = ({ name, required }: Parameter) => required === true || this.current.has(name);
+    const main = h(
+      "div",
+      { class: "fields" },
+      [...this.specifications.filter(isMain), ...others].map((each) => this.field(each)),
+    );
+    const optional = this.specifications.filter((each) => !isMain(each) && !each.deprecated).map((each) => this.field(each));
+    const summary = optional.length > 0 ? `Optional ${this.noun}s (${optional.length})` : `Other ${this.noun}s`;
+    this.element.replaceChildren(
+      main,
+      disclosure(summary, h("div", { class: "stack" }, h("div", { class: "fields" }, optional), this.adder(main))),
+    );
+  }
+
+  private field(specification: Parameter): HTMLElement {
+    const { name, required, deprecated } = specification;
+    const control = this.control(specification);
+    control.ariaRequired = String(required === true);
+    this.controls.set(name, control);
+    return field([name, required && muted(" (required)"), deprecated && [" ", tag("deprecated")]], control, help(specification));
+  }
+
+  private control(specification: Parameter): HTMLElement {
+    const { name, secret, default: fallback } = specification;
+    const value = this.current.get(name) ?? "";
+    const changed = (text: string) => (text === "" ? this.current.delete(name) : this.current.set(name, text));
+    const choices = choicesOf(specification);
+    if (choices.length === 0) {
+      return input(
+        {
+          name,
+          value,
+          placeholder: fallback && `Default: ${fallback}`,
+          ...(secret && { type: "password", autocomplete: "new-password" }),
+        },
+        changed,
+      );
+    }
+    const unset = fallback ? `Default: ${fallback}` : "Not set";
+    return select(
+      name,
+      [...new Set(["", ...choices, value])].map((each): Choice => [each, each || unset]),
+      value,
+      changed,
+    );
+  }
+
+  private adder(fields: HTMLElement): HTMLElement {
+    const name = labelled(`Name of another ${this.noun}`, input({ placeholder: `Another ${this.noun}` }));
+    const add = () => {
+      const wanted = name.value.trim();
+      if (wanted === "") return name.focus();
+      if (!this.controls.get(wanted)?.isConnected) fields.append(this.field({ name: wanted }));
+      this.controls.get(wanted)?.focus();
+      name.value = "";
+    };
+    name.addEventListener("keydown", (event) => {
+      if (event.key !== "Enter") return;
+      event.preventDefault();
+      add();
+    });
+    return h("div", { class: "tools" }, name, button("Add", add));
+  }
+}

@@ -1,0 +1,115 @@
+import { propose } from "../../actions/dialog";
+import { asApiError } from "../../api/client";
+import { type Agent, getAgent, getAgents } from "../../api/configuration";
+import type { Overview } from "../../api/overview";
+import { go } from "../../app/addresses";
+import type { Page } from "../../app/page";
+import { type Child, h } from "../../dom/build";
+import { patch } from "../../dom/patch";
+import { button, disclosure, errorNotice, muted, padded, pageHeading, panel } from "../../widgets/blocks";
+import { field, input, suggestions } from "../../widgets/fields";
+import { editorForm, readOnlyNotice, SettingsFields } from "./form";
+
+function about({ summary, description, name }: Agent): Child {
+  return description ? disclosure(summary || name, h("p", { class: "lines" }, description.trim())) : muted(summary);
+}
+
+export class CreatePage implements Page {
+  readonly title = "Create resource";
+  readonly element: HTMLElement;
+  private readonly id = input({ name: "id", required: true });
+  private readonly agent = input(
+    { name: "agent", required: true },
+    (name) => this.installed.includes(name) && void this.chooseAgent(),
+  );
+  private readonly agentNote = h("div", { "aria-live": "polite" });
+  private readonly accessNote = h("div");
+  private readonly settings = new SettingsFields({ description: "", parameters: {}, meta: {}, operations: [] });
+  private installed: string[] = [];
+  private chosenAgent = "";
+  private edited = false;
+
+  constructor() {
+    const identity = h(
+      "div",
+      { class: "fields" },
+      field("Name", this.id, "Letters, digits, and . _ -"),
+      field("Agent", this.agent, "Type to search, such as IPaddr2 or systemd:nginx"),
+      this.settings.description,
+    );
+    const content = [panel("Resource", undefined, padded(identity, this.agentNote)), this.settings.panels(true)];
+    const form = editorForm(
+      content,
+      () => this.review(),
+      button("Cancel", () => this.leave(() => go("overview"))),
+    );
+    form.addEventListener("input", () => {
+      this.edited = true;
+    });
+    this.agent.addEventListener("change", () => void this.chooseAgent());
+    this.element = h("div", { class: "stack wide-gaps editor" }, pageHeading(this.title), this.accessNote, form);
+    void this.listAgents();
+  }
+
+  update({ user }: Overview): void {
+    patch(this.accessNote, readOnlyNotice(user.read_only));
+  }
+
+  hasUnsavedInput(): boolean {
+    return this.edited;
+  }
+
+  private async listAgents(): Promise<void> {
+    try {
+      this.installed = (await getAgents()).agents;
+      this.element.append(suggestions(this.agent, this.installed));
+    } catch (thrown) {
+      patch(this.agentNote, errorNotice(asApiError(thrown)));
+    }
+  }
+
+  /** As in the shell, the type alone names an agent. */
+  private completeAgentName(): string {
+    const typed = this.agent.value.trim();
+    const candidates = this.installed.filter((name) => name.endsWith(`:${typed}`));
+    this.agent.value = candidates.find((name) => name.startsWith("ocf:heartbeat:")) ?? candidates[0] ?? typed;
+    return this.agent.value;
+  }
+
+  private async chooseAgent(): Promise<void> {
+    const name = this.completeAgentName();
+    if (name === this.chosenAgent || name === "") return;
+    this.chosenAgent = name;
+    patch(this.agentNote, muted("Reading the agent's metadata…"));
+    try {
+      const agent = await getAgent(name);
+      if (name === this.chosenAgent) this.showAgent(agent, about(agent));
+    } catch (thrown) {
+      if (name !== this.chosenAgent) return;
+      this.chosenAgent = "";
+      this.showAgent(undefined, errorNotice(asApiError(thrown)));
+    }
+  }
+
+  private showAgent(agent: Agent | undefined, note: Child): void {
+    patch(this.agentNote, note);
+    this.settings.describe(agent);
+    this.settings.operations.suggest(agent?.operations ?? []);
+  }
+
+  private review(): void {
+    const resource = this.id.value.trim();
+    const action = { action: "create", resource, agent: this.completeAgentName(), ...this.settings.values } as const;
+    propose({
+      title: `Create ${resource}`,
+      verb: "Create",
+      action: () => action,
+      done: () => this.leave(() => go("resource", { id: resource })),
+    });
+  }
+
+  private leave(navigate: () => void): void {
+    this.edited = false;
+    navigate();
+  }
+}

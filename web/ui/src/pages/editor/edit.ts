@@ -1,0 +1,125 @@
+import { propose } from "../../actions/dialog";
+import { asApiError } from "../../api/client";
+import { type Definition, getAgent, getDefinition } from "../../api/configuration";
+import type { Overview } from "../../api/overview";
+import { address, go } from "../../app/addresses";
+import type { Page } from "../../app/page";
+import { type Child, h } from "../../dom/build";
+import { patch } from "../../dom/patch";
+import { button, empty, errorNotice, notice, padded, pageHeading, panel } from "../../widgets/blocks";
+import { difference } from "../../widgets/difference";
+import { editorForm, readOnlyNotice, SettingsFields } from "./form";
+import { changedSettings, mergeSettings } from "./merge";
+
+interface Draft {
+  definition: Definition;
+  fields: SettingsFields;
+}
+
+function mergedNotice(before: Definition, after: Definition): HTMLElement {
+  const advice = h("p", {}, "The form now has your edits on top of their change, shown below. Check it and preview again.");
+  return notice("warn", `Someone else changed ${after.id} while you edited it`, advice, difference(before.text, after.text));
+}
+
+export class EditPage implements Page {
+  readonly title: string;
+  readonly element: HTMLElement;
+  private readonly id: string;
+  private readonly accessNote = h("div");
+  private readonly notes = h("div", { class: "stack", tabindex: -1 });
+  private readonly body = h("div", {}, empty("Loading…"));
+  private draft: Draft | undefined;
+
+  constructor(query: URLSearchParams) {
+    this.id = query.get("id") ?? "";
+    this.title = `Edit ${this.id}`;
+    const asText = h("a", { class: "button", href: address("configuration", { id: this.id }) }, "Edit as text");
+    this.element = h(
+      "div",
+      { class: "stack wide-gaps editor" },
+      pageHeading(this.title, undefined, asText),
+      this.accessNote,
+      this.notes,
+      this.body,
+    );
+    void this.load();
+  }
+
+  update({ user }: Overview): void {
+    patch(this.accessNote, readOnlyNotice(user.read_only));
+  }
+
+  hasUnsavedInput(): boolean {
+    return this.draft !== undefined && Object.keys(changedSettings(this.draft.definition, this.draft.fields.values)).length > 0;
+  }
+
+  /** Reads the definition. What was edited so far is carried over. */
+  private async load(): Promise<void> {
+    try {
+      const definition = await getDefinition(this.id);
+      const old = this.draft;
+      const fields = new SettingsFields(old ? mergeSettings(old.definition, old.fields.values, definition) : definition);
+      const metadataNote = await this.describe(fields, definition.agent);
+      const partial =
+        !definition.complete &&
+        notice("info", "", "The definition has parts that this form does not show, such as rules. They are kept.");
+      patch(this.notes, old && mergedNotice(old.definition, definition), metadataNote, partial);
+      this.show({ definition, fields });
+      if (old) this.notes.focus();
+    } catch (thrown) {
+      patch(
+        this.notes,
+        errorNotice(
+          asApiError(thrown),
+          h(
+            "p",
+            {},
+            button("Try again", () => void this.load(), { class: "small" }),
+          ),
+        ),
+      );
+      if (!this.draft) this.body.replaceChildren();
+    }
+  }
+
+  /** A resource can be edited without its agent's metadata; the result then says why that is missing. */
+  private async describe(fields: SettingsFields, agent: string): Promise<Child> {
+    try {
+      if (agent) fields.describe(await getAgent(agent));
+      return undefined;
+    } catch (thrown) {
+      return notice("warn", `The metadata of ${agent} could not be read`, h("p", {}, asApiError(thrown).message));
+    }
+  }
+
+  private show(draft: Draft): void {
+    const { definition, fields } = draft;
+    const content = [
+      panel(definition.agent || definition.kind, undefined, padded(fields.description)),
+      fields.panels(definition.kind === "primitive"),
+    ];
+    this.draft = draft;
+    this.body.replaceChildren(
+      editorForm(
+        content,
+        () => this.review(draft),
+        button("Cancel", () => this.leave()),
+      ),
+    );
+  }
+
+  private review({ definition, fields }: Draft): void {
+    propose({
+      title: `Change ${this.id}`,
+      verb: "Apply",
+      action: () => ({ action: "edit", resource: this.id, base: definition.base, ...changedSettings(definition, fields.values) }),
+      reload: { label: "Merge my edits into the current definition", run: () => void this.load() },
+      done: () => this.leave(),
+    });
+  }
+
+  private leave(): void {
+    this.draft = undefined;
+    go("resource", { id: this.id });
+  }
+}

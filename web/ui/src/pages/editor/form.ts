@@ -1,0 +1,67 @@
+// What the forms to create and to edit a resource share.
+
+import type { Agent, Settings } from "../../api/configuration";
+import { type Child, h } from "../../dom/build";
+import { notice, padded, panel } from "../../widgets/blocks";
+import { field, input } from "../../widgets/fields";
+import { AttributeFields } from "./attributes";
+import { OperationFields } from "./operations";
+
+export class SettingsFields {
+  readonly description: HTMLElement;
+  readonly operations: OperationFields;
+  private readonly parameters: AttributeFields;
+  private readonly meta: AttributeFields;
+  private descriptionText: string;
+
+  constructor(settings: Settings) {
+    this.descriptionText = settings.description;
+    this.description = field(
+      "Description",
+      input({ name: "description", value: settings.description }, (text) => {
+        this.descriptionText = text;
+      }),
+    );
+    this.parameters = new AttributeFields("parameter", settings.parameters);
+    this.meta = new AttributeFields("meta attribute", settings.meta);
+    this.operations = new OperationFields(settings.operations);
+  }
+
+  get values(): Settings {
+    return {
+      description: this.descriptionText,
+      parameters: this.parameters.values,
+      meta: this.meta.values,
+      operations: this.operations.values,
+    };
+  }
+
+  describe(agent: Agent | undefined): void {
+    this.parameters.describe(agent?.parameters ?? []);
+    this.meta.describe(agent?.meta ?? []);
+  }
+
+  panels(withOperations: boolean): Child {
+    return [
+      panel("Parameters", undefined, padded(this.parameters.element)),
+      withOperations && panel("Operations", undefined, padded(this.operations.element)),
+      panel("Meta attributes", undefined, padded(this.meta.element)),
+    ];
+  }
+}
+
+/** A form that ends in a preview. Ctrl+Enter submits it from a text area too. */
+export function editorForm(content: Child, review: () => void, cancelButton: HTMLElement): HTMLFormElement {
+  const submit = (event: Event) => {
+    event.preventDefault();
+    review();
+  };
+  const keydown = (event: KeyboardEvent) => event.key === "Enter" && (event.ctrlKey || event.metaKey) && form.requestSubmit();
+  const buttons = h("div", { class: "form-buttons" }, h("button", { class: "primary" }, "Preview"), cancelButton);
+  const form: HTMLFormElement = h("form", { class: "stack wide-gaps", on: { submit, keydown } }, content, buttons);
+  return form;
+}
+
+export function readOnlyNotice(readOnly: boolean): Child {
+  return readOnly && notice("info", "", "Your account is read-only: the cluster will refuse changes.");
+}

@@ -1,0 +1,91 @@
+// The configuration, or one object of it, as crm text.
+
+import { propose } from "../../actions/dialog";
+import { asApiError } from "../../api/client";
+import { type ConfigurationText, getText } from "../../api/configuration";
+import type { Overview } from "../../api/overview";
+import { address } from "../../app/addresses";
+import type { Page } from "../../app/page";
+import { type Child, h } from "../../dom/build";
+import { patch } from "../../dom/patch";
+import { button, codeBlock, disclosure, errorNotice, notice, pageHeading } from "../../widgets/blocks";
+import { shortDifference } from "../../widgets/difference";
+import { editorForm, readOnlyNotice } from "./form";
+
+function keptEdits(original: string, edited: string): HTMLElement {
+  const advice = h("p", {}, "The editor now has the current text. These were your edits; make again those that you still want.");
+  return notice(
+    "warn",
+    "Your edits were not applied",
+    advice,
+    shortDifference(original, edited),
+    disclosure("Your whole text", codeBlock(edited)),
+  );
+}
+
+export class TextPage implements Page {
+  readonly title = "Configuration";
+  readonly element: HTMLElement;
+  private readonly id: string;
+  private readonly area = h("textarea", {
+    name: "text",
+    "aria-label": "Configuration as crm text",
+    spellcheck: "false",
+    autocapitalize: "off",
+    wrap: "off",
+    readonly: true,
+  });
+  private readonly accessNote = h("div");
+  private readonly notes = h("div");
+  private original: ConfigurationText | undefined;
+
+  constructor(query: URLSearchParams) {
+    this.id = query.get("id") ?? "";
+    const heading = pageHeading(
+      this.id ? `Configuration of ${this.id}` : "Configuration",
+      "In the syntax of crm configure. Removing a definition deletes it. A password left as ****** keeps its value.",
+      this.id && h("a", { class: "button", href: address("configuration") }, "Whole configuration"),
+    );
+    const form = editorForm(
+      this.area,
+      () => this.review(),
+      button("Discard edits and reload", () => void this.load()),
+    );
+    this.element = h("div", { class: "stack wide-gaps" }, heading, this.accessNote, this.notes, form);
+    void this.load();
+  }
+
+  update({ user }: Overview): void {
+    patch(this.accessNote, readOnlyNotice(user.read_only));
+  }
+
+  hasUnsavedInput(): boolean {
+    return this.original !== undefined && this.area.value !== this.original.text;
+  }
+
+  private async load(note?: Child): Promise<void> {
+    this.area.readOnly = true;
+    try {
+      const { text, base } = await getText(this.id);
+      this.area.value = text;
+      this.original = { text: this.area.value, base }; // A text area normalizes line ends.
+      patch(this.notes, note);
+    } catch (thrown) {
+      patch(this.notes, errorNotice(asApiError(thrown)));
+    }
+    this.area.readOnly = this.original === undefined;
+  }
+
+  private review(): void {
+    const { original } = this;
+    const text = this.area.value;
+    if (!original) return;
+    propose({
+      title: "Change the configuration",
+      verb: "Apply",
+      action: () => ({ action: "text", text, base: original.base }),
+      reload: { label: "Load the current text and show my edits", run: () => void this.load(keptEdits(original.text, text)) },
+      done: () => void this.load(),
+    });
+  }
+}

@@ -1,0 +1,65 @@
+// Resources by nodes: a row for each resource, and a column for each node.
+
+import { resourceActions } from "../../actions/catalog";
+import type { ClusterNode, Overview, Resource } from "../../api/overview";
+import { resourceLink } from "../../app/addresses";
+import { h } from "../../dom/build";
+import { capitalize, someOf } from "../../format";
+import { detail } from "../../widgets/blocks";
+import { icon } from "../../widgets/icons";
+import { actionsButton } from "../../widgets/menu";
+import { lookOf } from "../../widgets/states";
+import { placesOf, stateOf, typeOf } from "../resource/labels";
+import type { Row } from "./filter";
+
+/** With more nodes, the columns are only as wide as an icon. */
+const MOST_WIDE_COLUMNS = 6;
+
+function nodeHeading({ name, state }: ClusterNode): HTMLElement {
+  const { tone, shape } = lookOf(state);
+  const trouble = state !== "online" && h("span", { class: `mark ${tone}` }, icon(shape), h("span", {}, state));
+  return h("th", { scope: "col", class: "place", title: `${name}: ${state}` }, h("span", { class: "name" }, name), trouble);
+}
+
+function placeCell(resource: Resource, node: string, state: string | undefined): HTMLElement {
+  if (!state) return h("td", { class: "place" });
+  const { tone, shape } = lookOf(state);
+  const mark = h("span", { class: `mark ${tone}` }, icon(shape), h("span", {}, capitalize(state)));
+  return h("td", { class: "place", title: `${resource.id} on ${node}: ${state}` }, mark);
+}
+
+function line({ resource, depth }: Row, overview: Overview): HTMLElement {
+  const { id, state, kind, on, description } = resource;
+  const states = new Map(on.map((place) => [place.node, place.state]));
+  const about = [typeOf(resource), description].filter(Boolean).join(" · ");
+  return h(
+    "tr",
+    { "data-key": id, "data-resource": id, "data-state": state, "data-nodes": [...states.keys()].join(" "), "data-kind": kind },
+    h("th", { scope: "row", "data-depth": depth, title: about }, h("div", {}, resourceLink(id), detail(about))),
+    h("td", { class: "state" }, h("div", { class: "labels" }, stateOf(resource))),
+    h("td", { class: "places" }, someOf(placesOf(resource), 2)),
+    overview.nodes.map(({ name }) => placeCell(resource, name, states.get(name))),
+    h(
+      "td",
+      { class: "tools" },
+      actionsButton(id, () => resourceActions(resource, overview)),
+    ),
+  );
+}
+
+export function matrix(rows: Row[], overview: Overview): HTMLElement {
+  const headings = [
+    h("th", { scope: "col" }, "Resource"),
+    h("th", { scope: "col" }, "State"),
+    h("th", { scope: "col", class: "places" }, "Runs on"),
+    overview.nodes.map(nodeHeading),
+    h("th", { scope: "col", class: "tools" }, h("span", { class: "unseen" }, "Actions")),
+  ];
+  const lines = rows.map((row) => line(row, overview));
+  const style = overview.nodes.length > MOST_WIDE_COLUMNS ? "matrix dense" : "matrix";
+  return h(
+    "div",
+    { class: "scroller tall" },
+    h("table", { class: style }, h("thead", {}, h("tr", {}, headings)), h("tbody", {}, lines)),
+  );
+}

@@ -1,0 +1,53 @@
+import { cleanup, clusterMaintenance } from "../../actions/catalog";
+import type { Overview } from "../../api/overview";
+import { address } from "../../app/addresses";
+import type { Page } from "../../app/page";
+import { h } from "../../dom/build";
+import { patch } from "../../dom/patch";
+import { count } from "../../format";
+import { pageHeading } from "../../widgets/blocks";
+import { icon } from "../../widgets/icons";
+import { menuButton } from "../../widgets/menu";
+import { failuresPanel } from "./failures";
+import { fencingPanel } from "./fencing";
+import { linksPanel } from "./links";
+import { nodeCards } from "./nodes";
+import { poolsPanel } from "./pools";
+import { ResourcesPanel } from "./resources";
+
+function summary({ nodes, resources }: Overview): string {
+  const primitives = resources.filter(({ kind }) => kind === "primitive");
+  const running = primitives.filter(({ state }) => state === "started").length.toLocaleString("en");
+  const online = nodes.filter((node) => node.online).length;
+  return `${online} of ${count(nodes.length, "node")} up · ${running} of ${count(primitives.length, "resource")} started`;
+}
+
+function heading(overview: Overview): HTMLElement {
+  return pageHeading(
+    "Overview",
+    summary(overview),
+    menuButton(["Cluster", icon("down")], () => [clusterMaintenance(!overview.properties.maintenance), cleanup()]),
+    h("a", { class: "button primary", href: address("create") }, icon("plus"), "Create resource"),
+  );
+}
+
+export class OverviewPage implements Page {
+  readonly title = "Overview";
+  readonly element = h("div", { class: "stack wide-gaps" });
+  private readonly above = h("div", { class: "stack wide-gaps" });
+  private readonly below = h("div", { class: "stack wide-gaps" });
+  private readonly resources: ResourcesPanel;
+
+  constructor(query: URLSearchParams) {
+    this.resources = new ResourcesPanel(query);
+  }
+
+  update(overview: Overview): void {
+    if (!this.element.hasChildNodes()) this.element.append(this.above, this.resources.element, this.below);
+    patch(this.above, heading(overview), nodeCards(overview), failuresPanel(overview.failures));
+    this.resources.update(overview);
+    patch(this.below, poolsPanel(overview.lvs), h("div", { class: "columns" }, fencingPanel(overview), linksPanel(overview)));
+    performance.clearMarks("overview-drawn");
+    performance.mark("overview-drawn"); // For ./dev bench web.
+  }
+}

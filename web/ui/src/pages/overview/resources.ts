@@ -1,0 +1,69 @@
+// The overview's resources, with their filters.
+
+import type { Overview } from "../../api/overview";
+import { remember } from "../../app/addresses";
+import { h } from "../../dom/build";
+import { patch } from "../../dom/patch";
+import { empty, panel } from "../../widgets/blocks";
+import { type Choice, labelled, searchBox, select } from "../../widgets/fields";
+import { Pager } from "../../widgets/pager";
+import { type Filter, filterRows } from "./filter";
+import { matrix } from "./matrix";
+
+const STATES: Choice[] = [
+  ["", "Any state"],
+  ["attention", "Needs attention"],
+  ["started", "Started"],
+  ["stopped", "Stopped"],
+  ["moved", "Moved"],
+  ["unmanaged", "Not managed"],
+];
+
+export class ResourcesPanel {
+  readonly element: HTMLElement;
+  private readonly body = h("div");
+  private readonly pager = new Pager(() => this.draw());
+  private readonly nodeChoice = select("node", [], "", (node) => this.refine({ node }));
+  private filter: Filter;
+  private overview: Overview | undefined;
+
+  constructor(query: URLSearchParams) {
+    this.filter = { search: query.get("search") ?? "", state: query.get("state") ?? "", node: query.get("node") ?? "" };
+    const tools = [
+      searchBox("Search resources", this.filter.search, (search) => this.refine({ search })),
+      labelled(
+        "Filter by state",
+        select("state", STATES, this.filter.state, (state) => this.refine({ state })),
+      ),
+      labelled("Filter by node", this.nodeChoice),
+    ];
+    this.element = panel("Resources", tools, this.body);
+  }
+
+  update(overview: Overview): void {
+    this.overview = overview;
+    const names = new Set(["", ...overview.nodes.map(({ name }) => name), this.filter.node]);
+    const option = (name: string) =>
+      h("option", { value: name, "data-key": name, selected: name === this.filter.node }, name || "Any node");
+    patch(this.nodeChoice, [...names].map(option));
+    this.draw();
+  }
+
+  private refine(change: Partial<Filter>): void {
+    this.filter = { ...this.filter, ...change };
+    remember("overview", this.filter);
+    this.pager.rewind();
+    this.draw();
+  }
+
+  private draw(): void {
+    const { overview } = this;
+    if (!overview) return;
+    const rows = filterRows(overview, this.filter);
+    const nothing = overview.resources.length > 0 ? "No resource matches the filters." : "No resources are configured yet.";
+    patch(
+      this.body,
+      rows.length > 0 ? [matrix(this.pager.slice(rows), overview), this.pager.controls(rows.length)] : empty(nothing),
+    );
+  }
+}

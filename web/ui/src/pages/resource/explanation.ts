@@ -1,0 +1,84 @@
+// Why a resource runs where it does, and what would change that.
+
+import type { Candidate, Explanation, Instance, Way } from "../../api/analysis";
+import { type Child, h } from "../../dom/build";
+import { capitalize } from "../../format";
+import { codeBlock, detail, disclosure, list, muted, notice, padded } from "../../widgets/blocks";
+import { badge } from "../../widgets/states";
+import { table } from "../../widgets/table";
+
+function way({ outcome, changes }: Way): Child {
+  const conditions = changes.map(({ text }) => text).join(" and ");
+  return [`If ${conditions}, it is ${outcome}.`, changes.map(({ command }) => detail(command && h("code", {}, command)))];
+}
+
+function verdict({ chosen, score }: Candidate): HTMLElement {
+  if (chosen) return badge("good", "check", "Chosen");
+  return score.startsWith("-") ? badge("warn", "barred", "Excluded") : badge("idle", "stop", "Not chosen");
+}
+
+function reasons({ name, reasons, ways = [] }: Candidate): Child {
+  return [
+    reasons.map(({ text }) => h("div", {}, capitalize(text))),
+    reasons.length === 0 && muted("Nothing counts for or against it"),
+    ways.length > 0 && disclosure(`What would bring it to ${name}`, list(ways.map(way))),
+  ];
+}
+
+function placement({ id, from, to, role, next_role }: Instance): string {
+  const promoted = next_role === "Promoted" ? (role === next_role ? " and is promoted" : " and is to be promoted") : "";
+  if (from.length === 0) return to ? `${id} is to start on ${to}` : `${id} does not run`;
+  if (from.length === 1 && from[0] === to) return `${id} runs on ${to}${promoted}`;
+  return `${id} runs on ${from.join(", ")} and is to ${to ? `move to ${to}` : "stop"}`;
+}
+
+function instanceView(instance: Instance, index: number): HTMLElement {
+  const chosenFirst = [...instance.nodes].sort((a, b) => Number(b.chosen) - Number(a.chosen));
+  const candidates = table(chosenFirst, (node) => node.name, [
+    { title: "Node", cell: (node) => node.name },
+    { title: "Decision", cell: verdict },
+    { title: "Score", kind: "number", cell: (node) => node.score },
+    { title: "Reasons", kind: "wide", cell: reasons },
+  ]);
+  return h(
+    "details",
+    { class: "group", "data-key": instance.id, open: index === 0 },
+    h("summary", {}, placement(instance)),
+    candidates,
+  );
+}
+
+function causes({ failures, blocked }: Explanation): Child {
+  const notices = [
+    ...failures.map(({ text, remedy }) =>
+      notice("warn", "", h("p", {}, capitalize(text)), remedy && h("p", {}, capitalize(remedy))),
+    ),
+    ...blocked.map(({ task, resource, reason }) =>
+      notice("warn", `The ${task} of ${resource} is blocked`, h("p", {}, capitalize(reason))),
+    ),
+  ];
+  return notices.length > 0 && padded(notices);
+}
+
+function section(title: string, items: Child[]): Child {
+  return items.length > 0 && h("div", { "data-key": title }, h("h3", {}, title), list(items));
+}
+
+export function explanationView(explanation: Explanation): Child {
+  const { instances, decisive, together, actions, complete, text } = explanation;
+  const planned = actions.map((action) => [
+    `${capitalize(action.text)}${action.why ? `: ${action.why}` : ""}`,
+    action.waits.map((wait) => detail(`Waits for ${wait.text} (${wait.why})`)),
+  ]);
+  return [
+    h("div", {}, causes(explanation)),
+    instances.map(instanceView),
+    padded(
+      section("What the cluster is about to do", planned),
+      section("What decides, each alone", decisive.map(way)),
+      section("What decides together", together.map(way)),
+      detail(!complete && "The search for changes was cut short; there may be more."),
+      disclosure("As crm explain prints it", codeBlock(text)),
+    ),
+  ];
+}

@@ -1,0 +1,26 @@
+// How a resource is described, on its own page and in the overview.
+
+import type { Resource } from "../../api/overview";
+import type { Child } from "../../dom/build";
+import { badge, stateBadge, tag } from "../../widgets/states";
+
+export function typeOf({ agent, kind, promotable }: Resource): string {
+  return agent ?? (promotable && kind === "clone" ? "promotable clone" : kind);
+}
+
+export function stateOf(resource: Resource): Child {
+  const unwanted = resource.state === "stopped" && !resource.disabled;
+  return [
+    unwanted ? badge("warn", "stop", "Stopped") : stateBadge(resource.state),
+    resource.disabled && tag("disabled", "Its target-role is Stopped"),
+    resource.maintenance ? tag("maintenance") : resource.unmanaged && tag("unmanaged"),
+    resource.moved && tag("moved", "A move or ban holds it until that is cleared"),
+    resource.orphaned && tag("orphaned", "Deleted from the configuration, but still active"),
+  ];
+}
+
+/** The nodes it is active on, with the promoted ones first. */
+export function placesOf({ on }: Resource): string[] {
+  const ordered = [...on].sort((a, b) => Number(b.state === "promoted") - Number(a.state === "promoted"));
+  return ordered.map(({ node, state }) => (state === "started" || state === "unpromoted" ? node : `${node} (${state})`));
+}

@@ -1,0 +1,96 @@
+import { resourceActions } from "../../actions/catalog";
+import { getConstraints, getExplanation } from "../../api/analysis";
+import { getText } from "../../api/configuration";
+import type { Overview, Resource } from "../../api/overview";
+import { address, resourceLink } from "../../app/addresses";
+import type { Page } from "../../app/page";
+import { type Child, h } from "../../dom/build";
+import { patch } from "../../dom/patch";
+import { someOf } from "../../format";
+import { button, codeBlock, notice, padded, pageHeading, panel } from "../../widgets/blocks";
+import { icon } from "../../widgets/icons";
+import { Loader } from "../../widgets/loader";
+import { menuButton } from "../../widgets/menu";
+import { failuresPanel } from "../overview/failures";
+import { constraintsView } from "./constraints";
+import { explanationView } from "./explanation";
+import { placesOf, stateOf, typeOf } from "./labels";
+
+const BUTTONS = 3;
+
+function actionBar(resource: Resource, overview: Overview): Child {
+  const actions = resourceActions(resource, overview);
+  return [
+    actions.slice(0, BUTTONS).map(({ label, run }) => button(label, run)),
+    actions.length > BUTTONS && menuButton(["More", icon("down")], () => actions.slice(BUTTONS), { "data-key": "more" }),
+  ];
+}
+
+function facts(resource: Resource, members: Resource[]): HTMLElement {
+  const { id, parent } = resource;
+  const fact = (title: string, value: Child) =>
+    value && h("div", { "data-key": title }, h("dt", {}, title), h("dd", { class: "labels" }, value));
+  return h(
+    "dl",
+    { class: "panel facts" },
+    fact("State", stateOf(resource)),
+    fact("Runs on", someOf(placesOf(resource), 8) || "No node"),
+    fact("Type", typeOf(resource)),
+    fact("Part of", parent && resourceLink(parent)),
+    fact("Members", members.length > 0 && members.map((member) => resourceLink(member.id))),
+    fact("Record", [
+      h("a", { href: address("availability", { resource: id }) }, "Outages"),
+      h("a", { href: address("history", { resource: id }) }, "Events"),
+    ]),
+  );
+}
+
+export class ResourcePage implements Page {
+  readonly title: string;
+  readonly element: HTMLElement;
+  private readonly summary = h("div", { class: "stack wide-gaps" });
+  private readonly details: HTMLElement;
+  private readonly loaders;
+
+  constructor(query: URLSearchParams) {
+    const id = query.get("id") ?? "";
+    const explanation = new Loader(() => getExplanation(id), explanationView);
+    const constraints = new Loader(() => getConstraints(id), constraintsView);
+    const definition = new Loader(
+      () => getText(id),
+      ({ text }) => padded(codeBlock(text)),
+    );
+    const editLinks = [
+      h("a", { class: "button small", href: address("edit", { id }) }, "Edit"),
+      h("a", { class: "button small", href: address("configuration", { id }) }, "Edit as text"),
+    ];
+    this.title = id;
+    this.loaders = [explanation, constraints, definition];
+    this.details = h(
+      "div",
+      { class: "stack wide-gaps", hidden: true },
+      panel("Why here", undefined, explanation.element),
+      panel("Constraints", undefined, constraints.element),
+      panel("Definition", editLinks, definition.element),
+    );
+    this.element = h("div", { class: "stack wide-gaps" }, this.summary, this.details);
+  }
+
+  update(overview: Overview): void {
+    const resource = overview.resources.find(({ id }) => id === this.title);
+    this.details.hidden = !resource || resource.orphaned === true;
+    if (!resource) {
+      patch(this.summary, pageHeading(this.title), notice("info", "", "There is no such resource, or you may not see it."));
+      return;
+    }
+    const members = overview.resources.filter(({ parent }) => parent === resource.id);
+    const ids = new Set([resource, ...members].map(({ id }) => id));
+    patch(
+      this.summary,
+      pageHeading(resource.id, resource.description, actionBar(resource, overview)),
+      facts(resource, members),
+      failuresPanel(overview.failures.filter((failure) => ids.has(failure.resource))),
+    );
+    if (!resource.orphaned) for (const loader of this.loaders) loader.follow(overview.version);
+  }
+}

@@ -1,0 +1,96 @@
+// What each single failure would cost.
+
+import { getSurvey, type SingleFailure, type Survey } from "../api/analysis";
+import type { Overview } from "../api/overview";
+import { resourceLink } from "../app/addresses";
+import type { Page } from "../app/page";
+import { type Child, h } from "../dom/build";
+import { count, someOf } from "../format";
+import { button, empty, muted, notice, padded, pageHeading, panel } from "../widgets/blocks";
+import { matcher, searchBox } from "../widgets/fields";
+import { Loader } from "../widgets/loader";
+import { Pager } from "../widgets/pager";
+import { badge } from "../widgets/states";
+import { table } from "../widgets/table";
+
+const MOST_NAMES = 30;
+
+function outcome({ lost = [], unfenced = [] }: SingleFailure): HTMLElement {
+  if (lost.length > 0) return badge("bad", "cross", `${count(lost.length, "service")} lost`);
+  return unfenced.length > 0 ? badge("warn", "warning", "Cannot fence") : badge("good", "check", "Survives");
+}
+
+function lostServices({ lost = [] }: SingleFailure): Child {
+  const links = lost.slice(0, MOST_NAMES).map((id, index) => [index > 0 && ", ", resourceLink(id)]);
+  return lost.length > 0 ? [links, lost.length > MOST_NAMES && ` and ${lost.length - MOST_NAMES} more`] : muted("–");
+}
+
+function verdict({ cases, casualties, not_running }: Survey): HTMLElement {
+  const excluded =
+    not_running.length > 0 && h("p", {}, `Not counted, because they do not run now: ${someOf(not_running, MOST_NAMES)}.`);
+  return casualties.length > 0
+    ? notice("warn", `${casualties.length} of ${count(cases, "single failure")} would do harm`, excluded)
+    : notice("good", "Every service survives any single failure", excluded);
+}
+
+export class WhatIfPage implements Page {
+  readonly title = "What if";
+  readonly element: HTMLElement;
+  private readonly loader = new Loader(
+    () => this.simulate(),
+    (survey) => this.view(survey),
+    "Simulating each failure…",
+  );
+  private readonly pager = new Pager(() => this.loader.draw());
+  private search = "";
+  private version = "";
+  private simulatedVersion = "";
+
+  constructor() {
+    const searching = searchBox("Search failures", "", (search) => {
+      this.search = search;
+      this.pager.rewind();
+      this.loader.draw();
+    });
+    const about =
+      "Each node dies, each resource fails for good, each fencing device fails: one at a time, on a copy of the cluster.";
+    const heading = pageHeading(
+      "What if",
+      about,
+      button("Simulate again", () => this.loader.load()),
+    );
+    this.element = h("div", { class: "stack wide-gaps" }, heading, panel("Single failures", searching, this.loader.element));
+  }
+
+  /** The simulation is expensive in a large cluster, so it is repeated only on request. */
+  update({ version }: Overview): void {
+    const first = this.version === "";
+    this.version = version;
+    if (first) this.loader.load();
+    else this.loader.draw();
+  }
+
+  private async simulate(): Promise<Survey> {
+    const { version } = this;
+    const survey = await getSurvey();
+    this.simulatedVersion = version;
+    return survey;
+  }
+
+  private view(survey: Survey): Child {
+    const matches = matcher(this.search);
+    const cases = [...survey.casualties, ...survey.harmless].filter(({ text, lost = [] }) => matches(text, ...lost));
+    const rows = table(this.pager.slice(cases), (each) => each.text, [
+      { title: "If", cell: (each) => each.text },
+      { title: "Outcome", cell: outcome },
+      { title: "Does not survive", kind: "wide", cell: lostServices },
+      { title: "Cannot be fenced", cell: ({ unfenced = [] }) => someOf(unfenced, 4) || muted("–") },
+    ]);
+    const outdated = this.version !== this.simulatedVersion && notice("info", "", "The cluster has changed since this simulation.");
+    return [
+      padded(verdict(survey), outdated),
+      cases.length > 0 ? rows : empty("No failure matches."),
+      this.pager.controls(cases.length),
+    ];
+  }
+}
