@@ -131,6 +131,22 @@ Result<std::string> entry_difference(JournalReader& journal, std::int64_t sequen
   return *patch;
 }
 
+Result<std::pair<std::string, std::string>> entry_sides(JournalReader& journal, std::int64_t sequence) {
+  const auto without_status = [](const Document& document) {
+    const Document copy = document.clone();
+    copy.root().remove_child("status");
+    return copy.serialize();
+  };
+  std::optional<std::pair<std::string, std::string>> sides;
+  const auto visited = visit_entries(journal, sequence, sequence,
+                                     [&](const JournalEntry&, const Document& before, const Document& after) {
+                                       sides.emplace(without_status(before), without_status(after));
+                                     });
+  if (!visited) return fail(visited.error());
+  if (!sides) return fail(Errc::kNotFound, "The journal of this node has no entry {}", sequence);
+  return std::move(*sides);
+}
+
 Result<std::vector<DroppedChange>> find_dropped_changes(JournalReader& journal,
                                                         const std::vector<JournalEntry>& history,
                                                         std::size_t loser,

@@ -15,6 +15,9 @@ namespace systole::cib {
 // Empty if the configuration is the same. Error: kNotFound.
 Result<std::string> entry_difference(JournalReader& journal, std::int64_t sequence);
 
+// The CIB before and after entry `sequence`, as XML without status. Error: kNotFound.
+Result<std::pair<std::string, std::string>> entry_sides(JournalReader& journal, std::int64_t sequence);
+
 // Whether `history[index]` lost a merge and was replaced by `history[index - 1]`; `history` is newest first.
 // A node that crashes between the two entries keeps its CIB.
 bool was_superseded(const std::vector<JournalEntry>& history, std::size_t index);

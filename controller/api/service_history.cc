@@ -36,11 +36,22 @@ Response dropped_response(const std::vector<cib::DroppedChange>& changes) {
   return response;
 }
 
+Result<void> inspect_entry(cib::JournalReader& journal, const ipc::HistoryRequest& body, Response& response) {
+  if (!body.sides())
+    return cib::entry_difference(journal, body.entry()).map([&](const std::string& patch) {
+      response.set_text(patch);
+    });
+  return cib::entry_sides(journal, body.entry()).map([&](const std::pair<std::string, std::string>& sides) {
+    response.add_items(sides.first);
+    response.add_items(sides.second);
+  });
+}
+
 }  // namespace
 
 void Service::State::history(const ipc::HistoryRequest& body, const Reply& reply) {
   reply.arm();
-  if (body.entry() != 0) return history_entry(body.entry(), reply);
+  if (body.entry() != 0) return history_entry(body, reply);
   node.journal().read_history(std::min(body.most() == 0 ? kListedByDefault : body.most(), kListedAtMost),
                               [reply](const Result<std::vector<cib::JournalEntry>>& entries) {
                                 if (!entries) return reply(fail(entries.error()));
@@ -48,14 +59,10 @@ void Service::State::history(const ipc::HistoryRequest& body, const Reply& reply
                               });
 }
 
-void Service::State::history_entry(std::int64_t entry, const Reply& reply) {
+void Service::State::history_entry(const ipc::HistoryRequest& body, const Reply& reply) {
   const auto response = std::make_shared<Response>();
   node.journal().inspect(
-      [entry, response](cib::JournalReader& journal) {
-        return cib::entry_difference(journal, entry).map([&](const std::string& patch) {
-          response->set_text(patch);
-        });
-      },
+      [body, response](cib::JournalReader& journal) { return inspect_entry(journal, body, *response); },
       [reply, response](const Result<void>& read) {
         if (!read) return reply(read);
         reply(std::move(*response));

@@ -123,7 +123,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void shutdown(const std::string& target, const Reply& reply);
   void cleanup(const ipc::CleanupRequest& body, const Reply& reply);
   void history(const ipc::HistoryRequest& body, const Reply& reply);
-  void history_entry(std::int64_t entry, const Reply& reply);
+  void history_entry(const ipc::HistoryRequest& body, const Reply& reply);
   void dropped(const ipc::DroppedRequest& body, const Reply& reply);
   void inputs(const ipc::InputRequest& body, const Reply& reply);
   void share_inputs(const ipc::InputRequest& body, const MemberPoll::Respond& respond);
