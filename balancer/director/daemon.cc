@@ -142,6 +142,7 @@ class Daemon {
         .map([&](Fd fd) { signals_ = std::move(fd); })
         .and_then([&] { return listen_at(instance_.status_socket()); })
         .map([&](Fd fd) { status_ = std::move(fd); })
+        .map([&] { open_to_cluster_group(instance_.status_socket()); })  // For systole-web.
         .and_then([&] { return listen_at(instance_.control_socket()); })
         .map([&](Fd fd) { control_ = std::move(fd); });
   }

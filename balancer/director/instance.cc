@@ -1,6 +1,7 @@
 #include "balancer/director/instance.h"
 
 #include <fcntl.h>
+#include <grp.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -106,6 +107,14 @@ Result<Fd> listen_at(const std::string& path) {
     return system_failure("listen at", path);
   }
   return listener;
+}
+
+void open_to_cluster_group(const std::string& path) {
+  group entry{};
+  group* found = nullptr;
+  std::vector<char> buffer(64U << 10);
+  if (getgrnam_r("haclient", &entry, buffer.data(), buffer.size(), &found) != 0 || found == nullptr) return;
+  if (lchown(path.c_str(), static_cast<uid_t>(-1), entry.gr_gid) == 0) chmod(path.c_str(), 0660);
 }
 
 Result<Fd> connect_to(const std::string& path, Seconds timeout) {

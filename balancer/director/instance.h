@@ -37,6 +37,8 @@ std::vector<std::string> impossible_checks(const Config& config);
 
 // Only the owner may connect. Does not block.
 Result<Fd> listen_at(const std::string& path);
+// Lets the group haclient connect too, if there is one and this process may give it the socket.
+void open_to_cluster_group(const std::string& path);
 Result<Fd> connect_to(const std::string& path, Seconds timeout);
 void set_socket_timeout(int socket, Seconds timeout);
 void send_all(int socket, std::string_view data);
