@@ -41,6 +41,8 @@ enum class Arg : unsigned char {
   kOnOff,
   kMethod,  // replace, update, push
   kOption,  // Of the options level.
+  kCommitOption,
+  kUndoOption,
 };
 
 struct Command {

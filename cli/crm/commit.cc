@@ -5,6 +5,7 @@
 #include "cib/document/nearest.h"
 #include "cib/ops/ops.h"
 #include "cib/schema/schema.h"
+#include "cli/crm/changes/forecast.h"
 #include "cli/crm/edit/merge.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
@@ -178,6 +179,40 @@ void tell(const std::vector<std::string>& messages, const std::function<void(std
   if (told.size() > kMostTold) say(fmt::format("and {} more of this kind", told.size() - kMostTold));
 }
 
+// None: there are conflicts, which were reported.
+std::optional<cib::Document> merge_into(Shell& shell, const WorkingCopy& copy, const cib::Document& live) {
+  auto merged = live.clone();
+  const auto conflicts = merge_configuration(in(copy.base).node(), in(copy.mine).node(), in(merged).node());
+  for (const auto& conflict : conflicts)
+    shell.error(fmt::format("conflict in {}: {}", conflict.object, conflict.what));
+  if (!conflicts.empty()) {
+    shell.error(
+        "somebody else has changed the same objects; nothing was committed. `refresh` (of a shadow `cib "
+        "reset`) drops your changes");
+    return std::nullopt;
+  }
+  for (const char* name : {"validate-with"})
+    if (attr(copy.mine.root(), name) != attr(copy.base.root(), name))
+      set_attr(merged.root(), name, attr(copy.mine.root(), name));
+  return merged;
+}
+
+Judgement judge_commit(Shell& shell, const cib::Document& live, const cib::Document& merged, bool force,
+                       bool deep) {
+  auto judgement = judge(shell, &live, merged, deep);
+  if (force && judgement.refusals.empty()) append(judgement.warnings, std::exchange(judgement.errors, {}));
+  return judgement;
+}
+
+// Gives `merged` the version after that of `live`.
+cib::Op next_version_patch(const cib::Document& live, cib::Document& merged) {
+  auto version = live.version();
+  version.epoch += 1;
+  version.num_updates = 0;
+  merged.set_version(version);
+  return {.kind = cib::Op::Kind::kPatch, .xml = cib::diff(live, merged, true)};
+}
+
 }  // namespace
 
 bool Judgement::report(Shell& shell, const WorkingCopy* copy) const {
@@ -231,44 +266,45 @@ bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep) {
     if (!live) return shell.error(live.error());
     auto session = shell.session();
     if (!session) return shell.error(session.error());
-    auto merged = live->clone();
-    const auto conflicts = merge_configuration(in(copy.base).node(), in(copy.mine).node(), in(merged).node());
-    for (const auto& conflict : conflicts)
-      shell.error(fmt::format("conflict in {}: {}", conflict.object, conflict.what));
-    if (!conflicts.empty())
-      return shell.error(
-          "somebody else has changed the same objects; nothing was committed. `refresh` (of a shadow `cib "
-          "reset`) "
-          "drops your changes");
-    for (const char* name : {"validate-with"})
-      if (attr(copy.mine.root(), name) != attr(copy.base.root(), name))
-        set_attr(merged.root(), name, attr(copy.mine.root(), name));
+    auto merged = merge_into(shell, copy, *live);
+    if (!merged) return false;
     // Judged once: a merge with what came meanwhile is judged by the cluster itself.
     if (tries == 0) {
-      auto judgement = judge(shell, &*live, merged, deep);
-      if (force && judgement.refusals.empty())
-        append(judgement.warnings, std::exchange(judgement.errors, {}));
+      const auto judgement = judge_commit(shell, *live, *merged, force, deep);
       const bool good = judgement.report(shell, &copy);
       if (!judgement.refusals.empty()) return false;
       if (!good && !shell.ask("There are errors. Commit all the same")) return false;
     }
-    auto version = live->version();
-    version.epoch += 1;
-    version.num_updates = 0;
-    merged.set_version(version);
-    cib::Op op;
-    op.kind = cib::Op::Kind::kPatch;
-    op.xml = cib::diff(*live, merged, true);
+    cib::Op op = next_version_patch(*live, *merged);
+    op.client = copy.remark;
     auto done = op.xml.empty() ? Result<std::string>(std::string{}) : (*session)->cib(std::move(op), false);
     if (!done && (done.error().code == Errc::kOld || done.error().code == Errc::kConflict)) continue;
     if (!done) return shell.error(done.error());
-    copy.base = merged.clone();
-    copy.mine = std::move(merged);
+    copy.base = merged->clone();
+    copy.mine = std::move(*merged);
     copy.index.reset();
     copy.origins.clear();
+    copy.rehearsed = false;
     return true;
   }
   return shell.error("the configuration changes faster than this commit can follow; try again");
+}
+
+bool rehearse_commit(Shell& shell, const WorkingCopy& copy, bool force, bool deep) {
+  const auto live = shell.fresh_document();
+  if (!live) return shell.error(live.error());
+  const auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  auto merged = merge_into(shell, copy, *live);
+  if (!merged) return false;
+  const auto judgement = judge_commit(shell, *live, *merged, force, deep);
+  const bool good = judgement.report(shell, &copy);
+  if (!judgement.refusals.empty()) return false;
+  shell.out(preview_text(*live, *merged, shell.context().now()));
+  cib::Op op = next_version_patch(*live, *merged);
+  op.force = true;  // A change of status meanwhile does not matter.
+  const auto allowed = (*session)->cib(std::move(op), true);
+  return allowed ? good : shell.error(allowed.error());
 }
 
 }  // namespace systole::crm

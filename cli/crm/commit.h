@@ -28,5 +28,8 @@ void warn_of_parameters(Shell& shell, const Configuration& configuration, pugi::
 
 // True: it is in the cluster, and `copy` begins anew from there. False: said why; `copy` is as it was.
 bool commit_copy(Shell& shell, WorkingCopy& copy, bool force, bool deep);
+// Makes the checks of commit_copy(), prints the difference and the transition, and commits nothing. False:
+// the commit would fail.
+bool rehearse_commit(Shell& shell, const WorkingCopy& copy, bool force, bool deep);
 
 }  // namespace systole::crm

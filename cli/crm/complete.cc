@@ -2,6 +2,7 @@
 // has.
 #include <algorithm>
 
+#include "cli/crm/changes/undo.h"
 #include "cli/crm/language/cursor.h"
 #include "cli/crm/language/xml.h"
 #include "cli/crm/properties.h"
@@ -173,6 +174,13 @@ void add_argument(Shell& shell, const Command& command, const Words& words, stri
     case Arg::kOption:
       to = {"editor", "pager",      "output",          "sort-elements",  "wait",
             "force",  "check-mode", "check-frequency", "manage-children"};
+      return;
+    case Arg::kCommitOption:
+      to = {"--dry-run", "force"};
+      return;
+    case Arg::kUndoOption:
+      to = undoable_versions(shell);
+      to.emplace_back("--dry-run");
       return;
   }
 }

@@ -220,6 +220,11 @@ bool Shell::leave_configure() {
     working_.reset();
     return true;
   }
+  if (!interactive && working_->rehearsed) {
+    info("Dry run: the changes were not committed");
+    working_.reset();
+    return true;
+  }
   if (!interactive) {
     const bool done = commit(false);
     working_.reset();

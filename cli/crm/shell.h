@@ -39,6 +39,8 @@ struct WorkingCopy {
   std::optional<IdIndex> index;  // Of `mine`, for as long as one definition follows another.
   // For messages: where an object or a property was defined, as "line 3" of a file or "3" of a batch.
   std::map<std::string, std::string, std::less<>> origins;
+  std::string remark;      // For the journal, behind the program's name.
+  bool rehearsed = false;  // By `commit --dry-run`: the end of a batch then commits nothing.
 };
 
 // The status section that `cibstatus` edits and `simulate` uses, with the CIB that it came in.

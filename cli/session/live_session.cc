@@ -178,6 +178,9 @@ class LiveSession : public Session {
   std::string name() const override { return "live"; }
 
   Result<std::string> cib(cib::Op op, bool dry_run) override {
+    // A remark for the journal. A connection has one name for all its requests, so it needs its own.
+    if (const std::string remark = std::exchange(op.client, {}); !remark.empty())
+      return LiveSession(paths_, client_name_ + ' ' + remark, user_).cib(std::move(op), dry_run);
     // What the daemon does not do on its main loop is done here.
     if (op.kind == cib::Op::Kind::kQuery && !op.xpath.empty() && !cib::is_cheap_path(op.xpath)) {
       auto whole = document();

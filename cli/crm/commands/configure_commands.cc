@@ -157,12 +157,21 @@ bool run_configure_verify(Shell& shell, const Invocation&) {
 
 bool run_commit(Shell& shell, const Invocation& call) {
   bool force = false;
-  for (const auto& word : call.args) {
+  Words words = call.args;
+  const bool dry_run = std::erase(words, "--dry-run") > 0;
+  for (const auto& word : words) {
     if (word != "force" && word != "--force" && word != "replace") return shell.usage(call);
     force |= word != "replace";
   }
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
+  if (dry_run) {
+    const Options& options = shell.options();
+    (*copy)->rehearsed = true;
+    if (!(*copy)->changed())
+      shell.info("the working copy has no changes; make them first, in the same batch or interactive shell");
+    return rehearse_commit(shell, **copy, force || options.force || options.relaxed, options.check);
+  }
   if (!(*copy)->changed()) {
     if (shell.interactive) shell.info("the working copy has no changes");
     return true;

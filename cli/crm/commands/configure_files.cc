@@ -70,10 +70,6 @@ std::vector<std::string> resources_lost(const cib::Document& before, const cib::
   return lost;
 }
 
-std::string replacement_key(pugi::xml_node object) {
-  return has_unique_id(object) ? object_id(object) : describe(object);
-}
-
 std::string line_of(const Object& object) {
   return object.line > 0 ? fmt::format("line {}", object.line) : "";
 }
@@ -143,30 +139,7 @@ Result<std::pair<Words, Words>> left_out(const Configuration& configuration,
 
 bool put_text(Shell& shell, string_view text, bool xml, Configuration::Put how,
               const std::vector<std::string>* only, Definitions::From from = Definitions::From::kEditor) {
-  constexpr std::size_t kMostErrors = 25;
-  auto read = read_objects(text, xml);
-  for (const auto& message : read.warnings) shell.warn(message);
-  for (std::size_t i = 0; i < std::min(kMostErrors, read.errors.size()); ++i) shell.error(read.errors[i]);
-  if (read.errors.size() > kMostErrors)
-    shell.error(fmt::format("and {} more", read.errors.size() - kMostErrors));
-  if (!read.errors.empty()) return shell.error("nothing was changed");
-  auto copy = shell.working();
-  if (!copy) return shell.error(copy.error());
-  auto attempt = (*copy)->mine.clone();
-  Configuration configuration(attempt.root());
-  Definitions definitions(shell, from);
-  auto also =
-      put_objects(configuration, read.objects, how, only, [&](const Object& object, const IdIndex& ids) {
-        return definitions.fit(object, configuration, ids, line_of(object));
-      });
-  if (!also) shell.error(also.error());
-  const auto lost = resources_lost((*copy)->mine, attempt);
-  if (!also || !none_running(shell, lost)) return shell.error("nothing was changed");
-  for (const auto& message : *also) shell.info(message);
-  keep_own_properties(Configuration((*copy)->mine.root()), configuration);
-  (*copy)->mine = std::move(attempt);
-  for (const auto& object : read.objects) note_origin(**copy, object, line_of(object));
-  return true;
+  return put_read_objects(shell, read_objects(text, xml), how, only, from);
 }
 
 // It may have been the work of an hour.
@@ -222,6 +195,37 @@ Result<std::vector<std::string>> put_objects(Configuration& configuration, const
   if (!removed) return fail(removed.error());
   add_notes(*removed);
   return notes;
+}
+
+std::string replacement_key(pugi::xml_node object) {
+  return has_unique_id(object) ? object_id(object) : describe(object);
+}
+
+bool put_read_objects(Shell& shell, const ReadObjects& read, Configuration::Put how,
+                      const std::vector<std::string>* only, Definitions::From from) {
+  constexpr std::size_t kMostErrors = 25;
+  for (const auto& message : read.warnings) shell.warn(message);
+  for (std::size_t i = 0; i < std::min(kMostErrors, read.errors.size()); ++i) shell.error(read.errors[i]);
+  if (read.errors.size() > kMostErrors)
+    shell.error(fmt::format("and {} more", read.errors.size() - kMostErrors));
+  if (!read.errors.empty()) return shell.error("nothing was changed");
+  auto copy = shell.working();
+  if (!copy) return shell.error(copy.error());
+  auto attempt = (*copy)->mine.clone();
+  Configuration configuration(attempt.root());
+  Definitions definitions(shell, from);
+  auto also =
+      put_objects(configuration, read.objects, how, only, [&](const Object& object, const IdIndex& ids) {
+        return definitions.fit(object, configuration, ids, line_of(object));
+      });
+  if (!also) shell.error(also.error());
+  const auto lost = resources_lost((*copy)->mine, attempt);
+  if (!also || !none_running(shell, lost)) return shell.error("nothing was changed");
+  for (const auto& message : *also) shell.info(message);
+  keep_own_properties(Configuration((*copy)->mine.root()), configuration);
+  (*copy)->mine = std::move(attempt);
+  for (const auto& object : read.objects) note_origin(**copy, object, line_of(object));
+  return true;
 }
 
 bool run_load(Shell& shell, const Invocation& call) {

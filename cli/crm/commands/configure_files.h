@@ -1,6 +1,7 @@
 // load, save, edit and filter: the configuration as text outside of the shell.
 #pragma once
 
+#include "cli/crm/commands/definitions.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -26,5 +27,11 @@ using Fit = std::function<Result<bool>(const Object&, const IdIndex&)>;
 Result<std::vector<std::string>> put_objects(Configuration& configuration, const std::vector<Object>& objects,
                                              Configuration::Put how, const std::vector<std::string>* only,
                                              const Fit& fit = {});
+std::string replacement_key(pugi::xml_node object);  // Its name in `only`.
+
+// The same on the working copy, with the checks and messages of `load` and `edit`. False: nothing was
+// changed.
+bool put_read_objects(Shell& shell, const ReadObjects& read, Configuration::Put how,
+                      const std::vector<std::string>* only, Definitions::From from);
 
 }  // namespace systole::crm

@@ -1,4 +1,5 @@
 // The configure level: its commands with their usage and help.
+#include "cli/crm/changes/undo.h"
 #include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/commands/configure_files.h"
 #include "cli/crm/levels/graph.h"
@@ -295,14 +296,29 @@ constexpr Command kCommands[] = {
      .args = {Arg::kPrimitive},
      .other_names = "validate-all"},
     {.name = "commit",
-     .usage = "[force] [replace]",
+     .usage = "[--dry-run] [force] [replace]",
      .brief = "apply the changes to the cluster",
-     .help = "The changes are checked and merged into what the cluster has by now; what others changed "
-             "meanwhile stays. Where\n"
-             "both changed the same thing, nothing is committed and the objects are named. With force, "
-             "errors of agents'\n"
-             "parameters and of the scheduler do not stop it.",
-     .run = run_commit},
+     .help =
+         "The changes are checked and merged into what the cluster has by now; what others changed "
+         "meanwhile stays. Where\n"
+         "both changed the same thing, nothing is committed and the objects are named. With force, "
+         "errors of agents'\n"
+         "parameters and of the scheduler do not stop it.\n\n"
+         "--dry-run makes the same checks and shows the difference and the transition, but commits nothing. "
+         "A batch then commits only if it has another `commit`.",
+     .run = run_commit,
+     .args = {Arg::kCommitOption}},
+    {.name = "undo",
+     .usage = "[--dry-run] [<version>]",
+     .brief = "take back a committed change",
+     .help =
+         "Takes back the newest change that is not undone yet, whoever made it, or the version given "
+         "(`history log` lists them). It shows the difference and the transition first. Later changes "
+         "stay; if one of them has altered the same setting, nothing is undone. To redo a change, undo the "
+         "version of its undo.\n\n"
+         "  undo --dry-run\n  undo 0.12.0",
+     .run = run_undo,
+     .args = {Arg::kUndoOption}},
     {.name = "refresh",
      .usage = "",
      .brief = "discard the changes and read the CIB again",

@@ -19,9 +19,9 @@ class Redactor {
   void redact_tree(pugi::xml_node tree);
   // Hides the remembered secrets, password=VALUE and its like, and the password of a URL.
   std::string redact_text(std::string text);
+  bool is_secret(std::string_view name) const;
 
  private:
-  bool is_secret(std::string_view name) const;
   void hide(pugi::xml_attribute value);
   std::string redact_inline(std::string text);
 

@@ -1,6 +1,7 @@
 #include "cli/crm/lvs/lvs.h"
 
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 
 #include "balancer/config/load.h"
@@ -135,12 +136,17 @@ constexpr Command kLvsCommands[] = {
 
 }  // namespace
 
-Result<balancer::Config> DirectorResource::config() const {
+Result<balancer::Config> DirectorResource::config(const balancer::System& system) const {
   balancer::Parameters parameters;
   for (const pugi::xml_node set : primitive.children("instance_attributes"))
     for (const pugi::xml_node pair : set.children("nvpair"))
       parameters.emplace(attr(pair, "name"), attr(pair, "value"));
-  auto loaded = balancer::load_parameters(parameters, balancer::real_system());
+  // Reading a pipe or a device might never end.
+  std::error_code ignored;
+  if (const auto file = parameters.find("configfile");
+      file != parameters.end() && std::filesystem::is_other(file->second, ignored))
+    return fail(Errc::kInvalidConfig, "{} is not a regular file", file->second);
+  auto loaded = balancer::load_parameters(parameters, system);
   if (!loaded) return fail(loaded.error());
   return std::move(loaded->config);
 }

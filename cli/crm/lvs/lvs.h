@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "balancer/config/model.h"
+#include "balancer/config/system.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {
@@ -19,7 +20,7 @@ struct DirectorResource {
   std::vector<std::string> drained;  // The items of its parameter `drain`.
 
   // Fails if, for example, its file is only on other nodes.
-  Result<balancer::Config> config() const;
+  Result<balancer::Config> config(const balancer::System& system = balancer::real_system()) const;
 };
 
 // Those with the given ids, or all of them.

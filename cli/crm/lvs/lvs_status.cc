@@ -1,4 +1,6 @@
 // `crm lvs status`: what the local directors report, completed from the CIB.
+#include "cli/crm/lvs/lvs_status.h"
+
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -25,11 +27,11 @@ std::string director_socket(const cli::Context& context, const std::string& id) 
 }
 
 // kNotFound if no director listens there.
-Result<LvsJson> ask_director(const std::string& path) {
+Result<LvsJson> ask_director(const std::string& path, Seconds timeout) {
   sockaddr_un address{.sun_family = AF_UNIX};
   path.copy(address.sun_path, sizeof address.sun_path - 1);
   const Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const timeval patience{.tv_sec = 10};
+  const timeval patience{.tv_sec = timeout.count()};
   for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO})
     ::setsockopt(fd.get(), SOL_SOCKET, option, &patience, sizeof patience);
   if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
@@ -38,7 +40,8 @@ Result<LvsJson> ask_director(const std::string& path) {
   std::string text;
   std::array<char, 16 << 10> buffer{};
   for (ssize_t count = 0; (count = ::read(fd.get(), buffer.data(), buffer.size())) != 0;) {
-    if (count < 0) return fail(Errc::kTimeout, "The director at {} did not answer within 10 s", path);
+    if (count < 0)
+      return fail(Errc::kTimeout, "The director at {} did not answer within {} s", path, timeout.count());
     text.append(buffer.data(), static_cast<std::size_t>(count));
   }
   LvsJson status = LvsJson::parse(text, nullptr, false);
@@ -73,34 +76,6 @@ LvsJson configured_services(const balancer::Config& config) {
                         {"servers", std::move(servers)}});
   }
   return services;
-}
-
-LvsJson director_status(const cli::Context& context, const DirectorResource& director,
-                        const pengine::ClusterStatus& cluster) {
-  std::vector<std::string> nodes;
-  for (const Place& place : places_of(cluster, director.id)) nodes.push_back(place.node);
-  const auto live = ask_director(director_socket(context, director.id));
-  LvsJson status{{"resource", director.id},
-                 {"nodes", nodes},
-                 {"drained", director.drained},
-                 {"live", live.has_value()},
-                 {"note", ""}};
-  if (live) {
-    status["services"] = *live;
-    return status;
-  }
-  if (live.error().code != Errc::kNotFound)
-    status["note"] = live.error().message;
-  else if (nodes.empty())
-    status["note"] = "The director is not running, so there are no weights, connections or check results";
-  else
-    status["note"] = fmt::format(
-        "Its director does not run on this node. For weights, connections and check results, run this "
-        "command on {}",
-        nodes[0]);
-  const auto config = director.config();
-  status["services"] = config ? configured_services(*config) : LvsJson::array();
-  return status;
 }
 
 std::string cell_text(const LvsJson& value) {
@@ -145,6 +120,33 @@ std::string director_text(LvsJson& status, std::int64_t now) {
 }
 
 }  // namespace
+
+LvsJson director_status(const cli::Context& context, const DirectorResource& director,
+                        const pengine::ClusterStatus& cluster, const DirectorAccess& access) {
+  std::vector<std::string> nodes;
+  for (const Place& place : places_of(cluster, director.id)) nodes.push_back(place.node);
+  const auto live = ask_director(director_socket(context, director.id), access.timeout);
+  LvsJson status{{"resource", director.id},
+                 {"nodes", nodes},
+                 {"drained", director.drained},
+                 {"live", live.has_value()},
+                 {"note", ""}};
+  if (live) {
+    status["services"] = *live;
+    return status;
+  }
+  if (live.error().code != Errc::kNotFound)
+    status["note"] = live.error().message;
+  else if (nodes.empty())
+    status["note"] = "The director is not running, so there are no weights, connections or check results";
+  else
+    status["note"] = fmt::format(
+        "Its director does not run on this node. For weights, connections and check results, {} on {}",
+        access.remedy, nodes[0]);
+  const auto config = director.config(*access.system);
+  status["services"] = config ? configured_services(*config) : LvsJson::array();
+  return status;
+}
 
 bool run_lvs_status(Shell& shell, const Invocation& call) {
   Words ids;

@@ -1,0 +1,24 @@
+// The transition that a change of the CIB would lead to. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "pengine/scheduler.h"
+
+namespace systole::crm {
+
+struct ForecastStep {
+  pengine::Decision decision;
+  bool caused = true;  // False: the cluster would do it without the change too.
+};
+
+std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now);
+
+// Whether the CIB has a status to plan from. ACLs may hide it.
+bool has_status(const cib::Document& document);
+
+// The difference and the transition, as `commit --dry-run` and `undo` print them.
+std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now);
+
+}  // namespace systole::crm
