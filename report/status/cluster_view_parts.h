@@ -13,4 +13,8 @@ struct Histories {
 };
 Histories read_histories(const cib::Document& document, const std::vector<NodeView>& nodes,
                          const std::vector<pengine::FailureStatus>& failures);
+// Histories::failures alone, at a cost that does not grow with the square of the resources.
+std::vector<OperationView> read_failures(const cib::Document& document,
+                                         const std::vector<pengine::FailureStatus>& failures);
+pugi::xml_node failure_entry(const cib::Document& document, const pengine::FailureStatus& failure);
 }  // namespace systole::cli

@@ -91,6 +91,21 @@ void read_counts(const std::vector<AttributeValue>& attributes, HistoryView& vie
 
 }  // namespace
 
+pugi::xml_node failure_entry(const cib::Document& document, const pengine::FailureStatus& failure) {
+  const pugi::xml_node resources = state_of(document, failure.node).child("lrm").child("lrm_resources");
+  return resources.find_child_by_attribute("lrm_resource", "id", failure.resource.c_str())
+      .find_child_by_attribute("lrm_rsc_op", "id", failure.entry.c_str());
+}
+
+std::vector<OperationView> read_failures(const cib::Document& document,
+                                         const std::vector<pengine::FailureStatus>& failures) {
+  std::vector<OperationView> views;
+  for (const pengine::FailureStatus& failure : failures)
+    if (const pugi::xml_node entry = failure_entry(document, failure))
+      views.push_back(read_op(entry, failure.resource, failure.node).view);
+  return views;
+}
+
 Histories read_histories(const cib::Document& document, const std::vector<NodeView>& nodes,
                          const std::vector<pengine::FailureStatus>& failures) {
   std::map<pengine::FailureStatus, std::size_t> failed;  // With their places.

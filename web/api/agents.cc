@@ -1,0 +1,85 @@
+#include "web/api/agents.h"
+
+#include "cli/crm/edit/agents.h"
+#include "cli/crm/language/parse.h"
+#include "cli/crm/language/xml.h"
+#include "web/api/mask.h"
+
+namespace systole::web {
+namespace {
+
+Json parameters_json(const std::vector<crm::AgentParameter>& parameters) {
+  Json list = Json::array();
+  for (const crm::AgentParameter& parameter : parameters)
+    list.push_back({{"name", parameter.name},
+                    {"type", parameter.type.empty() ? "string" : parameter.type},
+                    {"required", parameter.required},
+                    {"unique", parameter.unique},
+                    {"deprecated", parameter.deprecated},
+                    {"secret", is_secret_name(parameter.name)},
+                    {"default", parameter.default_value},
+                    {"options", parameter.options},
+                    {"summary", parameter.shortdesc},
+                    {"description", parameter.longdesc}});
+  return list;
+}
+
+// What is worth configuring of the agent's advice. Two monitors must differ in their intervals.
+Json advised_operations(const crm::Agent& agent) {
+  static const std::set<std::string> kConfigured = {"start", "stop", "monitor", "promote", "demote"};
+  std::set<std::pair<std::string, std::int64_t>> seen;
+  Json list = Json::array();
+  for (const crm::AgentAction& action : agent.actions) {
+    const bool recurs = action.name == "monitor";
+    const std::int64_t interval = recurs ? crm::parse_interval(action.attribute("interval")) : 0;
+    const bool says_something = recurs ? interval > 0 : !action.attribute("timeout").empty();
+    if (!kConfigured.contains(action.name) || !says_something || !seen.emplace(action.name, interval).second)
+      continue;
+    Json operation{{"name", action.name}, {"interval", recurs ? action.attribute("interval") : "0s"}};
+    for (const char* key : {"timeout", "role"})
+      if (!action.attribute(key).empty()) operation[key] = action.attribute(key);
+    list.push_back(std::move(operation));
+  }
+  return list;
+}
+
+}  // namespace
+
+Result<Json> agent_list(cli::Session& cluster) {
+  const auto classes = cluster.agent_classes();
+  if (!classes) return fail(classes.error());
+  std::set<std::string> names;
+  for (const std::string& agent_class : *classes) {
+    const auto providers = agent_class == "ocf" ? cluster.agent_providers(agent_class) : crm::Words{""};
+    if (!providers) return fail(providers.error());
+    // A class may be unavailable, as systemd is in a container; the others are still of use.
+    for (const std::string& provider : *providers)
+      for (const std::string& type : cluster.agent_types(agent_class, provider).value_or(crm::Words{}))
+        names.insert(crm::Agent{agent_class, provider, type}.name());
+  }
+  return Json{{"agents", names}};
+}
+
+Result<Json> agent_description(cli::Session& cluster, const std::string& name) {
+  const auto object = crm::parse_object({"primitive", "example", name});
+  if (!is_plain_word(name) || !object || !object->node().attribute("class"))
+    return fail(Errc::kInvalidArgument, "The name of an agent has the form ocf:PROVIDER:TYPE or CLASS:TYPE");
+  const auto part = [&](const char* key) { return std::string(crm::attr(object->node(), key)); };
+  // Without the daemon the session would run the agent itself, in this process's sandbox.
+  if (const auto running = cluster.local_node(); !running) return fail(running.error());
+  const auto xml = cluster.agent_metadata(part("class"), part("provider"), part("type"));
+  if (!xml) return fail(xml.error());
+  auto agent = crm::parse_metadata(*xml, part("class"), part("provider"), part("type"));
+  if (!agent) return fail(Errc::kInvalidConfig, "{}", agent.error().message);
+  if (agent->agent_class == "stonith")
+    for (crm::AgentParameter& option : crm::describe_options(cib::OptionScope::kFencing, "").parameters)
+      if (agent->parameter(option.name) == nullptr) agent->parameters.push_back(std::move(option));
+  return Json{{"name", agent->name()},
+              {"summary", agent->shortdesc},
+              {"description", agent->longdesc},
+              {"parameters", parameters_json(agent->parameters)},
+              {"operations", advised_operations(*agent)},
+              {"meta", parameters_json(crm::describe_options(cib::OptionScope::kResource, "").parameters)}};
+}
+
+}  // namespace systole::web

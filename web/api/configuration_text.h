@@ -1,0 +1,28 @@
+// The configuration as crm text with masked passwords, and the way back for an edited text.
+#pragma once
+
+#include "cli/crm/commands/configure_files.h"
+#include "web/api/json.h"
+
+namespace systole::web {
+
+struct ConfigurationText {
+  std::string text;
+  NamedValues base;  // For each object in it ("primitive:web"), a fingerprint of what it was.
+};
+
+// Of one object, or of all if `id` is empty. kNotFound.
+Result<ConfigurationText> configuration_text(const cib::Document& document, const std::string& id);
+
+// What crm::put_read_objects() takes.
+struct TextEdit {
+  crm::ReadObjects read;
+  std::vector<std::string> replaced;
+};
+
+// Fits an edited text to the present configuration: passwords are restored, and an object that others have
+// changed since `base` stays as they left it. kConflict if the text changes such an object too;
+// kInvalidConfig. Errors of syntax are left in TextEdit::read.
+Result<TextEdit> prepare_edit(const cib::Document& live, const ConfigurationText& edited);
+
+}  // namespace systole::web

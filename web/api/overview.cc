@@ -1,0 +1,227 @@
+#include "web/api/overview.h"
+
+#include <algorithm>
+
+#include "cli/crm/changes/forecast.h"
+#include "cli/crm/lvs/lvs_status.h"
+#include "cli/crm/running.h"
+#include "cli/findings/daemon_warnings.h"
+#include "report/format/output.h"
+#include "report/status/cluster_view_parts.h"
+#include "web/api/mask.h"
+#include "web/api/resource_rows.h"
+
+namespace systole::web {
+namespace {
+
+constexpr std::size_t kMostFenceEvents = 50;
+constexpr Seconds kDirectorTimeout{1};
+
+// The overview must not wait for a name server, least of all while the network is in trouble.
+class SystemWithoutDns : public balancer::System {
+ public:
+  Result<std::string> read_file(const std::string& path) const override { return real_.read_file(path); }
+  std::vector<std::string> glob(const std::string& pattern) const override { return real_.glob(pattern); }
+  std::optional<balancer::Address> resolve_host(const std::string&, balancer::Family) const override {
+    return std::nullopt;
+  }
+  std::optional<std::uint16_t> resolve_port(const std::string& name) const override {
+    return real_.resolve_port(name);
+  }
+  bool has_user(const std::string& name) const override { return real_.has_user(name); }
+  std::string host_name() const override { return real_.host_name(); }
+
+ private:
+  const balancer::System& real_ = balancer::real_system();
+};
+
+Json view_json(const cli::ClusterInfo& info) {
+  std::vector<std::string> members, absent;
+  for (const auto& node : info.nodes) (node.member ? members : absent).push_back(node.name);
+  return {{"node", info.local_node},
+          {"quorate", info.quorate},
+          {"dc", info.dc},
+          {"members", members},
+          {"absent", absent},
+          {"votes", info.votes},
+          {"expected_votes", info.expected_votes},
+          {"needed_votes", info.threshold},
+          {"state", info.state}};
+}
+
+Json properties_json(const pengine::PropertiesStatus& properties) {
+  return {{"fencing", properties.fencing},
+          {"can_fence", properties.can_fence},
+          {"maintenance", properties.maintenance},
+          {"stop_all", properties.stop_all},
+          {"no_quorum_policy", properties.no_quorum_policy}};
+}
+
+const char* node_state_word(const pengine::NodeStatus& node) {
+  if (node.unclean) return "unclean";
+  if (node.pending) return "pending";
+  if (!node.online) return "offline";
+  if (node.shutdown) return "shutdown";
+  if (node.standby || node.standby_on_fail) return "standby";
+  return node.maintenance ? "maintenance" : "online";
+}
+
+Json nodes_json(const pengine::ClusterStatus& status, const cli::ClusterInfo& info) {
+  static constexpr const char* kNodeKinds[] = {"member", "remote", "guest"};
+  Json nodes = Json::array();
+  for (const pengine::NodeStatus& node : status.nodes)
+    nodes.push_back({{"name", node.name},
+                     {"kind", kNodeKinds[static_cast<std::size_t>(node.kind)]},
+                     {"state", node_state_word(node)},
+                     {"text", node.state_text()},
+                     {"online", node.online},
+                     {"standby", (node.standby && !node.pending) || node.standby_on_fail},
+                     {"maintenance", node.maintenance},
+                     {"dc", node.name == info.dc},
+                     {"resources", node.resources_running}});
+  return nodes;
+}
+
+Json failures_json(const cib::Document& document, const pengine::ClusterStatus& status, Mask& mask) {
+  Json failures = Json::array();
+  for (const cli::OperationView& op : cli::read_failures(document, status.failures)) {
+    const std::string id = op.resource.substr(0, op.resource.find(':'));
+    failures.push_back(
+        {{"resource", id},
+         {"node", op.node},
+         {"operation", op.task == "monitor" && op.interval_ms == 0 ? "probe" : op.task},
+         {"interval_ms", op.interval_ms},
+         {"exit_code", op.rc},
+         {"result", cli::ocf_text(op.rc)},
+         {"status", op.status},
+         {"reason", mask.text(op.exit_reason)},
+         {"time", op.last_change},
+         {"fail_count", pengine::score_text(crm::fail_count(document, op.resource, op.node))}});
+  }
+  return failures;
+}
+
+const char* fence_state_word(const cli::FenceEvent& event) {
+  if (event.succeeded) return "succeeded";
+  if (event.called_off) return "cancelled";
+  return event.completed == 0 ? "pending" : "failed";
+}
+
+Json fencing_json(std::vector<cli::FenceEvent> events, Mask& mask) {
+  std::ranges::stable_sort(events, std::greater(),
+                           [](const cli::FenceEvent& e) { return std::pair(e.completed == 0, e.completed); });
+  events.resize(std::min(events.size(), kMostFenceEvents));
+  Json list = Json::array();
+  for (const cli::FenceEvent& event : events)
+    list.push_back({{"target", event.target},
+                    {"action", event.action},
+                    {"state", fence_state_word(event)},
+                    {"device", event.device},
+                    {"executed_by", event.executed_by},
+                    {"origin", event.origin},
+                    {"remark", mask.text(cli::event_remark(event))},
+                    {"time", event.completed}});
+  return list;
+}
+
+Json links_json(const cli::ClusterInfo& info) {
+  Json links = Json::array();
+  for (const cli::ClusterInfo::Link& link : info.links) {
+    const cli::ClusterInfo::Node* peer = info.find(link.peer);
+    links.push_back({{"peer", peer == nullptr ? std::to_string(link.peer) : peer->name},
+                     {"link", link.link},
+                     {"local", link.local},
+                     {"remote", link.remote},
+                     {"up", link.up},
+                     {"used", link.used},
+                     {"latency_us", link.latency_us},
+                     {"loss", link.loss}});
+  }
+  return links;
+}
+
+Json directors_json(const cli::Context& context, const std::vector<crm::DirectorResource>& directors,
+                    const pengine::ClusterStatus& status, Mask& mask) {
+  const SystemWithoutDns system;
+  Json list = Json::array();
+  for (const crm::DirectorResource& resource : directors) {
+    Json director =
+        crm::director_status(context, resource, status, {kDirectorTimeout, &system, "open the console"});
+    for (Json& service : director["services"])
+      for (Json& server : service["servers"])
+        if (server["reason"].is_string()) server["reason"] = mask.text(server["reason"].get<std::string>());
+    list.push_back(std::move(director));
+  }
+  return list;
+}
+
+std::vector<crm::DirectorResource> all_directors(const cib::Document& document) {
+  return crm::director_resources(crm::Configuration(document.root()), {})
+      .value_or(std::vector<crm::DirectorResource>{});
+}
+
+Json warnings_json(const OverviewInput& input, const pengine::ClusterStatus& status, Mask& mask) {
+  const cli::ClusterInfo& info = input.info;
+  Json warnings = Json::array();
+  if (!crm::has_status(input.document))
+    warnings.push_back(
+        "Your ACLs hide the status section, so the states of nodes and resources are not real");
+  if (!info.synced)
+    warnings.push_back(fmt::format("Node {} has not synchronized its CIB yet", info.local_node));
+  if (info.shutting_down) warnings.push_back(fmt::format("Node {} is shutting down", info.local_node));
+  if (!info.device_problem.empty())
+    warnings.push_back("The quorum device gives no vote: " + info.device_problem);
+  if (status.properties.fencing && !status.properties.can_fence && crm::has_status(input.document))
+    warnings.push_back(
+        "Fencing is enabled but no fencing device is configured, so resources are not started");
+  for (const std::string& warning : input.warnings) warnings.push_back(mask.text(warning));
+  return warnings;
+}
+
+}  // namespace
+
+Result<OverviewInput> read_overview_input(cli::Session& cluster) {
+  auto document = cluster.document();
+  if (!document) return fail(document.error());
+  auto info = cluster.info(true);
+  if (!info) return fail(info.error());
+  OverviewInput input{std::move(*document), std::move(*info)};
+  if (crm::has_status(input.document)) {
+    auto fencing = cluster.fence_history();
+    if (!fencing && fencing.error().code != Errc::kDenied) return fail(fencing.error());
+    if (fencing) input.fencing = std::move(*fencing);
+  }
+  for (cli::Finding& finding : cli::daemon_warning_findings(cluster))
+    input.warnings.push_back(std::move(finding.text));
+  return input;
+}
+
+Json overview(const cli::Context& context, const OverviewInput& input) {
+  const WallTime now = context.now();
+  const pengine::ClusterStatus status = pengine::cluster_status(input.document, local_time(now));
+  Mask mask;
+  const cib::Document masked = mask.masked(input.document);
+  Json json{{"cluster", input.info.cluster_name},
+            {"version", cib::to_string(input.document.version())},
+            {"time", epoch_seconds(now)}};
+  json["view"] = view_json(input.info);
+  json["properties"] = properties_json(status.properties);
+  json["nodes"] = nodes_json(status, input.info);
+  json["resources"] = resource_rows(status, masked);
+  json["failures"] = failures_json(input.document, status, mask);
+  json["fencing"] = fencing_json(input.fencing, mask);
+  json["links"] = links_json(input.info);
+  json["lvs"] = directors_json(context, all_directors(input.document), status, mask);
+  json["warnings"] = warnings_json(input, status, mask);
+  return json;
+}
+
+Json load_balancers(const cli::Context& context, const cib::Document& document) {
+  const auto directors = all_directors(document);
+  if (directors.empty()) return {{"directors", Json::array()}};
+  Mask mask(document);
+  const auto status = pengine::cluster_status(document, local_time(context.now()));
+  return {{"directors", directors_json(context, directors, status, mask)}};
+}
+
+}  // namespace systole::web

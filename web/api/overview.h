@@ -1,0 +1,22 @@
+// The cluster's state as one JSON object. See docs/reference/web-api.md.
+#pragma once
+
+#include "cli/session/context.h"
+#include "web/api/json.h"
+
+namespace systole::web {
+
+struct OverviewInput {
+  cib::Document document;
+  cli::ClusterInfo info;                 // With the ring.
+  std::vector<cli::FenceEvent> fencing;  // In any order.
+  std::vector<std::string> warnings;     // The daemon's.
+};
+Result<OverviewInput> read_overview_input(cli::Session& cluster);
+
+// All members but `user`. Asks the load balancer's directors on this node, whose sockets `context` locates.
+Json overview(const cli::Context& context, const OverviewInput& input);
+
+Json load_balancers(const cli::Context& context, const cib::Document& document);
+
+}  // namespace systole::web

@@ -1,0 +1,198 @@
+#include "web/api/resource_form.h"
+
+#include <algorithm>
+
+#include "cli/crm/edit/agents.h"
+#include "cli/crm/edit/configuration.h"
+#include "cli/crm/language/format.h"
+#include "cli/crm/language/xml.h"
+#include "web/api/configuration_text.h"
+#include "web/api/mask.h"
+
+namespace systole::web {
+namespace {
+
+constexpr const char *kParameterSet = "instance_attributes", *kMetaSet = "meta_attributes";
+
+// A form shows the first set of each kind that always applies, and of that the pairs with a value of their
+// own.
+pugi::xml_node form_set(pugi::xml_node resource, const char* element) {
+  for (const pugi::xml_node set : resource.children(element))
+    if (!set.child("rule") && !set.attribute("id-ref")) return set;
+  return {};
+}
+
+bool is_form_pair(pugi::xml_node pair) {
+  return pair.attribute("name") && pair.attribute("value") && !pair.attribute("id-ref");
+}
+
+NamedValues form_values(pugi::xml_node set) {
+  NamedValues values;
+  for (const pugi::xml_node pair : set.children("nvpair"))
+    if (is_form_pair(pair)) values.emplace(crm::attr(pair, "name"), crm::attr(pair, "value"));
+  return values;
+}
+
+NamedValues operation_values(pugi::xml_node operation) {
+  NamedValues values;
+  for (const pugi::xml_attribute attribute : operation.attributes())
+    values.emplace(attribute.name(), attribute.value());
+  values.erase("id");
+  return values;
+}
+
+bool form_shows_all(pugi::xml_node resource) {
+  const auto is_shown = [&](pugi::xml_node part) {
+    if (crm::is_resource(part)) return true;
+    if (crm::name_of(part) == "operations")
+      return !part.attribute("id-ref") &&
+             !part.find_node([](pugi::xml_node n) { return crm::name_of(n) == "nvpair"; });
+    return (part == form_set(resource, kParameterSet) || part == form_set(resource, kMetaSet)) &&
+           std::ranges::all_of(crm::elements(part), is_form_pair);
+  };
+  return !resource.attribute("template") && std::ranges::all_of(crm::elements(resource), is_shown);
+}
+
+std::string agent_of(const crm::Configuration& configuration, pugi::xml_node resource) {
+  if (resource.attribute("template")) resource = configuration.find(crm::attr(resource, "template"));
+  if (!resource.attribute("class")) return {};
+  const auto part = [&](const char* name) { return std::string(crm::attr(resource, name)); };
+  return crm::Agent{part("class"), part("provider"), part("type")}.name();
+}
+
+void fill_set(pugi::xml_node resource, const char* element, const NamedValues& values, crm::Ids& used) {
+  pugi::xml_node set = form_set(resource, element);
+  if (!set && values.empty()) return;
+  if (!set)
+    set = crm::add_child(resource, element,
+                         crm::unused_id(fmt::format("{}-{}", crm::attr(resource, "id"), element), used));
+  const NamedValues old = form_values(set);
+  for (const pugi::xml_node pair : crm::elements(set))
+    if (is_form_pair(pair) && !values.contains(pair.attribute("name").value())) set.remove_child(pair);
+  for (const auto& [name, value] : values) crm::set_nvpair(set, name, value, used);
+  if (!set.first_child() && !old.empty()) resource.remove_child(set);
+}
+
+// The old operation that `fresh` is a new form of: the same name and interval, or else the only one of its
+// name.
+pugi::xml_node old_operation(pugi::xml_node operations, pugi::xml_node fresh) {
+  std::vector<pugi::xml_node> named = crm::elements(operations);
+  std::erase_if(named,
+                [&](pugi::xml_node old) { return crm::attr(old, "name") != crm::attr(fresh, "name"); });
+  for (const pugi::xml_node old : named)
+    if (crm::attr(old, "interval") == crm::attr(fresh, "interval")) return old;
+  const auto namesakes = std::ranges::count_if(crm::elements(fresh.parent()), [&](pugi::xml_node other) {
+    return crm::attr(other, "name") == crm::attr(fresh, "name");
+  });
+  return named.size() == 1 && namesakes == 1 ? named[0] : pugi::xml_node();
+}
+
+// By the shell's parser, which supplies defaults and knows which names are an operation's own.
+Result<crm::Object> parse_operations(std::string_view id, const std::vector<NamedValues>& operations) {
+  crm::Words words = {"primitive", std::string(id), "ocf:any:any"};
+  for (const NamedValues& operation : operations) {
+    const auto name = operation.find("name");
+    if (name == operation.end() || !is_plain_word(name->second))
+      return fail(Errc::kInvalidConfig, "Each operation needs a name of one word, such as monitor");
+    words.insert(words.end(), {"op", name->second});
+    for (const auto& [key, value] : operation) {
+      if (!is_plain_word(key) || key.starts_with('@'))
+        return fail(Errc::kInvalidConfig, "Operation {}: the name of an attribute must be one word",
+                    name->second);
+      if (key != "name") words.push_back(fmt::format("{}={}", key, value));
+    }
+  }
+  return crm::parse_object(words);
+}
+
+Result<void> fill_operations(pugi::xml_node resource, const std::vector<NamedValues>& operations) {
+  const pugi::xml_node old = resource.child("operations");
+  if (operations.empty() && !old.child("op")) return {};
+  if (crm::name_of(resource) != "primitive" || old.attribute("id-ref"))
+    return fail(Errc::kInvalidConfig, "{} cannot have operations of its own", crm::attr(resource, "id"));
+  const auto parsed = parse_operations(crm::attr(resource, "id"), operations);
+  if (!parsed) return fail(parsed.error());
+  pugi::xml_node fresh =
+      old ? resource.insert_child_after("operations", old) : resource.append_child("operations");
+  fresh.append_copy(old.attribute("id"));
+  for (const pugi::xml_node given : parsed->node().child("operations").children("op")) {
+    const pugi::xml_node earlier = old_operation(old, given);
+    if (earlier && !given.first_child() && operation_values(earlier) == operation_values(given)) {
+      fresh.append_copy(earlier);
+      continue;
+    }
+    pugi::xml_node operation = fresh.append_copy(given);
+    for (const pugi::xml_node set : earlier.children())
+      if (!given.child(set.name())) operation.append_copy(set);
+  }
+  resource.remove_child(old);
+  if (!fresh.first_child() && !fresh.first_attribute()) resource.remove_child(fresh);
+  return {};
+}
+
+Result<std::string> filled_definition(pugi::xml_node resource, const crm::Configuration& configuration,
+                                      const ResourceFields& fields) {
+  crm::Ids used = crm::ids_in(configuration.node());
+  if (fields.description) crm::set_attr(resource, "description", *fields.description);
+  if (fields.description == "") resource.remove_attribute("description");
+  if (fields.parameters) fill_set(resource, kParameterSet, *fields.parameters, used);
+  if (fields.meta) fill_set(resource, kMetaSet, *fields.meta, used);
+  if (fields.operations)
+    if (auto filled = fill_operations(resource, *fields.operations); !filled) return fail(filled.error());
+  return crm::format_object(resource, {crm::referenced_ids(configuration.node())});
+}
+
+}  // namespace
+
+Result<Json> resource_form(const cib::Document& document, const std::string& id) {
+  const cib::Document masked = Mask().masked(document);
+  const crm::Configuration configuration(masked.root());
+  const pugi::xml_node resource = configuration.find_resource(id);
+  if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
+  const auto text = configuration_text(document, crm::describe(resource));
+  if (!text) return fail(text.error());
+  std::vector<NamedValues> operations;
+  for (const pugi::xml_node operation : resource.child("operations").children("op"))
+    operations.push_back(operation_values(operation));
+  return Json{{"id", id},
+              {"kind", crm::name_of(resource) == "master" ? "clone" : resource.name()},
+              {"agent", agent_of(configuration, resource)},
+              {"parent", crm::attr(resource.parent(), "id")},
+              {"description", crm::attr(resource, "description")},
+              {"parameters", form_values(form_set(resource, kParameterSet))},
+              {"meta", form_values(form_set(resource, kMetaSet))},
+              {"operations", operations},
+              {"complete", form_shows_all(resource)},
+              {"text", text->text},
+              {"base", text->base}};
+}
+
+ResourceFields ResourceFields::read(Members& members) {
+  ResourceFields fields;
+  if (members.has("description")) fields.description = members.text("description");
+  if (members.has("parameters")) fields.parameters = members.values("parameters");
+  if (members.has("meta")) fields.meta = members.values("meta");
+  if (members.has("operations")) fields.operations = members.list_of_values("operations");
+  return fields;
+}
+
+Result<std::string> created_definition(const cib::Document& document, const std::string& id,
+                                       const std::string& agent, const ResourceFields& fields) {
+  const crm::Configuration configuration(document.root());
+  if (const pugi::xml_node taken = crm::IdIndex(configuration.node()).holder(id))
+    return fail(Errc::kInvalidConfig, "The id {} is in use, by {}; choose another", id, crm::describe(taken));
+  const auto object = crm::parse_object({"primitive", id, agent});
+  if (!object) return fail(object.error());
+  return filled_definition(object->node(), configuration, fields);
+}
+
+Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
+                                      const ResourceFields& fields) {
+  const cib::Document masked = Mask().masked(document);
+  const crm::Configuration configuration(masked.root());
+  const pugi::xml_node resource = configuration.find_resource(id);
+  if (!resource) return fail(Errc::kConflict, "Resource {} does not exist any more. Nothing was changed", id);
+  return filled_definition(resource, configuration, fields);
+}
+
+}  // namespace systole::web

@@ -1,0 +1,28 @@
+// A resource as the fields of a form, and the definition that a filled form stands for. Pure.
+#pragma once
+
+#include "cib/document.h"
+#include "web/api/json.h"
+
+namespace systole::web {
+
+// The answer of GET /api/v1/resource. kNotFound.
+Result<Json> resource_form(const cib::Document& document, const std::string& id);
+
+// A field that is not given stays as it is.
+struct ResourceFields {
+  std::optional<std::string> description;
+  std::optional<NamedValues> parameters, meta;
+  std::optional<std::vector<NamedValues>> operations;
+
+  static ResourceFields read(Members& members);
+};
+
+// Each returns the resource as crm text. kInvalidConfig.
+Result<std::string> created_definition(const cib::Document& document, const std::string& id,
+                                       const std::string& agent, const ResourceFields& fields);
+// Passwords that the fields leave alone are masked in it.
+Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
+                                      const ResourceFields& fields);
+
+}  // namespace systole::web
