@@ -170,7 +170,8 @@ class Browser:
         self.act(selector, "", "value", text=f"{CONTROL}a{RELEASE_KEYS}{BACKSPACE}{keys}")
 
     def choose(self, selector, value):
-        option = self.run("return [...arguments[0].options].find((each) => each.value === arguments[1])", self.find(selector), value)
+        script = "return [...arguments[0].options].find((each) => each.value === arguments[1])"
+        option = self.run(script, self.find(selector), value)
         if not option:
             raise LabError(f"{selector} does not offer {value}")
         self.command(f"element/{option[ELEMENT]}/click")

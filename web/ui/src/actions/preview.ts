@@ -2,7 +2,7 @@
 
 import type { Preview, Step } from "../api/configuration";
 import { type Child, h } from "../dom/build";
-import { capitalize, count } from "../format";
+import { count } from "../format";
 import { button, codeBlock, detail, disclosure, list, muted, notice } from "../widgets/blocks";
 import { difference } from "../widgets/difference";
 import type { IconName } from "../widgets/icons";
@@ -62,7 +62,7 @@ function part(name: string, title: string, content: Child, tool?: Child): HTMLEl
 export function previewView(preview: Preview): Child {
   const changes = preview.difference.map(({ before, after }) => difference(before, after));
   return [
-    preview.warnings.map((warning) => notice("warn", "", capitalize(warning))),
+    preview.warnings.map((warning) => notice("warn", "", warning)),
     part("transition", "What will happen", transition(preview.transition)),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),

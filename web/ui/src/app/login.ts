@@ -3,7 +3,6 @@
 import { asApiError } from "../api/client";
 import { logIn, type Session } from "../api/session";
 import { h } from "../dom/build";
-import { capitalize } from "../format";
 import { notice } from "../widgets/blocks";
 import { field, input } from "../widgets/fields";
 
@@ -38,7 +37,7 @@ export function askForLogin(previousUser?: string): Promise<Session> {
         dialog.close();
         dialog.remove();
       } catch (thrown) {
-        message.replaceChildren(notice("bad", "", capitalize(asApiError(thrown).message)));
+        message.replaceChildren(notice("bad", "", asApiError(thrown).message));
         submit.disabled = false;
         password.value = "";
         password.focus();

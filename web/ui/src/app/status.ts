@@ -4,7 +4,7 @@ import { clusterMaintenance } from "../actions/catalog";
 import type { Feed } from "../api/feed";
 import type { Overview, View } from "../api/overview";
 import { type Child, h } from "../dom/build";
-import { capitalize, moment, someOf } from "../format";
+import { moment, someOf } from "../format";
 import { button, errorNotice, muted, notice } from "../widgets/blocks";
 import { icon } from "../widgets/icons";
 import { badge } from "../widgets/states";
@@ -58,7 +58,7 @@ function partitionNotice({ view, properties }: Overview): Child {
   return notice(
     "bad",
     `This partition (${someOf(view.members, 8)}) has no quorum`,
-    view.absent.length > 0 && h("p", {}, `${reach} They may be running resources that this view does not show.`),
+    view.absent.length > 0 && h("p", {}, `${reach} Resources may be running there that this view does not show.`),
     h(
       "p",
       {},
@@ -78,7 +78,7 @@ function clusterNotices(overview: Overview): Child {
         "The cluster is in maintenance mode",
         h("p", {}, "It does not start, stop or monitor resources. ", button(end.label, end.run, { class: "small" })),
       ),
-    overview.warnings.map((warning) => notice("warn", "", capitalize(warning))),
+    overview.warnings.map((warning) => notice("warn", "", warning)),
   ];
 }
 

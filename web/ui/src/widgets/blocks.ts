@@ -2,7 +2,7 @@
 
 import type { ApiError } from "../api/client";
 import { type Attributes, type Child, h } from "../dom/build";
-import { capitalize, dayAndTime, moment } from "../format";
+import { dayAndTime, moment } from "../format";
 import { type IconName, icon } from "./icons";
 import type { Tone } from "./states";
 
@@ -85,7 +85,7 @@ const ERROR_TITLES = new Map([
 ]);
 
 export function errorNotice(error: ApiError, ...remedy: Child[]): HTMLElement {
-  const message = h("p", { class: "lines" }, capitalize(error.message));
+  const message = h("p", { class: "lines" }, error.message);
   const details = error.details.filter((line) => line !== error.message);
   return notice("bad", ERROR_TITLES.get(error.code) ?? "The request failed", message, list(details), remedy);
 }

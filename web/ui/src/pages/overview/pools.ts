@@ -4,7 +4,6 @@ import { drain } from "../../actions/catalog";
 import type { Director, RealServer, VirtualService } from "../../api/overview";
 import { resourceLink } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
-import { capitalize } from "../../format";
 import { button, detail, muted, panel } from "../../widgets/blocks";
 import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
@@ -35,7 +34,7 @@ function pool(director: Director, service: VirtualService): HTMLElement {
       h("h3", {}, service.service),
       muted(`${service.scheduler} · `, resourceLink(director.resource), place),
       service.panic && badge("bad", "warning", "Panic mode"),
-      detail(capitalize(director.note)),
+      detail(director.note),
     ),
     table(service.servers, endpoint, [
       { title: "Real server", cell: endpoint },

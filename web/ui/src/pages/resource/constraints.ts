@@ -1,10 +1,10 @@
 // A resource's constraints, as a picture and as text.
 
-import type { Constraints, Edge } from "../../api/analysis";
+import type { Constraints } from "../../api/analysis";
 import { address } from "../../app/addresses";
 import { type Child, h, svg } from "../../dom/build";
 import { codeBlock, detail, empty, padded } from "../../widgets/blocks";
-import { BOX_WIDTH, type Box, LANE_LENGTH, laneY, layOut } from "./layout";
+import { BOX_WIDTH, type Box, type End, LANE_LENGTH, layOut, type Route } from "./layout";
 
 const MARGIN = 12;
 const RESOURCE_KINDS = ["primitive", "group", "clone", "bundle"];
@@ -24,41 +24,42 @@ function boxShape({ vertex, column, x, y, height }: Box): SVGElement {
   return svg("a", { ...attributes, href: address("resource", { id: vertex.name }) }, parts);
 }
 
-function arrowHead(x: number, y: number, direction: number): SVGElement {
-  return svg("path", { class: "head", d: `M${x} ${y}l${-8 * direction} -4v8z` });
+function arrowHead({ x, y, side }: End): SVGElement {
+  return svg("path", { class: "head", d: `M${x} ${y}l${8 * side} -4v8z` });
 }
 
-/** Runs from `box` straight along its lane, and then curves to `other`. */
-function edgeShape(box: Box, lane: number, edge: Edge, other: Box): SVGElement {
-  const inward = -Math.sign(box.column);
-  const [startX, y] = [box.x + (inward * BOX_WIDTH) / 2, laneY(box, lane)];
-  const bendX = startX + inward * LANE_LENGTH;
-  const side = Math.sign(bendX - other.x);
-  const [endX, endY] = [other.x + (side * BOX_WIDTH) / 2, other.y + (y - box.y) / 2];
-  const pull = other.column === box.column ? bendX + inward * 30 : (bendX + endX) / 2;
-  const forbids = edge.score.startsWith("-");
+/** Straight along the lane of the outer box, and then in a curve to the other. */
+function course({ outer, inner }: Route): string {
+  const laneEnd = outer.x + outer.side * LANE_LENGTH;
+  const sameColumn = inner.side === outer.side;
+  const curveEnd = sameColumn ? laneEnd : inner.x + inner.side * 8;
+  const pull = sameColumn ? laneEnd + outer.side * 24 : (laneEnd + curveEnd) / 2;
+  return `M${outer.x} ${outer.y}H${laneEnd}C${pull} ${outer.y} ${pull} ${inner.y} ${curveEnd} ${inner.y}H${inner.x}`;
+}
+
+function edgeShape(route: Route): SVGElement {
+  const { edge, outer, inner } = route;
   return svg(
     "g",
-    { class: `edge ${edge.kind}${forbids ? " negative" : ""}` },
+    { class: `edge ${edge.kind}${edge.score.startsWith("-") ? " negative" : ""}` },
     svg("title", {}, edge.text || edge.label),
-    svg("path", { d: `M${startX} ${y}H${bendX}C${pull} ${y} ${pull} ${endY} ${endX + side * 8} ${endY}H${endX}` }),
-    edge.to === box.vertex.id ? arrowHead(startX, y, -inward) : arrowHead(endX, endY, -side),
-    svg("text", { x: (startX + bendX + inward * 8) / 2, y: y - 5 }, clip(edge.label, 21)),
+    svg("path", { d: course(route) }),
+    arrowHead(edge.to === outer.box.vertex.id ? outer : inner),
+    svg("text", { x: outer.x + outer.side * (LANE_LENGTH / 2 + 4), y: outer.y - 5 }, clip(edge.label, 23)),
   );
 }
 
 function picture({ resource, vertices, edges }: Constraints): HTMLElement {
-  const boxes = layOut(`resource:${resource}`, vertices, edges);
+  const { boxes, routes } = layOut(`resource:${resource}`, vertices, edges);
   const left = Math.min(0, ...boxes.map(({ x }) => x)) - BOX_WIDTH / 2 - MARGIN;
   const top = Math.min(0, ...boxes.map(({ y, height }) => y - height / 2)) - MARGIN;
   const width = Math.max(0, ...boxes.map(({ x }) => x)) + BOX_WIDTH / 2 + MARGIN - left;
   const height = Math.max(0, ...boxes.map(({ y, height }) => y + height / 2)) + MARGIN - top;
-  const lines = boxes.map((box) => box.lanes.map(({ edge, other }, lane) => edgeShape(box, lane, edge, other)));
   const attributes = { class: "graph", width, height, viewBox: `${left} ${top} ${width} ${height}`, role: "group" };
   return h(
     "div",
     { class: "scroller tall" },
-    svg("svg", { ...attributes, "aria-label": `Constraints of ${resource}` }, lines, boxes.map(boxShape)),
+    svg("svg", { ...attributes, "aria-label": `Constraints of ${resource}` }, routes.map(edgeShape), boxes.map(boxShape)),
   );
 }
 

@@ -2,7 +2,6 @@
 
 import type { Candidate, Explanation, Instance, Way } from "../../api/analysis";
 import { type Child, h } from "../../dom/build";
-import { capitalize } from "../../format";
 import { codeBlock, detail, disclosure, list, muted, notice, padded } from "../../widgets/blocks";
 import { badge } from "../../widgets/states";
 import { table } from "../../widgets/table";
@@ -19,7 +18,7 @@ function verdict({ chosen, score }: Candidate): HTMLElement {
 
 function reasons({ name, reasons, ways = [] }: Candidate): Child {
   return [
-    reasons.map(({ text }) => h("div", {}, capitalize(text))),
+    reasons.map(({ text }) => h("div", {}, text)),
     reasons.length === 0 && muted("Nothing counts for or against it"),
     ways.length > 0 && disclosure(`What would bring it to ${name}`, list(ways.map(way))),
   ];
@@ -50,12 +49,8 @@ function instanceView(instance: Instance, index: number): HTMLElement {
 
 function causes({ failures, blocked }: Explanation): Child {
   const notices = [
-    ...failures.map(({ text, remedy }) =>
-      notice("warn", "", h("p", {}, capitalize(text)), remedy && h("p", {}, capitalize(remedy))),
-    ),
-    ...blocked.map(({ task, resource, reason }) =>
-      notice("warn", `The ${task} of ${resource} is blocked`, h("p", {}, capitalize(reason))),
-    ),
+    ...failures.map(({ text, remedy }) => notice("warn", "", h("p", {}, text), remedy && h("p", {}, remedy))),
+    ...blocked.map(({ task, resource, reason }) => notice("warn", `The ${task} of ${resource} is blocked`, h("p", {}, reason))),
   ];
   return notices.length > 0 && padded(notices);
 }
@@ -67,7 +62,7 @@ function section(title: string, items: Child[]): Child {
 export function explanationView(explanation: Explanation): Child {
   const { instances, decisive, together, actions, complete, text } = explanation;
   const planned = actions.map((action) => [
-    `${capitalize(action.text)}${action.why ? `: ${action.why}` : ""}`,
+    `${action.text}${action.why ? `: ${action.why}` : ""}`,
     action.waits.map((wait) => detail(`Waits for ${wait.text} (${wait.why})`)),
   ]);
   return [

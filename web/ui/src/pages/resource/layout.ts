@@ -1,10 +1,10 @@
 // Places a resource's constraints: the resource in the middle, what it depends on to its left, the rest to its right.
-// Each edge has a lane of its own on the outer of its two boxes, where its label goes, so labels never overlap.
+// Each edge has a lane of its own beside the outer of its two boxes, where its label goes, so labels never overlap.
 
 import type { Edge, Vertex } from "../../api/analysis";
 
 export const BOX_WIDTH = 132;
-export const LANE_LENGTH = 128;
+export const LANE_LENGTH = 136;
 const COLUMN_WIDTH = BOX_WIDTH + LANE_LENGTH + 44;
 const LANE_HEIGHT = 22;
 const ROW_GAP = 14;
@@ -17,12 +17,26 @@ export interface Box {
   x: number;
   y: number;
   height: number;
-  lanes: { edge: Edge; other: Box }[];
   children: Box[];
 }
 
-function prerequisite(edge: Edge): string {
-  return edge.kind === "order" || edge.kind === "member" ? edge.from : edge.kind === "location" ? "" : edge.to;
+/** Where an edge meets a box. `side` is -1 for the left one and 1 for the right one. */
+export interface End {
+  box: Box;
+  side: number;
+  x: number;
+  y: number;
+}
+
+export interface Route {
+  edge: Edge;
+  outer: End;
+  inner: End;
+}
+
+function prerequisite(edge: Edge): string | undefined {
+  if (edge.kind === "location") return undefined;
+  return edge.kind === "order" || edge.kind === "member" ? edge.from : edge.to;
 }
 
 /** A breadth-first tree. A box is on the same side as its parent. */
@@ -40,14 +54,22 @@ function growTree(root: Box, boxes: Map<string, Box>, edges: Edge[]): Box[] {
   return [...placed];
 }
 
-function assignLanes(boxes: Map<string, Box>, edges: Edge[]): void {
-  for (const edge of edges) {
-    const [from, to] = [boxes.get(edge.from), boxes.get(edge.to)];
-    if (!from || !to || from === to) continue;
-    const [outer, other] = Math.abs(from.column) > Math.abs(to.column) ? [from, to] : [to, from];
-    outer.lanes.push({ edge, other });
-    outer.height = Math.max(outer.height, outer.lanes.length * LANE_HEIGHT + 8);
-  }
+function routeOf(edge: Edge, placed: Box[]): Route[] {
+  const [from, to] = [edge.from, edge.to].map((id) => placed.find(({ vertex }) => vertex.id === id));
+  if (!from || !to || from === to) return [];
+  const [outer, inner] = Math.abs(from.column) > Math.abs(to.column) ? [from, to] : [to, from];
+  const inward = -Math.sign(outer.column);
+  const end = (box: Box, side: number) => ({ box, side, x: 0, y: 0 });
+  return [{ edge, outer: end(outer, inward), inner: end(inner, inner.column === outer.column ? inward : -inward) }];
+}
+
+/** The ends on one side of a box, each with the box that its edge leads to. */
+function endsAt(box: Box, side: number, routes: Route[]): { end: End; other: Box }[] {
+  const ends = routes.flatMap(({ outer, inner }) => [
+    { end: outer, other: inner.box },
+    { end: inner, other: outer.box },
+  ]);
+  return ends.filter(({ end }) => end.box === box && end.side === side);
 }
 
 function bandHeight(boxes: Box[]): number {
@@ -65,22 +87,32 @@ function stack(boxes: Box[], centre: number): void {
   }
 }
 
-export function laneY(box: Box, lane: number): number {
-  return box.y + (lane - (box.lanes.length - 1) / 2) * LANE_HEIGHT;
+function spreadEnds(box: Box, side: number, routes: Route[]): void {
+  const ends = endsAt(box, side, routes).sort((a, b) => a.other.y - b.other.y);
+  const step = Math.min(LANE_HEIGHT, (box.height - 8) / ends.length);
+  ends.forEach(({ end }, index) => {
+    end.x = box.x + (side * BOX_WIDTH) / 2;
+    end.y = box.y + (index - (ends.length - 1) / 2) * step;
+  });
 }
 
-/** The boxes that are connected to the vertex `rootId`, which is first and at 0, 0. */
-export function layOut(rootId: string, vertices: Vertex[], edges: Edge[]): Box[] {
-  const boxes = new Map<string, Box>();
-  for (const vertex of vertices) boxes.set(vertex.id, { vertex, column: 0, x: 0, y: 0, height: 44, lanes: [], children: [] });
-  const root = boxes.get(rootId);
-  if (!root) return [];
-  const placed = growTree(root, boxes, edges);
-  assignLanes(boxes, edges);
+/** What is connected to the vertex `rootId`, whose centre is at 0, 0. */
+export function layOut(rootId: string, vertices: Vertex[], edges: Edge[]): { boxes: Box[]; routes: Route[] } {
+  const all = new Map<string, Box>();
+  for (const vertex of vertices) all.set(vertex.id, { vertex, column: 0, x: 0, y: 0, height: 44, children: [] });
+  const root = all.get(rootId);
+  if (!root) return { boxes: [], routes: [] };
+  const boxes = growTree(root, all, edges);
+  const routes = edges.flatMap((edge) => routeOf(edge, boxes));
+  for (const box of boxes) {
+    const room = (side: number) => endsAt(box, side, routes).length * (side * box.column < 0 ? LANE_HEIGHT : LANE_HEIGHT / 2);
+    box.height = Math.max(box.height, room(-1) + 8, room(1) + 8);
+  }
   for (const side of [-1, 1])
     stack(
       root.children.filter(({ column }) => column === side),
       0,
     );
-  return placed;
+  for (const box of boxes) for (const side of [-1, 1]) spreadEnds(box, side, routes);
+  return { boxes, routes };
 }
