@@ -19,8 +19,15 @@ export class Feed {
 
   constructor(private readonly changed: () => void) {}
 
-  connect(): void {
+  /** A hidden tab has no stream: browsers allow six connections to a server, so six tabs would block all requests. */
+  resume(): void {
+    this.connect();
+    this.enter({ state: "connecting" });
+  }
+
+  private connect(): void {
     this.disconnect();
+    if (document.hidden) return;
     this.source = new EventSource(`${PREFIX}events`);
     this.source.addEventListener("error", () => this.lose());
     this.source.addEventListener("end", () => this.lose(0));

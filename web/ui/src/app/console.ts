@@ -45,8 +45,8 @@ export class Console {
       this.router.followAddress();
       this.draw();
     });
-    this.feed.connect();
-    this.draw();
+    document.addEventListener("visibilitychange", () => this.loggedIn && this.feed.resume());
+    this.feed.resume();
   }
 
   private draw(): void {
@@ -56,8 +56,9 @@ export class Console {
     patch(this.status, statusBar(this.feed));
     patch(this.banners, banners(this.feed));
     this.router.element.classList.toggle("stale", !live);
+    this.router.element.hidden = connection.state === "problem" && connection.error.code === "forbidden";
     if (overview) this.router.update(overview);
-    const alarm = overview && (live ? !overview.view.quorate && "No quorum" : "Not connected");
+    const alarm = overview && !document.hidden && (live ? !overview.view.quorate && "No quorum" : "Not connected");
     document.title = [alarm, this.router.title, overview?.cluster, "Systole"].filter(Boolean).join(" · ");
   }
 
@@ -68,6 +69,6 @@ export class Console {
     const session = await askForLogin(this.user);
     if (session.user !== this.user) return location.reload(); // Another user must not see what this one could.
     this.loggedIn = true;
-    this.feed.connect();
+    this.feed.resume();
   }
 }

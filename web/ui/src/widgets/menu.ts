@@ -56,7 +56,13 @@ function openMenu(opener: HTMLElement, items: MenuItem[]): void {
   entries[0]?.focus({ preventScroll: true });
 
   const options = { signal: listening.signal, capture: true };
-  addEventListener("pointerdown", (event) => menu.contains(event.target as Node) || close(), options);
+  const isIn = (element: HTMLElement, event: Event) => element.contains(event.target as Node);
+  const closeInsteadOfReopening = (event: Event) => {
+    event.stopPropagation();
+    close();
+  };
+  addEventListener("pointerdown", (event) => isIn(menu, event) || isIn(opener, event) || close(), options);
+  addEventListener("click", (event) => isIn(opener, event) && closeInsteadOfReopening(event), options);
   addEventListener("scroll", () => opener.isConnected && place(menu, opener), options);
   for (const type of ["resize", "hashchange"]) addEventListener(type, close, options);
 }
