@@ -109,6 +109,21 @@ TEST_F(StopFailures, TheSecondFailureOnANodeBlocksAndDoesNotExpire) {
   EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
 }
 
+TEST_F(StopFailures, NorDoesItsFailCountExpire) {
+  fence_for_failed_stop(2);
+  configure(
+      web(R"(<meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="1s"/></meta_attributes>)"));
+  ran(2, "stop", 1);
+  const std::string_view counts =
+      R"(<transient_attributes id="2"><instance_attributes id="s">)"
+      R"(<nvpair id="c" name="fail-count-web#stop_0" value="INFINITY"/>)"
+      R"(<nvpair id="l" name="last-failure-web#stop_0" value="1000"/></instance_attributes></transient_attributes>)";
+  state(2).append_buffer(counts.data(), counts.size());
+  EXPECT_FALSE(starts_web());
+  EXPECT_EQ(std::ranges::count(plan().graph.actions, "clear_failcount", &pengine::Action::task), 0);
+  EXPECT_EQ(blocked().size(), 1U);
+}
+
 TEST_F(StopFailures, OfSeveralNodesOnlyOneIsFenced) {
   for (const int node : {1, 2, 3}) ran(node, "stop", 1);
   EXPECT_EQ(plan().fence.size(), 3U);

@@ -56,10 +56,17 @@ class Fold {
  private:
   const Incident* unhealed() const { return state_.unhealed ? &state_.incidents[*state_.unhealed] : nullptr; }
 
+  OnFail configured_policy(const Entry& entry) const {
+    return on_fail(setting_.config, {setting_.resource, setting_.node, entry.operation, entry.interval});
+  }
+
+  bool blocks_instead_of_fencing(const Entry& entry) const {
+    return entry.task == Task::kStop && setting_.stop_blocks && configured_policy(entry) == OnFail::kFence;
+  }
+
   OnFail policy_for(const Entry& entry) const {
-    const OnFail policy =
-        on_fail(setting_.config, {setting_.resource, setting_.node, entry.operation, entry.interval});
-    if (policy == OnFail::kFence && entry.task == Task::kStop && setting_.stop_blocks) return OnFail::kBlock;
+    if (blocks_instead_of_fencing(entry)) return OnFail::kBlock;
+    const OnFail policy = configured_policy(entry);
     // Without its agent a resource cannot be left as it is.
     return policy == OnFail::kIgnore && entry.status == op_status::kNotInstalled ? OnFail::kRestart : policy;
   }
@@ -69,6 +76,8 @@ class Fold {
     if (!setting_.may_expire || timeout == 0 || entry.time == 0 ||
         epoch_seconds(setting_.config.now) < entry.time + timeout)
       return false;
+    // Nothing has made sure that the resource is down, and time does not either.
+    if (blocks_instead_of_fencing(entry)) return false;
     if (setting_.tally.count == 0) return true;
     // A block that the administrator asked for waits for the administrator.
     const bool asked_to_block =
