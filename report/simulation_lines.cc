@@ -1,6 +1,7 @@
 #include "report/simulation_lines.h"
 
 #include <algorithm>
+#include <span>
 
 #include "pengine/workings.h"
 
@@ -118,16 +119,27 @@ ReportLine decision_line(const Decision& d) {
 
 std::vector<ReportLine> score_lines(const PlanWithStatus& made, bool scores, bool utilization) {
   std::vector<ReportLine> lines;
-  if (scores) std::ranges::transform(made.plan.scores, std::back_inserter(lines), score_line);
-  if (!utilization) return lines;
+  const std::span<const Score> all = scores ? std::span(made.plan.scores) : std::span<const Score>();
+  if (!utilization) {
+    std::ranges::transform(all, std::back_inserter(lines), score_line);
+    return lines;
+  }
   const auto& workings = *static_cast<const engine::Workings*>(made.workings.get());
   Capacities capacities(workings);
-  std::vector<ReportLine> all;
-  capacities.tell_nodes(all, "Original");
-  std::ranges::move(lines, std::back_inserter(all));
-  for (const engine::ResourceId resource : workings.placement.sequence) capacities.take(all, resource);
-  capacities.tell_nodes(all, "Remaining");
-  return all;
+  capacities.tell_nodes(lines, "Original");
+  // The scores are in the order of placement too. Promotion scores follow the last instance of their clone.
+  auto next = all.begin();
+  const auto tell_scores_while = [&](const auto& belongs) {
+    for (; next != all.end() && belongs(*next); ++next) lines.push_back(score_line(*next));
+  };
+  for (const engine::ResourceId resource : workings.placement.sequence) {
+    const std::string& id = workings.cluster.config[resource].id;
+    tell_scores_while([&](const Score& s) { return s.resource == id && s.function != "promotion"; });
+    capacities.take(lines, resource);
+    tell_scores_while([](const Score& s) { return s.function == "promotion"; });
+  }
+  capacities.tell_nodes(lines, "Remaining");
+  return lines;
 }
 
 ReportLine step_line(const SimulatedStep& s) {

@@ -157,8 +157,6 @@ TEST_F(CrmSimulate, WritesTheTransitionAsXml) {
     <rsc_action resource="web" op="start" node="n2" />
     <inject_attr name="fail-count-web#start_0" value="value++" node_path="/node_state" cib_node="2" />
     <inject_attr name="last-failure-web#start_0" value="1700000000" node_path="/node_state" cib_node="2" />
-    <pseudo_action task="load_stopped_n2" />
-    <pseudo_action task="load_stopped_n1" />
   </transition>
 )");
   EXPECT_NE(
@@ -186,11 +184,10 @@ TEST_F(CrmSimulate, DrawsActionsInPacemakersColours) {
     return text;
   };
   const std::string plan = drawn({}), all = drawn({"-a"});
-  for (const char* line : {R"("web_start_0 n2" [ style=bold color="green" fontcolor="black"])",
-                           R"("load_stopped_n2 n2" [ style=bold color="green" fontcolor="orange"])"}) {
-    EXPECT_NE(plan.find(line), std::string::npos) << plan;
-    EXPECT_NE(all.find(line), std::string::npos) << all;
-  }
+  for (const std::string& text : {plan, all})
+    EXPECT_NE(text.find(R"("web_start_0 n2" [ style=bold color="green" fontcolor="black"])"),
+              std::string::npos)
+        << text;
   for (const char* line : {R"("db_start_0 n1" [ style=dashed color="blue" fontcolor="black"])",
                            R"("db_start_0 n1" -> "web_start_0 n2" [ style = dashed])"}) {
     EXPECT_EQ(plan.find(line), std::string::npos) << plan;

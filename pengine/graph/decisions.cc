@@ -244,17 +244,19 @@ std::vector<Decision> decisions_of(const Stages& stages) {
 }
 
 void write_texts(std::vector<Decision>& decisions) {
-  std::size_t resource_width = 0, movement_width = 0;
+  constexpr std::size_t kShort = 5;  // Names up to this length get narrower columns.
+  std::size_t resource_width = kShort, movement_width = kShort;
   for (Decision& d : decisions) {
     if (d.action == "Fence") continue;
     d.text = movement(d);
     resource_width = std::max(resource_width, d.resource.size());
     movement_width = std::max(movement_width, d.text.size());
   }
+  resource_width += resource_width > kShort ? 5 : 3;
   for (Decision& d : decisions) {
     if (d.action == "Fence") continue;
-    d.text = fmt::format("{:<8}   {:<{}}     ( {:>{}} )", d.action, d.resource, resource_width, d.text,
-                         movement_width);
+    d.text =
+        fmt::format("{:<8}   {:<{}}( {:>{}} )", d.action, d.resource, resource_width, d.text, movement_width);
     if (!d.reason.empty()) d.text += "  due to " + d.reason;
     if (d.blocked) d.text += d.reason.empty() ? "  blocked" : " (blocked)";
   }
