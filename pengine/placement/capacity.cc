@@ -39,13 +39,20 @@ class Company {
 
   Demand demand() const {
     Demand total(config_.utilization_names.size());
-    for (const ResourceId id : members_) add_demand(board_, id, total);
+    for (const ResourceId id : members_)
+      if (!board_.decided(id)) add_demand(board_, id, total);
     return total;
   }
 
  private:
   void meet(ResourceId primitive) {
-    if (!board_.decided(primitive) && seen_.insert(primitive.index()).second) members_.push_back(primitive);
+    // In a loop, a later member of the group may be placed already. Those behind it are not.
+    const bool passable = !board_.decided(primitive) || is_early_member(primitive);
+    if (passable && seen_.insert(primitive.index()).second) members_.push_back(primitive);
+  }
+
+  bool is_early_member(ResourceId id) const {
+    return follows_in_group(config_, id) && !board_.decided(head_of(config_, config_[id].parent));
   }
 
   void meet_all(ResourceId id) {

@@ -23,6 +23,10 @@ auto urgency(const Board& board, ResourceId root, std::span<const NodeId> nodes)
   NodeId home = replicas.empty() ? home_of(board.cluster(), root) : NodeId();
   for (const Replica& replica : replicas)
     if (!home) home = home_of(board.cluster(), replica.container);
+  // Of a group whose members are on several nodes, the last one counts.
+  if (is_group(board.config()[root]))
+    for (const ResourceId member : board.config()[root].children)
+      if (const NodeId node = home_of(board.cluster(), member)) home = node;
   std::vector<int> scores;
   scores.reserve(nodes.size());
   for (const NodeId node : nodes) scores.push_back(sheet[node]);
@@ -55,6 +59,7 @@ void take(Board& board, const Step& step) {
     case Step::Kind::kFollow:
       return follow(board, id, *step.link, board.sheet(id));
     case Step::Kind::kListen:
+      stay_with_early_member(board, *step.link, board.sheet(id));
       return add_wishes(board, id, *step.link, Force::kFull, board.sheet(id));
     case Step::Kind::kChoose:
       return board.accept(id, choose(board, id, std::move(board.sheet(id))));

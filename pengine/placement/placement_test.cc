@@ -254,6 +254,29 @@ TEST_F(Placing, ALoopOfColocationsEnds) {
   EXPECT_EQ(placed(), "a=n2 b=n2");
 }
 
+// `other` needs `b` placed while `a`, which `b` follows, waits for `other`.
+class GroupInALoop : public Placing {
+ protected:
+  GroupInALoop() {
+    add(collection("group", "g", primitive("a") + primitive("b") + primitive("c")) + primitive("other"));
+    colocate("g", "other", "10");
+    colocate("other", "b", "-10");
+  }
+};
+
+TEST_F(GroupInALoop, StaysTogether) { EXPECT_EQ(placed(), "a=n1 b=n1 c=n1 other=n2"); }
+
+TEST_F(GroupInALoop, AvoidsWhatItsFirstMemberCannotHave) {
+  locate("a", "n1", "-INFINITY");
+  EXPECT_EQ(placed(), "a=n2 b=n2 c=n2 other=n1");
+}
+
+TEST_F(GroupInALoop, IsNotMovedIfItIsSplitAlready) {
+  run_on("a", "n2");
+  run_on("b", "n1");
+  EXPECT_EQ(placed(), "a=n2 b=n1 c=n1 other=n2");
+}
+
 TEST_F(Placing, NothingInALoopRunsWithoutItsPrimary) {
   add(primitive("a", {{"target-role", "Stopped"}}) + primitive("b"));
   colocate("a", "b", "INFINITY");
@@ -355,6 +378,24 @@ TEST_F(Placing, PromotionFollowsItsPrimary) {
   locate("ip", "n3", "1");
   colocate("db-clone", "ip", "INFINITY", R"(rsc-role="Promoted")");
   EXPECT_EQ(placed(), "db:0=n1 db:1=n2 db:2=n3* ip=n3");
+}
+
+TEST_F(Placing, InstancesGoFirstWhereTheyCanBePromoted) {
+  add(collection("clone", "c", primitive("x"), {{"promotable", "true"}, {"clone-max", "1"}}));
+  add(collection("clone", "d", primitive("y"), {{"clone-max", "1"}}));
+  locate("d", "n3", "1");
+  colocate("c", "d", "INFINITY", R"(rsc-role="Promoted")");
+  attributes_["n3"] = {{"master-x", "0"}};
+  EXPECT_EQ(placed(), "x:0=n3* y:0=n3");
+}
+
+TEST_F(Placing, PromotionBesideACloneHonoursTheNodeAttribute) {
+  add_database(10, 5, 5);
+  add(collection("clone", "d", primitive("y"), {{"clone-max", "1"}}));
+  locate("d", "n1", "-INFINITY");
+  colocate("db-clone", "d", "INFINITY", R"(rsc-role="Promoted" node-attribute="rack")");
+  for (const char* node : {"n1", "n2"}) attributes_[node].emplace_back("rack", "1");
+  EXPECT_EQ(placed(), "db:0=n1* db:1=n2 db:2=n3 y:0=n2");
 }
 
 TEST_F(Placing, WhatMustBeTogetherGoesWhereAllOfItFits) {

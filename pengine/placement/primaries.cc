@@ -40,6 +40,7 @@ class Follower {
         interleaved() && link_.binds() && link_.primary_role == Role::kUnknown && !positions_.empty();
     if (about_promotion(config_, link_) && !needs_partner) {
       if (link_.primary_role != Role::kUnknown && !link_.binds()) prefer_all();
+      if (link_.primary_role == Role::kUnknown && link_.binds()) fill_promotable_nodes_first();
     } else if (link_.binds()) {
       require();
     } else if (link_.mandatory()) {
@@ -52,6 +53,16 @@ class Follower {
  private:
   void prefer_all() {
     for (const Position& position : positions_) prefer(position);
+  }
+
+  // What can be promoted only beside another clone takes that clone's nodes before any other.
+  void fill_promotable_nodes_first() {
+    if (config_[link_.primary].kind != Resource::Kind::kClone) return;
+    Row amounts(config_.nodes.size(), -kInfinity);
+    for (const Position& position : positions_)
+      for (const NodeId node : amounts.ids())
+        if (position.node && at(node, position)) amounts[node] = 0;
+    if (board_.leaves_a_node(sheet_, amounts)) sheet_.add(term_, amounts);
   }
 
   bool interleaved() const {
@@ -138,6 +149,19 @@ class Follower {
   std::vector<Position> positions_;
 };
 
+// Neighbours in a group that an earlier release has put on different nodes are not moved for that alone.
+bool is_split(const Cluster& cluster, const Link& link) {
+  const NodeId one = home_of(cluster, link.primary), other = home_of(cluster, link.dependent);
+  return one && other && one != other;
+}
+
+void leave_room_for_late_member(const Board& board, const Link& link, Sheet& sheet) {
+  if (is_split(board.cluster(), link)) return;
+  const Term term{.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary};
+  for (const NodeId node : board.nodes_by_name())
+    if (board.sheet(link.primary)[node] <= -kInfinity) sheet.ban(term, node);
+}
+
 }  // namespace
 
 bool about_promotion(const Configuration& config, const Link& link) {
@@ -170,7 +194,16 @@ std::vector<Position> positions(const Board& board, ResourceId subject, const Li
   return found;
 }
 
+void stay_with_early_member(const Board& board, const Link& link, Sheet& sheet) {
+  if (!link.in_group || !board.decided(link.dependent) || is_split(board.cluster(), link)) return;
+  const NodeId taken = board[link.dependent].node;
+  const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = link.dependent};
+  for (const NodeId node : board.nodes_by_name())
+    if (taken && node != taken) sheet.ban(term, node);
+}
+
 void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet) {
+  if (link.in_group && !board.decided(link.primary)) leave_room_for_late_member(board, link, sheet);
   if (!board.decided(link.primary)) return;  // In a loop of colocations, one of them has to go first.
   const ResourceId clone = clone_in(board.config(), link.primary);
   const bool has_roles = clone && board.config().arrangement(clone).promotable;

@@ -168,8 +168,7 @@ class Election {
       if (candidate.merit >= 0) nodes.add({.kind = Term::Kind::kPromotion}, candidate.node, candidate.merit);
     each_link(&Links::primaries, [&](const Link& link) {
       if (shares_rating(link))
-        nodes.add({.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary},
-                  rating_by(link.primary));
+        nodes.add({.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary}, rating_by(link));
     });
     each_link(&Links::dependents, [&](const Link& link) {
       if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, Force::kGentle, nodes);
@@ -184,10 +183,19 @@ class Election {
     }
   }
 
-  Row rating_by(ResourceId primary) const {
+  // With a node-attribute, the best of the nodes that have the same value.
+  Row rating_by(const Link& link) const {
+    const Sheet& primary = board_.sheet(link.primary);
     Row rating(config_.nodes.size(), -kInfinity);
-    for (const NodeId node : rating.ids())
-      if (const NodeId host = board_.host(node)) rating[node] = board_.sheet(primary)[host];
+    for (const NodeId node : rating.ids()) {
+      const NodeId host = board_.host(node);
+      if (!host) continue;
+      rating[node] = primary[host];
+      if (link.attribute.empty()) continue;
+      for (const NodeId other : rating.ids())
+        if (board_.usable(other) && board_.same_place(host, other, link.attribute))
+          rating[node] = std::max(rating[node], primary[other]);
+    }
     return rating;
   }
 
