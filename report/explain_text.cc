@@ -363,23 +363,38 @@ class ExplanationPrinter {
     }
   }
 
-  void suggestions(const std::vector<Suggestion>& list, bool outcome) {
-    for (const Suggestion& s : list) {
-      text_ += fmt::format("    * if {}{}\n", changes_text(s.changes),
-                           outcome ? fmt::format(", it is {}", s.outcome) : "");
-      if (const std::string commands = commands_text(s.changes); !commands.empty())
-        text_ += fmt::format("        {}\n", commands);
+  void suggest(const Suggestion& s, const std::string& remark) {
+    text_ += fmt::format("    * if {}{}\n", changes_text(s.changes), remark);
+    if (const std::string commands = commands_text(s.changes); !commands.empty())
+      text_ += fmt::format("        {}\n", commands);
+  }
+
+  void suggestions(const std::vector<Suggestion>& list) {
+    for (const Suggestion& s : list) suggest(s, ", it is " + s.outcome);
+  }
+
+  // No score outweighs -INFINITY. Where one helps all the same, it takes the cause of the ban away.
+  static std::string how_it_lifts_the_ban(const NodeExplanation& n, const Suggestion& s) {
+    if (s.changes.size() != 1 || s.changes.front().kind != Change::Kind::kPrefer) return "";
+    for (const Reason& r : n.reasons) {
+      if (r.score > -kInfinity || r.promotion) continue;
+      if (r.cause == Cause::kColocation) return fmt::format(", which ends the ban by moving {}", r.other);
+      if (r.cause == Cause::kUtilization) return ", which ends the ban: it then gets capacity before others";
+      if (r.cause == Cause::kInstances)
+        return r.id == "clone" ? ", which ends the ban: the clone's score there is no longer negative"
+                               : ", which ends the ban: an instance then moves there";
     }
+    return "";
   }
 
   void decisive() {
     if (!e_.decisive.empty()) {
       text_ += "\nWhat decides (each alone):\n";
-      suggestions(e_.decisive, true);
+      suggestions(e_.decisive);
     }
     if (!e_.together.empty()) {
       text_ += "\nWhat decides (only together):\n";
-      suggestions(e_.together, true);
+      suggestions(e_.together);
     }
   }
 
@@ -391,7 +406,7 @@ class ExplanationPrinter {
       if (!title) text_ += "\nWhat would have to change (each was tried out on a copy):\n";
       title = true;
       text_ += fmt::format("  For {} on {}:\n", e_.resource, n.verdict.node);
-      suggestions(n.ways, false);
+      for (const Suggestion& s : n.ways) suggest(s, how_it_lifts_the_ban(n, s));
     }
   }
 

@@ -67,6 +67,17 @@ TEST(RootCause, ABlockedStartIsTracedToTheEndOfItsChain) {
   EXPECT_THAT(text, HasSubstr("it depends on the start of a, but no node can run a"));
 }
 
+TEST(RootCause, AScoreAloneIsOfferedForABannedNodeOnlyWithHowItEndsTheBan) {
+  const auto text = [](const std::string& constraints) {
+    return explained(two_nodes(dummy("a") + dummy("b"), constraints, online("1") + online("2")), "a");
+  };
+  EXPECT_THAT(text(R"(<rsc_location id="l" rsc="a" node="n2" score="-INFINITY"/>)"),
+              Not(HasSubstr("* if a location constraint gives")));
+  EXPECT_THAT(text(R"(<rsc_location id="l" rsc="b" node="n1" score="100"/>
+                      <rsc_colocation id="k" rsc="a" with-rsc="b" score="INFINITY"/>)"),
+              HasSubstr("gives a a score of 101 on n2, which ends the ban by moving b"));
+}
+
 TEST(RootCause, AShortageIsToldInNumbers) {
   const auto needing = [](const std::string& id, const char* memory) {
     return fmt::format(
