@@ -51,6 +51,7 @@ std::vector<ResourceId> order_of_turns(const Board& board) {
 
 void take(Board& board, const Step& step) {
   const ResourceId id = step.resource;
+  if (group_of(board.config(), id)) stay_with_early_member(board, id, board.sheet(id));
   switch (step.kind) {
     case Step::Kind::kBeginTurn:
       return board.begin_turn(id);
@@ -59,7 +60,6 @@ void take(Board& board, const Step& step) {
     case Step::Kind::kFollow:
       return follow(board, id, *step.link, board.sheet(id));
     case Step::Kind::kListen:
-      stay_with_early_member(board, *step.link, board.sheet(id));
       return add_wishes(board, id, *step.link, Force::kFull, board.sheet(id));
     case Step::Kind::kChoose:
       return board.accept(id, choose(board, id, std::move(board.sheet(id))));

@@ -268,7 +268,7 @@ TEST_F(GroupInALoop, StaysTogether) { EXPECT_EQ(placed(), "a=n1 b=n1 c=n1 other=
 
 TEST_F(GroupInALoop, AvoidsWhatItsFirstMemberCannotHave) {
   locate("a", "n1", "-INFINITY");
-  EXPECT_EQ(placed(), "a=n2 b=n2 c=n2 other=n1");
+  EXPECT_EQ(placed(), "a=n2 b=n2 c=n2 other=n3");
 }
 
 TEST_F(GroupInALoop, IsNotMovedIfItIsSplitAlready) {

@@ -194,12 +194,16 @@ std::vector<Position> positions(const Board& board, ResourceId subject, const Li
   return found;
 }
 
-void stay_with_early_member(const Board& board, const Link& link, Sheet& sheet) {
-  if (!link.in_group || !board.decided(link.dependent) || is_split(board.cluster(), link)) return;
-  const NodeId taken = board[link.dependent].node;
-  const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = link.dependent};
-  for (const NodeId node : board.nodes_by_name())
-    if (taken && node != taken) sheet.ban(term, node);
+void stay_with_early_member(const Board& board, ResourceId member, Sheet& sheet) {
+  const Configuration& config = board.config();
+  if (member == config[config[member].parent].children.back()) return;
+  for (const Link* link : board.links().dependents(member)) {
+    const NodeId taken = link->in_group ? board[link->dependent].node : NodeId();
+    if (!taken || is_split(board.cluster(), *link)) continue;
+    const Term term{.kind = Term::Kind::kDependent, .id = link->id, .other = link->dependent};
+    for (const NodeId node : board.nodes_by_name())
+      if (node != taken && sheet[node] > -kInfinity) sheet.ban(term, node);
+  }
 }
 
 void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet) {

@@ -21,9 +21,9 @@ bool about_promotion(const Configuration& config, const Link& link);
 // bundle is on its hosts. Empty while the primary is not decided.
 std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link);
 
-// In a loop of colocations, a group's member can be placed before the one that it follows. That one, whose
-// sheet this is, then has to join it.
-void stay_with_early_member(const Board& board, const Link& link, Sheet& sheet);
+// In a loop of colocations, a group's member can be placed before the one that it follows. That one,
+// `member`, then has to join it.
+void stay_with_early_member(const Board& board, ResourceId member, Sheet& sheet);
 
 // Adds the terms that the link's primary gives to the primitive `subject`.
 void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet);
