@@ -47,6 +47,12 @@ class ConstraintReader {
     reading_.error(fmt::format("Constraint '{}' is ignored: {}", id_, why));
   }
 
+  // A location that names nothing usable does no harm, and leaves the configuration valid.
+  void report_unknown(std::string_view outcome, std::string_view name) {
+    const std::string message = fmt::format("Constraint '{}' is {}: {}", id_, outcome, unknown(name));
+    std::string_view(xml_.name()) == "rsc_location" ? reading_.warning(message) : reading_.error(message);
+  }
+
   // Adds what the name stands for. False if it is no resource, tag or template.
   bool expand(std::string_view name, Members& out) {
     if (const auto found = config_.resource_ids.find(name); found != config_.resource_ids.end()) {
@@ -86,7 +92,7 @@ class ConstraintReader {
     if (text(attribute).empty())
       reject(fmt::format("it has no {}", attribute));
     else if (!expand(text(attribute), members))
-      reject(unknown(text(attribute)));
+      report_unknown("ignored", text(attribute));
     return members;
   }
 
@@ -98,7 +104,7 @@ class ConstraintReader {
       for (const pugi::xml_node ref : set.xml.children("resource_ref")) {
         const std::string_view name = ref.attribute("id").value();
         if (expand(name, set.members)) continue;
-        reading_.error(fmt::format("Constraint '{}' is cut short: {}", id_, unknown(name)));
+        report_unknown("cut short", name);
         if (!set.members.empty()) all.push_back(std::move(set));
         return all;
       }

@@ -30,6 +30,8 @@ void add_transient_attributes(Reading& reading, pugi::xml_node state, Node& node
   std::vector<NvSet> sets = reading.sets(state.child("transient_attributes"), "instance_attributes");
   std::erase_if(sets, [](const NvSet& set) { return set.id.starts_with(cib::kPrivateSet); });
   evaluate_sets(sets, reading.rule_input(), node.attributes, true);
+  if (const pugi::xml_attribute features = state.attribute("crm_feature_set"))
+    node.attributes.emplace("#feature-set", features.value());
 }
 
 void add_built_in_attributes(const Reading& reading, Node& node) {

@@ -172,7 +172,7 @@ class TreeReader {
       if (name.empty() || name == resource.id || !resource.is_primitive() || resource.container) continue;
       const auto found = config_.resource_ids.find(name);
       if (found == config_.resource_ids.end() || !config_[found->second].is_primitive())
-        reading_.error(
+        reading_.warning(
             fmt::format("Resource {}: its container '{}' is no primitive and is ignored", resource.id, name));
       else if (encloses(id, found->second))
         reading_.error(fmt::format("Resource {}: its container '{}' is ignored because it closes a loop",
@@ -205,8 +205,8 @@ class TreeReader {
     if (name.empty()) return;
     const NodeId known = config_.find_node(name);
     if (config_.resource_ids.contains(name) || (known && config_[known].kind == Node::Kind::kCluster))
-      return reading_.error(fmt::format("Resource {}: remote-node={} is ignored because that name is in use",
-                                        config_[container].id, name));
+      return reading_.warning(fmt::format(
+          "Resource {}: remote-node={} is ignored because that name is in use", config_[container].id, name));
     AttributeMap parameters;
     if (meta.contains("remote-addr")) parameters.emplace("addr", meta.get("remote-addr"));
     if (meta.contains("remote-port")) parameters.emplace("port", meta.get("remote-port"));

@@ -189,10 +189,9 @@ TEST(Summary, EachChangeHasOneAlignedLine) {
           R"(<rsc_order id="o" first="off" then="next"/>)",
       online("1", stopped("a") + started("moved") + started("off") + started("next")) +
           online("2", stopped("a") + stopped("moved") + stopped("off") + stopped("next"))));
-  EXPECT_THAT(summary(plan),
-              ElementsAre("Start      a         (       n1 )", "Move       moved     ( n1 -> n2 )",
-                          "Stop       off       (       n1 )  due to node availability",
-                          "Stop       next      (       n1 )  due to unrunnable off start"));
+  EXPECT_THAT(summary(plan), ElementsAre("Start      a       (       n1 )", "Move       moved   ( n1 -> n2 )",
+                                         "Stop       off     (       n1 )  due to node availability",
+                                         "Stop       next    (       n1 )  due to unrunnable off start"));
 }
 
 }  // namespace
