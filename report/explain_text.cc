@@ -341,9 +341,12 @@ class ExplanationPrinter {
       if (other.node != p.to) continue;
       if (other.score > v.score)
         return fmt::format("{} has a higher score ({})", p.to, score_text(other.score));
-      if (p.choice == Choice::kBalance)
+      // The choice names one tie-break, but against this node another may have decided.
+      const bool by_load = p.choice == Choice::kBalance;
+      if (by_load && other.resources < v.resources)
         return fmt::format("{} had fewer resources ({} against {})", p.to, other.resources, v.resources);
-      if (p.choice == Choice::kCurrent) return fmt::format("it runs on {} already", p.to);
+      if (p.choice == Choice::kCurrent || (by_load && std::ranges::count(p.from, p.to) > 0))
+        return fmt::format("it runs on {} already", p.to);
       if (p.choice == Choice::kName) return fmt::format("{} comes first by name", p.to);
     }
     return fmt::format("{} was preferred", p.to);

@@ -281,8 +281,14 @@ class Explainer {
       case State::kMaintenance:
         return Change{Kind::kNodeReady, "", v.node};
       default:
+        if (!is_cluster_node(v.node)) return std::nullopt;  // It comes with its connection.
         return Change{Kind::kNodeUp, "", v.node};
     }
+  }
+
+  bool is_cluster_node(const std::string& name) const {
+    const pugi::xml_node node = document_.section("nodes").find_child_by_attribute("uname", name.c_str());
+    return node && std::string_view(node.attribute("type").value()) != "remote";
   }
 
   void cluster_changes(std::vector<Change>& list) const {

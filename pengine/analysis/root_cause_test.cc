@@ -78,6 +78,15 @@ TEST(RootCause, AScoreAloneIsOfferedForABannedNodeOnlyWithHowItEndsTheBan) {
               HasSubstr("gives a a score of 101 on n2, which ends the ban by moving b"));
 }
 
+TEST(RootCause, AGuestIsNotAskedToJoin) {
+  const std::string vm =
+      R"(<primitive id="vm" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="m">)" +
+      nv("remote-node", "g1") + nv("target-role", "Stopped") + "</meta_attributes></primitive>";
+  const std::string text = explained(two_nodes(vm + dummy("a"), "", online("1") + online("2")), "a");
+  EXPECT_THAT(text, HasSubstr("Why not g1"));
+  EXPECT_THAT(text, Not(HasSubstr("g1 joins")));
+}
+
 TEST(RootCause, AShortageIsToldInNumbers) {
   const auto needing = [](const std::string& id, const char* memory) {
     return fmt::format(
