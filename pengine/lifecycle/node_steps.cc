@@ -34,7 +34,7 @@ bool can_fence_guest(const Cluster& cluster, NodeId guest) {
   const ResourceId container = cluster.config[guest].container;
   return !container || std::ranges::all_of(cluster.observed[container].active, [&](const Activity& at) {
     const NodeState& host = cluster.observed[at.node];
-    return (host.online && !host.unclean) || may_fence(cluster, at.node);
+    return host.online && !host.unclean ? cluster.observed[container].managed : may_fence(cluster, at.node);
   });
 }
 

@@ -48,10 +48,17 @@ class InstancePlanner {
     if (state_.block != Block::kNone)
       demand.obstacle = Why::kUnmanaged;
     else if (out_.nodes[node].fence)
-      demand.if_taken = Fate::kImplied;
+      demand.if_taken = stops_while_fenced(node) ? Fate::kHappens : Fate::kImplied;
     else if (cluster_.observed[node].unclean || !is_reachable(cluster_, placement_, out_, node))
       demand.obstacle = Why::kUnreachable;
     return add(verb, verb == Verb::kStop ? Task::kStop : Task::kDemote, node, demand);
+  }
+
+  // A partition without quorum that fences itself may not succeed, so it also stops what it can.
+  bool stops_while_fenced(NodeId node) const {
+    if (!strict_ || cluster_.observed[node].cause != FenceCause::kNoQuorum) return false;
+    const Activity* at = state_.on(node);
+    return at == nullptr || !at->failure || cluster_.observed.failures[at->failure].operation != "stop";
   }
 
   bool repeats(const Activity& at, Task task) const { return strict_ && at.pending == task; }

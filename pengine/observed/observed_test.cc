@@ -129,6 +129,23 @@ TEST_F(Observing, AFailedStopOnALostNodeIsLeftToFencing) {
   read();
   EXPECT_EQ(state("a").block, Block::kNone);
   EXPECT_EQ(active("a"), "n1");
+  EXPECT_EQ(cluster_.observed.failures.size(), 1U);
+}
+
+TEST_F(Observing, WhatIsUnmanagedHasNotFailedByBeingStopped) {
+  resources_ = primitive("a", meta({{"is-managed", "false"}}));
+  ran("a", "n1", "stop", {.rc = 7});
+  read();
+  EXPECT_FALSE(node_state("n1").unclean);
+  EXPECT_EQ(active("a"), "");
+}
+
+TEST_F(Observing, ALocationOfWhatIsInACloneIsOnlyAWarning) {
+  resources_ = clone(primitive("a"));
+  constraints_ = R"(<rsc_location id="l" rsc="a" node="n1" score="1"/>)";
+  read();
+  ASSERT_EQ(cluster_.config.problems.size(), 1U) << problems();
+  EXPECT_EQ(cluster_.config.problems.front().severity, Problem::Severity::kWarning);
 }
 
 TEST_F(Observing, FailuresExpireUnlessTheyBlock) {

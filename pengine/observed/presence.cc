@@ -36,10 +36,12 @@ class Fold {
   void take(const Entry& entry) {
     if (entry.pending()) return begin(entry);
     if (!is_failure(entry, settings_.managed)) return succeed(entry, entry.exit_code);
-    // Fencing will do what the stop could not.
-    if (entry.task == Task::kStop && setting_.doomed)
-      return change_life(std::max(state_.role, Role::kStarted));
     const OnFail policy = policy_for(entry);
+    // Fencing will do what the stop could not.
+    if (entry.task == Task::kStop && setting_.doomed) {
+      state_.incidents.push_back({&entry, policy});
+      return change_life(std::max(state_.role, Role::kStarted));
+    }
     if (expired(entry, policy)) return forget(entry);
     if (finds_nothing_installed(entry)) {
       state_.incidents.push_back({&entry, policy, Reach::kNode, true});
@@ -230,7 +232,7 @@ bool is_failure(const Entry& entry, bool managed) {
   const int code = entry.exit_code;
   const bool tells_state = code == ocf::kOk || code == ocf::kNotRunning || code == ocf::kPromoted;
   if (entry.probe() || !tells_state) return !tells_state;
-  return code != entry.expected() && (managed || code != ocf::kNotRunning || entry.task != Task::kMonitor);
+  return code != entry.expected() && (managed || code != ocf::kNotRunning);
 }
 
 bool has_expired(const Configuration& config, ResourceId resource, const Tally& tally) {

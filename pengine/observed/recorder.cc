@@ -62,7 +62,8 @@ Setting Recorder::setting(NodeId node, const History& history) const {
       tally(node, history.owner),
       may_expire(history.owner),
       stop_failed && stop_failure_blocks(document_, config_[node].name, history.xml.attribute("id").value()),
-      observed_[node].unclean && config_[node].kind == Node::Kind::kCluster};
+      observed_[node].unclean && observed_[node].cause != FenceCause::kNoQuorum &&
+          config_[node].kind == Node::Kind::kCluster};
 }
 
 void Recorder::record(NodeId node, const History& history) {
