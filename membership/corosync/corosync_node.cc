@@ -382,6 +382,12 @@ void CorosyncNode::State::rejoin() {
 }
 
 void CorosyncNode::State::transitional(const View& surviving) {
+  for (const NodeLife& life : group.view().members) {
+    const ConfiguredNode* node = parts.config.find(life.node);
+    if (!connected || node == nullptr || std::ranges::count(surviving.members, life) > 0) continue;
+    parts.log.notice("Node {} left the membership: it is no longer in Corosync's group; see Corosync's log",
+                     node->name);
+  }
   if (running && handler.transitional) handler.transitional(surviving);
 }
 void CorosyncNode::State::view(const View& view, const Quorum& quorum) {
