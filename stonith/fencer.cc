@@ -77,7 +77,9 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   for (const auto& [id, entry] : s.open) {
     if (!cuts(entry.request.action)) continue;
     s.brake.saw(entry.request.target, s.ports.clock->now());
-    if (entry.request.target == s.name) s.expect_late_shot(entry.request, s.name_of(entry.executor));
+    if (entry.request.target != s.name) continue;
+    s.expect_late_shot(entry.request, s.name_of(entry.executor));
+    if (s.member(entry.executor) == nullptr) s.orphaned_until = s.exposed_until;
   }
   if (view.members.size() > 1) {
     s.race_began.reset();

@@ -264,10 +264,11 @@ void Fencer::State::execute(const Order& order) {
       name,
       [this, request = order.request, had = execution.grounds] { return objection(request, had); },
       [this, request = order.request, had = execution.grounds] { return outvoted(request, had); }};
-  execution.shot = std::make_shared<Shot>(std::move(world), registry, lists, order.request,
-                                          [this, guard = alive, key](const Shot::Result& result) {
-                                            if (*guard) executed(key, result);
-                                          });
+  execution.shot =
+      std::make_shared<Shot>(std::move(world), registry, lists, after_orphaned_order(order.request),
+                             [this, guard = alive, key](const Shot::Result& result) {
+                               if (*guard) executed(key, result);
+                             });
   execution.shot->begin();
 }
 

@@ -112,6 +112,7 @@ struct Fencer::State {
   Turns turns_against(const std::string& peer) const;
   void expect_late_shot(const Request& request, const std::string& executor);
   std::optional<Milliseconds> wait_of_old_peer(const Request& request) const;
+  Request after_orphaned_order(Request request) const;
   Time start_of_turn(Pending& p);
   void wait_for_turn(Key key, Pending& p);
   void poll_power(Key key);
@@ -184,6 +185,7 @@ struct Fencer::State {
   bool slept = false;  // This node, before the view came about.
   bool sole_quorum = false;
   Time exposed_until{};            // Until then a device may still carry out an order to fence this node.
+  Time orphaned_until{};           // The same, for an order whose executor has left.
   std::optional<Time> race_began;  // The first request since the other of two nodes was lost.
   std::map<NodeId, Incarnation> turn_takers;
   std::map<RequestId, Details::Entry> details;  // Of requests that have not ended.

@@ -26,6 +26,19 @@ void Fencer::State::expect_late_shot(const Request& request, const std::string& 
   exposed_until = std::max(exposed_until, ports.clock->now() + most);
 }
 
+// The other of two nodes left while it was fencing this one, and is back without knowing of that order. If
+// this node fenced it now, both could end up off.
+Request Fencer::State::after_orphaned_order(Request request) const {
+  const auto wait = std::chrono::ceil<Milliseconds>(orphaned_until - ports.clock->now());
+  const bool waits = nodes() == 2 && cuts(request.action) && request.target != name &&
+                     !faces(request.target) && request.delay >= Milliseconds::zero() && wait > request.delay;
+  if (!waits) return request;
+  log.notice("Delaying fencing of {} by {} ms: its earlier order to fence this node may still take effect",
+             request.target, wait.count());
+  request.delay = wait;
+  return request;
+}
+
 // How long a version that does not take turns waits before its attempt; nothing if `peer` takes turns.
 std::optional<Milliseconds> Fencer::State::wait_of_old_peer(const Request& request) const {
   const auto seen = last_lives.find(request.target);

@@ -63,6 +63,25 @@ TEST(TwoNodes, NoOrderIsGivenWhileOneOfTheOtherNodeMayStillTakeEffect) {
   }
 }
 
+TEST(TwoNodes, ANodeThatRestartedWhileFencingIsNotFencedUntilItsOrderIsOver) {
+  TestCluster c(2, device("pdu", {}));
+  c.plant.devices["pdu"].hangs = true;
+  c.fence(1, c.request("n2"));
+  c.time.run(Seconds(1));
+  ASSERT_EQ(c.plant.calls, std::vector<std::string>{"n1 pdu off n2"});
+  c.view({2});
+  c.time.run(Seconds(10));
+  c.boot(1, 2);
+  c.view({1, 2});
+  Request request = c.request("n1");
+  request.life.incarnation = Incarnation{2};
+  c.fence(1, request);
+  c.time.run(Seconds(11));
+  EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 0);
+  c.time.run(Seconds(2));
+  EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 1);
+}
+
 TEST(TwoNodes, DelaysDecideWhoGoesFirstAndTheOtherWaitsForTheTimeoutToo) {
   const std::string by_base = device("pdu", {{"pcmk_delay_base", "n2:3s"}});
   const std::string by_agent =
