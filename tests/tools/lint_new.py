@@ -13,7 +13,7 @@ import subprocess
 import sys
 import tempfile
 
-from . import history, lint_ui
+from . import history, lint_ui, tidy_cache
 
 ROOT = history.ROOT
 BUILD = ROOT / "build" / "tidy"
@@ -68,10 +68,15 @@ def tidy(files: list[str], flags: tuple[str, ...]) -> str:
     with tempfile.NamedTemporaryFile("w", suffix=".cc", dir=BUILD) as unit:
         unit.write("".join(f'#include "{name}"  // NOLINT\n' for name in files))
         unit.flush()
-        said = complaints(["clang-tidy", "--quiet", "--checks=-clang-analyzer-*",
-                           f"--header-filter=/({'|'.join(map(re.escape, files))})$", unit.name, "--", *flags])
+        options = ["--quiet", "--checks=-clang-analyzer-*", f"--header-filter=/({'|'.join(map(re.escape, files))})$"]
+        passed = tidy_cache.entry_for(unit.name, options, flags)
+        if passed and passed.exists():
+            return ""
+        said = complaints(["clang-tidy", *options, unit.name, "--", *flags])
     if len(files) > 1 and "[clang-diagnostic-" in said:  # Two of them may use the same local name.
-        return "\n".join(filter(None, (tidy([name], flags) for name in files)))
+        said = "\n".join(filter(None, (tidy([name], flags) for name in files)))
+    if passed and not said:
+        tidy_cache.remember(passed)
     return said
 
 
