@@ -47,7 +47,7 @@ LAYERS = {
     "balancer": "config checks ipvs director",
     "cli": "session fencing findings agent pacemaker corosync crm",
     "cli/crm": "language edit changes bootstrap fencing takeover import levels commands availability lvs",
-    "web": "http access api history metrics server",
+    "web": "http access api history metrics console server",
     "sim": "world ring cluster faults fencing checks",
 }
 # Headers that lower subdirectories may include all the same.

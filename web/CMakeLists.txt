@@ -1,5 +1,12 @@
 # The web console: docs/design/web.md.
+find_program(ESBUILD esbuild REQUIRED)
+pkg_check_modules(PAM REQUIRED IMPORTED_TARGET pam)
+
 component(web_http DIRECTORIES http USES base LINKS nlohmann_json::nlohmann_json)
+component(web_access DIRECTORIES access USES web_http LINKS PkgConfig::PAM)
+component(web_console DIRECTORIES console USES web_access ipc)
+compile_apart(server/asio_ssl_impl.cc server/tls.cc)
+component(web_server DIRECTORIES server USES web_access LINKS OpenSSL::SSL)
 
 set(handlers)
 foreach(part api history metrics)
@@ -7,5 +14,20 @@ foreach(part api history metrics)
   if(found)
     component(web_${part} DIRECTORIES ${part} USES ${handlers} web_http crm_shell cli LINKS nlohmann_json::nlohmann_json)
     list(APPEND handlers web_${part})
+    set_property(SOURCE web_main.cc APPEND PROPERTY COMPILE_DEFINITIONS WITH_${part})
   endif()
 endforeach()
+
+set(ui ${CMAKE_CURRENT_SOURCE_DIR}/ui)
+set(bundles ${CMAKE_CURRENT_BINARY_DIR}/ui)
+file(GLOB_RECURSE ui_sources CONFIGURE_DEPENDS ui/src/*.ts ui/style/*.css)
+add_custom_command(OUTPUT assets.cc
+  COMMAND ${ESBUILD} ${ui}/src/main.ts --bundle --minify --target=es2022 --log-level=warning --outfile=${bundles}/app.js
+  COMMAND ${ESBUILD} ${ui}/style/main.css --bundle --minify --log-level=warning --outfile=${bundles}/app.css
+  COMMAND ${CMAKE_COMMAND} -DSOURCE=${ui} -DBUNDLES=${bundles} -DOUTPUT=assets.cc -P ${CMAKE_CURRENT_SOURCE_DIR}/embed_assets.cmake
+  DEPENDS ${ui_sources} ui/index.html ui/icon.svg ui/tsconfig.json embed_assets.cmake VERBATIM)
+set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
+
+program(systole-web SOURCES web_main.cc ${CMAKE_CURRENT_BINARY_DIR}/assets.cc USES web_server web_console ${handlers} cli)
+target_link_options(systole-web PRIVATE -Wl,--as-needed -Wl,--gc-sections)
+add_dependencies(programs systole-web)

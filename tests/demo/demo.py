@@ -142,6 +142,7 @@ def split(line):
 def main():
     arguments = argparse.ArgumentParser(prog="./dev demo", description=__doc__.splitlines()[0])
     arguments.add_argument("--shell", action="store_true", help="then stay in crm on a node, until you leave it")
+    arguments.epilog = "./dev demo --web shows the web console instead, and ./dev demo lvs the load balancer."
     arguments.add_argument("--mode", choices=["auto", "root", "user", "loopback"], default="auto", help=argparse.SUPPRESS)
     options = arguments.parse_args()
     end_orderly()

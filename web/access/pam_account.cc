@@ -1,0 +1,89 @@
+#include "web/access/pam_account.h"
+
+#include <grp.h>
+#include <pwd.h>
+#include <security/pam_appl.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <cstring>
+#include <thread>
+#include <vector>
+
+#include "base/time.h"
+#include "web/access/privileges.h"
+
+namespace systole::web {
+namespace {
+
+constexpr const char* kPamService = "systole-web";
+constexpr Seconds kRefusalTime{2};
+
+// The name of the account, if it is a member of haclient.
+Result<std::string> member_named(const std::string& user) {
+  const passwd* account = ::getpwnam(user.c_str());
+  // The name stays out of the log: it may be a password typed into the wrong field.
+  if (account == nullptr) return fail(Errc::kDenied, "there is no account of that name");
+  const std::string name = account->pw_name;
+  const gid_t primary = account->pw_gid;
+
+  int count = 0;
+  ::getgrouplist(name.c_str(), primary, nullptr, &count);
+  std::vector<gid_t> groups(static_cast<std::size_t>(count), primary);
+  ::getgrouplist(name.c_str(), primary, groups.data(), &count);
+  const group* wanted = ::getgrnam(kClusterGroup);
+  if (wanted == nullptr || std::find(groups.begin(), groups.end(), wanted->gr_gid) == groups.end())
+    return fail(Errc::kDenied, "{} is not a member of {}", name, kClusterGroup);
+  return name;
+}
+
+// Answers each hidden prompt with the password. A visible prompt asks for something that we do not have.
+int converse(int count, const pam_message** messages, pam_response** responses, void* password) {
+  for (int i = 0; i < count; ++i)
+    if (messages[i]->msg_style == PAM_PROMPT_ECHO_ON) return PAM_CONV_ERR;
+  *responses = static_cast<pam_response*>(std::calloc(static_cast<std::size_t>(count), sizeof(pam_response)));
+  if (*responses == nullptr) return PAM_BUF_ERR;
+  for (int i = 0; i < count; ++i)
+    if (messages[i]->msg_style == PAM_PROMPT_ECHO_OFF)
+      (*responses)[i].resp = ::strdup(static_cast<char*>(password));
+  return PAM_SUCCESS;
+}
+
+void skip_delay(int /*status*/, unsigned /*microseconds*/, void* /*data*/) {}
+
+Result<std::string> ask_pam(const std::string& name, const Credentials& credentials) {
+  std::string password = credentials.password.value_or("");
+  const pam_conv conversation{converse, password.data()};
+  pam_handle_t* pam = nullptr;
+  int status = ::pam_start(kPamService, name.c_str(), &conversation, &pam);
+  if (status != PAM_SUCCESS) return fail(Errc::kIo, "PAM did not start: {}", ::pam_strerror(pam, status));
+  ::pam_set_item(pam, PAM_RHOST, credentials.address.c_str());
+  ::pam_set_item(pam, PAM_FAIL_DELAY, reinterpret_cast<const void*>(&skip_delay));
+
+  constexpr int kFlags = PAM_SILENT | PAM_DISALLOW_NULL_AUTHTOK;
+  const char* subject = "password";
+  if (credentials.password) status = ::pam_authenticate(pam, kFlags);
+  if (status == PAM_SUCCESS) {
+    subject = "account";
+    status = ::pam_acct_mgmt(pam, kFlags);
+  }
+  const std::string reason = ::pam_strerror(pam, status);
+  ::pam_end(pam, status);
+  if (status != PAM_SUCCESS)
+    return fail(Errc::kDenied, "PAM refused the {} of {}: {}", subject, name, reason);
+  return name;
+}
+
+}  // namespace
+
+// Other accounts never reach PAM, so that the console cannot be used to guess root's password or to lock it.
+Result<std::string> check_with_pam(const Credentials& credentials) {
+  const auto began = std::chrono::steady_clock::now();
+  auto name = member_named(credentials.user).and_then([&](const std::string& member) {
+    return ask_pam(member, credentials);
+  });
+  if (!name && credentials.password) std::this_thread::sleep_until(began + kRefusalTime);
+  return name;
+}
+
+}  // namespace systole::web

@@ -1,0 +1,76 @@
+#include "web/access/privileges.h"
+
+#include <grp.h>
+#include <pwd.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <cstring>
+#include <fstream>
+
+namespace systole::web {
+namespace {
+
+constexpr const char* kShadowFile = "/etc/shadow";
+
+// In a namespace that an ordinary user has made, root is that user and can become nobody else.
+bool is_real_root() {
+  std::string setgroups;
+  std::ifstream("/proc/self/setgroups") >> setgroups;
+  return ::geteuid() == 0 && setgroups != "deny";
+}
+
+bool owns(const std::string& path) {
+  struct stat status {};
+  return ::stat(path.c_str(), &status) == 0 && status.st_uid == ::geteuid();
+}
+
+std::optional<gid_t> shadow_group() {
+  struct stat status {};
+  if (::stat(kShadowFile, &status) != 0 || (status.st_mode & S_IRGRP) == 0 || status.st_gid == 0) return {};
+  return status.st_gid;
+}
+
+}  // namespace
+
+Result<Privileges> Privileges::choose(const std::string& run_directory) {
+  Privileges chosen;
+  const passwd* user = ::getpwnam(kClusterUser);
+  if (!is_real_root()) {
+    if ((user != nullptr && user->pw_uid == ::geteuid()) || owns(run_directory)) return chosen;
+    return fail(Errc::kDenied,
+                "Start systole-web as root or {}: the daemon lets nobody else act for other users",
+                kClusterUser);
+  }
+  const group* members = ::getgrnam(kClusterGroup);
+  if (user == nullptr || members == nullptr)
+    return fail(Errc::kInvalidConfig, "The user {} or the group {} does not exist; run: systemd-sysusers",
+                kClusterUser, kClusterGroup);
+  chosen.changes_ = true;
+  chosen.uid_ = user->pw_uid;
+  chosen.gid_ = members->gr_gid;
+  chosen.shadow_ = shadow_group();
+  return chosen;
+}
+
+Result<void> Privileges::become_server() const { return become(std::nullopt); }
+Result<void> Privileges::become_login_helper() const { return become(shadow_); }
+
+bool Privileges::reads_local_passwords() const {
+  return changes_ ? shadow_.has_value() : ::access(kShadowFile, R_OK) == 0;
+}
+
+// Leaving user id 0 clears the capabilities. Other processes of hacluster must not read this one's memory.
+Result<void> Privileges::become(std::optional<gid_t> further_group) const {
+  const gid_t groups[] = {gid_, further_group.value_or(gid_)};
+  const bool changed =
+      !changes_ || (::setgroups(further_group ? 2 : 1, groups) == 0 && ::setresgid(gid_, gid_, gid_) == 0 &&
+                    ::setresuid(uid_, uid_, uid_) == 0);
+  if (!changed || ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0 || ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0) != 0)
+    return fail(Errc::kDenied, "Cannot become {}: {}", kClusterUser, std::strerror(errno));
+  return {};
+}
+
+}  // namespace systole::web

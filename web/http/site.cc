@@ -1,0 +1,88 @@
+#include "web/http/site.h"
+
+#include <arpa/inet.h>
+
+#include <algorithm>
+#include <charconv>
+
+#include "web/http/target.h"
+
+namespace systole::web {
+namespace {
+
+bool is_address_of(int family, const std::string& host) {
+  in6_addr address{};
+  return ::inet_pton(family, host.c_str(), &address) == 1;
+}
+
+bool is_host_name(std::string_view host) {
+  return !host.empty() && host.size() <= 253 &&
+         host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") == std::string_view::npos;
+}
+
+}  // namespace
+
+bool is_ip_address(const std::string& host) {
+  return is_address_of(AF_INET, host) || is_address_of(AF_INET6, host);
+}
+
+std::optional<Authority> parse_authority(std::string_view text) {
+  const bool bracketed = text.starts_with('[');
+  const std::size_t end = std::min(text.find(bracketed ? ']' : ':'), text.size());
+  if (bracketed && end == text.size()) return {};
+  Authority authority{ascii_lower(bracketed ? text.substr(1, end - 1) : text.substr(0, end))};
+  if (!(bracketed ? is_address_of(AF_INET6, authority.host) : is_host_name(authority.host))) return {};
+
+  const std::string_view rest = text.substr(bracketed ? end + 1 : end);
+  if (rest.empty()) return authority;
+  const char* last = rest.data() + rest.size();
+  const auto [at, error] = std::from_chars(rest.data() + 1, last, authority.port);
+  const bool is_port = error == std::errc{} && at == last && authority.port >= 1 && authority.port <= 65535;
+  return rest.front() == ':' && is_port ? std::optional(authority) : std::nullopt;
+}
+
+Site::Site(std::vector<std::string> names) : names_(std::move(names)) {
+  for (std::string& name : names_) name = ascii_lower(name);
+  names_.emplace_back("localhost");
+}
+
+bool Site::has_name(const std::string& host) const {
+  const std::string wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
+  return std::any_of(names_.begin(), names_.end(),
+                     [&](const std::string& name) { return name == host || name == wildcard; });
+}
+
+std::optional<Response> Site::check_host(const RequestHead& head) const {
+  const auto authority = parse_authority(head.header("host"));
+  if (!authority) return error_response(400, "invalid", "The request needs one valid Host header");
+  if (is_ip_address(authority->host) || has_name(authority->host)) return {};
+  return error_response(
+      421, "wrong_host",
+      fmt::format("This server does not answer to the name {}; add it to systole-web's option --host-names",
+                  authority->host));
+}
+
+std::optional<Response> Site::check_origin(const RequestHead& head) {
+  const std::string origin = ascii_lower(head.header("origin"));
+  const std::string host = ascii_lower(head.header("host"));
+  const std::string site = head.header("sec-fetch-site");
+  // A plain connection comes from https too, if a proxy on this host does the TLS.
+  const bool own_origin =
+      origin.empty() || origin == "https://" + host || (!head.tls && origin == "http://" + host);
+  if (own_origin && (site.empty() || site == "same-origin" || site == "none")) return {};
+  return error_response(403, "cross_site", "Requests from other sites are refused");
+}
+
+std::string_view security_headers() {
+  return "Content-Security-Policy: default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
+         "connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'; "
+         "require-trusted-types-for 'script'; trusted-types 'none'\r\n"
+         "Cache-Control: no-store\r\n"
+         "Cross-Origin-Opener-Policy: same-origin\r\n"
+         "Cross-Origin-Resource-Policy: same-origin\r\n"
+         "Referrer-Policy: same-origin\r\n"
+         "X-Content-Type-Options: nosniff\r\n"
+         "X-Frame-Options: DENY\r\n";
+}
+
+}  // namespace systole::web

@@ -1,0 +1,82 @@
+#include "web/http/target.h"
+
+#include <algorithm>
+#include <charconv>
+#include <nlohmann/json.hpp>
+
+namespace systole::web {
+namespace {
+
+// Removes and returns what comes before `separator`, or all of `text`.
+std::string_view take_until(std::string_view& text, char separator) {
+  const std::size_t end = std::min(text.find(separator), text.size());
+  const std::string_view first = text.substr(0, end);
+  text.remove_prefix(std::min(end + 1, text.size()));
+  return first;
+}
+
+Result<std::string> percent_decoded(std::string_view text) {
+  std::string plain;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] != '%') {
+      plain += text[at] == '+' ? ' ' : text[at];
+      continue;
+    }
+    const std::string_view digits = text.substr(at + 1, 2);
+    unsigned byte = 0;
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), byte, 16).ptr - digits.data() != 2)
+      return fail(Errc::kInvalidArgument, "The query has a % that is not followed by two hexadecimal digits");
+    plain += static_cast<char>(byte);
+    at += 2;
+  }
+  if (!is_plain_text(plain))
+    return fail(Errc::kInvalidArgument, "The query must be UTF-8 text without control characters");
+  return plain;
+}
+
+}  // namespace
+
+Result<Target> parse_target(std::string_view target) {
+  Target parsed{std::string(take_until(target, '?')), {}};
+  if (!parsed.path.starts_with('/') || !is_plain_text(parsed.path))
+    return fail(Errc::kInvalidArgument, "The request's target must be a path that begins with /");
+  while (!target.empty()) {
+    std::string_view pair = take_until(target, '&');
+    if (pair.empty()) continue;
+    const auto name = percent_decoded(take_until(pair, '='));
+    const auto value = percent_decoded(pair);
+    if (!name || !value) return fail(name ? value.error() : name.error());
+    if (!parsed.query.emplace(*name, *value).second)
+      return fail(Errc::kInvalidArgument, "The query parameter {} is given twice", *name);
+  }
+  return parsed;
+}
+
+std::string cookie_value(std::string_view header, std::string_view name) {
+  while (!header.empty()) {
+    std::string_view pair = take_until(header, ';');
+    while (pair.starts_with(' ')) pair.remove_prefix(1);
+    if (take_until(pair, '=') == name) return std::string(pair);
+  }
+  return {};
+}
+
+bool is_plain_text(std::string_view text) {
+  if (std::any_of(text.begin(), text.end(), [](unsigned char c) { return c < 0x20 || c == 0x7f; }))
+    return false;
+  try {
+    (void)nlohmann::json(text).dump();  // Validates UTF-8.
+    return true;
+  } catch (const nlohmann::json::type_error&) {
+    return false;
+  }
+}
+
+std::string ascii_lower(std::string_view text) {
+  std::string lower(text);
+  for (char& c : lower)
+    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
+  return lower;
+}
+
+}  // namespace systole::web

@@ -1,0 +1,180 @@
+// systole-web: the web console of one node. Reads the options and wires the parts together.
+#include <malloc.h>
+#include <unistd.h>
+
+#include <csignal>
+#include <cstdio>
+#include <sstream>
+
+#include "base/command_line.h"
+#include "base/paths.h"
+#include "cli/session/live_session.h"
+#include "web/access/login_helper.h"
+#include "web/access/pam_account.h"
+#include "web/access/privileges.h"
+#include "web/access/secret.h"
+#include "web/assets.h"
+#include "web/console/daemon_watch.h"
+#include "web/server/server.h"
+#ifdef WITH_api
+#include "web/api/routes.h"
+#endif
+#ifdef WITH_history
+#include "web/history/routes.h"
+#endif
+#ifdef WITH_metrics
+#include "web/metrics/routes.h"
+#endif
+
+namespace systole::web {
+namespace {
+
+struct Options {
+  std::string address = "127.0.0.1", certificate, key, host_names, token_file;
+  unsigned port = 7630;
+  unsigned idle_seconds = static_cast<unsigned>(LoginLifetime().idle.count());
+  unsigned session_seconds = static_cast<unsigned>(LoginLifetime().absolute.count());
+};
+
+std::optional<int> parse_options(int argc, char** argv, Options& options) {
+  constexpr unsigned kMonth = 31 * 86'400;
+  CommandLine line("systole-web: web console, JSON API and Prometheus metrics of a Systole cluster");
+  line.text(
+      "-l,--listen", options.address,
+      "IP address to listen on (default: 127.0.0.1). Any but a loopback address needs TLS; :: means all");
+  line.number("-p,--port", options.port, "TCP port", 1, 65535);
+  line.text("--certificate", options.certificate,
+            "PEM file with the TLS certificate, then its intermediate ones");
+  line.text("--key", options.key, "PEM file with the certificate's private key");
+  line.text("--host-names", options.host_names,
+            "Comma-separated names to answer to, besides addresses, localhost, the host name and the "
+            "certificate's");
+  line.text("--metrics-token-file", options.token_file,
+            "File with a token that gives access to /metrics only");
+  line.number("--idle-timeout", options.idle_seconds,
+              "Seconds without a request or an open page that end a session", 2, kMonth);
+  line.number("--session-timeout", options.session_seconds, "Seconds after which every session ends", 2,
+              kMonth);
+  line.version("-v,--version", "systole-web 0.1.0");
+  return line.parse(argc, argv);
+}
+
+Logger standard_error_log() {
+  const auto sink = [](Level level, std::string_view, std::string_view message) {
+    std::fputs(fmt::format("systole-web: {}: {}\n", level_name(level), message).c_str(), stderr);
+  };
+  return {sink, "web"};
+}
+
+Result<std::optional<Tls>> tls_of(const Options& options, const Logger& log) {
+  if (options.certificate.empty() != options.key.empty())
+    return fail(Errc::kInvalidArgument, "TLS needs both --certificate and --key");
+  if (options.key.empty()) return std::optional<Tls>();
+  auto tls = load_tls(options.certificate, options.key);
+  if (!tls) return fail(tls.error());
+  if (tls->expired) log.warning("The certificate {} has expired", options.certificate);
+  return std::optional(std::move(*tls));
+}
+
+Result<std::vector<std::string>> host_names_of(const Options& options, const std::optional<Tls>& tls) {
+  std::vector<std::string> names = tls ? tls->names : std::vector<std::string>();
+  char own[256] = {};
+  if (::gethostname(own, sizeof own - 1) == 0) names.emplace_back(own);
+  std::istringstream list(options.host_names);
+  for (std::string name; std::getline(list, name, ',');) {
+    const auto parsed = parse_authority(name);
+    if (!parsed || parsed->port != 0)
+      return fail(Errc::kInvalidArgument, "--host-names takes names without scheme or port, not \"{}\"",
+                  name);
+    names.push_back(name);
+  }
+  return names;
+}
+
+RouteTable all_routes([[maybe_unused]] const Paths& paths) {
+  RouteTable routes;
+#ifdef WITH_api
+  add_api_routes(routes, paths);
+#endif
+#ifdef WITH_history
+  add_history_routes(routes);
+#endif
+#ifdef WITH_metrics
+  add_metrics_routes(routes);
+#endif
+  return routes;
+}
+
+Result<ConsoleParts> console_parts(const Options& options, const std::optional<Tls>& tls, const Paths& paths,
+                                   const LoginHelper& helper, const Logger& log) {
+  auto names = host_names_of(options, tls);
+  if (!names) return fail(names.error());
+  auto token = options.token_file.empty() ? std::string() : read_token_file(options.token_file);
+  if (!token) return fail(token.error());
+  return ConsoleParts{
+      .routes = all_routes(paths),
+      .assets = built_in_assets(),
+      .run =
+          [paths](const Route& route, const Request& request) {
+            return route.handler(request, *cli::live_session(paths, kClientName, request.user));
+          },
+      .check_account = [&helper](const Credentials& credentials) { return helper.check(credentials); },
+      .now = [] { return std::chrono::steady_clock::now(); },
+      .log = log,
+      .host_names = std::move(*names),
+      .metrics_token = std::move(*token),
+      .lifetime = {Seconds(options.idle_seconds), Seconds(options.session_seconds)}};
+}
+
+// Ends the process without waiting for workers, which may be blocked on a daemon that hangs.
+[[noreturn]] void serve(Server& server, ConsoleParts parts, const Paths& paths, const LoginHelper& helper) {
+  const Logger log = parts.log;
+  Console console(std::move(parts));
+  const DaemonWatch watch(paths.socket(), console.feed(), log);
+  const auto tick = [&]() -> Result<void> {
+    if (!helper.alive())
+      return fail(Errc::kIo, "The login helper has ended, so nobody could log in; exiting");
+    console.tick();
+    return {};
+  };
+  log.notice("Listening on {}", server.url());
+  const auto ended = server.run([&console](const RequestHead& head) { return console.admit(head); }, tick);
+  if (!ended) log.error("{}", ended.error().message);
+  std::_Exit(ended ? 0 : 1);
+}
+
+// The helper starts before any secret is read. Root's rights end before the first request is read.
+Error start(const Options& options, const Logger& log) {
+  const Paths paths = paths_from_environment();
+  const auto privileges = Privileges::choose(paths.run);
+  if (!privileges) return privileges.error();
+  const auto helper = LoginHelper::start([&] { return privileges->become_login_helper(); }, check_with_pam);
+  if (!helper) return helper.error();
+
+  const auto tls = tls_of(options, log);
+  if (!tls) return tls.error();
+  auto parts = console_parts(options, *tls, paths, *helper, log);
+  if (!parts) return parts.error();
+  auto server = Server::listen(options.address, options.port, *tls);
+  if (!server) return server.error();
+  if (!privileges->reads_local_passwords())
+    log.warning(
+        "Local accounts cannot log in: start systole-web as root, with /etc/shadow readable by its group");
+  if (const auto dropped = privileges->become_server(); !dropped) return dropped.error();
+  serve(*server, std::move(*parts), paths, *helper);
+}
+
+}  // namespace
+}  // namespace systole::web
+
+int main(int argc, char** argv) {
+  using namespace systole::web;
+  Options options;
+  if (const auto done = parse_options(argc, argv, options)) return *done;
+  std::signal(SIGPIPE, SIG_IGN);
+  ::mallopt(M_ARENA_MAX, 1);  // Otherwise each thread keeps the memory of the largest CIB that it has parsed.
+  const systole::Logger log = standard_error_log();
+  const systole::Error error = start(options, log);
+  log.error("{}", error.message);
+  return systole::exit_code(error.code);
+}
