@@ -29,5 +29,10 @@ add_custom_command(OUTPUT assets.cc
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
 
 program(systole-web SOURCES web_main.cc ${CMAKE_CURRENT_BINARY_DIR}/assets.cc USES web_server web_console ${handlers} cli)
-target_link_options(systole-web PRIVATE -Wl,--as-needed -Wl,--gc-sections)
+if(CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  # The sanitizers intercept crypt_r() and look for the real one at the start, before PAM has loaded its library.
+  target_link_libraries(systole-web PRIVATE crypt)
+else()
+  target_link_options(systole-web PRIVATE -Wl,--as-needed -Wl,--gc-sections)
+endif()
 add_dependencies(programs systole-web)
