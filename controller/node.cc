@@ -503,11 +503,15 @@ Result<void> Node::start() {
   handler.told = [&s](NodeId sender, ByteView m) {
     if (!s.left) s.bus.on_told(sender, m);
   };
-  handler.silent = [&s](const membership::Silence& silence) { s.early_query.on_silence(silence); };
+  handler.silent = [&s](const membership::Silence& silence) {
+    for (const auto& observer : s.silence_observers) observer(silence);
+    s.early_query.on_silence(silence);
+  };
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {
     s.watchdog.on_transitional(surviving);
     s.replica.on_transitional(surviving);
+    for (const auto& observer : s.view_end_observers) observer();
   };
   if (s.ring_changes.possible())
     handler.prepare = [&s](const membership::RingChange& change) { s.ring_changes.prepare(change); };
@@ -620,6 +624,12 @@ void Node::on_change(std::function<void(const cib::Change&)> observer) {
 }
 void Node::on_view(std::function<void(const membership::View&)> observer) {
   state_->view_observers.push_back(std::move(observer));
+}
+void Node::on_view_end(std::function<void()> observer) {
+  state_->view_end_observers.push_back(std::move(observer));
+}
+void Node::on_silence(std::function<void(const membership::Silence&)> observer) {
+  state_->silence_observers.push_back(std::move(observer));
 }
 void Node::on_fencing(std::function<void(const stonith::Outcome&)> observer) {
   state_->fencing_observers.push_back(std::move(observer));

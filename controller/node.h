@@ -124,9 +124,11 @@ class Node {
   // Observers, for ipc subscriptions and sim: called after each change; never removed, so set them at start.
   void on_change(std::function<void(const cib::Change&)> observer);
   void on_view(std::function<void(const membership::View&)> observer);
+  void on_view_end(std::function<void()> observer);  // The next view may still wait for a quorum device.
+  void on_silence(std::function<void(const membership::Silence&)> observer);
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);
   void on_operation(std::function<void(const Recorded&)> observer);  // Finished on this node.
-  // For the local API: a message to the receiver of every member, in total order. Old daemons ignore it.
+  // For the local API: a message to the receivers of every member, in total order. Old daemons ignore it.
   Result<void> share(const std::string& message);
   void on_shared(std::function<void(NodeId sender, ByteView message)> receiver);
   NodeLife self() const;

@@ -75,8 +75,10 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
   }
   if (!message.history().empty()) return replica.on_shared(sender, as_bytes(message.history()));
   if (message.has_attributes()) return dampener.on_message(sender, message.attributes());
-  if (!message.shared().empty() && shared_receiver)
-    return shared_receiver(sender, as_bytes(message.shared()));
+  if (!message.shared().empty()) {
+    for (const auto& receiver : shared_receivers) receiver(sender, as_bytes(message.shared()));
+    return;
+  }
   switch (message.body_case()) {
     case wire::Message::kActions:
       return on_actions(sender, message.actions());
@@ -161,7 +163,7 @@ Result<void> Node::share(const std::string& message) {
 }
 
 void Node::on_shared(std::function<void(NodeId, ByteView)> receiver) {
-  state_->shared_receiver = std::move(receiver);
+  state_->shared_receivers.push_back(std::move(receiver));
 }
 void Node::on_operation(std::function<void(const Recorded&)> observer) {
   state_->operation_observers.push_back(std::move(observer));

@@ -113,7 +113,9 @@ struct Node::State {
   std::vector<std::function<void(const membership::View&)>> view_observers;
   std::vector<std::function<void(const stonith::Outcome&)>> fencing_observers;
   std::vector<std::function<void(const Recorded&)>> operation_observers;
-  std::function<void(NodeId, ByteView)> shared_receiver;
+  std::vector<std::function<void()>> view_end_observers;
+  std::vector<std::function<void(const membership::Silence&)>> silence_observers;
+  std::vector<std::function<void(NodeId, ByteView)>> shared_receivers;
 };
 
 }  // namespace systole::controller

@@ -1,5 +1,6 @@
 #include "daemon/node_services.h"
 
+#include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
 
 namespace systole::daemon {
@@ -19,14 +20,24 @@ void NodeServices::observe(controller::Node& node, std::function<lrmd::Environme
   node.on_change([this, &node](const cib::Change& change) {
     if (change.configuration) archiver_.export_soon(node.cib().document());
   });
+  const Logger log = log_.named("availability");
+  recorder_.emplace(ports_, log, node, [this](const RecordFile::Batch& batch) { record_file_->add(batch); });
+  record_file_.emplace(*ports_.timers, *ports_.files, log, paths_.state + "/availability",
+                       [this](RecordFile::Record stored) { recorder_->loaded(std::move(stored)); });
 }
 
 controller::Service::Host NodeServices::for_api() {
-  return {.inputs = std::bind_front(&Archiver::answer, &archiver_), .warnings = [this] {
+  return {
+      .inputs = std::bind_front(&Archiver::answer, &archiver_),
+      .warnings =
+          [this] {
             std::vector<std::string> warnings = alerts_->failures();
             for (const std::string& warning : archiver_.warnings()) warnings.push_back(warning);
+            if (std::string warning = record_file_->warning(); !warning.empty())
+              warnings.push_back(std::move(warning));
             return warnings;
-          }};
+          },
+      .availability = [this](const ipc::AvailabilityRequest& request) { return recorder_->answer(request); }};
 }
 
 void NodeServices::started(controller::Node& node) {
@@ -36,6 +47,7 @@ void NodeServices::started(controller::Node& node) {
 
 void NodeServices::finish(std::function<void()> done) {
   archiver_.flush_export();
+  recorder_->finish();
   alerts_->drain(std::move(done));
 }
 

@@ -1,13 +1,15 @@
 // NodeServices: what the daemon runs beside its Node and the simulator does not: alerts, saved scheduler
-// inputs and cib.xml. They observe the node and never hold it up.
+// inputs, cib.xml and the availability record. They observe the node and never hold it up.
 #pragma once
 
 #include <optional>
 
 #include "controller/alerts/alerts.h"
 #include "controller/api/service.h"
+#include "controller/availability/recorder.h"
 #include "daemon/alerts/unprivileged_processes.h"
 #include "daemon/archive/archiver.h"
+#include "daemon/archive/record_file.h"
 #include "ipc/peer.h"
 
 namespace systole::daemon {
@@ -31,6 +33,8 @@ class NodeServices {
   Archiver archiver_;
   UnprivilegedProcesses unprivileged_;
   std::optional<controller::Alerts> alerts_;
+  std::optional<RecordFile> record_file_;
+  std::optional<controller::availability::Recorder> recorder_;
 };
 
 // The peer, or the user `acting_as` if that is given and the peer is unrestricted.

@@ -44,6 +44,19 @@ Request attribute_request(ipc::AttributeRequest::Kind kind, const std::string& n
   return request;
 }
 
+Result<ipc::Availability> two_failures(const ipc::AvailabilityRequest&) {
+  ipc::Availability answer;
+  for (const char* id : {"r", "fencing"}) {
+    ipc::Availability::Resource& resource = *answer.add_resources();
+    resource.set_id(id);
+    resource.add_outages()->set_exit_reason("token hunter2 was refused");
+    ipc::Availability::Event& event = *answer.add_events();
+    event.set_resource(id);
+    event.set_exit_reason("token hunter2 was refused");
+  }
+  return answer;
+}
+
 class Access : public ClusterTest {
  protected:
   void SetUp() override {
@@ -59,9 +72,11 @@ class Access : public ClusterTest {
   void serve(const std::string& node) {
     service = std::make_unique<Service>(
         Ports{.clock = &cluster->loop, .timers = &cluster->loop, .random = random.get()}, Logger(),
-        cluster->node(node), [this](std::uint64_t, const Response& response) {
+        cluster->node(node),
+        [this](std::uint64_t, const Response& response) {
           (response.event() ? events : answers).push_back(response);
-        });
+        },
+        Service::Host{.availability = two_failures});
   }
   void send(const std::string& user, Request request) {
     service->request(1, {user, user == "root", {user == "admin" ? "admins" : "users"}}, std::move(request));
@@ -209,6 +224,18 @@ TEST_F(Access, ANodeWithAnOldCibWaitsForTheClustersAcls) {
   cluster->boot("n3");
   serve("n3");
   EXPECT_TRUE(denied("reader", attribute_request(ipc::AttributeRequest::SET, "terminate", "true")));
+}
+
+TEST_F(Access, AvailabilityLeavesOutUnreadableResourcesAndWhatMayQuoteThem) {
+  Request request;
+  request.mutable_availability();
+  EXPECT_EQ(ask("stranger", request).error(), kDeniedCode);
+  EXPECT_EQ(ask("reader", request).availability().SerializeAsString(), two_failures({})->SerializeAsString());
+  const ipc::Availability part = ask("operator", request).availability();
+  EXPECT_EQ(std::pair(part.resources_size(), part.events_size()), std::pair(1, 1));
+  EXPECT_THAT(part.SerializeAsString(), testing::AllOf(Not(HasSubstr("fencing")), Not(HasSubstr("hunter2"))));
+  request.mutable_availability()->add_resources("fencing");
+  EXPECT_EQ(ask("operator", request).error(), kDeniedCode);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 #include "controller/access/request_rights.h"
 
 #include <algorithm>
+#include <functional>
+#include <set>
 
 #include "cib/acl/operations.h"
 #include "cib/acl/rights.h"
@@ -15,6 +17,22 @@ pugi::xml_node configured_resource(const cib::Document& document, const std::str
   return document.section("resources").find_node([&](pugi::xml_node element) {
     return !id.empty() && id == element.attribute("id").value();
   });
+}
+
+void add_readable(const cib::acl::Rights& rights, pugi::xml_node container, std::set<std::string>& ids) {
+  for (const pugi::xml_node element : container.children()) {
+    const std::string_view name = element.name();
+    if (name != "primitive" && name != "group" && name != "clone" && name != "master" && name != "bundle")
+      continue;
+    if (rights.of(element).read) ids.insert(element.attribute("id").value());
+    add_readable(rights, element, ids);
+  }
+}
+
+std::set<std::string> readable_resources(const cib::acl::Rights& rights, const cib::Document& document) {
+  std::set<std::string> ids;
+  add_readable(rights, document.section("resources"), ids);
+  return ids;
 }
 
 class RequestRules {
@@ -48,6 +66,8 @@ class RequestRules {
         return administers("dismiss dropped changes").and_then([this] { return reads_past("see them"); });
       case ipc::Request::kInput:
         return reads_past("read saved scheduler inputs");
+      case ipc::Request::kAvailability:
+        return availability(request.availability());
       default:
         return unclassified();
     }
@@ -67,6 +87,15 @@ class RequestRules {
   Result<void> reads_past(std::string_view action) const {
     return need(rights_.may_always_read(document_.root()), action,
                 "read access to /cib and no deny permission");
+  }
+
+  Result<void> availability(const ipc::AvailabilityRequest& body) const {
+    if (rights_.may_always_read(document_.root())) return {};
+    const std::set<std::string> readable = readable_resources(rights_, document_);
+    for (const std::string& id : body.resources())
+      if (!readable.contains(id)) return need(false, "see the availability of " + id, "read access to it");
+    return need(rights_.of(document_.section("status")).read, "see the availability record",
+                "read access to the status section");
   }
 
   Result<void> administers(std::string_view action) const {
@@ -188,6 +217,26 @@ void hide_attributes(const AccessContext& context, const ipc::AttributeRequest& 
   response.set_message(fmt::format("No attribute {} that this user may read is set", body.name()));
 }
 
+// Details name other resources, attributes and authors, and an exit reason may quote any parameter.
+void hide_availability(const AccessContext& context, ipc::Availability& answer) {
+  const cib::acl::Rights rights(context.permissions, context.document);
+  if (rights.may_always_read(context.document.root())) return;
+  const std::set<std::string> readable = readable_resources(rights, context.document);
+  const auto keep_readable = [&readable](auto& list, auto id_of) {
+    const auto hidden = [&](const auto& element) { return !readable.contains(std::invoke(id_of, element)); };
+    list.erase(std::remove_if(list.begin(), list.end(), hidden), list.end());
+  };
+  const auto hide_details = [](auto& element) {
+    element.clear_detail();
+    element.clear_exit_reason();
+  };
+  keep_readable(*answer.mutable_resources(), &ipc::Availability::Resource::id);
+  keep_readable(*answer.mutable_events(), &ipc::Availability::Event::resource);
+  std::ranges::for_each(*answer.mutable_events(), hide_details);
+  for (ipc::Availability::Resource& resource : *answer.mutable_resources())
+    std::ranges::for_each(*resource.mutable_outages(), hide_details);
+}
+
 }  // namespace
 
 bool only_reads(const ipc::Request& request) {
@@ -207,6 +256,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kSubscribe:
     case ipc::Request::kHistory:
     case ipc::Request::kInput:
+    case ipc::Request::kAvailability:
       return true;
     default:
       return false;
@@ -220,6 +270,7 @@ Result<void> check_request(const AccessContext& context, const ipc::Request& req
 void hide_unreadable(const AccessContext& context, const ipc::Request& request, ipc::Response& response) {
   if (request.has_attribute() && only_reads(request))
     return hide_attributes(context, request.attribute(), response);
+  if (response.has_availability()) return hide_availability(context, *response.mutable_availability());
   const bool lists_devices = request.has_fence() && request.fence().kind() == ipc::FenceRequest::DEVICES;
   if (!lists_devices && response.journal().empty() && response.status().warnings().empty()) return;
   const cib::acl::Rights rights(context.permissions, context.document);

@@ -170,10 +170,20 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
     case Request::kInput:
       return inputs(request.input(), reply);
     case Request::kAvailability:
+      return availability(request.availability(), reply);
     case Request::BODY_NOT_SET:
       break;
   }
   reply(fail(Errc::kUnsupported, "this daemon does not know this request: is the tool of another version?"));
+}
+
+void Service::State::availability(const ipc::AvailabilityRequest& body, const Reply& reply) {
+  if (!host.availability) return reply(fail(Errc::kUnsupported, "This daemon keeps no availability record"));
+  auto answer = host.availability(body);
+  if (!answer) return reply(fail(std::move(answer.error())));
+  Response response;
+  *response.mutable_availability() = std::move(*answer);
+  reply(std::move(response));
 }
 
 void Service::closed(Connection connection) { state_->subscribers.erase(connection); }

@@ -16,6 +16,8 @@ namespace systole::ipc {
 class Request;  // ipc/systole.pb.h
 class Response;
 class InputRequest;
+class Availability;
+class AvailabilityRequest;
 }  // namespace systole::ipc
 
 namespace systole::controller {
@@ -23,10 +25,11 @@ namespace systole::controller {
 class Service {
  public:
   using Connection = std::uint64_t;
-  // What the daemon has beside the node. Either may be empty.
+  // What the daemon has beside the node. Each may be empty.
   struct Host {
     std::function<void(const ipc::InputRequest&, std::function<void(const ipc::Response&)>)> inputs;
     std::function<std::vector<std::string>()> warnings;
+    std::function<Result<ipc::Availability>(const ipc::AvailabilityRequest&)> availability;
   };
   // `send` may be called inside request() and later.
   Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send,

@@ -11,7 +11,14 @@
 namespace systole::controller {
 
 // The first byte of what Node::share() carries. Unknown kinds are ignored.
-enum class Shared : std::uint8_t { kQuestion = 1, kReceipt, kAnswer, kHistoryDigest, kHistoryPage };
+enum class Shared : std::uint8_t {
+  kQuestion = 1,
+  kReceipt,
+  kAnswer,
+  kHistoryDigest,
+  kHistoryPage,
+  kAvailability
+};
 Result<void> share(Node& node, Shared kind, std::string_view body);
 
 class MemberPoll {

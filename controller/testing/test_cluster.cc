@@ -544,7 +544,7 @@ void TestCluster::boot(const std::string& name) {
   h.random = std::make_unique<TestRandom>(self);
   h.member = std::make_unique<Member>(*ring_, self);
   Node::Parts parts;
-  parts.ports = {&h.clock, h.timers.get(), h.random.get(), nullptr, &h.files, h.processes.get(), nullptr};
+  parts.ports = {&h.clock, h.timers.get(), h.random.get(), nullptr, &h.files, h.processes.get()};
   if (std::getenv("SYSTOLE_TEST_LOG") != nullptr) {
     parts.log = Logger(
         [name, this](Level, std::string_view s, std::string_view m) {

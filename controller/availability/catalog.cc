@@ -1,0 +1,133 @@
+#include "controller/availability/catalog.h"
+
+#include <optional>
+
+#include "cib/document/values.h"
+
+namespace systole::controller::availability {
+
+class Catalog::Reader {
+ public:
+  Reader(const cib::Document& document, Catalog& catalog) : document_(document), catalog_(catalog) {}
+
+  void read() {
+    const Item defaults = with_settings({}, document_.section("rsc_defaults"));
+    for (const pugi::xml_node element : document_.section("resources").children()) add(element, defaults);
+    for (const pugi::xml_node constraint : document_.section("constraints").children()) relate(constraint);
+    for (Item& item : catalog_.items_) item.family = family_of(item.id);
+  }
+
+ private:
+  pugi::xml_node referenced(pugi::xml_node element, const char* reference) {
+    const pugi::xml_attribute id = element.attribute(reference);
+    if (!id) return {};
+    const auto [known, fresh] = references_.try_emplace(id.value());
+    if (fresh) {
+      known->second = document_.section("configuration").find_node([&id](pugi::xml_node candidate) {
+        return std::string_view(id.value()) == candidate.attribute("id").value();
+      });
+    }
+    return known->second;
+  }
+
+  std::optional<std::string_view> meta(pugi::xml_node element, const char* name) {
+    for (const pugi::xml_node holder : {element, referenced(element, "template")}) {
+      for (pugi::xml_node set : holder.children("meta_attributes")) {
+        if (set.attribute("id-ref")) set = referenced(set, "id-ref");
+        const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name);
+        if (pair && !set.child("rule")) return pair.attribute("value").value();
+      }
+    }
+    return {};
+  }
+
+  Item with_settings(Item item, pugi::xml_node element) {
+    if (const auto role = meta(element, "target-role"))
+      item.disabled = cib::equal_ignoring_case(*role, "Stopped");
+    if (const auto maintenance = meta(element, "maintenance")) item.maintenance = cib::is_true(*maintenance);
+    return item;
+  }
+
+  bool promotes(pugi::xml_node clone) {
+    const bool promotable =
+        std::string_view(clone.name()) == "master" || cib::is_true(meta(clone, "promotable").value_or(""));
+    return promotable && meta(clone, "promoted-max") != "0" && meta(clone, "master-max") != "0";
+  }
+
+  // `outer` is the container's item, or holds the defaults.
+  void add(pugi::xml_node element, const Item& outer) {
+    const std::string_view name = element.name();
+    const bool clone = name == "clone" || name == "master";
+    if (!clone && name != "primitive" && name != "group" && name != "bundle") return;
+    Item item = with_settings(outer, element);
+    item.id = element.attribute("id").value();
+    item.parent = outer.id;
+    item.disabled |= !outer.id.empty() && outer.disabled;
+    item.cloned |= clone || name == "bundle";
+    item.needs_promotion |= clone && promotes(element);
+    item.kind = !clone ? name : item.needs_promotion ? "promotable" : "clone";
+    if (!catalog_.index_.emplace(item.id, catalog_.items_.size()).second) return;
+    catalog_.items_.push_back(item);
+    if (!outer.id.empty()) {
+      catalog_.items_[catalog_.index_.at(outer.id)].members.push_back(item.id);
+      join(item.id, outer.id);
+    }
+    if (clone || name == "group")
+      for (const pugi::xml_node member : element.children()) add(member, item);
+  }
+
+  void relate(pugi::xml_node constraint) {
+    const std::string_view name = constraint.name();
+    if (name != "rsc_order" && name != "rsc_colocation") return;
+    const std::string id = constraint.attribute("id").value();
+    const auto relate_to = [&](const char* resource) {
+      join(resource, id);
+      const pugi::xml_node tag = document_.section("tags").find_child_by_attribute("tag", "id", resource);
+      for (const pugi::xml_node tagged : tag.children("obj_ref")) join(tagged.attribute("id").value(), id);
+    };
+    for (const char* side : {"rsc", "with-rsc", "first", "then"})
+      if (const pugi::xml_attribute resource = constraint.attribute(side)) relate_to(resource.value());
+    for (const pugi::xml_node set : constraint.children("resource_set"))
+      for (const pugi::xml_node member : set.children("resource_ref"))
+        relate_to(member.attribute("id").value());
+  }
+
+  // Union-find with path halving.
+  std::string family_of(std::string id) {
+    for (auto link = links_.find(id); link != links_.end(); link = links_.find(id)) {
+      if (const auto next = links_.find(link->second); next != links_.end()) link->second = next->second;
+      id = link->second;
+    }
+    return id;
+  }
+
+  void join(const std::string& a, const std::string& b) {
+    const std::string from = family_of(a), to = family_of(b);
+    if (from != to) links_[from] = to;
+  }
+
+  const cib::Document& document_;
+  Catalog& catalog_;
+  std::map<std::string, std::string> links_;
+  std::map<std::string, pugi::xml_node> references_;
+};
+
+Catalog::Catalog(const cib::Document& document) { Reader(document, *this).read(); }
+
+const Item* Catalog::find(const std::string& id) const {
+  const auto found = index_.find(id);
+  return found == index_.end() ? nullptr : &items_[found->second];
+}
+
+const Item* Catalog::owner_of(const std::string& history_id) const {
+  const Item* item = find(history_id);
+  if (item == nullptr) item = find(history_id.substr(0, history_id.rfind(':')));
+  if (item != nullptr) return item->kind == "primitive" ? item : nullptr;
+  for (const char* runtime : {"-docker-", "-podman-", "-rkt-"}) {
+    const Item* bundle = find(history_id.substr(0, history_id.rfind(runtime)));
+    if (bundle != nullptr && bundle->kind == "bundle") return bundle;
+  }
+  return nullptr;
+}
+
+}  // namespace systole::controller::availability

@@ -1,0 +1,41 @@
+// Catalog: what the availability record needs to know of the configured resources. Pure.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cib/document.h"
+
+namespace systole::controller::availability {
+
+struct Item {
+  std::string id, parent;
+  std::string kind;                  // primitive, group, clone, promotable, bundle
+  std::vector<std::string> members;  // Of a container.
+  std::string family;                // The same for all that containers, orders and colocations connect.
+  bool cloned = false;               // It may run on several nodes, or is in a container that may.
+  bool needs_promotion = false;      // Only a promoted instance provides the service.
+  bool disabled = false, maintenance = false;
+
+  bool has_one_place() const { return !cloned || needs_promotion; }
+};
+
+class Catalog {
+ public:
+  Catalog() = default;
+  // Reads the whole configuration. Sets of meta attributes that have a rule are left out.
+  explicit Catalog(const cib::Document& document);
+
+  const std::vector<Item>& items() const { return items_; }  // Each container before its members.
+  const Item* find(const std::string& id) const;
+  // The primitive or bundle that an <lrm_resource> is an instance of: "web" for "web:1". Null if none.
+  const Item* owner_of(const std::string& history_id) const;
+
+ private:
+  class Reader;
+  std::vector<Item> items_;
+  std::map<std::string, std::size_t> index_;
+};
+
+}  // namespace systole::controller::availability

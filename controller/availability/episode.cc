@@ -1,0 +1,36 @@
+#include "controller/availability/episode.h"
+
+namespace systole::controller::availability {
+
+void Episode::end_after(std::int64_t now, std::int64_t rest) {
+  if (now - last_ > (busy_ ? kBusyMs : rest)) *this = {};
+}
+
+void Episode::note(std::int64_t now, Trigger trigger, const char* cause, const std::string& detail) {
+  end_after(now, kRestMs);
+  if (trigger_ > trigger) return;
+  trigger_ = trigger;
+  cause_ = cause;
+  detail_ = detail;
+  last_ = now;
+  acted_ = false;
+}
+
+void Episode::acted(std::int64_t now, bool busy) {
+  end_after(now, acted_ ? kRestMs : kPatienceMs);
+  last_ = now;
+  acted_ = true;
+  busy_ = busy;
+}
+
+Entry Episode::explain(std::int64_t now, const Item& item) {
+  end_after(now, acted_ ? kRestMs : kPatienceMs);
+  const auto relative = disturbed_.lower_bound({item.family, ""});
+  if (relative != disturbed_.end() && relative->first == item.family)
+    return {.state = State::kUnplanned, .cause = causes::kDependency, .detail = relative->second};
+  if (!trigger_) return {.state = State::kPlanned, .cause = causes::kScheduler};
+  const bool planned = trigger_ == Trigger::kAdministrator || trigger_ == Trigger::kJoin;
+  return {.state = planned ? State::kPlanned : State::kUnplanned, .cause = cause_, .detail = detail_};
+}
+
+}  // namespace systole::controller::availability

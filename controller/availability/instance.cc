@@ -1,0 +1,114 @@
+#include "controller/availability/instance.h"
+
+#include <algorithm>
+#include <array>
+
+namespace systole::controller::availability {
+namespace {
+
+using Phase = Instance::Phase;
+
+bool has_status(const Recorded& op, lrmd::OpStatus status) { return op.status == static_cast<int>(status); }
+bool returned(const Recorded& op, int rc) {
+  return has_status(op, lrmd::OpStatus::kDone) && effective_rc(op.rc) == rc;
+}
+bool is_probe(const Recorded& op) { return op.task == "monitor" && op.interval_ms == 0; }
+bool found_running(const Recorded& op) {
+  return returned(op, lrmd::ocf::kOk) || returned(op, lrmd::ocf::kRunningPromoted);
+}
+bool found_absent(const Recorded& op) {
+  return returned(op, lrmd::ocf::kNotRunning) || returned(op, lrmd::ocf::kInvalidArgs) ||
+         op.rc == lrmd::ocf::kNotInstalled;
+}
+Instance as_monitored(const Recorded& op) {
+  return {Phase::kRunning, returned(op, lrmd::ocf::kRunningPromoted)};
+}
+
+Instance after_dispatch(Instance instance, const Recorded& op) {
+  if (op.task == "monitor") return instance;
+  instance.busy = true;
+  if (op.task == "stop") return {Phase::kStopping, false, true};
+  if (op.task == "demote") instance.promoted = false;
+  const bool starts = op.task == "start" || op.task == "migrate_from";
+  if (starts && instance.phase != Phase::kRunning) return {Phase::kStarting, false, true};
+  if (instance.phase == Phase::kStopped) instance.phase = Phase::kRunning;
+  return instance;
+}
+
+// A monitor's result may arrive after the dispatch of the action that cancelled it.
+Instance after_recurring(Instance instance, const Recorded& op) {
+  if (instance.busy || op.task != "monitor") return instance;
+  if (instance.phase == Phase::kStopped)
+    return found_running(op) && has_failed(op) ? as_monitored(op) : instance;
+  if (found_running(op)) return as_monitored(op);
+  return has_failed(op) ? Instance{Phase::kFailed} : instance;
+}
+
+}  // namespace
+
+Recorded read_operation(pugi::xml_node lrm_rsc_op) {
+  Recorded op;
+  op.task = lrm_rsc_op.attribute("operation").value();
+  op.interval_ms = lrm_rsc_op.attribute("interval").as_llong();
+  op.transition_key = lrm_rsc_op.attribute("transition-key").value();
+  op.call_id = lrm_rsc_op.attribute("call-id").as_int();
+  op.rc = lrm_rsc_op.attribute("rc-code").as_int();
+  op.status = lrm_rsc_op.attribute("op-status").as_int();
+  op.exit_reason = lrm_rsc_op.attribute("exit-reason").value();
+  op.changed = lrm_rsc_op.attribute("last-rc-change").as_llong();
+  return op;
+}
+
+bool is_failure(const Recorded& op) {
+  return has_failed(op) && !(is_probe(op) && (found_running(op) || found_absent(op)));
+}
+
+std::string describe_failure(const Recorded& op) {
+  constexpr std::array kResults = {"running",
+                                   "error",
+                                   "invalid parameter",
+                                   "unimplemented feature",
+                                   "insufficient privileges",
+                                   "not installed",
+                                   "not configured",
+                                   "not running",
+                                   "promoted",
+                                   "failed while promoted"};
+  if (has_status(op, lrmd::OpStatus::kTimedOut)) return op.task + ": timed out";
+  if (op.rc < 0 || op.rc >= std::ssize(kResults)) return fmt::format("{}: exit code {}", op.task, op.rc);
+  return fmt::format("{}: {}", op.task, kResults[static_cast<std::size_t>(op.rc)]);
+}
+
+Instance after(Instance instance, const Recorded& op) {
+  if (has_status(op, lrmd::OpStatus::kCancelled)) return instance;
+  if (op.pending()) return after_dispatch(instance, op);
+  if (op.interval_ms > 0) return after_recurring(instance, op);
+  if (is_failure(op)) return {Phase::kFailed};
+  if (is_probe(op)) return found_running(op) ? as_monitored(op) : Instance{};
+  if (op.task == "stop") return {};
+  // A reload is recorded as a start, and leaves the role as it was.
+  return {Phase::kRunning, op.task == "promote" || (op.task != "demote" && instance.promoted)};
+}
+
+History read_history(pugi::xml_node lrm_resource) {
+  std::vector<Recorded> actions, monitors;
+  for (const pugi::xml_node element : lrm_resource.children("lrm_rsc_op")) {
+    Recorded op = read_operation(element);
+    if (!(is_probe(op) && op.pending())) (op.interval_ms > 0 ? monitors : actions).push_back(std::move(op));
+  }
+  History history;
+  if (actions.empty()) return history;
+  const Recorded& action = *std::ranges::max_element(
+      actions, {}, [](const Recorded& op) { return std::pair(op.pending(), op.call_id); });
+  history = {true, after({}, action), action};
+  std::ranges::sort(monitors, {}, [](const Recorded& op) { return std::pair(op.changed, has_failed(op)); });
+  for (const Recorded& op : monitors) {
+    const bool outlived_reload = action.task == "start" && !has_failed(action) && !has_failed(op);
+    if (op.call_id < action.call_id && !outlived_reload) continue;
+    const Instance next = after(history.instance, op);
+    if (next != history.instance) history = {true, next, op};
+  }
+  return history;
+}
+
+}  // namespace systole::controller::availability

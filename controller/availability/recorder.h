@@ -1,0 +1,89 @@
+// Recorder: keeps this node's copy of the availability record (docs/design/availability.md).
+//
+// All members watch the cluster. One of them turns what it sees into entries and sends them to the others, so
+// that all hold the same entries with one clock's times. It only observes the node, and touches no disk.
+#pragma once
+
+#include <deque>
+
+#include "base/timer.h"
+#include "controller/availability/exchange.h"
+#include "controller/availability/last_alive.h"
+#include "controller/availability/tracker.h"
+#include "controller/node.h"
+
+namespace systole::ipc {
+class Availability;  // ipc/systole.pb.h
+class AvailabilityRequest;
+}  // namespace systole::ipc
+
+namespace systole::controller::availability {
+
+class Recorder {
+ public:
+  using Save = std::function<void(const Batch&)>;  // Gets what is new to the record. Must not block.
+  static constexpr Seconds kHeartbeat{10};         // How often the recorder vouches for the time since.
+  static constexpr Seconds kGreetingWait{2};       // For members that do not greet: older daemons.
+
+  // Before the node's first view. The node must not call its observers after the recorder is destroyed.
+  Recorder(Ports ports, Logger log, Node& node, Save save);
+
+  void loaded(Record stored);  // Once. Until then this node only takes what others send.
+  void finish();               // The node has left the cluster.
+  Result<ipc::Availability> answer(const ipc::AvailabilityRequest& request);
+  const Record& record() const { return record_; }
+
+ private:
+  enum class Message : std::uint8_t { kGreeting = 1, kPart, kNews };
+
+  void on_view(const membership::View& view);
+  void on_change(const cib::Change& change);
+  void on_message(NodeId sender, ByteView message);
+  void on_greeting(NodeId sender, Greeting greeting);
+  void on_batch(NodeId sender, Message kind, const Batch& batch);
+  void tick();
+
+  bool may_watch(bool already) const;
+  void review();
+  void begin_watch();
+  void end_watch(std::int64_t known_until);
+  void greet();
+  void settle();
+  void send_part();
+  void write_soon();
+  void write(bool vouch);
+  bool send(Message kind, const Bytes& body);
+
+  std::int64_t monotonic_ms() const;
+  std::int64_t last_alive(NodeId node) const;
+  std::int64_t shift() const;
+  Span unvouched(std::int64_t until) const;
+  bool is_recorder() const { return tracker_ && recorder_ == node_.self().node; }
+
+  Ports ports_;
+  Logger log_;
+  Node& node_;
+  Save save_;
+  Record record_;
+  bool loaded_ = false, finished_ = false;
+
+  // Watching. Times are monotonic milliseconds.
+  std::optional<Tracker> tracker_;
+  std::int64_t watched_since_ = 0, last_tick_ = 0;
+  std::vector<Entry> unwritten_;       // Seen since the recorder last wrote.
+  bool must_compare_ = false;          // The record may differ from the tracker in more than that.
+  std::optional<std::int64_t> shift_;  // Record time minus monotonic time, as the recorder has it.
+  LastAlive last_alive_;
+  std::vector<NodeLife> members_;
+
+  // Of this view.
+  Exchange exchange_;
+  std::optional<bool> greeted_as_watching_;
+  bool settled_ = false, was_recorder_ = false;
+  std::optional<NodeId> recorder_;
+  std::deque<Batch> unsent_parts_;
+
+  Timer tick_timer_, review_timer_, settle_timer_, part_timer_, write_timer_, catalog_timer_;
+};
+
+}  // namespace systole::controller::availability

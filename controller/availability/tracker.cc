@@ -1,0 +1,389 @@
+#include "controller/availability/tracker.h"
+
+#include <algorithm>
+
+#include "base/text.h"
+#include "cib/document/values.h"
+#include "controller/records/attributes.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller::availability {
+namespace {
+
+using Phase = Instance::Phase;
+using Trigger = Episode::Trigger;
+
+constexpr std::size_t kLongestText = 256;  // Bytes of an exit reason or an attribute's name.
+
+NodeId id_of(pugi::xml_node state) { return NodeId{state.attribute("id").as_uint()}; }
+bool has_value(pugi::xml_node element, const char* name, std::string_view value) {
+  return value == element.attribute(name).value();
+}
+bool mentions(std::string_view text, std::initializer_list<std::string_view> words) {
+  return std::ranges::any_of(words, [text](std::string_view word) { return text.find(word) != text.npos; });
+}
+
+// Whether the instance provides the service, or did when its node went.
+bool counts(const Item& item, const Instance& instance, Phase phase) {
+  return instance.phase == phase && (instance.promoted || !item.needs_promotion);
+}
+
+Entry failure_of(const Recorded& op) {
+  return {.state = State::kUnplanned,
+          .cause = causes::kFailure,
+          .detail = describe_failure(op),
+          .exit_reason = std::string(beginning(op.exit_reason, kLongestText))};
+}
+Entry unplanned(const char* cause, const std::string& detail = "") {
+  return {.state = State::kUnplanned, .cause = cause, .detail = detail};
+}
+Entry planned(const char* cause, const std::string& detail = "") {
+  return {.state = State::kPlanned, .cause = cause, .detail = detail};
+}
+
+bool node_has(const cib::Document& document, const std::string& node, const char* flag) {
+  const auto transient = attribute_value(document, node, flag, false);
+  return cib::is_true(transient ? *transient : attribute_value(document, node, flag, true).value_or(""));
+}
+
+}  // namespace
+
+Tracker::Tracker(Inputs inputs, const membership::View& view, std::int64_t now)
+    : inputs_(std::move(inputs)), members_(view.members), catalog_(inputs_.document()) {
+  settings_ = read_settings();
+  auto observed = std::exchange(inputs_.observed, [](const Entry&) {});  // Until all nodes are read.
+  for (const pugi::xml_node state : inputs_.document().section("status").children("node_state")) {
+    const NodeId node = id_of(state);
+    if (raw(node) == 0) continue;
+    read_node(node, now);
+    const NodeLife described{node, Incarnation{state.attribute("incarnation").as_ullong()}};
+    if (std::ranges::count(members_, described) == 0) on_departure(node, now, now);
+  }
+  report_all(now);
+  inputs_.observed = std::move(observed);
+  std::ranges::for_each(present(), inputs_.observed);
+}
+
+// --- Changes ----------------------------------------------------------------------------------------------
+
+void Tracker::on_change(const cib::Change& change, std::int64_t now) {
+  if (change.configuration) return on_configuration(change, now);
+  const std::string& client = change.op->client;
+  if (client == clients::kCleanup) return episode_.note(now, Trigger::kAdministrator, causes::kCleanup, "");
+  if (!is_reserved_client(client))
+    return episode_.note(now, Trigger::kAdministrator, causes::kConfiguration, change.op->user);
+  pugi::xml_document xml;
+  xml.load_buffer(change.op->xml.data(), change.op->xml.size());
+  const pugi::xml_node holder = xml.child("status") ? xml.child("status") : xml;
+  if (client == clients::kAttributes) return on_attributes(holder, now);
+  for (const pugi::xml_node state : holder.children("node_state")) {
+    if (client == clients::kJoin) {
+      read_node(id_of(state), now);
+    } else if (client == clients::kFencing) {
+      on_fenced(id_of(state), now);
+    } else {
+      on_operations(state, now);
+    }
+  }
+}
+
+void Tracker::on_configuration(const cib::Change& change, std::int64_t now) {
+  if (!change.op->client.starts_with(clients::kController)) {
+    const bool move = mentions(change.patch, {"cli-prefer-", "cli-ban-"});
+    episode_.note(now, Trigger::kAdministrator, move ? causes::kMove : causes::kConfiguration,
+                  change.op->user);
+  }
+  if (!outdated_since_ && mentions(change.patch, {"resources", "constraints", "rsc_defaults", "tags"}))
+    outdated_since_ = now;
+  if (mentions(change.patch, {"crm_config", "nodes"})) check_settings(now);
+}
+
+void Tracker::on_attributes(pugi::xml_node change, std::int64_t now) {
+  const pugi::xml_node pair =
+      change.find_node([](pugi::xml_node element) { return std::string_view(element.name()) == "nvpair"; });
+  if (pair && is_private_pair(pair)) return;
+  const std::string name(beginning(pair.attribute("name").value(), kLongestText));
+  if (name == "standby" || name == "shutdown") {
+    episode_.note(now, Trigger::kAdministrator, name == "standby" ? causes::kStandby : causes::kShutdown,
+                  change.child("node_state").attribute("uname").value());
+  } else {
+    episode_.note(now, Trigger::kAttribute, causes::kAttribute, name);
+  }
+  if (name == "maintenance" || !settings_.nodes_in_maintenance.empty()) check_settings(now);
+}
+
+void Tracker::on_operations(pugi::xml_node node_state, std::int64_t now) {
+  for (const pugi::xml_node resource :
+       node_state.child("lrm").child("lrm_resources").children("lrm_resource"))
+    for (const pugi::xml_node op : resource.children("lrm_rsc_op"))
+      on_operation({id_of(node_state), resource.attribute("id").value()}, op, now);
+}
+
+void Tracker::on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::int64_t now) {
+  const Recorded op = read_operation(lrm_rsc_op);
+  const std::string key = key_of(place.second);
+  const auto& instances = primitives_[key].instances;
+  const auto known = instances.find(place);
+  const Instance before = known == instances.end() ? Instance{} : known->second, next = after(before, op);
+  if (!op.pending()) mark_probed(place);
+  // A failed action leaves two entries.
+  if (is_failure(op) && !has_value(lrm_rsc_op, "id", place.second + "_last_0")) {
+    Entry event = failure_of(op);
+    event.at = now;
+    event.resource = key;
+    event.state = State::kFailedOperation;
+    event.node = name_of(place.first);
+    inputs_.observed(event);
+    episode_.note(now, Trigger::kFailure, causes::kDependency, key);
+  }
+  set(place, next, now, [&] {
+    if (is_failure(op)) return failure_of(op);
+    if (op.task != "monitor") return explain_stop(place, now);
+    return unplanned(causes::kFoundStopped);
+  });
+  if (before.busy != next.busy) episode_.acted(now, !busy_.empty());
+  const Item* item = catalog_.find(key);
+  if (item == nullptr) return;
+  if (is_failure(op)) episode_.disturbed(*item);
+  if (before.busy && !next.busy && counts(*item, next, Phase::kRunning)) episode_.recovered(*item);
+}
+
+// What the history does not mention keeps its state until it is probed.
+void Tracker::read_node(NodeId node, std::int64_t now) {
+  const pugi::xml_node state = node_state(inputs_.document(), node);
+  for (const pugi::xml_node resource : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
+    const History history = read_history(resource);
+    if (!history.probed) continue;
+    const Place place{node, resource.attribute("id").value()};
+    mark_probed(place);
+    set(place, history.instance, now, [&] {
+      return is_failure(history.last) ? failure_of(history.last) : unplanned(causes::kFoundStopped);
+    });
+  }
+}
+
+// --- Nodes ------------------------------------------------------------------------------------------------
+
+void Tracker::on_view(const membership::View& view, std::int64_t now) {
+  const std::vector<NodeLife> before = std::exchange(members_, view.members);
+  for (const NodeLife& member : members_)
+    if (std::ranges::count(before, member) == 0)
+      episode_.note(now, Trigger::kJoin, causes::kNodeJoined, name_of(member.node));
+  for (const NodeLife& member : before)
+    if (std::ranges::count(members_, member) == 0)
+      on_departure(member.node, now, inputs_.last_alive(member.node));
+}
+
+void Tracker::on_departure(NodeId node, std::int64_t now, std::int64_t last_alive) {
+  const pugi::xml_node state = node_state(inputs_.document(), node);
+  const bool clean = has_value(state, "expected", "down");
+  if (has_value(state, "crmd", "online"))  // Otherwise it has been fenced, or went earlier.
+    episode_.note(now, clean ? Trigger::kAdministrator : Trigger::kNodeLoss,
+                  clean ? causes::kShutdown : causes::kNodeLost, name_of(node));
+  const Phase absent = clean ? Phase::kLeft : Phase::kLost;
+  // Without fencing the cluster takes a lost node for dead.
+  const bool may_run = clean || settings_.fencing;
+  replace_instances(
+      node, clean ? now : last_alive,
+      clean ? planned(causes::kShutdown, name_of(node)) : unplanned(causes::kNodeLost, name_of(node)),
+      [&](Instance instance) {
+        const bool runs = may_run && instance.phase == Phase::kRunning;
+        return runs ? Instance{absent, instance.promoted, !clean} : Instance{};
+      });
+  episode_.acted(now, !busy_.empty());
+}
+
+void Tracker::on_fenced(NodeId node, std::int64_t now) {
+  const bool member = std::ranges::count(members_, node, &NodeLife::node) > 0;
+  if (member) episode_.note(now, Trigger::kNodeLoss, causes::kNodeLost, name_of(node));
+  replace_instances(node, member ? inputs_.last_alive(node) : now,
+                    unplanned(causes::kNodeLost, name_of(node)), [](Instance) { return Instance{}; });
+  episode_.acted(now, !busy_.empty());
+}
+
+void Tracker::replace_instances(NodeId node, std::int64_t at, const Entry& reason,
+                                const std::function<Instance(Instance)>& next) {
+  std::vector<std::pair<Place, Instance>> there;
+  for (auto& [key, primitive] : primitives_) {
+    std::erase(primitive.probed, node);
+    for (const auto& entry : primitive.instances)
+      if (entry.first.first == node) there.emplace_back(entry);
+  }
+  for (const auto& [place, instance] : there) {
+    const Item* item = catalog_.owner_of(place.second);
+    if (item != nullptr && reason.state == State::kUnplanned) episode_.disturbed(*item);
+    Primitive& primitive = primitives_[key_of(place.second)];
+    if (instance.busy && reason.state == State::kUnplanned && primitive.reason &&
+        primitive.reason->state == State::kPlanned)
+      primitive.reason =
+          Entry{.state = reason.state, .cause = reason.cause, .node = name_of(node), .detail = reason.detail};
+    set(place, next(instance), at, [&reason] { return reason; });
+  }
+}
+
+// --- Configuration ----------------------------------------------------------------------------------------
+
+Tracker::Settings Tracker::read_settings() const {
+  const cib::Document& document = inputs_.document();
+  const pengine::ClusterProperties properties(document.root(), inputs_.local_time());
+  Settings settings{properties.flag("stonith-enabled"),
+                    properties.flag("maintenance-mode"),
+                    properties.flag("stop-all-resources"),
+                    {}};
+  for (const pugi::xml_node node : document.section("nodes").children("node"))
+    if (node_has(document, node.attribute("uname").value(), "maintenance"))
+      settings.nodes_in_maintenance.insert(id_of(node));
+  return settings;
+}
+
+void Tracker::check_settings(std::int64_t now) {
+  Settings settings = read_settings();
+  if (settings == settings_) return;
+  settings_ = std::move(settings);
+  for (const Place& place : settings_.fencing ? std::set<Place>() : std::set<Place>(busy_))
+    if (std::ranges::count(members_, place.first, &NodeLife::node) == 0)
+      set(place, {}, now, [&] { return unplanned(causes::kNodeLost, name_of(place.first)); });
+  report_all(now);
+}
+
+void Tracker::update_catalog() {
+  const auto since = std::exchange(outdated_since_, std::nullopt);
+  if (!since) return;
+  catalog_ = Catalog(inputs_.document());
+  // A bundle's containers may have run before the catalog knew their owner.
+  for (auto entry = primitives_.begin(); entry != primitives_.end();) {
+    const std::string key = key_of(entry->first);
+    if (key != entry->first) primitives_[key].instances.merge(entry->second.instances);
+    const bool configured = catalog_.find(entry->first) != nullptr;
+    if (!configured) entry->second.reported = entry->second.reason = std::nullopt;
+    entry = configured || !entry->second.instances.empty() ? std::next(entry) : primitives_.erase(entry);
+  }
+  report_all(*since);
+}
+
+// --- States -----------------------------------------------------------------------------------------------
+
+std::string Tracker::key_of(const std::string& history_id) const {
+  const Item* item = catalog_.owner_of(history_id);
+  return item != nullptr ? item->id : history_id;
+}
+
+std::string Tracker::name_of(NodeId node) const {
+  const pugi::xml_attribute name = node_state(inputs_.document(), node).attribute("uname");
+  return name ? name.value() : fmt::format("node{}", raw(node));
+}
+
+void Tracker::mark_probed(const Place& place) {
+  std::vector<NodeId>& probed = primitives_[key_of(place.second)].probed;
+  const auto at = std::ranges::lower_bound(probed, place.first);
+  if (at == probed.end() || *at != place.first) probed.insert(at, place.first);
+}
+
+void Tracker::set(const Place& place, Instance next, std::int64_t at, const Explain& explain) {
+  const std::string key = key_of(place.second);
+  const Instance before = primitives_[key].instances[place];
+  const auto serves = [&](const Instance& instance) {
+    const Item* item = catalog_.find(key);
+    return item != nullptr && counts(*item, instance, Phase::kRunning);
+  };
+  const bool ceases = serves(before) && !serves(next);
+  const std::optional<Entry>& known = primitives_[key].reason;
+  const bool fails = next.phase == Phase::kFailed && (!known || known->state == State::kPlanned);
+  const std::optional<Entry> reason = ceases || fails ? std::optional(explain()) : std::nullopt;
+
+  Primitive& primitive = primitives_[key];  // Only now: explain() may update the catalog.
+  if (reason) {
+    primitive.reason = reason;
+    primitive.reason->node = name_of(place.first);
+  }
+  if (ceases) primitive.served_until = std::max(primitive.served_until, at);
+  if (next != before) primitive.changed = at;
+  primitive.instances[place] = next;
+  if (next.phase == Phase::kStopped) primitive.instances.erase(place);
+  if (next.busy) {
+    busy_.insert(place);
+  } else {
+    busy_.erase(place);
+  }
+  if (const Item* item = catalog_.find(key)) report(*item, at);
+}
+
+Entry Tracker::explain_stop(const Place& place, std::int64_t now) {
+  update_catalog();
+  const Item* item = catalog_.owner_of(place.second);
+  if (item == nullptr || item->disabled || settings_.stop_all) return planned(causes::kStopped);
+  const std::string node = name_of(place.first);
+  if (attribute_value(inputs_.document(), node, "shutdown", false).value_or("0") != "0")
+    return planned(causes::kShutdown, node);
+  if (node_has(inputs_.document(), node, "standby")) return planned(causes::kStandby, node);
+  return episode_.explain(now, *item);
+}
+
+Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
+  const Entry unmonitored{.state = State::kUnknown, .cause = causes::kMaintenance};
+  if (settings_.maintenance || item.maintenance) return unmonitored;
+  std::optional<Entry> up, unknown;
+  for (const auto& [place, instance] : primitive.instances) {
+    const bool running = counts(item, instance, Phase::kRunning);
+    if (running && !settings_.nodes_in_maintenance.contains(place.first)) {
+      // While it runs twice, as in a live migration, it stays where it was.
+      const std::string node = name_of(place.first);
+      if (!up || (primitive.reported && primitive.reported->node == node))
+        up = Entry{.state = State::kUp, .node = node};
+    } else if (running || counts(item, instance, Phase::kLeft)) {
+      unknown = unmonitored;
+    } else if (!unknown && counts(item, instance, Phase::kLost)) {
+      unknown = Entry{.state = State::kUnknown,
+                      .cause = causes::kNodeLost,
+                      .node = name_of(place.first),
+                      .detail = name_of(place.first)};
+    }
+  }
+  return up ? *up : unknown ? *unknown : judge_down(item, primitive);
+}
+
+Entry Tracker::judge_down(const Item& item, const Primitive& primitive) const {
+  const auto has_instance = [&primitive](Phase phase) {
+    return std::ranges::any_of(primitive.instances,
+                               [phase](const auto& entry) { return entry.second.phase == phase; });
+  };
+  const bool disabled = (item.disabled || settings_.stop_all) && !has_instance(Phase::kFailed);
+  if (primitive.reason && (!disabled || primitive.reason->cause == causes::kStopped))
+    return *primitive.reason;
+  if (disabled) return planned(causes::kStopped);
+  const bool probed = std::ranges::all_of(members_, [&primitive](const NodeLife& member) {
+    return std::ranges::binary_search(primitive.probed, member.node);
+  });
+  if (probed || has_instance(Phase::kStarting)) return unplanned(causes::kFoundStopped);
+  return {.state = State::kUnknown, .cause = causes::kNotProbed};
+}
+
+void Tracker::report(const Item& item, std::int64_t at) {
+  Primitive& primitive = primitives_[item.id];
+  Entry entry = judge(item, primitive);
+  if (entry.state == State::kUp) primitive.reason.reset();
+  if (entry.cause == causes::kStopped) primitive.reason = entry;
+  const std::optional<Entry>& last = primitive.reported;
+  if (last &&
+      std::tie(last->state, last->cause, last->node) == std::tie(entry.state, entry.cause, entry.node))
+    return;
+  entry.resource = item.id;
+  entry.at = std::max({at, primitive.changed, primitive.served_until});
+  primitive.reported = entry;
+  inputs_.observed(entry);
+}
+
+void Tracker::report_all(std::int64_t at) {
+  for (const Item& item : catalog_.items())
+    if (item.kind == "primitive" || item.kind == "bundle") report(item, at);
+}
+
+std::vector<Entry> Tracker::present() const {
+  std::vector<Entry> entries;
+  for (const auto& [key, primitive] : primitives_)
+    if (primitive.reported) entries.push_back(*primitive.reported);
+  return entries;
+}
+
+}  // namespace systole::controller::availability

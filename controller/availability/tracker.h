@@ -1,0 +1,88 @@
+// Tracker: follows the changes of the CIB and of the membership, and reports when a primitive goes up or
+// down, and why. Every member runs one, so that any of them can take over the recording. Pure: times are
+// milliseconds of a monotonic clock.
+//
+// A status change costs what parsing it costs. A configuration change only marks the catalog as outdated;
+// update_catalog() then reads the configuration once for all such changes.
+#pragma once
+
+#include <functional>
+#include <optional>
+
+#include "base/local_time.h"
+#include "cib/replica/replica.h"
+#include "controller/availability/episode.h"
+#include "controller/availability/instance.h"
+
+namespace systole::controller::availability {
+
+class Tracker {
+ public:
+  struct Inputs {
+    std::function<const cib::Document&()> document;
+    std::function<LocalTime()> local_time;           // For rules.
+    std::function<std::int64_t(NodeId)> last_alive;  // Of a member that has gone.
+    std::function<void(const Entry&)> observed;
+  };
+
+  // Reads the whole CIB, and reports the state of every primitive.
+  Tracker(Inputs inputs, const membership::View& view, std::int64_t now);
+
+  void on_change(const cib::Change& change, std::int64_t now);  // Not for a whole document.
+  void on_view(const membership::View& view, std::int64_t now);
+  // Rules may have changed the cluster's properties.
+  void check_settings(std::int64_t now);
+
+  bool catalog_outdated() const { return outdated_since_.has_value(); }
+  void update_catalog();
+  const Catalog& catalog() const { return catalog_; }
+  std::vector<Entry> present() const;  // The last report on each primitive.
+
+ private:
+  using Place = std::pair<NodeId, std::string>;  // With the id of the <lrm_resource>.
+  struct Primitive {
+    std::map<Place, Instance> instances;  // All but the stopped ones.
+    std::vector<NodeId> probed;           // Ascending.
+    std::optional<Entry> reason;          // Why it is down.
+    std::optional<Entry> reported;
+    std::int64_t changed = 0, served_until = 0;
+  };
+  struct Settings {
+    bool fencing = true, maintenance = false, stop_all = false;
+    std::set<NodeId> nodes_in_maintenance;
+    bool operator==(const Settings&) const = default;
+  };
+  using Explain = std::function<Entry()>;
+
+  void on_configuration(const cib::Change& change, std::int64_t now);
+  void on_operations(pugi::xml_node node_state, std::int64_t now);
+  void on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::int64_t now);
+  void on_attributes(pugi::xml_node change, std::int64_t now);
+  void read_node(NodeId node, std::int64_t now);
+  void on_departure(NodeId node, std::int64_t now, std::int64_t last_alive);
+  void on_fenced(NodeId node, std::int64_t now);
+  void replace_instances(NodeId node, std::int64_t at, const Entry& reason,
+                         const std::function<Instance(Instance)>& next);
+
+  std::string key_of(const std::string& history_id) const;
+  std::string name_of(NodeId node) const;
+  void mark_probed(const Place& place);
+  void set(const Place& place, Instance next, std::int64_t at, const Explain& explain);
+  Entry explain_stop(const Place& place, std::int64_t now);
+  Settings read_settings() const;
+  Entry judge(const Item& item, const Primitive& primitive) const;
+  Entry judge_down(const Item& item, const Primitive& primitive) const;
+  void report(const Item& item, std::int64_t at);
+  void report_all(std::int64_t at);
+
+  Inputs inputs_;
+  std::vector<NodeLife> members_;
+  Catalog catalog_;
+  Settings settings_;
+  std::optional<std::int64_t> outdated_since_;
+  std::map<std::string, Primitive> primitives_;
+  Episode episode_;
+  std::set<Place> busy_;
+};
+
+}  // namespace systole::controller::availability

@@ -1,0 +1,273 @@
+// From changes of a CIB to entries: Tracker and EntryWriter together.
+#include "controller/availability/tracker.h"
+
+#include <gtest/gtest.h>
+
+#include "controller/availability/entry_writer.h"
+#include "controller/records/node_states.h"
+
+namespace systole::controller::availability {
+namespace {
+
+std::string tracked_primitive(std::string_view id) {
+  return fmt::format(R"(<primitive id="{}" class="ocf" provider="pacemaker" type="Dummy"/>)", id);
+}
+
+class AvailabilityTracker : public testing::Test {
+ protected:
+  void begin(const std::string& resources, const std::string& constraints = "") {
+    std::string nodes, states;
+    for (unsigned i = 1; i <= 3; ++i) {
+      nodes += fmt::format(R"(<node id="{0}" uname="n{0}"/>)", i);
+      states += fmt::format(
+          R"(<node_state id="{0}" uname="n{0}" crmd="online" expected="member" incarnation="1"/>)", i);
+      view.members.push_back({NodeId{i}, Incarnation{1}});
+    }
+    document = *cib::Document::parse(fmt::format(
+        R"(<cib epoch="1" admin_epoch="0" num_updates="0" validate-with="none"><configuration><crm_config/><nodes>{})"
+        "</nodes><resources>{}</resources><constraints>{}</constraints></configuration><status>{}</status></"
+        "cib>",
+        nodes, resources, constraints, states));
+    watch();
+  }
+  void watch() {
+    tracker.emplace(Tracker::Inputs{[this]() -> const cib::Document& { return document; },
+                                    [] { return LocalTime(); }, [this](NodeId) { return now - 3000; },
+                                    [this](const Entry& entry) { seen.push_back(entry); }},
+                    view, now);
+  }
+
+  void apply(cib::Op op) {
+    const auto applied = cib::apply(document, op);
+    ASSERT_TRUE(applied) << applied.error().message;
+    tracker->on_change({&op, applied->changed_configuration, applied->changed_status, {}, {}, applied->patch},
+                       now);
+    tracker->update_catalog();
+    write();
+  }
+  void write() {
+    EntryWriter writer(record, tracker->catalog());
+    for (const Entry& entry : std::exchange(seen, {})) writer.write(entry);
+    writer.follow_configuration(now);
+  }
+  void modify(const char* section, const std::string& xml, const char* client = "crm") {
+    apply({.kind = cib::Op::Kind::kModify,
+           .section = section,
+           .xml = xml,
+           .allow_create = true,
+           .user = "alice",
+           .client = client});
+  }
+  void meta(const char* element, const char* id, const char* name, const char* value) {
+    modify("resources",
+           fmt::format(R"(<{0} id="{1}"><meta_attributes id="{1}-meta"><nvpair id="{1}-{2}" name="{2}" )"
+                       R"(value="{3}"/></meta_attributes></{0}>)",
+                       element, id, name, value));
+  }
+  void attribute(unsigned node, const char* name, const char* value) {
+    pugi::xml_document change;
+    append_attribute(state_in(change, node), std::to_string(node), name, value);
+    modify("status", cib::to_xml(change.first_child()), clients::kAttributes);
+  }
+  static pugi::xml_node state_in(pugi::xml_document& change, unsigned node) {
+    pugi::xml_node state = change.append_child("status").append_child("node_state");
+    state.append_attribute("id") = node;
+    state.append_attribute("uname") = fmt::format("n{}", node).c_str();
+    return state;
+  }
+
+  // Each takes a second.
+  void operation(unsigned node, const char* resource, const char* task, int rc, int expected,
+                 int interval = 0) {
+    now += 1000;
+    Recorded op{
+        .resource = resource, .kind = {"ocf", "pacemaker", "Dummy"}, .task = task, .interval_ms = interval};
+    op.transition_key = to_string(TransitionKey{1, 1, expected, "u"});
+    op.changed = now / 1000;
+    if (rc != kRcPending) std::tie(op.call_id, op.rc, op.status) = std::tuple(++calls, rc, 0);
+    pugi::xml_document change;
+    append_history(state_in(change, node), std::to_string(node), resource, op.kind, history_entries(op));
+    modify("status", cib::to_xml(change.first_child()), op.pending() ? clients::kPending : clients::kResult);
+  }
+  void run(unsigned node, const char* resource, const char* task, int rc = 0) {
+    operation(node, resource, task, kRcPending, 0);
+    operation(node, resource, task, rc, 0);
+  }
+  void monitor(unsigned node, const char* resource, int rc, int expected = 0) {
+    operation(node, resource, "monitor", rc, expected, 5000);
+  }
+  void lose(unsigned node) {
+    now += 10'000;
+    std::erase(view.members, NodeLife{NodeId{node}, Incarnation{1}});
+    tracker->on_view(view, now);
+    write();
+  }
+  void fence(unsigned node) {
+    now += 1000;
+    apply(confirmed_down(document, fmt::format("n{}", node), NodeId{node}));
+  }
+
+  // "2 up n1, 5 unplanned failure n1": with the second at which each began.
+  std::string story(const char* resource) const {
+    constexpr const char* kStates[] = {"up", "unknown", "planned", "unplanned", "deleted"};
+    std::vector<std::string> parts;
+    if (record.latest(resource) == nullptr) return "";
+    for (const Entry* entry : record.states().at(resource)) {
+      std::string& part =
+          parts.emplace_back(fmt::format("{} {}", entry->at / 1000, kStates[static_cast<int>(entry->state)]));
+      for (const std::string& word : {entry->cause, entry->node}) part += word.empty() ? "" : " " + word;
+    }
+    return fmt::to_string(fmt::join(parts, ", "));
+  }
+
+  cib::Document document = cib::Document::empty();
+  membership::View view;
+  std::optional<Tracker> tracker;
+  std::vector<Entry> seen;
+  Record record;
+  std::int64_t now = 0;
+  int calls = 0;
+};
+
+TEST_F(AvailabilityTracker, AGroupIsDownFromAMembersFailureUntilItsLastMemberRunsAgain) {
+  begin("<group id='g'>" + tracked_primitive("a") + tracked_primitive("b") + "</group>");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  monitor(1, "a", 7);
+  run(1, "b", "stop");
+  run(1, "a", "stop");
+  run(1, "a", "start");
+  run(1, "b", "start");
+  EXPECT_EQ(story("a"), "2 up n1, 5 unplanned failure n1, 11 up n1");
+  EXPECT_EQ(story("b"), "4 up n1, 6 unplanned dependency n1, 13 up n1");
+  EXPECT_EQ(story("g"), "4 up n1, 5 unplanned failure n1, 13 up n1");
+  EXPECT_EQ(record.states().at("g")[1]->detail, "a monitor: not running");
+  EXPECT_EQ(record.events().at("a").size(), 1U);
+}
+
+TEST_F(AvailabilityTracker, AMoveIsPlannedEvenWhileAnUnrelatedResourceFailsUntilItsOwnStartFails) {
+  begin(tracked_primitive("a") + tracked_primitive("x"));
+  run(1, "a", "start");
+  run(1, "x", "start");
+  modify("constraints", R"(<rsc_location id="cli-prefer-a" rsc="a" node="n2" score="INFINITY"/>)");
+  monitor(1, "x", 7);
+  run(1, "a", "stop");
+  run(2, "a", "start", 1);
+  run(2, "a", "stop");
+  run(1, "a", "start");
+  EXPECT_EQ(story("a"), "2 up n1, 6 planned move n1, 9 unplanned failure n2, 13 up n1");
+  EXPECT_EQ(record.events().at("a").size(), 1U);
+}
+
+TEST_F(AvailabilityTracker, ALostNodesResourceIsUnknownUntilItIsFencedAndThenWasDownSinceItWasLastAlive) {
+  begin("<group id='g'>" + tracked_primitive("a") + "</group>" + tracked_primitive("b"),
+        R"(<rsc_order id="o" first="g" then="b"/>)");
+  run(1, "a", "start");
+  run(2, "b", "start");
+  lose(1);
+  EXPECT_EQ(story("g"), "2 up n1, 11 unknown node-lost n1");
+  now += 30'000;
+  fence(1);
+  run(2, "b", "stop");
+  run(3, "a", "start");
+  EXPECT_EQ(story("a"), "2 up n1, 11 unplanned node-lost n1, 49 up n3");
+  EXPECT_EQ(story("g"), story("a"));
+  EXPECT_EQ(story("b"), "4 up n2, 46 unplanned dependency n2");
+}
+
+TEST_F(AvailabilityTracker, ANodeThatReturnsWithItsResourceLeavesUnknownTimeAndNoOutage) {
+  begin(tracked_primitive("a"));
+  run(1, "a", "start");
+  lose(1);
+  operation(1, "a", "monitor", 0, 7);
+  EXPECT_EQ(story("a"), "2 up n1, 9 unknown node-lost n1, 13 up n1");
+  EXPECT_TRUE(record.events().empty());
+}
+
+TEST_F(AvailabilityTracker, ACloneIsUpWhileAnyInstanceRuns) {
+  begin("<clone id='c'>" + tracked_primitive("a") + "</clone>");
+  run(1, "a", "start");
+  run(2, "a", "start");
+  lose(1);
+  fence(1);
+  EXPECT_EQ(story("c"), "2 up");
+  monitor(2, "a", 1);
+  EXPECT_EQ(story("c"), "2 up, 16 unplanned failure n2");
+}
+
+TEST_F(AvailabilityTracker, APromotableCloneIsUpWhileAnInstanceIsPromoted) {
+  begin("<master id='m'>" + tracked_primitive("a") + "</master>");
+  run(1, "a", "start");
+  run(2, "a", "start");
+  run(1, "a", "promote");
+  monitor(1, "a", 8, 8);
+  attribute(1, "standby", "on");
+  run(1, "a", "demote");
+  run(2, "a", "promote");
+  monitor(2, "a", 0, 8);
+  EXPECT_EQ(story("m"), "6 up n1, 8 planned standby n1, 11 up n2, 12 unplanned failure n2");
+}
+
+TEST_F(AvailabilityTracker, ALiveMigrationIsNoOutage) {
+  begin(tracked_primitive("vm"));
+  run(1, "vm", "start");
+  run(1, "vm", "migrate_to");
+  run(2, "vm", "migrate_from");
+  run(1, "vm", "stop");
+  EXPECT_EQ(story("vm"), "2 up n1, 7 up n2");
+}
+
+TEST_F(AvailabilityTracker, MaintenanceIsUnknownAStopIsPlannedAndDeletionEndsTheRecord) {
+  begin(tracked_primitive("a") + tracked_primitive("never"));
+  run(1, "a", "start");
+  for (const char* value : {"true", "false"}) {
+    now += 1000;
+    meta("primitive", "a", "maintenance", value);
+  }
+  for (const char* value : {"true", "false"}) {
+    now += 1000;
+    attribute(1, "maintenance", value);
+  }
+  meta("primitive", "a", "target-role", "Stopped");
+  run(1, "a", "stop");
+  apply({.kind = cib::Op::Kind::kDelete, .xpath = "//primitive[@id='a']"});
+  EXPECT_EQ(story("a"),
+            "2 up n1, 3 unknown maintenance, 4 up n1, 5 unknown maintenance, 6 up n1, 7 planned stopped n1, "
+            "8 deleted");
+  EXPECT_EQ(story("never"), "");
+}
+
+TEST_F(AvailabilityTracker, AnAttributeThatDrivesAResourceAwayIsUnplannedAndARuleIsPlanned) {
+  begin(tracked_primitive("a"));
+  run(1, "a", "start");
+  now += 10'000;
+  attribute(1, "pingd", "0");
+  run(1, "a", "stop");
+  run(2, "a", "start");
+  now += 10'000;
+  run(2, "a", "stop");
+  EXPECT_EQ(story("a"), "2 up n1, 13 unplanned attribute n1, 16 up n2, 27 planned scheduler n2");
+}
+
+TEST_F(AvailabilityTracker, ANewWatcherReadsTheSameStatesFromTheHistory) {
+  begin(tracked_primitive("up") + tracked_primitive("failed") + tracked_primitive("recovered") +
+        tracked_primitive("stopped") + "<master id='m'>" + tracked_primitive("promoted") + "</master>");
+  for (const char* id : {"up", "failed", "recovered", "stopped", "promoted"}) run(1, id, "start");
+  run(1, "promoted", "promote");
+  for (const char* id : {"failed", "recovered"}) monitor(1, id, 7);
+  for (const char* id : {"recovered", "stopped"}) run(1, id, "stop");
+  run(2, "recovered", "start");
+  const Batch before = record.everything();
+  now += 1000;
+  watch();
+  write();
+  EXPECT_EQ(record.everything(), before);
+  record = Record();
+  watch();
+  write();
+  EXPECT_EQ(story("up") + ", " + story("failed") + ", " + story("recovered") + ", " + story("promoted"),
+            "21 up n1, 21 unplanned failure n1, 21 up n2, 21 up n1");
+}
+
+}  // namespace
+}  // namespace systole::controller::availability
