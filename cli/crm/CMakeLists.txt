@@ -12,7 +12,7 @@ endif()
 file(GLOB levels ${CMAKE_CURRENT_SOURCE_DIR}/commands/level_*.cc)
 set_source_files_properties(${levels} commands/move.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 component(crm_shell
-  DIRECTORIES . bootstrap changes commands fencing lvs levels import takeover
+  DIRECTORIES . availability bootstrap changes commands fencing lvs levels import takeover
   USES crm_language cli balancer_config pengine cib membership base
   LINKS PkgConfig::LIBEDIT)
 if(TARGET importers)

@@ -32,9 +32,9 @@ class TimeText {
   }
 
   // Since midnight; a minute without seconds ends at 59.
-  std::optional<Seconds> time_of_day() {
+  std::optional<Seconds> time_of_day(TimeEdge edge) {
     const auto hours = number(2, 23), minutes = take(":") ? number(2, 59) : std::nullopt;
-    const auto seconds = take(":") ? number(2, 59) : 59;
+    const auto seconds = take(":") ? number(2, 59) : edge == TimeEdge::kEnd ? 59 : 0;
     if (!hours || !minutes || !seconds) return {};
     return Seconds(*hours * 3600 + *minutes * 60 + *seconds);
   }
@@ -73,13 +73,14 @@ std::optional<WallTime> unix_time(std::string_view text) {
   return WallTime(Seconds(seconds));
 }
 
-std::optional<WallTime> calendar_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime)) {
+std::optional<WallTime> calendar_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),
+                                      TimeEdge edge) {
   const Day today = std::chrono::floor<std::chrono::days>(now + zone(now).utc_offset);
   const bool has_day = text.find(':') > 2;
   TimeText reader(text);
   const auto day = has_day ? reader.day(today) : today;
   if (!day || (has_day && !reader.done() && !reader.take(" ") && !reader.take("T"))) return {};
-  const auto time = reader.done() ? Seconds(86399) : reader.time_of_day();
+  const auto time = reader.done() ? Seconds(edge == TimeEdge::kEnd ? 86399 : 0) : reader.time_of_day(edge);
   const bool local = reader.done();
   const auto offset = local ? std::nullopt : reader.utc_offset();
   if (!time || !(local || offset) || !reader.done()) return {};
@@ -93,15 +94,16 @@ std::optional<WallTime> calendar_time(std::string_view text, WallTime now, Local
 
 }  // namespace
 
-Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime)) {
+Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),
+                                 TimeEdge edge) {
   if (text == "now") return now;
   if (text.ends_with(" ago")) {
     const auto age = cib::parse_duration(text.substr(0, text.size() - 4));
     if (age && age->count() < to_ms(now.time_since_epoch())) return now - *age;
   }
   auto second = unix_time(text);
-  if (!second) second = calendar_time(text, now, zone);
-  if (second) return *second + Milliseconds(999);
+  if (!second) second = calendar_time(text, now, zone, edge);
+  if (second) return *second + Milliseconds(edge == TimeEdge::kEnd ? 999 : 0);
   return fail(
       Errc::kInvalidArgument,
       "--at: \"{}\" is not a time. Examples: 02:14, \"yesterday 23:10\", \"2026-03-01 02:14:30\", \"2h ago\"",

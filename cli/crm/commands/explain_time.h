@@ -1,4 +1,4 @@
-// The TIME of `crm explain --at`. Pure but for the time zone.
+// The TIME of `crm explain --at` and `crm availability --since`. Pure but for the time zone.
 #pragma once
 
 #include <string_view>
@@ -8,10 +8,12 @@
 
 namespace systole::crm {
 
+enum class TimeEdge : unsigned char { kEnd, kBegin };
+
 // "02:14[:30]" (the latest such time), "yesterday 23:10", "2026-03-01 02:14[:30][Z|+01:00]", "2026-03-01",
 // "20min ago", "now", or Unix seconds with or without "@". The result is the end of the last unit that is
-// given, so that "02:14" includes what happened at 02:14:30. Error: kInvalidArgument.
+// given, so that "02:14" includes what happened at 02:14:30; or its beginning. Error: kInvalidArgument.
 Result<WallTime> parse_past_time(std::string_view text, WallTime now,
-                                 LocalTime (*zone)(WallTime) = local_time);
+                                 LocalTime (*zone)(WallTime) = local_time, TimeEdge edge = TimeEdge::kEnd);
 
 }  // namespace systole::crm

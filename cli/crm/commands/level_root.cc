@@ -1,6 +1,7 @@
 // The top: status, verify, explain, whatif; everything else is a level below.
 #include <algorithm>
 
+#include "cli/crm/availability/availability_command.h"
 #include "cli/crm/commands/explain.h"
 #include "cli/crm/commands/whatif.h"
 #include "cli/crm/commit.h"
@@ -142,6 +143,7 @@ constexpr Command kCommands[] = {
          "  whatif --all-double -x cib.xml    every two of them\n",
      .run = run_whatif,
      .args = {Arg::kObject}},
+    kAvailabilityCommand,
 };
 
 constexpr Level kLevel = {
