@@ -1,0 +1,117 @@
+#include "web/history/routes.h"
+
+#include <charconv>
+#include <cmath>
+
+#include "cli/crm/availability/figures.h"
+#include "cli/crm/changes/sides.h"
+#include "web/history/timeline.h"
+
+namespace systole::web {
+namespace {
+
+constexpr std::int64_t kMostListed = 1000, kDefaultOutages = 20, kDefaultEvents = 100;
+
+// Reads the query's parameters, and keeps the first fault.
+class QueryReader {
+ public:
+  explicit QueryReader(const Request& request) : request_(request) {}
+
+  std::int64_t number(const std::string& name, std::int64_t least, std::int64_t most,
+                      std::int64_t otherwise) {
+    const auto value = parsed<std::int64_t>(name);
+    if (value && *value >= least && *value <= most) return *value;
+    if (request_.query.contains(name)) refuse(name, fmt::format("a whole number from {} to {}", least, most));
+    return otherwise;
+  }
+
+  // Unix milliseconds; 0 if it is not given.
+  std::int64_t time(const std::string& name) {
+    constexpr double kLatest = 1e11;
+    const auto seconds = parsed<double>(name);
+    if (seconds && *seconds >= 0 && *seconds < kLatest)
+      return std::max<std::int64_t>(1, std::llround(*seconds * 1000));
+    if (request_.query.contains(name)) refuse(name, "a time in Unix seconds");
+    return 0;
+  }
+
+  std::pair<std::int64_t, std::int64_t> period() {
+    const std::int64_t since = time("since"), until = time("until");
+    if (until != 0 && until < since) refuse("until", "no earlier than \"since\"");
+    return {since, until};
+  }
+
+  void refuse(const std::string& name, std::string_view expected) {
+    if (outcome_)
+      outcome_ = fail(Errc::kInvalidArgument, "The query parameter \"{}\" must be {}", name, expected);
+  }
+  const Result<void>& outcome() const { return outcome_; }
+
+ private:
+  template <typename Number>
+  std::optional<Number> parsed(const std::string& name) const {
+    const std::string text = request_.parameter(name);
+    Number value{};
+    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
+    if (error != std::errc() || end != text.data() + text.size()) return {};
+    return value;
+  }
+
+  const Request& request_;
+  Result<void> outcome_;
+};
+
+Response get_availability(const Request& request, cli::Session& cluster) {
+  QueryReader query(request);
+  const std::string resource = request.parameter("resource");
+  const auto [since, until] = query.period();
+  ipc::AvailabilityRequest question;
+  question.set_since_ms(since);
+  question.set_until_ms(until);
+  question.set_most_outages(static_cast<std::uint32_t>(
+      query.number("outages", 0, kMostListed, resource.empty() ? kDefaultOutages : kMostListed)));
+  if (!resource.empty()) question.add_resources(resource);
+  if (!query.outcome()) return error_response(query.outcome().error());
+  auto record = crm::read_availability(cluster, question);
+  if (!record) return error_response(record.error());
+  auto mask = read_mask(cluster);
+  if (!mask) return error_response(mask.error());
+  for (auto& listed : *record->mutable_resources())
+    for (auto& outage : *listed.mutable_outages())
+      if (!outage.exit_reason().empty()) outage.set_exit_reason(mask->text(outage.exit_reason()));
+  return {.body = crm::availability_json(*record).dump(-1, ' ', false, Json::error_handler_t::replace)};
+}
+
+Response get_history(const Request& request, cli::Session& cluster) {
+  QueryReader query(request);
+  const auto [since, until] = query.period();
+  const TimelineQuery wanted{since, until,
+                             static_cast<std::size_t>(query.number("limit", 1, kMostListed, kDefaultEvents)),
+                             request.parameter("kind"), request.parameter("resource")};
+  if (!wanted.kind.empty() && std::ranges::count(kEventKinds, wanted.kind) == 0)
+    query.refuse("kind", fmt::format("one of {}", fmt::join(kEventKinds, ", ")));
+  if (!query.outcome()) return error_response(query.outcome().error());
+  const auto events = timeline(cluster, wanted);
+  return events ? Response{.body = json_line(*events)} : error_response(events.error());
+}
+
+Response get_change(const Request& request, cli::Session& cluster) {
+  QueryReader query(request);
+  const std::int64_t entry = query.number("entry", 1, INT64_MAX, 0);
+  if (entry == 0) query.refuse("entry", "given");
+  if (!query.outcome()) return error_response(query.outcome().error());
+  const auto sides = crm::sides_of(cluster, entry);
+  if (!sides) return error_response(sides.error());
+  return {.body =
+              json_line({{"entry", entry}, {"difference", masked_difference(sides->before, sides->after)}})};
+}
+
+}  // namespace
+
+void add_history_routes(RouteTable& routes) {
+  routes.add({"GET", "/api/v1/availability", get_availability, {"since", "until", "resource", "outages"}});
+  routes.add({"GET", "/api/v1/history", get_history, {"since", "until", "limit", "kind", "resource"}});
+  routes.add({"GET", "/api/v1/history/change", get_change, {"entry"}});
+}
+
+}  // namespace systole::web

@@ -1,0 +1,28 @@
+// The timeline: configuration changes, failures, fencing and moves in one list.
+#pragma once
+
+#include <array>
+
+#include "cli/session/session.h"
+#include "web/api/json.h"
+#include "web/api/mask.h"
+
+namespace systole::web {
+
+inline constexpr std::array<std::string_view, 4> kEventKinds = {"change", "failure", "fencing", "move"};
+
+struct TimelineQuery {
+  std::int64_t since_ms = 0, until_ms = 0;  // Unix time; 0: no limit.
+  std::size_t limit = 100;
+  std::string kind = {}, resource = {};  // Empty: all.
+};
+
+// A source that the user may not read, or that the daemon is too old for, becomes a note.
+Result<Json> timeline(cli::Session& cluster, const TimelineQuery& query);
+
+Result<Mask> read_mask(cli::Session& cluster);  // For the passwords that are configured now.
+
+// The objects that a patch of the journal touches: "primitive:web", "location:not-n2", "node:2".
+std::vector<std::string> patched_objects(const std::string& patch);
+
+}  // namespace systole::web
