@@ -15,6 +15,7 @@ SETS = {
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"],
                   ["libpacemaker1", "liblrmd28", "libcrmcluster29", "libcfg7", "libcmap4", "libcpg4", "libquorum5",
                    "libvotequorum8", "libknet1", "libnozzle1", "libstatgrab10"]),
+    "prometheus": (["prometheus"], []),
 }
 PYTHON = "/usr/bin/python3"  # Debian's, which crmsh and pcs run with.
 
@@ -39,6 +40,8 @@ def _run(*argv: str, cwd: str = "/") -> str:
 
 
 def _missing_on_host(names: list[str]) -> list[str]:
+    if not names:
+        return []
     plan = _run("apt-get", "--simulate", "--no-install-recommends", "--no-upgrade", "install", *names)
     return [line.split()[1] for line in plan.splitlines() if line.startswith("Inst ")]
 

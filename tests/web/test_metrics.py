@@ -1,0 +1,114 @@
+#!/usr/bin/env python3
+"""/metrics of a real cluster, judged by Prometheus's promtool; and the timeline of the same events."""
+import math
+import pathlib
+import re
+import subprocess
+
+from console_lab import PATIENCE, console_lab
+from harness import expect, main, wait_for
+from lab import packages
+
+REFERENCE = pathlib.Path(__file__).resolve().parents[2] / "docs/reference/metrics.md"
+AWKWARD = 'a"b\\c} 1 é'
+SECRET = "hunter22"
+
+
+class Scrape:
+    def __init__(self, answer):
+        expect(answer.status == 200, f"{answer.status} {answer.text}")
+        expect(answer.headers["Content-Type"].startswith("text/plain; version=0.0.4"), answer.headers)
+        self.text, self.samples = answer.text, []
+        for name, labels, value in re.findall(r"^(\w+)(?:\{(.*)\})? (\S+)$", answer.text, re.M):
+            pairs = re.findall(r'(\w+)="((?:[^"\\]|\\.)*)"', labels)
+            self.samples.append((name, {k: re.sub(r"\\(.)", r"\1", v) for k, v in pairs}, float(value)))
+
+    def values(self, metric, **labels):
+        return [value for name, own, value in self.samples if name == metric and labels.items() <= own.items()]
+
+    def has(self, metric, value, **labels):
+        expect(self.values(metric, **labels) == [value], f"{metric} {labels} is {self.values(metric, **labels)}, not {value}")
+
+    def check(self):
+        promtool = f"{packages.unpacked('prometheus')}/usr/bin/promtool"
+        done = subprocess.run([promtool, "check", "metrics"], input=self.text, text=True, capture_output=True, check=False)
+        expect(done.returncode == 0, f"promtool: {done.stdout}{done.stderr}")
+        documented = set(re.findall(r"`(\w+)`", REFERENCE.read_text(encoding="utf-8")))
+        missing = {name for name, _, _ in self.samples if re.sub("^(ha_cluster|systole)_", "", name) not in documented}
+        expect(not missing, f"not in {REFERENCE.name}: {missing}")
+        expect(SECRET not in self.text, "a password is shown")
+
+
+def scrape_when(console, condition, what):
+    def attempt():
+        scrape = Scrape(console.metrics())
+        return condition(scrape) and scrape
+    return wait_for(attempt, PATIENCE, what, every=0.2, last=lambda: console.metrics().text)
+
+
+def recovered(console, outages):
+    return scrape_when(console, lambda s: s.values("systole_resource_outages", resource="app", kind="unplanned") == [outages] and
+                       s.values("systole_resource_up", resource="app") == [1], f"the end of app's outage {outages}")
+
+
+def metrics(suite):
+    with console_lab(suite, 3, token=1000) as console:
+        lab, cluster = console.lab, console.cluster
+        with suite.step("a healthy cluster's metrics have the exporter's names and pass promtool"):
+            cluster.load("n1", "primitive app ocf:pacemaker:Dummy params state=/run/app.state "
+                         f"passwd={SECRET} op monitor interval=1s meta migration-threshold=5", "group site app",
+                         "primitive db ocf:pacemaker:Stateful", "clone dbs db meta promotable=true",
+                         "location here site 100: n3", "location never site -inf: n1")
+            lab.exec("n1", "crm_attribute", "--node", "n2", "--name", "rack", "--update", AWKWARD, check=True)
+            lab.exec("n1", "crm_attribute", "--node", "n2", "--name", "password", "--update", SECRET, check=True)
+            scrape = scrape_when(console, lambda s: s.values("systole_resource_up") == [1] * 5, "all resources up")
+            scrape.check()
+            expect(set(scrape.values("ha_cluster_scrape_success")) == {1}, scrape.text)
+            scrape.has("ha_cluster_pacemaker_resources", 1, resource="app", group="site", node="n3", role="started",
+                       status="active")
+            scrape.has("ha_cluster_pacemaker_resources", 1, resource="db", clone="dbs", role="master", status="active")
+            scrape.has("ha_cluster_pacemaker_nodes", 1, node=cluster.view("n1").dc, status="dc")
+            scrape.has("ha_cluster_pacemaker_migration_threshold", 5, resource="app")
+            scrape.has("ha_cluster_pacemaker_location_constraints", -math.inf, constraint="never", node="n1")
+            scrape.has("ha_cluster_pacemaker_node_attributes", 1, node="n2", name="rack", value=AWKWARD)
+            scrape.has("ha_cluster_corosync_quorum_votes", 3, type="total_votes")
+            scrape.has("systole_link_up", 1, peer="n3", link="0")
+        with suite.step("nothing is served without the token or a login"):
+            answer = console.client().request("GET", "/metrics")
+            expect(answer.status == 401 and "ha_cluster" not in answer.text, f"{answer.status} {answer.text}")
+        with suite.step("a failure and a lost node show in fail counts, fencing and availability"):
+            lab.exec("n3", "rm", "/run/app.state", check=True)
+            scrape = recovered(console, 1)
+            scrape.has("ha_cluster_pacemaker_fail_count", 1, resource="app", node="n3")
+            lab.kill("n3")
+            scrape = recovered(console, 2)
+            scrape.check()
+            expect(scrape.values("systole_fencing_last_timestamp_seconds", target="n3", result="succeeded"), scrape.text)
+            expect(0 < scrape.values("systole_resource_availability_ratio", resource="app")[0] < 1, scrape.text)
+        with suite.step("the timeline has the change, the failure, the fencing and the move, without passwords"):
+            console.enable_acls()
+            bob = console.login("bob")
+            events = bob.get("/api/v1/history")["events"]
+            texts = [event["text"] for event in reversed(events)]
+            wanted = ["app failed on n3 (monitor: not running)", "Fencing (reboot) of n3 succeeded", "site moved from n3 to n2"]
+            expect([text for text in texts if text in wanted][:3] == wanted, texts)
+            change = next(event for event in events if "primitive:app" in event.get("objects", []))
+            difference = str(bob.get(f"/api/v1/history/change?entry={change['entry']}"))
+            expect(change["user"] == "root" and "******" in difference and SECRET not in difference, f"{change} {difference}")
+            expect(bob.get("/api/v1/availability?resource=site")["resources"][1]["unplanned_outages"] >= 2, "no outages")
+        with suite.step("a login sees only the resources that its ACLs allow"):
+            cluster.load("n1", "role observer read xpath:/cib deny ref:site")
+            scrape = Scrape(bob.request("GET", "/metrics"))
+            expect(scrape.values("systole_resource_up", resource="db") and not scrape.values("systole_resource_up", resource="app"),
+                   scrape.text)
+            expect(bob.request("GET", "/api/v1/availability?resource=app").status == 403, "app's outages were served")
+        with suite.step("without the daemon the metrics say so"):
+            lab.stop("n1")
+            scrape = Scrape(console.metrics())
+            scrape.check()
+            scrape.has("systole_up", 0)
+            expect(set(scrape.values("ha_cluster_scrape_success")) == {0}, scrape.text)
+
+
+if __name__ == "__main__":
+    main("metrics", metrics)

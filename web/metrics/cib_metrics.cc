@@ -1,0 +1,194 @@
+// What ha_cluster_exporter calls its Pacemaker metrics.
+#include <algorithm>
+#include <charconv>
+#include <ctime>
+#include <limits>
+
+#include "cli/crm/language/words.h"
+#include "cli/crm/language/xml.h"
+#include "pengine/analysis/cluster_status.h"
+#include "report/status/resource_tree.h"
+#include "web/api/mask.h"
+#include "web/metrics/collectors.h"
+
+namespace systole::web {
+namespace {
+
+using pengine::ResourceStatus;
+
+constexpr double kScoreInfinity = 1'000'000;
+
+double score_value(std::string_view text) {
+  const double sign = text.starts_with('-') ? -1 : 1;
+  if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
+  std::int64_t number = 0;
+  std::from_chars(text.data(), text.data() + text.size(), number);
+  return sign * (text == "INFINITY" ? kScoreInfinity : static_cast<double>(number));
+}
+
+double with_infinity(double score) {
+  return std::abs(score) < kScoreInfinity ? score
+                                          : std::copysign(std::numeric_limits<double>::infinity(), score);
+}
+
+std::string without_instance(const std::string& id) { return id.substr(0, id.rfind(':')); }
+
+std::string role_label(std::string_view role) {
+  return role == "Promoted" ? "master" : role == "Unpromoted" ? "slave" : crm::lower(role);
+}
+
+void collect_nodes(Exposition& out, const pengine::ClusterStatus& status) {
+  Metric& nodes = out.gauge("ha_cluster_pacemaker_nodes", "1 if the node has this status.");
+  for (const pengine::NodeStatus& node : status.nodes) {
+    const char* type = node.kind == pengine::NodeStatus::Kind::kMember ? "member" : "remote";
+    for (const auto& [name, holds] :
+         std::initializer_list<std::pair<const char*, bool>>{{"online", node.online},
+                                                             {"standby", node.standby},
+                                                             {"standby_onfail", node.standby_on_fail},
+                                                             {"maintenance", node.maintenance},
+                                                             {"pending", node.pending},
+                                                             {"unclean", node.unclean},
+                                                             {"shutdown", node.shutdown},
+                                                             {"expected_up", node.expected_up},
+                                                             {"dc", node.is_dc}})
+      nodes.add_flag({{"node", node.name}, {"status", name}, {"type", type}}, holds);
+  }
+}
+
+// By node and resource.
+using FailCounts = std::map<std::pair<std::string, std::string>, double>;
+
+class ResourceLines {
+ public:
+  ResourceLines(Exposition& out, FailCounts& counts)
+      : metric_(out.gauge("ha_cluster_pacemaker_resources", "1 if the resource has this status.")),
+        counts_(counts) {}
+
+  void add(const ResourceStatus& resource, const std::string& group, const std::string& clone) {
+    const std::string id = without_instance(resource.id);
+    for (const ResourceStatus& child : resource.children)
+      add(child, resource.kind == ResourceStatus::Kind::kGroup ? id : group,
+          resource.kind == ResourceStatus::Kind::kClone ? id : clone);
+    if (resource.kind != ResourceStatus::Kind::kPrimitive) return;
+    if (resource.nodes.empty()) add_on(resource, group, clone, "");
+    for (const std::string& node : resource.nodes) add_on(resource, group, clone, node);
+  }
+
+ private:
+  void add_on(const ResourceStatus& resource, const std::string& group, const std::string& clone,
+              const std::string& node) {
+    const std::string& id = resource.shown_id.empty() ? resource.id : resource.shown_id;
+    const bool changing = !resource.pending.empty() && resource.pending != "Monitoring";
+    const std::string role = role_label(changing ? resource.pending : resource.role);
+    if (!node.empty()) counts_.try_emplace({node, id}, 0);
+    for (const auto& [name, holds] :
+         std::initializer_list<std::pair<const char*, bool>>{{"active", resource.active()},
+                                                             {"orphaned", resource.orphaned},
+                                                             {"blocked", resource.blocked},
+                                                             {"failed", resource.failed},
+                                                             {"failure_ignored", resource.failure_ignored}})
+      metric_.add_flag({{"agent", resource.agent},
+                        {"clone", clone},
+                        {"group", group},
+                        {"managed", resource.managed && !resource.maintenance ? "true" : "false"},
+                        {"node", node},
+                        {"resource", id},
+                        {"role", role},
+                        {"status", name}},
+                       holds);
+  }
+
+  Metric& metric_;
+  FailCounts& counts_;
+};
+
+void collect_attributes(Exposition& out, const cib::Document& document, FailCounts& counts) {
+  constexpr std::string_view kFailCount = "fail-count-";
+  std::map<std::pair<std::string, std::string>, std::string> values;  // A transient one overrides.
+  for (const pugi::xml_node node : document.section("nodes").children("node"))
+    for (const cli::Found& pair : cli::effective_pairs(document, node, "instance_attributes"))
+      values[{node.attribute("uname").value(), pair.name}] = pair.value;
+  for (const cli::AttributeValue& attribute : cli::transient_attributes(document, "", "*")) {
+    const std::string& name = attribute.name;
+    if (name.starts_with(kFailCount)) {
+      const std::string resource = name.substr(kFailCount.size(), name.find('#') - kFailCount.size());
+      counts[{attribute.node, resource}] += score_value(attribute.value);
+    } else if (!attribute.is_private && !name.starts_with("last-failure-") && !name.starts_with('#')) {
+      values[{attribute.node, name}] = attribute.value;
+    }
+  }
+  Metric& metric =
+      out.gauge("ha_cluster_pacemaker_node_attributes", "Always 1; the labels hold a node attribute.");
+  Mask mask = values.empty() ? Mask() : Mask(document);
+  for (const auto& [key, value] : values)
+    metric.add({{"name", key.second},
+                {"node", key.first},
+                {"value", is_secret_name(key.second) ? "******" : mask.text(value)}},
+               1);
+}
+
+void collect_failures(Exposition& out, const cib::Document& document, const FailCounts& counts) {
+  std::map<std::string, double> thresholds;
+  for (const pugi::xml_node resource : document.section("resources").children()) {
+    for (const pugi::xml_node primitive : cli::primitives_in(resource)) {
+      const auto meta = cli::effective_pairs(document, primitive, "meta_attributes");
+      const auto pair = std::ranges::find(meta, "migration-threshold", &cli::Found::name);
+      if (pair != meta.end()) thresholds[primitive.attribute("id").value()] = score_value(pair->value);
+    }
+  }
+  // promtool refuses a gauge whose name ends in _count.
+  Metric& failures = out.untyped("ha_cluster_pacemaker_fail_count", "The resource's fail count on the node.");
+  Metric& limits = out.gauge("ha_cluster_pacemaker_migration_threshold",
+                             "The fail count at which the resource leaves the node.");
+  for (const auto& [key, count] : counts) {
+    const auto threshold = thresholds.find(without_instance(key.second));
+    failures.add({{"node", key.first}, {"resource", key.second}}, with_infinity(count));
+    limits.add({{"node", key.first}, {"resource", key.second}},
+               threshold == thresholds.end() ? kScoreInfinity : threshold->second);
+  }
+}
+
+void collect_locations(Exposition& out, const cib::Document& document) {
+  Metric& metric =
+      out.gauge("ha_cluster_pacemaker_location_constraints", "The score of a location constraint.");
+  for (const pugi::xml_node location : document.section("constraints").children("rsc_location")) {
+    const pugi::xml_node scored = location.attribute("score") ? location : location.child("rule");
+    const pugi::xml_node named = scored.find_child_by_attribute("expression", "attribute", "#uname");
+    const bool on_one_node = std::string_view(named.attribute("operation").value()) == "eq";
+    metric.add({{"constraint", location.attribute("id").value()},
+                {"node", on_one_node ? named.attribute("value").value() : location.attribute("node").value()},
+                {"resource", location.attribute("rsc").as_string(location.attribute("rsc-pattern").value())},
+                {"role", role_label(scored.attribute("role").as_string(location.attribute("role").value()))}},
+               with_infinity(score_value(scored.attribute("score").value())));
+  }
+}
+
+void collect_settings(Exposition& out, const cib::Document& document,
+                      const pengine::PropertiesStatus& properties) {
+  std::tm written{};
+  if (::strptime(document.root().attribute("cib-last-written").value(), "%a %b %d %T %Y", &written) !=
+      nullptr)
+    out.gauge("ha_cluster_pacemaker_config_last_change",
+              "When the configuration last changed, in Unix seconds.")
+        .add({}, static_cast<double>(::timegm(&written)));
+  out.gauge("ha_cluster_pacemaker_stonith_enabled", "1 if fencing is enabled.")
+      .add_flag({}, properties.fencing);
+  out.gauge("systole_maintenance_mode", "1 if the cluster is in maintenance mode.")
+      .add_flag({}, properties.maintenance);
+}
+
+}  // namespace
+
+void collect_cib(Exposition& out, const cib::Document& document, LocalTime now) {
+  const pengine::ClusterStatus status = pengine::cluster_status(document, now);
+  collect_settings(out, document, status.properties);
+  collect_nodes(out, status);
+  FailCounts counts;
+  ResourceLines lines(out, counts);
+  for (const ResourceStatus& resource : status.resources) lines.add(resource, "", "");
+  collect_attributes(out, document, counts);
+  collect_failures(out, document, counts);
+  collect_locations(out, document);
+}
+
+}  // namespace systole::web

@@ -1,0 +1,23 @@
+// The metrics of docs/reference/metrics.md, by their source. Pure.
+#pragma once
+
+#include <nlohmann/json_fwd.hpp>
+
+#include "base/local_time.h"
+#include "report/status/cluster_info.h"
+#include "web/metrics/exposition.h"
+
+namespace systole::ipc {
+class Availability;  // ipc/systole.pb.h
+}
+
+namespace systole::web {
+
+void collect_cib(Exposition& out, const cib::Document& document, LocalTime now);
+void collect_quorum(Exposition& out, const cli::ClusterInfo& info);
+void collect_ring(Exposition& out, const cli::ClusterInfo& info);
+void collect_fencing(Exposition& out, const std::vector<cli::FenceEvent>& history);
+void collect_availability(Exposition& out, const ipc::Availability& record);
+void collect_lvs(Exposition& out, const nlohmann::json& directors);  // As in GET /api/v1/lvs.
+
+}  // namespace systole::web

@@ -1,0 +1,74 @@
+#include "web/metrics/routes.h"
+
+#include "cli/crm/availability/figures.h"
+#include "web/api/overview.h"
+#include "web/metrics/collectors.h"
+
+namespace systole::web {
+namespace {
+
+constexpr const char* kExpositionType = "text/plain; version=0.0.4; charset=utf-8";
+
+// A collector that fails leaves its metrics out, and says so in ha_cluster_scrape_success.
+class Scrape {
+ public:
+  template <typename Collect>
+  void run(const char* collector, Collect collect) {
+    const Time began = Time::clock::now();
+    success_.add_flag({{"collector", collector}}, collect(out_).has_value());
+    duration_.add({{"collector", collector}},
+                  std::chrono::duration<double>(Time::clock::now() - began).count());
+  }
+  std::string text() const { return out_.text(); }
+
+ private:
+  Exposition out_;
+  Metric& success_ = out_.gauge("ha_cluster_scrape_success", "1 if the collector's metrics could be read.");
+  Metric& duration_ = out_.gauge("ha_cluster_scrape_duration_seconds", "The time that the collector took.");
+};
+
+Response get_metrics(const cli::Context& context, cli::Session& cluster) {
+  Scrape scrape;
+  Result<cli::ClusterInfo> info = fail(Error{});
+  scrape.run("corosync", [&](Exposition& out) {
+    info = cluster.info(true);
+    out.gauge("systole_up", "1 if this node's daemon answers.").add_flag({}, info.has_value());
+    return info.map([&out](const cli::ClusterInfo& read) {
+      collect_quorum(out, read);
+      collect_ring(out, read);
+    });
+  });
+  if (!info && info.error().code == Errc::kDenied) return error_response(info.error());
+  // A daemon that does not answer is not waited for again.
+  const Result<void> answers = info.map([](const cli::ClusterInfo&) {});
+  Result<cib::Document> document = fail(Error{});
+  scrape.run("pacemaker", [&](Exposition& out) {
+    if (answers) document = cluster.document();
+    return document.map(
+        [&](const cib::Document& read) { collect_cib(out, read, local_time(context.now())); });
+  });
+  scrape.run("fencing", [&](Exposition& out) {
+    return answers.and_then([&] { return cluster.fence_history(); }).map([&out](const auto& events) {
+      collect_fencing(out, events);
+    });
+  });
+  scrape.run("availability", [&](Exposition& out) {
+    return answers.and_then([&] { return crm::read_availability(cluster, {}); })
+        .map([&out](const auto& record) { collect_availability(out, record); });
+  });
+  scrape.run("lvs", [&](Exposition& out) {
+    return document.map(
+        [&](const cib::Document& read) { collect_lvs(out, load_balancers(context, read)["directors"]); });
+  });
+  return {.type = kExpositionType, .body = scrape.text()};
+}
+
+}  // namespace
+
+void add_metrics_routes(RouteTable& routes) {
+  const auto handler = [context = cli::process_context(kClientName, {})](
+                           const Request&, cli::Session& cluster) { return get_metrics(context, cluster); };
+  routes.add({"GET", "/metrics", handler, {}, true});
+}
+
+}  // namespace systole::web

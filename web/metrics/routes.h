@@ -1,0 +1,10 @@
+// GET /metrics, for Prometheus (docs/reference/metrics.md).
+#pragma once
+
+#include "web/http/route.h"
+
+namespace systole::web {
+
+void add_metrics_routes(RouteTable& routes);
+
+}  // namespace systole::web
