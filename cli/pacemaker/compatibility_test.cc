@@ -108,6 +108,27 @@ TEST(Compatibility, ADeclaredEncodingIsConverted) {
               HasSubstr("klingon"));
 }
 
+TEST(Compatibility, TextBeforeTheRootIsRefusedAndTextAfterItIsNamed) {
+  Bench bench(kTwoNodes);
+  const std::string cib = bench.document.serialize();
+  const Outcome clean =
+      bench.run({"crm_verify", "-p"}, "\xEF\xBB\xBF<?xml version='1.0'?>\n<!-- a > b -->\n" + cib + "\n");
+  EXPECT_THAT(clean.err, testing::Not(HasSubstr("XML element")));
+  for (const char* head : {"\n", "<?xml version='1.0'?>\n", "<!-- saved -->\n"}) {
+    const Outcome before = bench.run({"crm_verify", "-p"}, head + ("# cibadmin -Q\n" + cib));
+    EXPECT_EQ(before.code, 78);
+    EXPECT_THAT(before.err,
+                HasSubstr("line 2, column 1: text before the first XML element: \"# cibadmin -Q\""));
+  }
+  EXPECT_NE(
+      bench.run({"cibadmin", "-M", "-o", "resources", "-X", "x <primitive id='d' description='new'/>"}).code,
+      0);
+  EXPECT_EQ(bench.document.serialize(), cib);
+  const Outcome after = bench.run({"crm_verify", "-p"}, cib + "\nlogout\n");
+  EXPECT_EQ(after.code, clean.code);
+  EXPECT_THAT(after.err, HasSubstr("column 1: text after the last XML element is ignored: \"logout\""));
+}
+
 TEST(Compatibility, WhatIsSetIsReadBack) {
   Bench bench(kTwoNodes);
   for (const char* scope : {"status", "nodes"}) {

@@ -2,6 +2,7 @@
 #include "cib/document/check.h"
 #include "cib/schema/schema.h"
 #include "cli/session/host.h"
+#include "cli/session/input_text.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
@@ -109,7 +110,7 @@ int run_crm_verify(Context& context) {
   const auto xml = input_document(context, parsed);
   if (!xml) {
     const int code = report(context, xml.error(), xml_output);
-    return code == 102 ? 66 : code;
+    return xml.error().code == Errc::kParse ? 78 : code == 102 ? 66 : code;
   }
   if (parsed.has("save-xml")) {
     if (const auto saved = overwrite_file(parsed.value("save-xml"), *xml); !saved)
@@ -120,7 +121,10 @@ int run_crm_verify(Context& context) {
     report(context, document.error(), xml_output);
     return 78;
   }
-  return tell(context, parsed, check_document(*document, context.now()));
+  std::vector<Message> messages = check_document(*document, context.now());
+  if (std::string ignored = ignored_text(*xml); !ignored.empty())
+    messages.push_back({Message::Severity::kWarning, std::move(ignored), true});
+  return tell(context, parsed, messages);
 }
 
 }  // namespace systole::cli

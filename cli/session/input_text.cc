@@ -65,6 +65,28 @@ std::string_view value_around(std::string_view xml, std::size_t offset) {
   return beginning(xml.substr(begin, xml.find_first_of("\"'\n", offset) - begin), 120);
 }
 
+constexpr std::string_view kXmlBlanks = " \t\r\n";
+
+std::string_view line_from(std::string_view xml, std::size_t offset) {
+  return beginning(xml.substr(offset, xml.find_first_of("\r\n", offset) - offset), 60);
+}
+
+// The offset of text that precedes the root element, which the tree parser would skip. npos: there is none,
+// or no markup follows it, which the parser reports.
+std::size_t text_before_root(std::string_view xml) {
+  std::size_t at = xml.starts_with("\xEF\xBB\xBF") ? 3 : 0;
+  while ((at = xml.find_first_not_of(kXmlBlanks, at)) != std::string_view::npos) {
+    const std::string_view rest = xml.substr(at);
+    if (!rest.starts_with('<')) return rest.find('<') == std::string_view::npos ? std::string_view::npos : at;
+    if (!rest.starts_with("<?") && !rest.starts_with("<!--")) break;
+    const std::string_view close = rest.starts_with("<?") ? "?>" : "-->";
+    const std::size_t end = rest.find(close);
+    if (end == std::string_view::npos) break;
+    at += end + close.size();
+  }
+  return std::string_view::npos;
+}
+
 }  // namespace
 
 Result<void> check_text(std::string_view what, std::string_view value) {
@@ -85,9 +107,27 @@ Result<std::string> decode_xml(std::string xml) {
     xml = std::move(*converted);
   }
   const std::size_t bad = first_bad_byte(xml);
-  if (bad == std::string_view::npos) return xml;
-  return fail(Errc::kParse, "{}: \"{}\" {}; save the XML as UTF-8, or declare its encoding",
-              cib::position_in(xml, bad), printable(value_around(xml, bad)), text_fault(xml[bad]));
+  if (bad != std::string_view::npos)
+    return fail(Errc::kParse, "{}: \"{}\" {}; save the XML as UTF-8, or declare its encoding",
+                cib::position_in(xml, bad), printable(value_around(xml, bad)), text_fault(xml[bad]));
+  if (const std::size_t stray = text_before_root(xml); stray != std::string_view::npos)
+    return fail(Errc::kParse, "{}: text before the first XML element: \"{}\"; remove it",
+                cib::position_in(xml, stray), printable(line_from(xml, stray)));
+  return xml;
+}
+
+std::string ignored_text(std::string_view xml) {
+  pugi::xml_document tree;
+  if (!tree.load_buffer(xml.data(), xml.size(), pugi::parse_default | pugi::parse_fragment,
+                        pugi::encoding_utf8))
+    return {};
+  for (const pugi::xml_node node : tree.children()) {
+    if (node.type() == pugi::node_element) continue;
+    const std::size_t at = xml.find_first_not_of(kXmlBlanks, static_cast<std::size_t>(node.offset_debug()));
+    return fmt::format("{}: text after the last XML element is ignored: \"{}\"", cib::position_in(xml, at),
+                       printable(line_from(xml, at)));
+  }
+  return {};
 }
 
 }  // namespace systole::cli
