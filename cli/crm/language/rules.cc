@@ -33,6 +33,13 @@ bool is_date_field(string_view word) {
   return is_assignment(word) && one_of(kDateFields, split_assignment(word).name);
 }
 
+// In a set a mistyped field would pass for the set's first attribute, and the rule would match too often.
+Result<void> refuse_mistyped_field(Cursor& c, const Words& known) {
+  const std::string name = is_assignment(c.peek()) ? split_assignment(c.peek()).name : "";
+  if (!cib::nearest_name(name, known).empty()) return c.error("unknown field of a date", name, known);
+  return {};
+}
+
 Result<void> date_fields(Cursor& c, pugi::xml_node parent, string_view element, const RuleIds& ids) {
   if (!is_date_field(c.peek()))
     return c.error("a date needs fields such as hours=9-16 or weekdays=1-5", split_assignment(c.peek()).name,
@@ -43,11 +50,7 @@ Result<void> date_fields(Cursor& c, pugi::xml_node parent, string_view element, 
     // crmsh's manual has "yearsdays", which the scheduler does not read.
     set_attr(node, same_nocase(field.name, "yearsdays") ? "yeardays" : lower(field.name), field.value);
   }
-  // In a set a mistyped field would pass for the set's first attribute, and the rule would match too often.
-  const std::string name = is_assignment(c.peek()) ? split_assignment(c.peek()).name : "";
-  if (const Words known(kDateFields.begin(), kDateFields.end()); !cib::nearest_name(name, known).empty())
-    return c.error("unknown field of a date", name, known);
-  return {};
+  return refuse_mistyped_field(c, {kDateFields.begin(), kDateFields.end()});
 }
 
 Result<void> parse_date(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
@@ -69,10 +72,14 @@ Result<void> parse_date(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
     const auto limit = split_assignment(c.next());
     set_attr(node, limit.name, limit.value);
   }
-  if (is_date_field(c.peek())) return date_fields(c, node, "duration", ids);
+  const bool duration = same_nocase(c.peek(), "duration");  // pcs has this word before the fields.
+  if (duration) c.next();
+  if (duration || is_date_field(c.peek())) return date_fields(c, node, "duration", ids);
   if (!node.attribute("start") && !node.attribute("end"))
     return c.error("`date in` needs start= and end=, or start= and a duration");
-  return {};
+  Words known(kDateFields.begin(), kDateFields.end());
+  known.insert(known.end(), {"start", "end"});
+  return refuse_mistyped_field(c, known);
 }
 
 void set_compared_value(pugi::xml_node expression, string_view value) {
