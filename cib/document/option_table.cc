@@ -113,7 +113,8 @@ constexpr Option kClusterOptions[] = {
     missing({"default-action-timeout", kDuration, "", "set timeout in op_defaults"}),
     missing({"default-resource-stickiness", kScore, "", "set resource-stickiness in rsc_defaults"}, "0"),
     missing({"election-timeout", kDuration, "2min", "the DC is the member with the lowest node id"}),
-    missing({"expected-quorum-votes", kCount, "", "votes are configured in corosync.conf"}),
+    missing({"expected-quorum-votes", kCount, "",
+             "votes are configured in corosync.conf; this counts only if that file has no nodelist"}),
     missing({"fence-remote-without-quorum", kBoolean, "false", kNoRemotes}, "false"),
     missing({"is-managed-default", kBoolean, "", "set is-managed in rsc_defaults"}, "true"),
     missing(

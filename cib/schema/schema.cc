@@ -290,9 +290,10 @@ void Validator::check_reference(const Reference& r) {
   report(
       r.element,
       fmt::format(
-          "{} of {}: {}=\"{}\" names a {} that is not configured; configure it first, or remove or correct "
+          "{} of {}: {}=\"{}\" names {} {} that is not configured; configure it first, or remove or correct "
           "this",
-          named(r.element), r.element.parent().name(), r.attribute.name(), value, what),
+          named(r.element), r.element.parent().name(), r.attribute.name(), value,
+          std::string_view("Aaeio").find(*what) == std::string_view::npos ? "a" : "an", what),
       true);
 }
 
