@@ -7,8 +7,10 @@
 #include "cib/schema/schema.h"
 #include "cli/crm/changes/forecast.h"
 #include "cli/crm/edit/merge.h"
+#include "cli/crm/edit/unique_values.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
+#include "cli/session/host.h"
 #include "pengine/analysis/verify.h"
 
 namespace systole::crm {
@@ -42,11 +44,20 @@ std::string default_timeout(const Configuration& configuration) {
   return std::string(cib::find_option(cib::OptionScope::kOperation, "timeout")->default_value);
 }
 
+// The element that names a resource's agent: its template, or itself. Null for a template that is missing.
+pugi::xml_node definition_of(const IdIndex& ids, pugi::xml_node resource) {
+  return resource.attribute("template") ? ids.holder(attr(resource, "template")) : resource;
+}
+
 // The sets that give a resource its parameters: its own, those it refers to, its template's.
 std::vector<pugi::xml_node> parameter_sets(const IdIndex& ids, pugi::xml_node resource) {
   std::vector<pugi::xml_node> sets;
-  for (const auto set : resource.children("instance_attributes"))
-    sets.push_back(set.attribute("id-ref") ? ids.holder(attr(set, "id-ref")) : set);
+  const auto add_sets_of = [&](pugi::xml_node owner) {
+    for (const auto set : owner.children("instance_attributes"))
+      sets.push_back(set.attribute("id-ref") ? ids.holder(attr(set, "id-ref")) : set);
+  };
+  add_sets_of(resource);
+  if (resource.attribute("template")) add_sets_of(definition_of(ids, resource));
   return sets;
 }
 
@@ -73,19 +84,17 @@ std::string suggest_agent(Shell& shell, pugi::xml_node definition) {
   return {};
 }
 
+const Result<Agent>& agent_of(Shell& shell, pugi::xml_node definition) {
+  return shell.agent(std::string(attr(definition, "class")), std::string(attr(definition, "provider")),
+                     std::string(attr(definition, "type")));
+}
+
 void judge_resource(Shell& shell, const Indexed& where, pugi::xml_node resource, Judgement& judgement,
                     bool suggest = true) {
-  auto definition = resource;
-  auto sets = parameter_sets(where.ids, resource);
-  if (resource.attribute("template")) {
-    definition = where.ids.holder(attr(resource, "template"));
-    if (!definition) return;  // Told as a dangling reference.
-    for (const auto set : parameter_sets(where.ids, definition)) sets.push_back(set);
-  }
+  const auto definition = definition_of(where.ids, resource);
+  if (!definition) return;                                            // Told as a dangling reference.
   if (!cib::is_implemented_class(attr(definition, "class"))) return;  // Told by judge_options().
-  const auto& agent =
-      shell.agent(std::string(attr(definition, "class")), std::string(attr(definition, "provider")),
-                  std::string(attr(definition, "type")));
+  const auto& agent = agent_of(shell, definition);
   const auto id = attr(resource, "id");
   if (!agent) {
     const std::string message = fmt::format("{}: {}", id, agent.error().message);
@@ -95,16 +104,55 @@ void judge_resource(Shell& shell, const Indexed& where, pugi::xml_node resource,
       judgement.errors.push_back(message + (suggest ? suggest_agent(shell, definition) : ""));
     return;
   }
-  auto checked = check_resource(resource, sets, *agent, default_timeout(where.configuration));
+  auto checked = check_resource(resource, parameter_sets(where.ids, resource), *agent,
+                                default_timeout(where.configuration));
   append(judgement.errors, std::move(checked.errors));
   append(judgement.warnings, std::move(checked.warnings));
 }
 
+// Warns only of `changed` primitives, and asks no agent of a type that none of them has. Only OCF agents
+// count: fencing plugins mark user names and passwords as unique, which devices rightly share.
+void judge_uniqueness(Shell& shell, const Indexed& where, const std::vector<pugi::xml_node>& changed,
+                      const std::vector<pugi::xml_node>& unchanged, Judgement& judgement) {
+  std::set<string_view> types;
+  for (const auto object : changed) types.insert(attr(definition_of(where.ids, object), "type"));
+  UniqueValues values;
+  const auto add = [&](pugi::xml_node object) {
+    const auto definition = definition_of(where.ids, object);
+    if (name_of(object) != "primitive" || attr(definition, "class") != "ocf" ||
+        !types.contains(attr(definition, "type")))
+      return Words{};
+    const auto& agent = agent_of(shell, definition);
+    return agent ? values.add(object, parameter_sets(where.ids, object), *agent) : Words{};
+  };
+  for (const auto object : unchanged) add(object);
+  for (const auto object : changed) append(judgement.warnings, add(object));
+}
+
+// A warning, because the agent may be installed later. A relative path is told by judge_options().
+void judge_alert(pugi::xml_node alert, Judgement& judgement) {
+  const std::string path(attr(alert, "path"));
+  if (!path.starts_with('/') || (cli::is_regular_file(path) && cli::is_executable(path))) return;
+  judgement.warnings.push_back(fmt::format("{}: alert agent {} {} on this node; install it on every node",
+                                           attr(alert, "id"), path,
+                                           cli::file_exists(path) ? "is not executable" : "does not exist"));
+}
+
 void judge_agents(Shell& shell, const Indexed& before, const Indexed& after, Judgement& judgement) {
+  std::vector<pugi::xml_node> changed, unchanged;
   for (const auto object : after.configuration.objects()) {
-    if (name_of(object) != "primitive" && name_of(object) != "template") continue;
+    const bool alert = name_of(object) == "alert";
+    if (!alert && name_of(object) != "primitive" && name_of(object) != "template") continue;
     const auto old = before.ids.holder(attr(object, "id"));
-    if (old && same_tree(old, object)) continue;
+    if (old && same_tree(old, object)) {
+      unchanged.push_back(object);
+      continue;
+    }
+    if (alert) {
+      judge_alert(object, judgement);
+      continue;
+    }
+    changed.push_back(object);
     Judgement now, earlier;
     const bool suggest = judgement.errors.size() < kMostTold;
     judge_resource(shell, after, object, now, suggest);
@@ -116,6 +164,7 @@ void judge_agents(Shell& shell, const Indexed& before, const Indexed& after, Jud
       append(known.contains(message) ? judgement.warnings : judgement.errors, {message});
     append(judgement.warnings, std::move(now.warnings));
   }
+  judge_uniqueness(shell, after, changed, unchanged, judgement);
 }
 
 // Only what is new is told: `before` is empty when the whole is judged.

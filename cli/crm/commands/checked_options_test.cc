@@ -38,6 +38,72 @@ TEST_F(CheckedOptions, ABadValueIsRefusedAndForceMakesItAWarning) {
   EXPECT_EQ(findings[0].grade, cli::Finding::Grade::kWrong);
 }
 
+TEST_F(CheckedOptions, ARecurringOperationThatTheAgentLacksIsRefused) {
+  EXPECT_THAT(run_fails("configure primitive a Dummy op moniter interval=10s"),
+              testing::AllOf(has("ERROR: a: operation moniter"), has("did you mean monitor?")));
+  EXPECT_THAT(run_fails("configure rsc_template t Dummy op check interval=1m"), has("operation check"));
+  for (const char* line : {"configure primitive a Dummy op status interval=10s",
+                           "configure primitive b Dummy op strat timeout=60s",
+                           "configure primitive c Dummy op check interval=10s enabled=false",
+                           "-F configure primitive d Dummy op check interval=10s", "resource stop d"})
+    EXPECT_THAT(run_ok(line), testing::Not(has("ERROR"))) << line;
+}
+
+TEST_F(CheckedOptions, AnOperationThatIsDefinedTwiceIsWarnedOf) {
+  EXPECT_THAT(run_ok("configure primitive a Dummy op start timeout=30 op start timeout=60"),
+              has("a: operation start is defined twice"));
+}
+
+TEST_F(CheckedOptions, AFileAddsAMonitorToAConfiguredPrimitive) {
+  run_ok("configure primitive a Dummy fake=x");
+  run_ok("configure group g a");
+  std::ofstream(path("more")) << "monitor a 10s:30s\n";
+  EXPECT_THAT(run_fails("configure load replace " + path("more")), has("line 1: expected monitor ID"));
+  EXPECT_EQ(run_ok("configure load update " + path("more")), "");
+  EXPECT_THAT(run_ok("configure show a g"),
+              testing::AllOf(has("fake=x"), has("op monitor"), has("timeout=30s"), has("group g a")));
+}
+
+TEST_F(CheckedOptions, ADryRunOfTheTakeoverNamesUnusedOptionsOfCorosyncConf) {
+  paths_.conf = path("corosync.conf");
+  std::ofstream(paths_.conf) << "totem {\nversion: 2\ntokn: 3000\n}\nnodelist {\n"
+                                "node {\nnodeid: 1\nname: node1\nring0_addr: 192.0.2.1\n}\n"
+                                "node {\nnodeid: 2\nname: node2\nring0_addr: 192.0.2.2\n}\n}\n";
+  std::ofstream(path("cib.xml")) << document_->serialize();
+  EXPECT_THAT(run_ok("import pacemaker --dry-run " + path("cib.xml")),
+              testing::AllOf(has("WARNING: corosync.conf line 3"), has("tokn"), has("can be imported")));
+}
+
+TEST_F(CheckedOptions, AnAlertWhoseAgentCannotRunIsWarnedOf) {
+  EXPECT_THAT(run_ok("configure alert a " + path("page")), has("page does not exist on this node"));
+  std::ofstream(path("page")) << "#!/bin/sh\n";
+  EXPECT_THAT(run_ok("configure alert b " + path("page")),
+              testing::AllOf(has("WARNING: b: "), has("is not executable"), testing::Not(has(" a: "))));
+  EXPECT_THAT(run_ok("configure alert c " + path("cib")), has("is not executable"));
+  ::chmod(path("page").c_str(), 0755);
+  EXPECT_EQ(run_ok("configure alert d " + path("page")), "");
+}
+
+TEST_F(CheckedOptions, AUniqueParameterThatTwoResourcesShareIsWarnedOf) {
+  EXPECT_EQ(run_ok("configure primitive z IPaddr2 ip=192.0.2.1 nic=eth0"), "");
+  EXPECT_EQ(run_ok("configure primitive y IPaddr2 ip=192.0.2.2 nic=eth0"), "");
+  run_ok("configure group g z");
+  EXPECT_EQ(run_ok("configure primitive a IPaddr2 ip=192.0.2.1"),
+            "WARNING: a: has the same ip as z, but each IPaddr2 resource needs its own\n");
+  EXPECT_EQ(run_ok("configure rsc_template t IPaddr2 params ip=192.0.2.2"), "");
+  EXPECT_THAT(run_ok("configure primitive b @t"), has("b: has the same ip as y"));
+  EXPECT_EQ(run_ok("configure primitive c @t params ip=192.0.2.3"), "");
+}
+
+TEST_F(CheckedOptions, ParametersOfAUniqueGroupCountTogether) {
+  write_agent(folder_ / "ocf/resource.d/heartbeat/Port",
+              R"(<parameter name="host" unique-group="socket"><content type="string"/></parameter>)"
+              R"(<parameter name="port" unique-group="socket"><content default="80"/></parameter>)");
+  EXPECT_EQ(run_ok("configure primitive a Port host=h"), "");
+  EXPECT_EQ(run_ok("configure primitive b Port host=h port=81"), "");
+  EXPECT_THAT(run_ok("configure primitive c Port host=h port=80"), has("c: has the same host and port as a"));
+}
+
 TEST_F(CheckedOptions, BadValuesAreRefusedWhereverTheyAreSet) {
   run_ok("configure primitive d Dummy");
   for (const char* line :

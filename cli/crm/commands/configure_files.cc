@@ -139,7 +139,11 @@ Result<std::pair<Words, Words>> left_out(const Configuration& configuration,
 
 bool put_text(Shell& shell, string_view text, bool xml, Configuration::Put how,
               const std::vector<std::string>* only, Definitions::From from = Definitions::From::kEditor) {
-  return put_read_objects(shell, read_objects(text, xml), how, only, from);
+  auto copy = shell.working();
+  if (!copy) return shell.error(copy.error());
+  const Configuration current((*copy)->mine.root());
+  const bool updates = how == Configuration::Put::kUpdate;
+  return put_read_objects(shell, read_objects(text, xml, updates ? &current : nullptr), how, only, from);
 }
 
 // It may have been the work of an hour.

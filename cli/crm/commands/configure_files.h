@@ -18,7 +18,8 @@ struct ReadObjects {
   std::vector<std::string> errors;
   std::vector<std::string> warnings;  // Besides those of the objects.
 };
-ReadObjects read_objects(std::string_view text, bool xml);
+// A `monitor` line may also name a primitive of `current`, which is then among the objects.
+ReadObjects read_objects(std::string_view text, bool xml, const Configuration* current = nullptr);
 
 // Called before an object is put. False: it is left out.
 using Fit = std::function<Result<bool>(const Object&, const IdIndex&)>;

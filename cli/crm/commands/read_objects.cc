@@ -16,6 +16,8 @@ namespace {
 
 class ObjectReader {
  public:
+  explicit ObjectReader(const Configuration* current) : current_(current) {}
+
   ReadObjects take() { return std::move(read_); }
 
   void read_text(std::string_view text) {
@@ -103,8 +105,12 @@ class ObjectReader {
 
   void read_monitor(const LogicalLine& line) {
     const Words words = split_words(line.text).value_or(Words{});
-    const auto place =
-        words.size() == 3 ? places_.find(words[1].substr(0, words[1].find(':'))) : places_.end();
+    const std::string id = words.size() == 3 ? words[1].substr(0, words[1].find(':')) : "";
+    if (current_ != nullptr && !places_.contains(id)) {
+      if (const auto known = current_->find_resource(id); name_of(known) == "primitive")
+        split(known, line.number);
+    }
+    const auto place = places_.find(id);
     const auto primitive = place == places_.end() ? pugi::xml_node{} : read_.objects[place->second].node();
     auto used = ids_in(primitive);
     const auto added =
@@ -114,6 +120,7 @@ class ObjectReader {
     if (!added) read_.errors.push_back(fmt::format("line {}: {}", line.number, added.error().message));
   }
 
+  const Configuration* current_;
   ReadObjects read_;
   std::map<std::string, std::size_t> places_;  // In read_.objects, by id.
   Ids referenced_;
@@ -121,8 +128,8 @@ class ObjectReader {
 
 }  // namespace
 
-ReadObjects read_objects(std::string_view text, bool xml) {
-  ObjectReader reader;
+ReadObjects read_objects(std::string_view text, bool xml, const Configuration* current) {
+  ObjectReader reader(current);
   const auto decoded = decode_text(text);
   if (xml || trim_blanks(decoded ? std::string_view(*decoded) : text).starts_with('<'))
     reader.read_xml(text);

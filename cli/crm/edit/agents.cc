@@ -73,6 +73,8 @@ AgentParameter parse_parameter(pugi::xml_node node) {
   parameter.name = attr(node, "name");
   parameter.required = cib::is_true(attr(node, "required"));
   parameter.unique = cib::is_true(attr(node, "unique")) || node.attribute("unique-group");
+  if (parameter.unique)
+    parameter.unique_group = node.attribute("unique-group").as_string(parameter.name.c_str());
   parameter.deprecated = cib::is_true(attr(node, "deprecated")) || node.child("deprecated");
   parameter.type = attr(content, "type");
   parameter.default_value = attr(content, "default");
@@ -147,14 +149,37 @@ void check_timeout(pugi::xml_node resource, string_view op_name, string_view giv
                                          is_default ? " by default" : "", advised));
 }
 
+// The cluster runs a recurring operation whatever its name, and recovers the resource each time it fails.
+// Many agents implement the standard actions without announcing them.
+void report_unannounced(pugi::xml_node resource, pugi::xml_node op, const Agent& agent, Checked& checked) {
+  static constexpr string_view kStandard[] = {"start",        "stop",       "monitor",      "status",
+                                              "promote",      "demote",     "notify",       "reload",
+                                              "reload-agent", "migrate_to", "migrate_from", "validate-all"};
+  const auto name = attr(op, "name");
+  const bool would_fail = parse_interval(attr(op, "interval")) > 0 &&
+                          cib::is_true(op.attribute("enabled").as_string("true")) &&
+                          std::ranges::find(kStandard, name) == std::end(kStandard);
+  Words names;
+  for (const auto& action : agent.actions) names.push_back(action.name);
+  (would_fail ? checked.errors : checked.warnings)
+      .push_back(fmt::format("{}: operation {} is not among those that {} announces{}{}",
+                             attr(resource, "id"), name, agent.name(),
+                             would_fail ? ", and would fail each time it runs" : "",
+                             cib::did_you_mean(name, names)));
+}
+
 void check_operations(pugi::xml_node resource, const Agent& agent, string_view default_timeout,
                       Checked& checked) {
   std::set<string_view> configured;
   std::set<std::pair<string_view, std::int64_t>> recurring;
+  std::set<std::pair<string_view, string_view>> single;  // Name and role.
   for (const auto op : elements(resource.child("operations"))) {
     const auto name = attr(op, "name");
     configured.insert(name);
     const auto interval = parse_interval(attr(op, "interval"));
+    if (interval == 0 && !single.emplace(name, attr(op, "role")).second)
+      checked.warnings.push_back(
+          fmt::format("{}: operation {} is defined twice, and only one counts", attr(resource, "id"), name));
     if (interval > 0 && !recurring.emplace(name, interval).second)
       checked.warnings.push_back(fmt::format("{}: two {} operations have the interval {}; each needs its own",
                                              attr(resource, "id"), name, attr(op, "interval")));
@@ -166,13 +191,7 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
       // Of several monitors the one for the same role, else the first.
       if (advised == nullptr || same_nocase(action.attribute("role"), attr(op, "role"))) advised = &action;
     }
-    if (!known && !agent.actions.empty()) {
-      Words names;
-      for (const auto& action : agent.actions) names.push_back(action.name);
-      checked.warnings.push_back(fmt::format("{}: operation {} is not among those that {} announces{}",
-                                             attr(resource, "id"), name, agent.name(),
-                                             cib::did_you_mean(name, names)));
-    }
+    if (!known && !agent.actions.empty()) report_unannounced(resource, op, agent, checked);
     if (advised == nullptr) continue;
     const bool own = static_cast<bool>(op.attribute("timeout"));
     check_timeout(resource, name, own ? attr(op, "timeout") : default_timeout, advised->attribute("timeout"),

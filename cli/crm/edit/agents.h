@@ -19,6 +19,7 @@ struct AgentParameter {
   std::string name, type, default_value, shortdesc, longdesc;
   bool required = false, unique = false, has_default = false, deprecated = false;
   std::vector<std::string> options;  // Of type select.
+  std::string unique_group;          // Parameters of one group are unique together. Empty: not unique.
   std::string obsoletes;             // Its former name, which a fence agent still takes.
 };
 struct AgentAction {

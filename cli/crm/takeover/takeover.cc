@@ -36,12 +36,13 @@ Result<cib::Document> read_cib(Shell& shell, const std::string& file) {
 }
 
 // For a dry run beside Pacemaker. Empty if a node has no name there: the daemon finds such names at its
-// start.
-Result<Members> members_from_file(const Paths& paths) {
-  const auto config = cli::read_file(paths.conf).and_then([](const std::string& text) {
+// start. Warns of the options that the daemon would not use.
+Result<Members> members_from_file(Shell& shell) {
+  const auto config = cli::read_file(shell.context().paths.conf).and_then([](const std::string& text) {
     return membership::parse_corosync_conf(text);
   });
   if (!config) return fail(config.error());
+  for (const std::string& warning : config->warnings) shell.warn("corosync.conf " + cli::printable(warning));
   Members members;
   for (const membership::ConfiguredNode& node : config->nodes) {
     if (std::ranges::find(node.addresses, node.name) != node.addresses.end()) return Members{};
@@ -71,7 +72,7 @@ bool tell_findings(Shell& shell, const Conversion& conversion) {
 
 bool dry_run(Shell& shell, cib::Document pacemaker) {
   const Paths& paths = shell.context().paths;
-  const auto members = members_from_file(paths);
+  const auto members = members_from_file(shell);
   const cib::Document fresh = cib::Document::empty();
   cli::set(fresh.root(), "have-quorum", "1");  // As the cluster will have, when the import runs.
   auto conversion = convert(std::move(pacemaker), fresh, members.value_or(Members{}));
