@@ -9,6 +9,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
 
 from harness import binaries, expect, main, wait_for  # noqa: E402
+from lab.cluster_view import View  # noqa: E402
 from servers import PATIENCE, TESTBEDS, run, servers  # noqa: E402
 
 SHARE = "/run/vmlab/share"
@@ -36,6 +37,7 @@ getent passwd hacluster || useradd --system --gid haclient hacluster
 mkdir -p /srv/data
 systemctl daemon-reload
 """
+TRANSITIONS = 3 * PATIENCE  # A failover is a dozen agent calls in a row.
 SLOW = "op start timeout=200s op stop timeout=200s"
 POSTGRES = "/usr/lib/postgresql/15/bin"
 FORMAT = f"""
@@ -82,9 +84,13 @@ def install(lab):
 
 
 def database_node(lab, asking, among):
-    view = lab.wait(asking, lambda view: set(view.running_on("pg")) & set(among), f"the database on {' or '.join(among)}")
-    lab.shell(asking, f"systole crm_resource --wait --timeout={PATIENCE}s")
-    return view.running_on("pg")[0]
+    """Waits in the daemon: asking for the status every second would take a guest's one processor from the agents."""
+    def settled_on():
+        script = f"systole crm_resource --wait --timeout={TRANSITIONS}s; systole crm_mon -1 --output-as=xml 2>/dev/null"
+        view = View(lab.vmlab("exec", asking, "--", "bash", "-ec", script, timeout=TRANSITIONS + PATIENCE).stdout)
+        return [node for node in view.running_on("pg") if node in among]
+    return wait_for(settled_on, TRANSITIONS, f"the database on {' or '.join(among)}", every=2,
+                    last=lambda: lab.shell(asking, "systole crm_mon -1", check=False).stdout)[0]
 
 
 def drbd_failover(suite):
