@@ -4,6 +4,7 @@ import os
 import pathlib
 import shutil
 import sys
+import tempfile
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
@@ -43,12 +44,7 @@ POSTGRES = "/usr/lib/postgresql/15/bin"
 FORMAT = f"""
 drbdadm new-current-uuid --clear-bitmap data/0
 drbdadm primary data
-mkfs.ext4 -q /dev/drbd0
-mount /dev/drbd0 /srv/data
-install -d -o postgres -m 700 /srv/data/pg
-cd /; su postgres -c '{POSTGRES}/initdb --no-sync --wal-segsize=1 --auth=trust /srv/data/pg'
-printf 'shared_buffers=8MB\\nmax_wal_size=8MB\\nmin_wal_size=2MB\\n' >>/srv/data/pg/postgresql.conf
-umount /srv/data
+dd if={SHARE}/data.img of=/dev/drbd0 bs=1M conv=fsync
 drbdadm secondary data
 """
 RESOURCES = f"""
@@ -72,6 +68,17 @@ def sql(lab, node, statement):
     return lab.output(node, f'psql -U postgres -qAtc "{statement}"')
 
 
+def make_image(image):
+    """A file system with an empty database. In a guest, initdb takes minutes."""
+    with tempfile.TemporaryDirectory() as root:
+        shutil.chown(root, "postgres")
+        run("runuser", "-u", "postgres", "--", f"{POSTGRES}/initdb", "--no-sync", "--wal-segsize=1", "--auth=trust", "--no-locale",
+            f"{root}/pg", cwd="/")
+        with open(f"{root}/pg/postgresql.conf", "a", encoding="utf-8") as conf:
+            conf.write("shared_buffers=8MB\nmax_wal_size=8MB\nmin_wal_size=2MB\n")
+        run("mkfs.ext4", "-q", "-d", root, image, "64M")
+
+
 def install(lab):
     share = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), lab.name, "share")
     (share / "bin").mkdir()
@@ -80,6 +87,7 @@ def install(lab):
     for name, text in FILES.items():
         (share / name).write_text(text)
     (share / "authkey").write_bytes(os.urandom(256))
+    make_image(share / "data.img")
     lab.on_each(lab.names, PREPARE)
 
 
