@@ -23,6 +23,10 @@ export interface Proposal {
 
 const FORCIBLE = ["create", "edit", "text"];
 
+function offer(label: string, run: () => void): HTMLElement {
+  return h("p", {}, button(label, run, { class: "small" }));
+}
+
 class ActionDialog {
   private readonly dialog: HTMLDialogElement;
   private readonly body = h("div", { class: "stack", "aria-live": "polite" });
@@ -31,7 +35,6 @@ class ActionDialog {
   private readonly fields: HTMLFieldSetElement;
   private previewed: { action: ForcedAction; preview: Preview } | undefined;
   private latestRequest = 0;
-  private forced = false;
 
   constructor(private readonly proposal: Proposal) {
     const { title, verb, danger, fields } = proposal;
@@ -66,16 +69,27 @@ class ActionDialog {
     if (hadFocus) this.cancelButton.focus();
   }
 
-  private async preview(preface?: Child): Promise<void> {
+  private async preview(preface?: Child, action: ForcedAction = this.proposal.action()): Promise<void> {
     const request = ++this.latestRequest;
-    const action: ForcedAction = this.forced ? { ...this.proposal.action(), force: true } : this.proposal.action();
     this.show(empty("Working out what will happen…"));
     try {
       const answer = await preview(action);
       if (request === this.latestRequest) this.show([preface, previewView(answer)], { action, preview: answer });
     } catch (thrown) {
-      if (request === this.latestRequest) this.showRefusal(asApiError(thrown));
+      const error = asApiError(thrown);
+      const override = error.code === "rejected" && (await this.offerForce(action));
+      if (request === this.latestRequest) this.show(errorNotice(error, override || this.remedy(error)));
     }
+  }
+
+  /** Force overrides some errors only, so it is tried before it is offered. */
+  private async offerForce(action: ForcedAction): Promise<Child> {
+    if (action.force || !FORCIBLE.includes(action.action)) return undefined;
+    const forced = { ...action, force: true } as const;
+    return preview(forced).then(
+      () => offer("Preview with force", () => void this.preview(undefined, forced)),
+      () => undefined,
+    );
   }
 
   private async confirm(): Promise<void> {
@@ -111,27 +125,16 @@ class ActionDialog {
         errorNotice(error, h("p", {}, "The action may have been applied all the same. Check the history."), this.remedy(error)),
       );
     } else {
-      this.showRefusal(error);
+      this.show(errorNotice(error, this.remedy(error)));
     }
   }
 
-  private showRefusal(error: ApiError): void {
-    this.show(errorNotice(error, this.remedy(error)));
-  }
-
   private remedy({ code }: ApiError): Child {
-    const offer = (label: string, run: () => void) => h("p", {}, button(label, run, { class: "small" }));
-    const { reload, action } = this.proposal;
+    const { reload } = this.proposal;
     if (code === "conflict" && reload) {
       return offer(reload.label, () => {
         this.dialog.close();
         reload.run();
-      });
-    }
-    if (code === "rejected" && !this.forced && FORCIBLE.includes(action().action)) {
-      return offer("Preview with force", () => {
-        this.forced = true;
-        void this.preview();
       });
     }
     return !["forbidden", "rejected", "invalid"].includes(code) && offer("Preview again", () => void this.preview());

@@ -39,13 +39,14 @@ function course({ outer, inner }: Route): string {
 
 function edgeShape(route: Route): SVGElement {
   const { edge, outer, inner } = route;
+  const label = /\d/.test(edge.score) ? `${edge.label} (${edge.score})` : edge.label;
   return svg(
     "g",
     { class: `edge ${edge.kind}${edge.score.startsWith("-") ? " negative" : ""}` },
     svg("title", {}, edge.text || edge.label),
     svg("path", { d: course(route) }),
     arrowHead(edge.to === outer.box.vertex.id ? outer : inner),
-    svg("text", { x: outer.x + outer.side * (LANE_LENGTH / 2 + 4), y: outer.y - 5 }, clip(edge.label, 23)),
+    svg("text", { x: outer.x + outer.side * (LANE_LENGTH / 2 + 4), y: outer.y - 5 }, clip(label, 24)),
   );
 }
 
