@@ -1,0 +1,445 @@
+#!/usr/bin/env python3
+"""The web console in Chromium, against real three-node clusters.
+
+With SYSTOLE_SCREENSHOTS=DIRECTORY, the scenario every_page saves each page there: light, dark and narrow.
+"""
+import contextlib
+import functools
+import os
+import pathlib
+import sys
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "system"))
+
+from browser import DOWN, ENTER, ESCAPE, PATIENCE, Browser  # noqa: E402
+from console_lab import console_lab  # noqa: E402
+from harness import expect, main  # noqa: E402
+
+APP = "primitive app ocf:pacemaker:Dummy op monitor interval=10s"
+ON_N1 = "location app-on-n1 app 100: n1"
+MARKUP = "<img src=x onerror=alert(1)><b>bold</b>"
+CLEANUP = contextlib.ExitStack()
+
+
+@functools.cache
+def shared_browser():
+    return CLEANUP.enter_context(Browser.start())
+
+
+class User:
+    """What an administrator does in the console of n1."""
+
+    def __init__(self, console):
+        self.console, self.browser = console, shared_browser()
+
+    def log_in(self, name):
+        self.browser.fill("input[name=user]", name)
+        self.browser.fill("input[name=password]", self.console.password + ENTER)
+        self.browser.find(".status-bar", "Live")
+
+    def log_out(self):
+        self.browser.click("button.account")
+        self.browser.click("[role=menuitem]", "Log out")
+
+    def visit(self, page):
+        self.browser.open(f"{self.console.url('n1').rstrip('/')}/#/{page}")
+
+    def pick(self, subject, action):
+        self.browser.click(f"button[aria-label='Actions for {subject}']")
+        self.browser.click("[role=menuitem]", action)
+
+    def confirm(self, command, step=None):
+        """Confirms the open dialog, once it shows that command and that step of the transition."""
+        self.browser.find(".command pre", command)
+        if step:
+            self.browser.find(".transition tr", step)
+        self.browser.click("button[name=confirm]")
+        self.browser.gone("dialog.action")
+
+    def sees(self, resource, state, nodes):
+        self.browser.find(f"tr[data-resource='{resource}'][data-state='{state}'][data-nodes='{nodes}']")
+
+    def configuration(self):
+        return self.console.cluster.crm("n1", "configure", "show").stdout
+
+
+@contextlib.contextmanager
+def visiting(suite, *configuration):
+    """A new cluster, with the login form on show. Afterwards the browser's console must be clean."""
+    with console_lab(suite) as console:
+        if configuration:
+            console.cluster.load("n1", *configuration)
+            console.cluster.idle("n1")
+        user = User(console)
+        try:
+            user.browser.messages()
+            user.visit("overview")
+            yield user, user.browser, console.cluster
+            with suite.step("there was no script error and no violation of the content security policy"):
+                # Chromium also logs each request that the API refuses or that fails.
+                messages = [text for text in user.browser.messages() if not ("/api/v1/" in text and "Failed to load" in text)]
+                expect(not messages, "\n".join(messages))
+        finally:
+            user.browser.open("about:blank")
+
+
+def failover(suite):
+    with visiting(suite) as (user, browser, cluster):
+        with suite.step("a wrong password is refused, and the right one shows whose view it is"):
+            browser.fill("input[name=user]", "alice")
+            browser.fill("input[name=password]", "wrong" + ENTER)
+            browser.find("dialog [role=alert]", "Wrong name or password")
+            user.log_in("alice")
+            browser.find(".status-bar", "View of n1")
+            browser.find(".status-bar", "3 of 3 votes")
+        with suite.step("a resource is created in a form made from its agent's metadata"):
+            browser.click("a", "Create resource")
+            browser.fill("input[name=id]", "app")
+            browser.fill("input[name=agent]", "ocf:pacemaker:Dummy")
+            browser.click("summary", "Optional parameters")
+            browser.fill("input[name=fake]", "two words" + ENTER)
+            user.confirm("crm configure primitive app", "Start")
+            browser.find(".facts", "Started")
+            expect('fake="two words"' in user.configuration(), user.configuration())
+        with suite.step("a move is previewed without effect, and then carried out"):
+            before = cluster.wait_running("app")
+            victim = "n3" if before == "n2" else "n2"
+            browser.click("nav a", "Overview")
+            user.pick("app", "Move")
+            browser.choose("dialog select[name=node]", victim)
+            browser.find(".transition tr", f"{before} → {victim}")
+            expect("cli-prefer" not in user.configuration(), "the preview changed the configuration")
+            user.confirm(f"crm resource move app {victim}")
+            user.sees("app", "started", victim)
+        with suite.step("its node is killed: the page shows the fencing and the failover without a reload"):
+            cluster.lab.kill(victim)
+            browser.find("[aria-label=Fencing] tr", "Succeeded")
+            browser.find("[aria-label=Fencing] tr", victim)
+            user.sees("app", "started", cluster.wait_running("app", *{"n1", "n2", "n3"} - {victim}, seconds=PATIENCE))
+        with suite.step("the outage is on record as unplanned, and the history names the author"):
+            browser.click("nav a", "Availability")
+            browser.click("main a", "app")
+            browser.find("tr:has(.badge.bad) [data-label=Cause]", victim)
+            browser.find("[data-label=Kind]", "Planned")
+            browser.click("nav a", "History")
+            browser.find("[data-kind=change]", "alice")
+            browser.find("[data-kind=fencing]", victim)
+            browser.find("[data-kind=move]", f"from {victim}")
+        with suite.step("a read-only user sees the cluster, and is refused a change"):
+            user.console.enable_acls()
+            browser.click("nav a", "Overview")
+            user.log_out()
+            user.log_in("bob")
+            browser.find(".status-bar", "Read-only")
+            user.pick("app", "Stop")
+            browser.find("dialog [role=alert]", "Permission denied")
+            browser.click("button[name=confirm][aria-disabled=true]")
+            expect("Stopped" not in user.configuration(), user.configuration())
+
+
+def keyboard_only(suite):
+    with visiting(suite, APP, ON_N1) as (user, browser, cluster):
+        menu = "button[aria-label='Actions for app']"
+        with suite.step("the keyboard alone logs in and searches"):
+            browser.tab_to("input[name=user]")
+            browser.press("alice")
+            browser.tab_to("input[name=password]")
+            browser.press(user.console.password + ENTER)
+            user.sees("app", "started", "n1")
+            browser.press("/dummy")
+            browser.gone("tr[data-resource]:not([data-resource=app])")
+        with suite.step("a live update keeps the focus, the search and an open menu"):
+            browser.tab_to(menu)
+            cluster.load("n1", "primitive aaa ocf:pacemaker:Dummy")
+            browser.find("tr[data-resource=aaa]")
+            expect(browser.has_focus(menu), "the focus was lost")
+            browser.press(ENTER + DOWN)
+            cluster.crm("n1", "resource", "stop", "aaa")
+            user.sees("aaa", "stopped", "")
+            expect(browser.has_focus("[role=menuitem]", "Move"), "the menu lost the focus")
+            expect(browser.value("input[type=search]") == "dummy", "the search was lost")
+        with suite.step("Escape cancels a dialog and returns the focus"):
+            browser.press(ENTER)
+            browser.find(".command pre", "crm resource move app n2")
+            browser.press(ESCAPE)
+            browser.gone("dialog")
+            expect(browser.has_focus(menu), "the focus did not return")
+        with suite.step("the keyboard alone moves a resource"):
+            browser.press(ENTER + "m" + ENTER)
+            browser.tab_to("dialog select[name=node]")
+            browser.press(DOWN)
+            browser.find(".command pre", "crm resource move app n3")
+            browser.tab_to("button[name=confirm]")
+            browser.press(ENTER)
+            user.sees("app", "started", "n3")
+        with suite.step("the keyboard alone reaches another page"):
+            browser.tab_to("nav a", "What if")
+            browser.press(ENTER)
+            browser.find("tr", "n3 dies")
+
+
+def markup_stays_text(suite):
+    broken = f'primitive app ocf:pacemaker:Dummy description="{MARKUP}" params op_sleep="{MARKUP}"'
+    with visiting(suite, broken) as (user, browser, _):
+        def shows_as_text(selector):
+            browser.find(selector, MARKUP)
+            expect(not browser.run("return document.querySelector('img[src=x], b')"), "the markup became elements")
+
+        with suite.step("a description and an exit reason stay text in the overview and in a preview"):
+            user.log_in("alice")
+            shows_as_text("tr[data-resource=app]")
+            shows_as_text("[aria-label=Failures] [data-label=Reason]")
+            user.pick("app", "Stop")
+            shows_as_text(".difference")
+            browser.press(ESCAPE)
+        with suite.step("they stay text on the resource's page, in its form and in the history"):
+            user.visit("resource?id=app")
+            for selector in (".page-heading", "[aria-label='Why here']", "[aria-label=Definition]"):
+                shows_as_text(selector)
+            user.visit("edit?id=app")
+            expect(browser.value("input[name=description]") == MARKUP, "the form changed the description")
+            user.visit("history")
+            shows_as_text("[data-kind=failure]")
+            browser.click("li:has(details)[data-kind=change] summary")
+            shows_as_text(".difference")
+        with suite.step("markup in the address stays text"):
+            user.visit(f"resource?id={MARKUP}")
+            shows_as_text("h1")
+
+
+def editing_and_conflicts(suite):
+    with visiting(suite, APP.replace(" op ", " params fake=first passwd=hunter2 op "), ON_N1) as (user, browser, cluster):
+        def set_parameter(name, value):
+            cluster.crm("n2", "resource", "param", "app", "set", name, value)
+
+        with suite.step("a form masks the password, and keeps what was typed while another page is visited"):
+            user.log_in("alice")
+            user.visit("edit?id=app")
+            expect(browser.value("input[name=passwd]") == "******", "the password is not masked")
+            browser.fill("input[name=fake]", "mine")
+            browser.click("nav a", "Overview")
+            user.sees("app", "started", "n1")
+            browser.command("back")
+            expect(browser.value("input[name=fake]") == "mine", "the input was lost")
+        with suite.step("a change between preview and confirmation is a conflict, and both changes survive it"):
+            browser.click("button", "Preview")
+            browser.find(".difference ins", "fake=mine")
+            set_parameter("op_sleep", "0")
+            browser.click("button[name=confirm]")
+            browser.click("dialog button", "Merge my edits")
+            browser.find(".notice", "Someone else changed app")
+            expect("fake=first" in user.configuration(), user.configuration())
+            browser.click("button", "Preview")
+            user.confirm("crm configure")
+            text = user.configuration()
+            expect(all(word in text for word in ("fake=mine", "op_sleep=0", "passwd=hunter2")), text)
+        with suite.step("faulty crm text is rejected, and stays in the editor"):
+            user.visit("configuration?id=app-on-n1")
+            browser.fill("textarea:not([readonly])", "location app-on-n1 app sometimes: n2")
+            browser.click("button", "Preview")
+            browser.find("dialog [role=alert]", "sometimes")
+            browser.click("button", "Cancel")
+            expect("sometimes" in browser.value("textarea"), "the text was lost")
+        with suite.step("crm text that someone else changed meanwhile is a conflict, and the edits are shown"):
+            cluster.load("n2", "location app-on-n1 app 200: n1")
+            browser.fill("textarea", "location app-on-n1 app inf: n2")
+            browser.click("button", "Preview")
+            browser.click("dialog button", "Load the current text")
+            browser.find(".notice ins", "inf: n2")
+            expect("200: n1" in browser.value("textarea"), browser.value("textarea"))
+        with suite.step("crm text is applied, and the history undoes it"):
+            browser.fill("textarea:not([readonly])", "location app-on-n1 app inf: n2")
+            browser.click("button", "Preview")
+            user.confirm("crm configure", "n1 → n2")
+            cluster.wait_running("app", "n2", seconds=PATIENCE)
+            user.visit("history?kind=change")
+            browser.click("summary", "Difference")
+            browser.find(".difference del", "200: n1")
+            browser.click("button", "Undo")
+            user.confirm("crm configure undo", "n2 → n1")
+            cluster.wait_running("app", "n1", seconds=PATIENCE)
+
+
+def every_action(suite):
+    pool = ('primitive pool ocf:systole:LVS params ip=10.77.0.100 port=80 real_servers="10.77.0.21 10.77.0.22" '
+            'op monitor interval=10s op start timeout=60s op stop timeout=60s meta target-role=Stopped')
+    app = "primitive app ocf:pacemaker:Dummy params state=/run/app.state op monitor interval=1s"
+    with visiting(suite, app, ON_N1, pool) as (user, browser, cluster):
+        row = "tr[data-resource=app]"
+        with suite.step("stop and start"):
+            user.log_in("alice")
+            user.pick("app", "Stop")
+            user.confirm("crm resource stop app", "Stop")
+            user.sees("app", "stopped", "")
+            user.pick("app", "Start")
+            user.confirm("crm resource start app", "Start")
+            user.sees("app", "started", "n1")
+        with suite.step("move for a time, and clear"):
+            user.pick("app", "Move")
+            browser.choose("select[name=lifetime]", "PT1H")
+            user.confirm("crm resource move app n2 PT1H", "n1 → n2")
+            user.sees("app", "started", "n2")
+            user.pick("app", "Clear move")
+            user.confirm("crm resource clear app", "n2 → n1")
+            user.sees("app", "started", "n1")
+        with suite.step("clean up a failure"):
+            cluster.lab.exec("n1", "rm", "/run/app.state", check=True)
+            browser.click("[aria-label=Failures] button", "Clean up app on n1")
+            user.confirm("crm resource cleanup app n1")
+            browser.gone("[aria-label=Failures]")
+        with suite.step("standby and online"):
+            user.pick("node n1", "Standby")
+            user.confirm("crm node standby n1", "n1 → ")
+            browser.find("[data-node=n1]", "Standby")
+            user.pick("node n1", "Bring online")
+            user.confirm("crm node online n1")
+            user.sees("app", "started", "n1")
+        with suite.step("maintenance of a resource, a node and the cluster"):
+            for subject, command, shown in (("app", "crm resource", row), ("node n2", "crm node", "[data-node=n2]")):
+                user.pick(subject, "Enter maintenance")
+                user.confirm(command)
+                browser.find(shown, "aintenance")
+                user.pick(subject, "End maintenance")
+                user.confirm(command)
+                browser.gone(shown, "aintenance")
+            browser.click("button", "Cluster")
+            browser.click("[role=menuitem]", "Enter maintenance")
+            user.confirm("maintenance-mode=true")
+            browser.click(".banners button", "End maintenance")
+            user.confirm("maintenance-mode=false")
+            browser.gone(".banners button")
+        with suite.step("drain and undrain a real server"):
+            browser.click("button", "Drain 10.77.0.21:80")
+            user.confirm("crm lvs drain")
+            browser.click("button", "Undrain 10.77.0.21:80")
+            user.confirm("crm lvs undrain")
+            browser.gone("tr", "Drained")
+        with suite.step("delete"):
+            user.pick("pool", "Delete")
+            user.confirm("crm configure delete pool")
+            browser.gone("tr[data-resource=pool]")
+        with suite.step("fence"):
+            user.pick("node n3", "Fence")
+            user.confirm("crm node fence n3", "Fence")
+            browser.find("[aria-label=Fencing] tr", "Succeeded")
+            expect([event["node"] for event in cluster.lab.events() if event["what"] == "off"] == ["n3"], cluster.lab.events())
+
+
+def lost_connection(suite):
+    with visiting(suite, APP, ON_N1, "property stonith-enabled=false") as (user, browser, cluster):
+        with suite.step("a partition without quorum says so"):
+            user.log_in("alice")
+            cluster.lab.cut("n1", "n2")
+            cluster.lab.cut("n1", "n3")
+            browser.find(".status-bar", "No quorum")
+            browser.find(".banners [role=alert]", "n1 does not reach n2, n3")
+            cluster.lab.heal()
+            browser.find(".status-bar", "3 of 3 votes")
+        with suite.step("a server that falls silent is noticed, and the page recovers by itself"):
+            cluster.lab.freeze("n1")
+            browser.find(".banners [role=alert]", "The connection to n1 is lost")
+            browser.find(".status-bar", "Quorum unknown")
+            cluster.lab.thaw("n1")
+            browser.find(".status-bar", "Live")
+            cluster.wait_online("n1", "n2", "n3", seconds=PATIENCE)
+        with suite.step("a restart of the server ends the session; what was typed is still there after the login"):
+            user.visit("edit?id=app")
+            browser.fill("input[name=description]", "half done")
+            user.console.stop("n1")
+            browser.find(".status-bar", "Connection lost")
+            user.console.start("n1")
+            browser.find("dialog.login", "Your session has ended")
+            expect("View of n1" not in browser.page_text(), browser.page_text())
+            browser.fill("input[name=password]", user.console.password + ENTER)
+            browser.click("button", "Preview")
+            user.confirm("half done")
+        with suite.step("a stopped daemon is not shown as a live cluster"):
+            cluster.lab.stop("n1")
+            browser.find(".banners [role=alert]", "The cluster is not available")
+            browser.find(".status-bar", "Quorum unknown")
+
+
+def many_resources(suite):
+    idle = [f"primitive r{number:03} ocf:pacemaker:Dummy meta target-role=Stopped" for number in range(150)]
+    with visiting(suite, "property enable-startup-probes=false", *idle, APP, ON_N1) as (user, browser, cluster):
+        def rows():
+            return browser.run("return [...document.querySelectorAll('tr[data-resource]')].map((row) => row.dataset.resource)")
+
+        with suite.step("a long list has pages, and a live update keeps the page and its scroll position"):
+            user.log_in("alice")
+            browser.click("button", "Next")
+            browser.find(".pager", "101–")
+            scroller = browser.find(".scroller:has(.matrix)")
+            browser.run("arguments[0].scrollTop = 500", scroller)
+            cluster.crm("n1", "resource", "move", "app", "n2")
+            user.sees("app", "started", "n2")
+            expect(browser.run("return arguments[0].scrollTop", scroller) == 500, "the scroll position changed")
+        with suite.step("search and filters narrow the list, and survive a reload"):
+            browser.fill("input[type=search]", "r14")
+            expect(rows() == [f"r14{digit}" for digit in range(10)], rows())
+            browser.fill("input[type=search]", "dummy")
+            browser.choose("select[name=state]", "started")
+            browser.choose("select[name=node]", "n2")
+            browser.command("refresh")
+            user.sees("app", "started", "n2")
+            expect(rows() == ["app"], rows())
+            browser.choose("select[name=node]", "n3")
+            browser.find(".empty", "No resource matches")
+
+
+SHOP = (
+    'primitive address ocf:systole:IPaddr2 description="Service address" params ip=10.77.0.100 op monitor interval=10s',
+    'primitive shop ocf:pacemaker:Dummy description="Web shop" op monitor interval=10s',
+    "group site address shop",
+    "primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted",
+    "clone database db meta promotable=true",
+    "primitive reports ocf:pacemaker:Dummy params fail_start_on=n3 op monitor interval=10s",
+    "colocation site-with-db inf: site database:Promoted", "order db-then-site Mandatory: database:promote site:start",
+    "colocation reports-apart -inf: reports site", "location reports-on-n3 reports 100: n3",
+    "location site-on-n1 site 100: n1")
+PAGES = {"overview": "[aria-label=Failures]", "resource?id=site": "main:has(.graph):has(.group) [aria-label=Definition] pre",
+         "whatif": "tbody tr", "history": ".timeline", "availability": "tbody tr", "availability?resource=reports": ".figures",
+         "create": "form", "edit?id=address": "input[name=ip]", "configuration": "textarea:not([readonly])"}
+LOOKS = {"light": ("light", 1280), "dark": ("dark", 1280), "narrow": ("light", 390)}
+UNNAMED_CONTROLS = """
+    return [...document.querySelectorAll("a, button, input, select, textarea")]
+        .filter((each) => !(each.ariaLabel || each.labels?.length || each.matches("a, button") && each.textContent.trim()))
+        .map((each) => each.outerHTML);
+"""
+
+
+def inspect_page(browser, name):
+    expect(not browser.run(UNNAMED_CONTROLS), f"controls without a name: {browser.run(UNNAMED_CONTROLS)}")
+    for look, (scheme, width) in LOOKS.items():
+        browser.prefer(scheme)
+        browser.resize(width, 700)
+        needed_width, height = browser.run("return [document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
+        if directory := os.environ.get("SYSTOLE_SCREENSHOTS"):
+            browser.resize(width, min(height, 2400))
+            browser.screenshot(f"{directory}/{name.replace('?', '-').replace('=', '-')}-{look}.png")
+        expect(needed_width <= width, f"{name} is {needed_width} pixels wide in a window of {width}")
+    browser.resize(1280, 900)
+
+
+def every_page(suite):
+    with visiting(suite, *SHOP) as (user, browser, _):
+        with suite.step("the login form fits the window, and its controls have names"):
+            browser.find("dialog.login")
+            inspect_page(browser, "login")
+            user.log_in("alice")
+        with suite.step("so does a preview"):
+            user.pick("site", "Stop")
+            browser.find(".command")
+            inspect_page(browser, "preview")
+            browser.press(ESCAPE)
+        for page, content in PAGES.items():
+            with suite.step(f"so does {page}"):
+                user.visit(page)
+                browser.find(content)
+                inspect_page(browser, page)
+
+
+if __name__ == "__main__":
+    with CLEANUP:
+        main("browser", failover, keyboard_only, markup_stays_text, editing_and_conflicts, every_action, lost_connection,
+             many_resources, every_page)
