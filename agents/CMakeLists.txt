@@ -2,7 +2,7 @@
 set(agents_dir ${CMAKE_BINARY_DIR}/resource.d)
 
 component(agents
-  DIRECTORIES . ipaddr shared_address USES base)
+  DIRECTORIES . ipaddr shared_address USES run_program)
 program(agent_IPaddr2 SOURCES ipaddr/ip_main.cc USES agents)
 set_target_properties(agent_IPaddr2 PROPERTIES OUTPUT_NAME IPaddr2 RUNTIME_OUTPUT_DIRECTORY ${agents_dir}/systole)
 if(TARGET agents_test)

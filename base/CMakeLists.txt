@@ -1,8 +1,9 @@
 # Heavy headers that nobody else includes; and libraries that tools do not need, and would load at each start.
-set_source_files_properties(os/asio_impl.cc command_line.cc os/log_writer.cc os/run_program.cc os/system_random.cc
-                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(os/asio_impl.cc command_line.cc os/log_writer.cc os/system_random.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Apart, so that agents can use it without loading the libraries of base.
+component(run_program SOURCES os/run_program.cc)
 component(base
   SOURCES command_line.cc local_time.cc log.cc paths.cc result.cc roff.cc sha256.cc
   TESTS base_test.cc command_line_test.cc
-  DIRECTORIES os
+  DIRECTORIES os WITHOUT os/run_program.cc USES run_program
   LINKS spdlog::spdlog OpenSSL::Crypto Threads::Threads CLI11::CLI11)

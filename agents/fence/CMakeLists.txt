@@ -1,7 +1,7 @@
 # Fence plugins: the programs systole-fence-TYPE, which speak the fence-agent protocol and serve as stonith:TYPE.
 pkg_check_modules(NETSNMP REQUIRED IMPORTED_TARGET netsnmp)
 
-component(fence_plugins DIRECTORIES protocol USES base LINKS PkgConfig::PUGIXML)
+component(fence_plugins DIRECTORIES protocol USES run_program LINKS PkgConfig::PUGIXML)
 configure_file(protocol/version.h.in protocol/version.h)
 
 component(fence_ipmi DIRECTORIES ipmi USES fence_plugins LINKS OpenSSL::Crypto)
