@@ -101,8 +101,10 @@ void Fencer::State::on(NodeId, const Ended& message) {
   // Who ordered it knows no device of a shot that failed: it may have been cut off all the same.
   const bool ordered = open.count(message.id) != 0 || !outcome.device.empty();
   if (cuts(outcome.request.action) && ordered) brake.saw(outcome.request.target, ports.clock->now());
-  if (cuts(outcome.request.action) && !outcome.succeeded && !harmless && outcome.request.target == name)
+  if (cuts(outcome.request.action) && !outcome.succeeded && !harmless && outcome.request.target == name) {
     expect_late_shot(outcome.request, name_of(message.id.origin.node));
+    if (outcome.called_off) orphaned_until = exposed_until;
+  }
   if (cuts(outcome.request.action) && outcome.succeeded) race_began.reset();
   log.log(outcome.succeeded ? systole::Level::kNotice : systole::Level::kError, "fencing of {} ({}) {}{}{}{}",
           outcome.request.target, outcome.request.action, outcome.succeeded ? "succeeded" : "failed",

@@ -185,7 +185,7 @@ struct Fencer::State {
   bool slept = false;  // This node, before the view came about.
   bool sole_quorum = false;
   Time exposed_until{};            // Until then a device may still carry out an order to fence this node.
-  Time orphaned_until{};           // The same, for an order whose executor has left.
+  Time orphaned_until{};           // The same, for an order that was cancelled or whose executor has left.
   std::optional<Time> race_began;  // The first request since the other of two nodes was lost.
   std::map<NodeId, Incarnation> turn_takers;
   std::map<RequestId, Details::Entry> details;  // Of requests that have not ended.

@@ -26,8 +26,8 @@ void Fencer::State::expect_late_shot(const Request& request, const std::string& 
   exposed_until = std::max(exposed_until, ports.clock->now() + most);
 }
 
-// The other of two nodes left while it was fencing this one, and is back without knowing of that order. If
-// this node fenced it now, both could end up off.
+// The other of two nodes is a member, and its order to fence this one was cancelled or lost in a restart. The
+// device may still act. If this node fenced the other now, both could end up off.
 Request Fencer::State::after_orphaned_order(Request request) const {
   const auto wait = std::chrono::ceil<Milliseconds>(orphaned_until - ports.clock->now());
   const bool waits = nodes() == 2 && cuts(request.action) && request.target != name &&

@@ -64,19 +64,33 @@ TEST(TwoNodes, NoOrderIsGivenWhileOneOfTheOtherNodeMayStillTakeEffect) {
 }
 
 TEST(TwoNodes, ANodeThatRestartedWhileFencingIsNotFencedUntilItsOrderIsOver) {
-  TestCluster c(2, device("pdu", {}));
-  c.plant.devices["pdu"].hangs = true;
+  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "n2:3s"}}));
   c.fence(1, c.request("n2"));
   c.time.run(Seconds(1));
-  ASSERT_EQ(c.plant.calls, std::vector<std::string>{"n1 pdu off n2"});
   c.view({2});
-  c.time.run(Seconds(10));
   c.boot(1, 2);
+  c.time.run(Seconds(10));
   c.view({1, 2});
   Request request = c.request("n1");
   request.life.incarnation = Incarnation{2};
   c.fence(1, request);
-  c.time.run(Seconds(11));
+  c.time.run(Seconds(14));  // The order has 3 s of delay, 20 s of timeout and 2 s of margin.
+  EXPECT_TRUE(c.plant.calls.empty());
+  c.time.run(Seconds(2));
+  EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n2 pdu off n1"});
+}
+
+TEST(TwoNodes, ANodeThatReturnsWhileBeingFencedDoesNotFenceUntilThatOrderIsOver) {
+  TestCluster c(2, device("pdu", {}));
+  c.plant.devices["pdu"].hangs = true;
+  c.view({1});
+  c.fence(1, c.request("n2"));
+  c.time.run(Seconds(1));
+  c.boot(2, 2);
+  c.view({1, 2});
+  c.time.run(Seconds(1));
+  c.fence(1, c.request("n1"));
+  c.time.run(Seconds(20));
   EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 0);
   c.time.run(Seconds(2));
   EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 1);
