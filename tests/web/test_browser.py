@@ -194,7 +194,7 @@ def markup_stays_text(suite):
             browser.press(ESCAPE)
         with suite.step("they stay text on the resource's page, in its form and in the history"):
             user.visit("resource?id=app")
-            for selector in (".page-heading", "[aria-label='Why here']", "[aria-label=Definition]"):
+            for selector in (".page-heading", "[aria-label=Explanation]", "[aria-label=Definition]"):
                 shows_as_text(selector)
             user.visit("edit?id=app")
             expect(browser.value("input[name=description]") == MARKUP, "the form changed the description")

@@ -13,8 +13,8 @@ export function capitalize(text: string): string {
 
 /** "a, b, c and 4 more" */
 export function someOf(names: readonly string[], limit: number): string {
-  const shown = names.slice(0, limit).join(", ");
-  return names.length > limit ? `${shown} and ${names.length - limit} more` : shown;
+  if (names.length <= limit + 1) return names.join(", ");
+  return `${names.slice(0, limit).join(", ")} and ${names.length - limit} more`;
 }
 
 /** In the browser's time zone, as is `timeOfDay`. */

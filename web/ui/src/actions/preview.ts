@@ -19,6 +19,9 @@ const STEP_LOOKS = new Map<string, [Tone, IconName]>([
   ["Fence", ["bad", "bolt"]],
 ]);
 
+/** What the scheduler says of any resource that may run nowhere, also of one that was stopped on purpose. */
+const DEFAULT_REASON = "node availability";
+
 function stepBadge({ action, blocked }: Step): HTMLElement {
   const [tone, shape] = STEP_LOOKS.get(action) ?? ["info", "arrow"];
   return blocked ? badge("bad", "barred", `${action} (blocked)`) : badge(tone, shape, action);
@@ -32,7 +35,7 @@ function steps(rows: Step[]): HTMLElement {
   return table(rows, (step) => `${step.action} ${step.resource} ${step.from}`, [
     { title: "Step", cell: stepBadge },
     { title: "Resource", cell: (step) => step.resource },
-    { title: "Node", kind: "wide", cell: (step) => [place(step), detail(step.reason)] },
+    { title: "Node", kind: "wide", cell: (step) => [place(step), detail(step.reason !== DEFAULT_REASON && step.reason)] },
   ]);
 }
 

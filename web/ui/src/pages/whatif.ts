@@ -86,11 +86,14 @@ export class WhatIfPage implements Page {
       { title: "Does not survive", kind: "wide", cell: lostServices },
       { title: "Cannot be fenced", cell: ({ unfenced = [] }) => someOf(unfenced, 4) || muted("–") },
     ]);
+    const unlisted = survey.cases - survey.casualties.length - survey.harmless.length;
+    const rest = `Not listed: ${count(unlisted, "failure")} of a resource or a fencing device that every service survives.`;
     const outdated = this.version !== this.simulatedVersion && notice("info", "", "The cluster has changed since this simulation.");
     return [
       padded(verdict(survey), outdated),
       cases.length > 0 ? rows : empty("No failure matches."),
       this.pager.controls(cases.length),
+      unlisted > 0 && h("p", { class: "footnote" }, rest),
     ];
   }
 }

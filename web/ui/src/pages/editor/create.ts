@@ -25,6 +25,7 @@ export class CreatePage implements Page {
   private readonly agentNote = h("div", { "aria-live": "polite" });
   private readonly accessNote = h("div");
   private readonly settings = new SettingsFields({ description: "", parameters: {}, meta: {}, operations: [] });
+  private readonly panels = h("div", { class: "stack wide-gaps", hidden: true }, this.settings.panels(true));
   private installed: string[] = [];
   private chosenAgent = "";
   private edited = false;
@@ -37,7 +38,7 @@ export class CreatePage implements Page {
       field("Agent", this.agent, "Type to search, such as IPaddr2 or systemd:nginx"),
       this.settings.description,
     );
-    const content = [panel("Resource", undefined, padded(identity, this.agentNote)), this.settings.panels(true)];
+    const content = [panel("Resource", undefined, padded(identity, this.agentNote)), this.panels];
     const form = editorForm(
       content,
       () => this.review(),
@@ -93,6 +94,7 @@ export class CreatePage implements Page {
 
   private showAgent(agent: Agent | undefined, note: Child): void {
     patch(this.agentNote, note);
+    this.panels.hidden = false;
     this.settings.describe(agent);
     this.settings.operations.suggest(agent?.operations ?? []);
   }

@@ -13,7 +13,8 @@ export function linksPanel({ links, view }: Overview): HTMLElement {
   const rows = table(downFirst, (link) => `${link.peer} ${link.link}`, [
     { title: "To", cell: (link) => link.peer },
     { title: "State", cell: (link) => stateBadge(link.up ? "up" : "down") },
-    { title: "Link", kind: "wide", cell: (link) => [link.link, " ", muted(link.remote, link.up && !link.used && ", not in use")] },
+    { title: "Link", kind: "number", cell: (link) => link.link },
+    { title: "Address", kind: "wide", cell: (link) => [link.remote, link.up && !link.used && muted(" not in use")] },
     { title: "Round trip", kind: "number", cell: roundTrip },
     { title: "Loss", kind: "number", cell: (link) => (link.up ? `${Number((link.loss * 100).toFixed(1))} %` : "–") },
   ]);

@@ -50,6 +50,11 @@ function edgeShape(route: Route): SVGElement {
   );
 }
 
+/** `x` and `y` are shares of the content. An update discards its new scroller, so only the first drawing is centred. */
+function centreOn(scroller: HTMLElement, x: number, y: number): void {
+  scroller.scrollTo(x * scroller.scrollWidth - scroller.clientWidth / 2, y * scroller.scrollHeight - scroller.clientHeight / 2);
+}
+
 function picture({ resource, vertices, edges }: Constraints): HTMLElement {
   const { boxes, routes } = layOut(`resource:${resource}`, vertices, edges);
   const left = Math.min(0, ...boxes.map(({ x }) => x)) - BOX_WIDTH / 2 - MARGIN;
@@ -57,11 +62,13 @@ function picture({ resource, vertices, edges }: Constraints): HTMLElement {
   const width = Math.max(0, ...boxes.map(({ x }) => x)) + BOX_WIDTH / 2 + MARGIN - left;
   const height = Math.max(0, ...boxes.map(({ y, height }) => y + height / 2)) + MARGIN - top;
   const attributes = { class: "graph", width, height, viewBox: `${left} ${top} ${width} ${height}`, role: "group" };
-  return h(
+  const scroller = h(
     "div",
     { class: "scroller tall" },
     svg("svg", { ...attributes, "aria-label": `Constraints of ${resource}` }, routes.map(edgeShape), boxes.map(boxShape)),
   );
+  requestAnimationFrame(() => centreOn(scroller, -left / width, -top / height));
+  return scroller;
 }
 
 export function constraintsView(constraints: Constraints): Child {

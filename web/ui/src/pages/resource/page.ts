@@ -69,7 +69,7 @@ export class ResourcePage implements Page {
     this.details = h(
       "div",
       { class: "stack wide-gaps", hidden: true },
-      panel("Why here", undefined, explanation.element),
+      panel("Explanation", undefined, explanation.element),
       panel("Constraints", undefined, constraints.element),
       panel("Definition", editLinks, definition.element),
     );
