@@ -86,6 +86,14 @@ TEST(AvailabilityFile, EveryTruncationAndEveryFlippedByteLeavesAPrefix) {
   }
 }
 
+TEST(AvailabilityFile, Version1KeepsItsBytes) {
+  const Batch batch{{{5, "r", State::kUnplanned, "c", "n", "d", "e"}}, {{1, 9, -2}}};
+  EXPECT_EQ(as_text(file_header()), "systole-availability 1\n");
+  EXPECT_EQ(fmt::format("{:02x}", fmt::join(file_frames(batch), "")),
+            "420000005e7f41b60100000005000000000000000100000072030100000063010000006e01000000"
+            "6401000000650100000001000000000000000900000000000000feffffffffffffff");
+}
+
 TEST(AvailabilityFile, ANewerFormatIsRefused) {
   const auto read = read_file("/x", as_bytes("systole-availability 2\nanything"));
   ASSERT_FALSE(read);

@@ -71,8 +71,10 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
   if (change.configuration) return on_configuration(change, now);
   const std::string& client = change.op->client;
   if (client == clients::kCleanup) return episode_.note(now, Trigger::kAdministrator, causes::kCleanup, "");
-  if (!is_reserved_client(client))
-    return episode_.note(now, Trigger::kAdministrator, causes::kConfiguration, change.op->user);
+  if (!is_reserved_client(client)) {
+    episode_.note(now, Trigger::kAdministrator, causes::kConfiguration, change.op->user);
+    return check_settings(now);
+  }
   pugi::xml_document xml;
   xml.load_buffer(change.op->xml.data(), change.op->xml.size());
   const pugi::xml_node holder = xml.child("status") ? xml.child("status") : xml;

@@ -6,6 +6,7 @@ SYSTOLE_OLD_BIN names the programs of a release without the record, for a cluste
 import json
 import os
 import shutil
+import subprocess
 import sys
 import time
 
@@ -191,7 +192,7 @@ def old_dc(suite):
             lab.stop("n1")
             for program in ("systoled", "systole-execd"):
                 shutil.copy(f"{old}/{program}", lab.disk("n1", f"/srv/{program}"))
-            daemon = lab.spawn("n1", "/srv/systoled")
+            daemon = lab.spawn("n1", "/srv/systoled", stderr=subprocess.DEVNULL)
             try:
                 configure(lab, cluster)
                 move(cluster, "n1")

@@ -26,7 +26,7 @@ class Scrape:
     def values(self, metric, **labels):
         return [value for name, own, value in self.samples if name == metric and labels.items() <= own.items()]
 
-    def has(self, metric, value, **labels):
+    def has(self, metric, value, /, **labels):
         expect(self.values(metric, **labels) == [value], f"{metric} {labels} is {self.values(metric, **labels)}, not {value}")
 
     def check(self):
