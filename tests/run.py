@@ -2,7 +2,7 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit conformance system readme asan-core
+  default parts   layout fmt lint models sim unit conformance system browser readme asan-core
   further parts   servers fencing lvs clients migration web asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
@@ -19,7 +19,7 @@ from typing import Callable, Iterable, Optional
 from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "system", "readme", "asan-core"]
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "system", "browser", "readme", "asan-core"]
 NAMED = ["servers", "fencing", "lvs", "clients", "migration", "web", "asan", "tsan", "deadlines"]
 SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
@@ -131,9 +131,10 @@ def plan_parts(parts: list[str]) -> Plan:
             plan.real(part, scripts_in(part))
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
-    if "readme" in parts and "servers" not in parts:  # One scenario of that part.
-        command = [sys.executable, "tests/servers/test_real_servers.py", "--only", "readme"]
-        plan.add("readme", [Job("readme", command, results.of_script)], plan.programs())
+    for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),
+                                        ("readme", "servers", "tests/servers/test_real_servers.py", "readme")):
+        if part in parts and whole not in parts:  # One scenario of that part.
+            plan.add(part, [Job(part, [sys.executable, path, "--only", scenario], results.of_script)], plan.programs())
     if "sim" in parts:
         plan.programs()
     if "unit" in parts:
@@ -189,6 +190,7 @@ def plan_changed(files: set[str]) -> Plan:
     plan.real("servers", changed_scripts(files, "servers", ["tests/testbeds/*", "packaging/*", "cmake/install.cmake"]))
     plan.real("fencing", changed_scripts(files, "fencing", ["agents/fence/*"]))
     plan.real("lvs", changed_scripts(files, "lvs", ["agents/lvs/*", "balancer/ipvs/*"]))
+    plan.real("web", changed_scripts(files, "web", ["web/*", "tests/web/browser.py", "tests/web/console_lab.py"]))
     plan.lint(sorted(files))
     if touched("systole-sim", sources):
         plan.sim()
