@@ -8,15 +8,9 @@ component(web_console DIRECTORIES console USES web_access ipc)
 compile_apart(server/asio_ssl_impl.cc server/tls.cc)
 component(web_server DIRECTORIES server USES web_access LINKS OpenSSL::SSL)
 
-set(handlers)
-foreach(part api history metrics)
-  file(GLOB found CONFIGURE_DEPENDS ${part}/*.cc)
-  if(found)
-    component(web_${part} DIRECTORIES ${part} USES ${handlers} web_http crm_shell cli LINKS nlohmann_json::nlohmann_json)
-    list(APPEND handlers web_${part})
-    set_property(SOURCE web_main.cc APPEND PROPERTY COMPILE_DEFINITIONS WITH_${part})
-  endif()
-endforeach()
+component(web_api DIRECTORIES api USES web_http crm_shell cli LINKS nlohmann_json::nlohmann_json)
+component(web_history DIRECTORIES history USES web_api)
+component(web_metrics DIRECTORIES metrics USES web_api)
 
 set(ui ${CMAKE_CURRENT_SOURCE_DIR}/ui)
 set(bundles ${CMAKE_CURRENT_BINARY_DIR}/ui)
@@ -28,7 +22,7 @@ add_custom_command(OUTPUT assets.cc
   DEPENDS ${ui_sources} ui/index.html ui/icon.svg ui/tsconfig.json embed_assets.cmake VERBATIM)
 set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/assets.cc PROPERTIES COMPILE_OPTIONS -Wno-overlength-strings)
 
-program(systole-web SOURCES web_main.cc ${CMAKE_CURRENT_BINARY_DIR}/assets.cc USES web_server web_console ${handlers} cli)
+program(systole-web SOURCES web_main.cc ${CMAKE_CURRENT_BINARY_DIR}/assets.cc USES web_server web_console web_history web_metrics)
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   # The sanitizers intercept crypt_r() and look for the real one at the start, before PAM has loaded its library.
   target_link_libraries(systole-web PRIVATE crypt)

@@ -13,18 +13,12 @@
 #include "web/access/pam_account.h"
 #include "web/access/privileges.h"
 #include "web/access/secret.h"
+#include "web/api/routes.h"
 #include "web/assets.h"
 #include "web/console/daemon_watch.h"
-#include "web/server/server.h"
-#ifdef WITH_api
-#include "web/api/routes.h"
-#endif
-#ifdef WITH_history
 #include "web/history/routes.h"
-#endif
-#ifdef WITH_metrics
 #include "web/metrics/routes.h"
-#endif
+#include "web/server/server.h"
 
 namespace systole::web {
 namespace {
@@ -91,17 +85,11 @@ Result<std::vector<std::string>> host_names_of(const Options& options, const std
   return names;
 }
 
-RouteTable all_routes([[maybe_unused]] const Paths& paths) {
+RouteTable all_routes(const Paths& paths) {
   RouteTable routes;
-#ifdef WITH_api
   add_api_routes(routes, paths);
-#endif
-#ifdef WITH_history
   add_history_routes(routes);
-#endif
-#ifdef WITH_metrics
   add_metrics_routes(routes);
-#endif
   return routes;
 }
 

@@ -26,8 +26,9 @@ bool send_fields(const Fd& socket, const Fields& fields) {
 
 Fields receive_fields(const Fd& socket) {
   std::array<char, 8192> packet{};
-  const ssize_t size = TEMP_FAILURE_RETRY(::recv(socket.get(), packet.data(), packet.size() - 1, 0));
+  const ssize_t size = TEMP_FAILURE_RETRY(::recv(socket.get(), packet.data(), packet.size() - 1, MSG_TRUNC));
   Fields fields;
+  if (size >= std::ssize(packet)) return fields;  // Cut short, a question could lose its password.
   for (const char* at = packet.data(); at - packet.data() < size; at += fields.back().size() + 1)
     fields.emplace_back(at);
   return fields;

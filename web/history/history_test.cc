@@ -51,7 +51,7 @@ class WebHistory : public testing::Test {
                     false));
   }
   Response get(const std::string& path, const std::map<std::string, std::string>& query = {}) {
-    const Response response = routes.find("GET", "/api/v1/" + path)->handler({.query = query}, session);
+    Response response = routes.find("GET", "/api/v1/" + path)->handler({.query = query}, session);
     EXPECT_THAT(response.body, Not(HasSubstr("hunter22")));
     return response;
   }
