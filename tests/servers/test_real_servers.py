@@ -5,9 +5,11 @@ SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of buildi
 """
 import atexit
 import functools
+import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import sys
 import tempfile
@@ -235,6 +237,52 @@ def package_life_cycle(suite):
             lab.shell("n1", "dpkg --purge systole; test ! -e /var/lib/systole; test -s /etc/corosync/authkey")
 
 
+CONSOLE = """
+useradd --groups haclient alice
+echo alice:right | chpasswd
+install -d /etc/systole
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=n1 -addext subjectAltName=IP:10.77.0.1 \
+  -out /etc/systole/web.crt -keyout /etc/systole/web.key
+(umask 077; openssl rand -hex 32 >/etc/systole/metrics.token)
+sed -i 's/^#SYSTOLE_WEB_OPTIONS/SYSTOLE_WEB_OPTIONS/' /etc/default/systole-web
+systemctl enable --now systole-web
+"""
+CURL = "curl --silent --noproxy '*' --cacert /etc/systole/web.crt --cookie jar --cookie-jar jar"
+
+
+def web_console_as_a_unit(suite):
+    with servers(suite, 1, [build_packages()["systole"]]) as lab:
+        def ask(path, *options):
+            return lab.shell("n1", f"{CURL} {' '.join(options)} https://{NETWORK}1:7630/{path}", check=False).stdout
+
+        def post(path, body, csrf=""):
+            return json.loads(ask(f"api/v1/{path}", f"-H 'X-CSRF-Token: {csrf}'", "--json", shlex.quote(json.dumps(body))))
+
+        with suite.step("the web console is off after the installation"):
+            lab.shell("n1", "dpkg -i systole_*.deb")
+            state = lab.unit("n1", "systole-web", "ActiveState"), lab.unit("n1", "systole-web", "UnitFileState")
+            expect(state == ("inactive", "disabled"), state)
+            lab.shell("n1", SINGLE_NODE)
+        with suite.step("with the example options it serves TLS as hacluster, and checks a system password"):
+            lab.shell("n1", CONSOLE)
+            wait_for(lambda: "<html" in ask(""), PATIENCE, "the page", every=0.5, last=lambda: lab.log("n1", "systole-web"))
+            user = lab.output("n1", f"ps -o user= -p {lab.unit('n1', 'systole-web', 'MainPID')}")
+            expect(user == "hacluster", f"it runs as {user}")
+            expect("error" in post("login", {"user": "alice", "password": "wrong"}), "a wrong password was accepted")
+            session = post("login", {"user": "alice", "password": "right"})
+            expect(session.get("user") == "alice", f"{session}\n{lab.log('n1', 'systole-web')}")
+        with suite.step("inside the unit's sandbox it reads agents' metadata, creates a resource and serves metrics"):
+            expect("cidr_netmask" in (agent := ask("api/v1/agent?name=ocf:heartbeat:IPaddr2")), agent)
+            expect("lanplus" in (agent := ask("api/v1/agent?name=stonith:fence_ipmilan")), agent)
+            create = {"action": "create", "resource": "app", "agent": "ocf:heartbeat:Dummy"}
+            preview = post("preview", create, session["csrf"])
+            expect("token" in preview, preview)
+            post("confirm", create | {"token": preview["token"]}, session["csrf"])
+            lab.wait("n1", lambda view: view.running_on("app") == ["n1"], "app runs")
+            metrics = ask("metrics", '-H "Authorization: Bearer $(cat /etc/systole/metrics.token)"')
+            expect("systole_up 1" in metrics, metrics)
+
+
 def needs_root(suite):
     suite.skip("real servers", "the virtual machines need root")
 
@@ -242,4 +290,5 @@ def needs_root(suite):
 if __name__ == "__main__":
     if os.geteuid() != 0:
         main("servers", needs_root)
-    main("servers", packages, another_prefix, readme_web_server, redis_without_pacemakers_tools, package_life_cycle)
+    main("servers", packages, another_prefix, readme_web_server, redis_without_pacemakers_tools, package_life_cycle,
+         web_console_as_a_unit)
