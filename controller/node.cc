@@ -6,6 +6,7 @@
 
 #include "base/os/loop_watch.h"
 #include "controller/dc/cluster_properties.h"
+#include "controller/failure_log.h"
 #include "controller/fencing/device_rules.h"
 #include "controller/fencing/fence_reaction.h"
 #include "controller/node_state.h"
@@ -45,6 +46,12 @@ Bytes serialized(const wire::Message& message) {
   stream.SetSerializationDeterministic(true);
   message.SerializeWithCachedSizes(&stream);
   return bytes;
+}
+
+void log_quorum(const Logger& log, const membership::Quorum& quorum) {
+  if (quorum.quorate) return log.notice("This partition has quorum");
+  log.warning("This partition has lost quorum: it has {} of {} votes and needs {}; no-quorum-policy applies",
+              quorum.votes, quorum.expected_votes, quorum.threshold);
 }
 
 }  // namespace
@@ -146,7 +153,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   view_is_new = true;
   other_fenced = false;
   if (view.members.size() > 1) shared = false;
-  quorum = judged;
+  const bool lost_quorum = std::exchange(quorum, judged).quorate && !judged.quorate;
   had_quorum |= quorum.quorate;
   idle_queries.clear();  // Asked again once synced.
   std::vector<std::string> names;
@@ -156,6 +163,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   }
   log.notice("view {}.{}: {} ({} quorum)", view.id.sequence, raw(view.id.representative),
              fmt::join(names, " "), quorum.quorate ? "with" : "without");
+  if (lost_quorum) log_quorum(log, quorum);
   watchdog.on_view(view, quorum);
   engine.on_view(view, quorum);
   fencer.on_quorum(quorum.quorate, excludes_others(quorum));
@@ -177,8 +185,7 @@ void Node::State::forget_old_delays(std::uint64_t count) {
 }
 
 void Node::State::on_quorum(const membership::Quorum& judged) {
-  if (std::exchange(quorum, judged).quorate != judged.quorate)
-    log.notice("this partition {} quorum", quorum.quorate ? "has" : "has no");
+  if (std::exchange(quorum, judged).quorate != judged.quorate) log_quorum(log, quorum);
   had_quorum |= quorum.quorate;
   watchdog.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, excludes_others(quorum));
@@ -220,6 +227,8 @@ void Node::State::on_change(const cib::Change& change) {
   if (change.configuration && replica.synced()) runner.look_for_leftovers();
   dampener.on_cib_change();
   if (change.configuration) early_query.on_change();
+  if (engine.acting() && change.op != nullptr && change.op->client == clients::kResult)
+    log_failures_of_others(log, change.op->xml, name);
   engine.on_change(change);
   if (change.status) {
     check_join();

@@ -14,6 +14,7 @@ namespace systole::controller {
 namespace {
 
 constexpr const char* kNodeStates = "node states";
+constexpr const char* kFollowUp = "the previous transition changed the use of capacity";
 
 constexpr Duration kJoinLook = Seconds(1);  // Between looks whether all members have said what runs there.
 
@@ -154,15 +155,14 @@ void Engine::try_to_act() {
   const Time when = may_act_at(seen_);
   if (ports_.clock->now() < when) return wake_at(when);
   acting_ = true;
-  log_.notice("this node is the DC of a view of {} nodes, {} quorum", view_.members.size(),
-              quorum_.quorate ? "with" : "without");
+  log_.notice("This node is the DC of a partition {} quorum", quorum_.quorate ? "with" : "without");
   write_view(std::exchange(joined_, {}));
   for (const auto& [name, life] : fencing_.confirmed_down()) confirm_down(name, life);
   if (auto departed = forget_departed(replica_.document(), view_))
     submit(std::move(*departed), "departed nodes", true);
   write_nodes(!is_overtaken(replica_.document(), quorum_));
   write_properties();
-  due(true, "a new view");
+  due(true, "the membership changed");
 }
 
 void Engine::write_view(const std::vector<NodeId>& joined) {
@@ -443,6 +443,10 @@ void Engine::begin(pengine::Plan plan) {
   scheduler_.save_input(note_of(plan, plan.graph.actions.empty() ? 0 : runner_.next_id(), why_,
                                 replica_.document(), effects_.local_now()));
   set_recheck(plan.graph);
+  follow_up_ =
+      why_ != kFollowUp && !plan.decisions.empty() &&
+      property(replica_.document(), "placement-strategy", effects_.local_now()).value_or("default") !=
+          "default";
   if (plan.graph.actions.empty()) {
     idle_plan_at_ = ports_.clock->now();
     return poke();
@@ -458,7 +462,10 @@ void Engine::complete() {
   futile_ = ending.futile && !due_ ? std::min(futile_ + 1, 9U) : 0;
   if (futile_ > 3) not_before_ = ports_.clock->now() + kFutilePause * (1U << futile_);
   // After a failed fencing alone the retry's timer comes.
-  if (ending.aborted) due(true, "the previous transition did not complete");
+  if (ending.aborted) return due(true, "the previous transition did not complete");
+  // Capacity is assigned in an order that depends on where resources run, so the next plan may find room for
+  // what this one left stopped. Only once: two resources could otherwise displace each other for ever.
+  if (follow_up_ && !runner_.awaits_fencing_retry()) due(true, kFollowUp);
 }
 
 void Engine::on_results(const cib::Op& op) {

@@ -120,6 +120,7 @@ class Engine {
 
   bool due_ = false, due_by_status_ = false, poked_ = false, scheduling_ = false, holding_ = false;
   bool reconfigured_ = false;  // Since the plan was begun: it may be to leave things alone.
+  bool follow_up_ = false;     // The running transition is followed by another plan.
   std::string why_;
   std::uint64_t generation_ = 0;  // Of the scheduler run that counts.
   // What has changed since the scheduler was given the document; null: it has none that could be used.

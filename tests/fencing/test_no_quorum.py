@@ -25,7 +25,7 @@ def suicide(suite):
             wait_for(switched_off, 60, "n1 fencing itself", last=lambda: lab.log("n1")[-2000:])
             expect(switched_off() == ["n1"], f"switched off: {switched_off()}")
         with suite.step("it boots alone, has never had quorum, and stays up"):
-            wait_for(lambda: lab.log("n1").count("DC of a view of 1 nodes, without quorum") >= 2, 90, "n1 as DC again")
+            wait_for(lambda: lab.log("n1").count("DC of a partition without quorum") >= 2, 90, "n1 as DC again")
             cluster.idle("n1", 60)
             expect(switched_off() == ["n1"], f"switched off: {switched_off()}")
 

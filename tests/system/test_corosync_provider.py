@@ -175,7 +175,7 @@ def corosync_hangs(suite):
         engine = lab.exec("n1", "pidof", "corosync", check=True).stdout.strip()
         with suite.step("n1's Corosync hangs: its daemon says that it has no quorum"):
             lab.exec("n1", "kill", "-STOP", engine, check=True)
-            wait_for(lambda: "this partition has no quorum" in lab.log("n1").partition("The membership thread has not responded")[2], 12,
+            wait_for(lambda: "partition has lost quorum" in lab.log("n1").partition("The membership thread has not responded")[2], 12,
                      "a word of the log", last=lambda: lab.log("n1")[-500:])
         with suite.step("it goes on in time: quorum is back, with all nodes"):
             lab.exec("n1", "kill", "-CONT", engine, check=True)

@@ -148,7 +148,8 @@ def outages(suite):
             vip = figures(lab, "n2")
             failures = [o["down_seconds"] for o in vip["outages"] if not o["planned"]]
             expect(abs(vip["mttr_seconds"] - sum(failures) / len(failures)) < 0.002, vip)
-            expect(abs(vip["availability"] - vip["mtbf_seconds"] / (vip["mtbf_seconds"] + vip["mttr_seconds"])) < 1e-4, vip)
+            cycle = vip["mtbf_seconds"] + vip["mttr_seconds"]
+            expect(abs(vip["availability"] * cycle - vip["mtbf_seconds"]) < 0.002, vip)  # Both are rounded to milliseconds.
             text = cluster.crm("n2", "availability", "--since", "1h").stdout
             print("     " + text.replace("\n", "\n     ").rstrip())
             for words in ("MTBF", "failed on", "moved from", "was lost", "Nothing was recorded"):

@@ -72,7 +72,7 @@ def metrics(suite):
             scrape.has("ha_cluster_pacemaker_location_constraints", -math.inf, constraint="never", node="n1")
             scrape.has("ha_cluster_pacemaker_node_attributes", 1, node="n2", name="rack", value=AWKWARD)
             scrape.has("ha_cluster_corosync_quorum_votes", 3, type="total_votes")
-            scrape.has("systole_link_up", 1, peer="n3", link="0")
+            scrape_when(console, lambda s: s.values("systole_link_up", link="0") == [1, 1], "the first heartbeats on both links")
         with suite.step("nothing is served without the token or a login"):
             answer = console.client().request("GET", "/metrics")
             expect(answer.status == 401 and "ha_cluster" not in answer.text, f"{answer.status} {answer.text}")
