@@ -20,8 +20,13 @@ void add_demand(const Board& board, ResourceId primitive, Demand& demand) {
   }
 }
 
+bool is_for_one_role(const Link& link) {
+  return link.dependent_role == Role::kPromoted || link.dependent_role == Role::kUnpromoted;
+}
+
 // Follows the mandatory colocations in both directions, up to what is placed. Of another clone or bundle
-// one copy counts, and nothing beyond it.
+// one copy counts, with what it depends on but without its dependents. A clone that follows with only one of
+// its roles can run elsewhere, and does not count.
 class Company {
  public:
   Company(const Board& board, ResourceId primitive)
@@ -29,11 +34,11 @@ class Company {
     meet(primitive);
     for (std::size_t next = 0; next < members_.size(); ++next) {
       const ResourceId id = members_[next];
-      if (const ResourceId top = config_[id].top; top != own_top_ && has_instances(config_[top])) continue;
       for (const Link* link : board.links().primaries(id))
         if (link->binds()) meet_all(link->primary);
+      if (const ResourceId top = config_[id].top; top != own_top_ && has_instances(config_[top])) continue;
       for (const Link* link : board.links().dependents(id))
-        if (link->binds()) meet_all(link->dependent);
+        if (link->binds() && !is_for_one_role(*link)) meet_all(link->dependent);
     }
   }
 

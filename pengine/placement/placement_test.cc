@@ -415,6 +415,27 @@ TEST_F(Placing, WhatIsActiveGetsCapacityFirst) {
   EXPECT_EQ(placed(), "a=- b=n1");
 }
 
+TEST_F(Placing, RoomIsKeptForWhatADependentCloneNeeds) {
+  properties_.emplace_back("placement-strategy", "minimal");
+  capacity_ = {{"n1", {{"cpu", "2"}}}, {"n2", {{"cpu", "3"}}}};
+  add(primitive("a", {}, {{"cpu", "1"}}) + primitive("b", {}, {{"cpu", "1"}}) +
+      collection("clone", "c", primitive("p", {}, {{"cpu", "1"}})));
+  colocate("c", "a", "INFINITY");
+  colocate("c", "b", "INFINITY");
+  placed();
+  EXPECT_EQ(of("a").node, cluster_.config.find_node("n2"));
+}
+
+TEST_F(Placing, NoRoomIsKeptForACloneThatFollowsWithOneRole) {
+  properties_.emplace_back("placement-strategy", "minimal");
+  capacity_ = {{"n1", {{"cpu", "1"}}}, {"n2", {{"cpu", "2"}}}};
+  add(primitive("a", {}, {{"cpu", "1"}}) +
+      collection("clone", "c", primitive("p", {}, {{"cpu", "1"}}), {{"promotable", "true"}}));
+  colocate("c", "a", "INFINITY", R"(rsc-role="Promoted")");
+  placed();
+  EXPECT_EQ(of("a").node, cluster_.config.find_node("n1"));
+}
+
 TEST_F(Placing, BalancedTakesTheMostRoomAndMinimalTheFirstNode) {
   capacity_ = {{"n1", {{"cpu", "2"}}}, {"n2", {{"cpu", "9"}}}};
   add(primitive("a", {}, {{"cpu", "1"}}) + primitive("b", {}, {{"cpu", "1"}}));

@@ -105,7 +105,7 @@ def report(title: str, futures: list[concurrent.futures.Future[Outcome]]) -> col
     counts = collections.Counter[str]()
     for number, future in enumerate(futures, 1):
         outcome = future.result()
-        counts.update(compared=outcome.compared, moved=bool(outcome.faults))
+        counts.update(compared=int(outcome.compared), moved=int(bool(outcome.faults)))
         if outcome.faults:
             print(f"{outcome.name}: {'; '.join(outcome.faults[:4])}", flush=True)
         if number % 200 == 0:
