@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "report/cause_text.h"
+
 namespace systole::report {
 
 using namespace pengine;
@@ -10,28 +12,6 @@ namespace {
 
 using State = NodeVerdict::State;
 using Choice = InstancePlacement::Choice;
-
-const char* state_text(State state) {
-  switch (state) {
-    case State::kUsable:
-      return "";
-    case State::kOffline:
-      return "the node is offline";
-    case State::kUnclean:
-      return "the node is unclean: it has to be fenced first";
-    case State::kPending:
-      return "the node is still joining";
-    case State::kShutdown:
-      return "the node is shutting down";
-    case State::kStandby:
-      return "the node is in standby";
-    case State::kStandbyOnFail:
-      return "the node is in standby because an operation with on-fail=standby failed there";
-    case State::kMaintenance:
-      return "the node is in maintenance";
-  }
-  return "";
-}
 
 const char* state_name(State state) {
   static constexpr const char* kNames[] = {"usable",   "offline", "unclean",         "pending",
@@ -52,15 +32,15 @@ std::string choice_text(const InstancePlacement& p) {
     case Choice::kCapacity:
       return "of the nodes with the same score it had the most capacity left";
     case Choice::kName:
-      return "of equal nodes it is the first by name";
+      return "of the nodes with the same score it is the first by name";
     case Choice::kPreferred:
       return std::find(p.from.begin(), p.from.end(), p.to) != p.from.end()
                  ? "it runs there already, and is left there"
-                 : "what it belongs to, or a migration under way, asks for this node";
+                 : "its clone or bundle, a colocated resource or a migration in progress requires this node";
     case Choice::kNone:
       break;
   }
-  return p.managed ? "" : "it is not managed, so it is left where it is";
+  return p.managed ? "" : why_left_alone(p) + ", so it is left where it is";
 }
 
 const char* choice_name(Choice choice) {
@@ -71,49 +51,8 @@ const char* choice_name(Choice choice) {
 
 std::string effect(int score) {
   if (score <= -kInfinity) return "forbids it there";
-  if (score >= kInfinity) return "demands it there (INFINITY)";
+  if (score >= kInfinity) return "requires it there (INFINITY)";
   return fmt::format("counts {}{}", score > 0 ? "+" : "", score);
-}
-
-// The OCF standard's meaning, in the words that crm_mon uses.
-const char* exit_code_text(int code) {
-  static constexpr const char* kNames[] = {"ok",
-                                           "error",
-                                           "invalid parameter",
-                                           "unimplemented feature",
-                                           "insufficient privileges",
-                                           "not installed",
-                                           "not configured",
-                                           "not running",
-                                           "promoted",
-                                           "promoted (failed)"};
-  return code >= 0 && code < static_cast<int>(std::size(kNames)) ? kNames[code] : "unknown";
-}
-
-// "start of web on n2 failed with exit code 6, 'not configured' (no such interface)"
-std::string failure_text(const FailedOperation& f) {
-  const std::string how =
-      f.timed_out ? "timed out"
-                  : fmt::format("failed with exit code {}, '{}'", f.exit_code, exit_code_text(f.exit_code));
-  return fmt::format("{} of {} on {} {}{}", f.operation, f.resource, f.node, how,
-                     f.exit_reason.empty() ? "" : fmt::format(" ({})", f.exit_reason));
-}
-
-std::string consequence(const FailedOperation& f) {
-  using Bars = FailedOperation::Bars;
-  if (f.bars == Bars::kNoNode || f.fix == FailedOperation::Fix::kNothing) return "";
-  const char* first = f.fix == FailedOperation::Fix::kParameters ? "Fix its parameters"
-                      : f.fix == FailedOperation::Fix::kInstallation
-                          ? "Install what it needs there"
-                          : "Give it the privileges it needs there";
-  return fmt::format("This exit code bars {} from {}. {} first: after a cleanup alone it fails again.",
-                     f.resource, f.bars == Bars::kAllNodes ? "all nodes" : f.node, first);
-}
-
-// A node's name at the beginning keeps its case.
-std::string as_sentence(std::string clause) {
-  if (clause.starts_with("the ")) clause.front() = 'T';
-  return clause + ".";
 }
 
 std::string changes_text(const std::vector<Change>& changes) {
@@ -132,13 +71,15 @@ std::string commands_text(const std::vector<Change>& changes) {
 
 class ExplanationPrinter {
  public:
-  explicit ExplanationPrinter(const Explanation& e) : e_(e) {}
+  explicit ExplanationPrinter(const Explanation& e)
+      : e_(e), cluster_{e.quorum, e.maintenance_mode, e.stop_all, e.fencing_without_device} {}
 
   std::string print() {
-    cluster();
+    text_ = conditions_text(cluster_);
+    for (const RootCause& cause : e_.root_causes) text_ += root_cause_text(cause, cluster_);
     failures();
     instances();
-    blocked();
+    text_ += blocked_text(e_.blocked);
     decisive();
     ways();
     if (e_.actions.empty())
@@ -146,24 +87,15 @@ class ExplanationPrinter {
     else
       text_ += fmt::format("\nWhat the cluster does with {}:\n{}", e_.resource, actions_text(e_.actions));
     if (!e_.complete)
-      text_ += fmt::format("\n({} changes were tried out; there may be more that help.)\n", e_.trials);
+      text_ += fmt::format("\n({} changes were simulated; others may help too.)\n", e_.trials);
     return std::move(text_);
   }
 
  private:
-  void cluster() {
-    if (!e_.quorum.held) text_ += as_sentence(quorum_loss(e_.quorum)) + "\n";
-    if (e_.quorum.matters()) text_ += quorum_remedy(e_.quorum) + ".\n";
-    if (e_.maintenance_mode) text_ += "The cluster is in maintenance mode: it starts and stops nothing.\n";
-    if (e_.stop_all) text_ += "stop-all-resources is set: nothing is to run.\n";
-    if (e_.fencing_without_device)
-      text_ += "Fencing is enabled and no fencing device is configured: nothing is started.\n";
-  }
-
   void failures() {
     for (const FailedOperation& failure : e_.failures) {
       text_ += fmt::format("The {}.\n", failure_text(failure));
-      if (const std::string meaning = consequence(failure); !meaning.empty())
+      if (const std::string meaning = failure_remedy(failure); !meaning.empty())
         text_ += fmt::format("  {}\n", meaning);
     }
   }
@@ -252,7 +184,8 @@ class ExplanationPrinter {
 
   void say(const char* question, const std::vector<std::string>& nodes, const std::string& score,
            const std::vector<std::string>& lines) {
-    text_ += fmt::format("  {} {} (score {}):\n", question, fmt::join(nodes, ", "), score);
+    text_ += fmt::format("  {} {}{}:\n", question, fmt::join(nodes, ", "),
+                         score.empty() ? "" : fmt::format(" (score {})", score));
     for (const std::string& line : lines) text_ += fmt::format("    * {}\n", line);
   }
 
@@ -276,7 +209,7 @@ class ExplanationPrinter {
                            score_text(other.promotion_score), p.promoted_max);
     }
     return fmt::format(
-        "promoted-max is {}, and an order, a colocation or the target-role keeps it from being one of them",
+        "promoted-max is {}, and an order, a colocation or the target-role prevents its promotion",
         p.promoted_max);
   }
 
@@ -296,47 +229,45 @@ class ExplanationPrinter {
     else
       text = fmt::format("{} runs on {}, and is to run on {}{}", p.resource, from, p.to, as);
     if (p.failed) text += "; it failed";
-    if (p.blocked)
-      text += "; it is blocked: the cluster does nothing with it until an administrator steps in";
+    if (p.blocked) text += "; it is blocked: the cluster leaves it alone until an administrator intervenes";
     if (!p.managed && !p.blocked) text += "; it is not managed";
     return text + ".";
   }
 
+  // Empty where the node's state decides, whatever the score is.
   static std::string score_of(const NodeExplanation& n) {
+    if (!n.here && n.verdict.state != State::kUsable) return "";
     return n.verdict.allowed ? score_text(n.verdict.score) : "-INFINITY";
   }
 
   std::vector<std::string> lines(const InstancePlacement& p, const NodeExplanation& n) const {
     const NodeVerdict& v = n.verdict;
     std::vector<std::string> out;
-    if (v.state != State::kUsable) out.emplace_back(state_text(v.state));
+    if (v.state != State::kUsable) out.emplace_back(node_state_text(v.state));
     if (!v.allowed)
       out.emplace_back(
           e_.symmetric
-              ? "it is a bundle's own node: for what is in the bundle, unless a constraint says so"
+              ? "the node belongs to a bundle, and no constraint allows it there"
               : "the cluster is asymmetric (symmetric-cluster=false), and no constraint allows it here");
     bool speaks_against = !out.empty();
     for (const Reason& reason : n.reasons) {
-      if (reason.promotion || (reason.cause == Cause::kInstances && v.state != State::kUsable)) continue;
+      // On an unusable node these only repeat that other resources cannot run there either.
+      const bool derived = reason.cause == Cause::kInstances || reason.cause == Cause::kColocation;
+      if (reason.promotion || (derived && !n.here && v.state != State::kUsable)) continue;
+      if (reason.cause == Cause::kUnmanaged && n.here) continue;  // The choice says so.
       out.push_back(reason_text(reason));
       speaks_against = speaks_against || reason.score <= -kInfinity;
     }
     if (n.here) {
       if (const std::string choice = choice_text(p); !choice.empty()) out.push_back(choice);
     } else if (!speaks_against) {
-      out.push_back(p.to.empty() ? nowhere(p) : rival(p, v));
+      out.push_back(p.to.empty() ? why_not_started(p, cluster_) : rival(p, v));
     }
     return out;
   }
 
-  std::string nowhere(const InstancePlacement& p) const {
-    if (e_.stop_all) return "stop-all-resources is set";
-    if (e_.fencing_without_device) return "nothing is started without a fencing device";
-    return p.managed ? "nothing speaks against this node" : "it is not managed, so it is not started";
-  }
-
   static std::string rival(const InstancePlacement& p, const NodeVerdict& v) {
-    if (!p.managed) return fmt::format("it is not managed, so it stays on {}", p.to);
+    if (!p.managed) return fmt::format("{}, so it stays on {}", why_left_alone(p), p.to);
     for (const NodeVerdict& other : p.nodes) {
       if (other.node != p.to) continue;
       if (other.score > v.score)
@@ -350,20 +281,6 @@ class ExplanationPrinter {
       if (p.choice == Choice::kName) return fmt::format("{} comes first by name", p.to);
     }
     return fmt::format("{} was preferred", p.to);
-  }
-
-  void blocked() {
-    std::vector<std::string> said;
-    for (const BlockedAction& b : e_.blocked) {
-      // What follows a start goes without saying.
-      if (b.task == "monitor" || b.task == "notify") continue;
-      std::string line =
-          fmt::format("The {} of {}{} is not possible{}.\n", b.task, b.resource,
-                      b.node.empty() ? "" : " on " + b.node, b.reason.empty() ? "" : ": " + b.reason);
-      if (std::find(said.begin(), said.end(), line) != said.end()) continue;
-      text_ += line;
-      said.push_back(std::move(line));
-    }
   }
 
   void suggest(const Suggestion& s, const std::string& remark) {
@@ -406,7 +323,7 @@ class ExplanationPrinter {
     bool title = false;
     for (const NodeExplanation& n : first.nodes) {
       if (n.ways.empty()) continue;
-      if (!title) text_ += "\nWhat would have to change (each was tried out on a copy):\n";
+      if (!title) text_ += "\nWhat would have to change (each was simulated):\n";
       title = true;
       text_ += fmt::format("  For {} on {}:\n", e_.resource, n.verdict.node);
       for (const Suggestion& s : n.ways) suggest(s, how_it_lifts_the_ban(n, s));
@@ -414,6 +331,7 @@ class ExplanationPrinter {
   }
 
   const Explanation& e_;
+  ClusterConditions cluster_;
   std::string text_;
 };
 
@@ -456,39 +374,43 @@ std::string reason_text(const Reason& r) {
       return fmt::format("the {}, which bars it from {}", failure_text(*r.failure),
                          r.failure->bars == FailedOperation::Bars::kAllNodes ? "all nodes" : "this node");
     case Cause::kColocation:
+      if (r.dependent && r.id.starts_with("#")) return fmt::format("dependent resource {} {}", r.other, what);
+      if (r.dependent)
+        return fmt::format("dependent resource {} (colocation constraint {}) {}", r.other, r.id, what);
       if (r.id.starts_with("#")) return fmt::format("it must run with {}, which {}", r.other, what);
       return fmt::format("colocation constraint {} with {} {}", r.id, r.other, what);
     case Cause::kUtilization:
-      return r.other.empty() ? "the node has not enough capacity left for it and what must be with it"
-                             : fmt::format("the node has not enough capacity left ({})", r.other);
+      return r.other.empty() ? "the node lacks the capacity for it and the resources colocated with it"
+                             : fmt::format("the node does not have enough capacity left ({})", r.other);
     case Cause::kTicket:
       return fmt::format("ticket {} is not granted here (constraint {})", r.other, r.id);
     case Cause::kShutdownLock:
       return "it is locked to the node that was shut down with it (shutdown-lock)";
     case Cause::kStopped:
       if (r.id == "target-role")
-        return fmt::format("its target-role says so{}", r.other.empty() ? "" : fmt::format(" ({})", r.other));
+        return fmt::format("its target-role forbids it{}",
+                           r.other.empty() ? "" : fmt::format(" ({})", r.other));
       return r.id.empty() ? "it is to be stopped" : fmt::format("it is to be stopped: {}", r.id);
     case Cause::kRemoved:
       return "it is not in the configuration any more";
     case Cause::kUnmanaged:
-      return "it is not managed, and runs there";
+      return r.id == "blocked" ? "it is blocked there" : "it is not managed, and runs there";
     case Cause::kMultiple:
       return "it is active on several nodes, and multiple-active=stop_only";
     case Cause::kExclusive:
       return "a constraint with resource-discovery=exclusive allows it on other nodes only";
     case Cause::kInstances:
       if (r.id == "clone-max")
-        return r.limit == 1 ? "the one instance that there may be is placed"
-                            : fmt::format("all {} instances that there may be are placed", r.limit);
-      if (r.id == "clone") return "what it is an instance of is not allowed there";
+        return r.limit == 1 ? "clone-max is 1, and that instance is placed"
+                            : fmt::format("clone-max is {}, and all instances are placed", r.limit);
+      if (r.id == "clone") return "its clone is not allowed there";
       return r.limit == 1 ? "another instance is there"
-                          : fmt::format("{} instances are there, as many as may be", r.limit);
+                          : fmt::format("{} instances are there, which is the limit for one node", r.limit);
     case Cause::kNodeKind:
       if (r.id == "cluster-node")
         return "a remote or guest node's connection and container run on cluster nodes only";
       if (r.id == "bundle")
-        return fmt::format("the node belongs to {}: only what is in it runs there", r.other);
+        return fmt::format("the node belongs to {}: only that bundle's resource runs there", r.other);
       return r.score > 0 ? "it belongs to this guest node" : "it belongs to other guest nodes";
     case Cause::kPromotion:
       if (!r.promotion) return fmt::format("its promotion score there {}", what);
@@ -496,8 +418,7 @@ std::string reason_text(const Reason& r) {
       if (!r.other.empty()) return fmt::format("the score of {} on the node {}", r.other, what);
       return fmt::format("the promotion score that its agent has set {}", what);
     case Cause::kNewcomer:
-      return "the node has had no quorum since it started: a part that has it may count on the node being "
-             "down";
+      return "the node has had no quorum since it started, so a quorate partition may assume that it is down";
   }
   return "";
 }
@@ -601,12 +522,20 @@ void explanation_tree(const Explanation& e, pugi::xml_node parent) {
                 {"exit-code", std::to_string(f.exit_code)},
                 {"exit-reason", f.exit_reason},
                 {"text", failure_text(f)},
-                {"remedy", consequence(f)}});
+                {"remedy", failure_remedy(f)}});
   for (const std::string& id : e.cited) element_of(root, "cited", {{"constraint", id}});
-  for (const BlockedAction& b : e.blocked)
-    element_of(root, "blocked",
-               {{"resource", b.resource}, {"task", b.task}, {"node", b.node}, {"reason", b.reason}});
+  const ClusterConditions cluster{e.quorum, e.maintenance_mode, e.stop_all, e.fencing_without_device};
+  for (const RootCause& cause : e.root_causes)
+    element_of(root, "root-cause",
+               {{"resource", cause.chain.back().needed}, {"text", root_cause_text(cause, cluster)}});
+  blocked_tree(e.blocked, root);
   actions_tree(e.actions, root);
+}
+
+void blocked_tree(const std::vector<BlockedAction>& blocked, pugi::xml_node parent) {
+  for (const BlockedAction& b : blocked)
+    element_of(parent, "blocked",
+               {{"resource", b.resource}, {"task", b.task}, {"node", b.node}, {"reason", b.reason}});
 }
 
 void actions_tree(const std::vector<ActionExplanation>& actions, pugi::xml_node parent) {

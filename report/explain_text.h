@@ -9,7 +9,8 @@ std::string explanation_text(const pengine::Explanation& e);
 // <explanation> below `parent`.
 void explanation_tree(const pengine::Explanation& e, pugi::xml_node parent);
 void actions_tree(const std::vector<pengine::ActionExplanation>& actions,
-                  pugi::xml_node parent);                // <action>s
+                  pugi::xml_node parent);  // <action>s
+void blocked_tree(const std::vector<pengine::BlockedAction>& blocked, pugi::xml_node parent);
 std::string reason_text(const pengine::Reason& reason);  // "location constraint c1 gives it 50"
 std::string change_text(const pengine::Change& change);  // "constraint web-not-on-n2 is removed"
 std::string change_command(

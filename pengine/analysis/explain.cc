@@ -5,8 +5,11 @@
 #include <charconv>
 #include <map>
 #include <set>
+#include <tuple>
+#include <utility>
 
 #include "pengine/analysis/reasons.h"
+#include "pengine/analysis/simulate.h"
 
 namespace systole::pengine {
 namespace {
@@ -24,19 +27,40 @@ bool concerns(const InstancePlacement& p, const std::string& id) {
          std::find(p.ancestors.begin(), p.ancestors.end(), id) != p.ancestors.end();
 }
 
-// Instances of anonymous clones are told apart by nobody.
+// Where it will run, and in which role. Instances of anonymous clones are interchangeable.
 std::vector<std::string> signature(const Reasons& why, const std::string& resource) {
+  std::set<std::pair<std::string, std::string>> blocked;
+  for (const BlockedAction& b : why.blocked) blocked.emplace(b.resource, b.task);
   std::vector<std::string> out;
-  for (const InstancePlacement& p : why.placements)
-    if (concerns(p, resource) && !p.to.empty()) out.push_back(p.configured + "@" + p.to + ":" + p.next_role);
-  for (const BlockedAction& b : why.blocked) {
-    if (b.task != "start" && b.task != "promote") continue;
-    for (const InstancePlacement& p : why.placements)
-      if (p.resource == b.resource && concerns(p, resource))
-        out.push_back(p.configured + "@" + b.node + ":not " + b.task);
+  for (const InstancePlacement& p : why.placements) {
+    if (!concerns(p, resource) || p.to.empty() || blocked.contains({p.resource, "start"})) continue;
+    const std::string role = blocked.contains({p.resource, "promote"}) ? "Unpromoted" : p.next_role;
+    out.push_back(p.configured + "@" + p.to + ":" + role);
   }
   std::sort(out.begin(), out.end());
   return out;
+}
+
+// The scheduler may count one cause several times. It is listed once, with the sum.
+void add_or_merge(std::vector<Reason>& reasons, Reason reason) {
+  const auto key = [](const Reason& r) { return std::tie(r.cause, r.id, r.other, r.promotion, r.dependent); };
+  const auto same = std::ranges::find_if(reasons, [&](const Reason& r) { return key(r) == key(reason); });
+  if (same == reasons.end()) return reasons.push_back(std::move(reason));
+  same->score = add_scores(same->score, reason.score);
+  if (same->score == 0) reasons.erase(same);
+}
+
+// The needs from `resource` to the root cause; empty if it lacks no other resource. A loop ends where it
+// closes.
+std::vector<Need> chain_from(const Reasons& why, std::string resource) {
+  std::vector<Need> chain;
+  std::set<std::string> seen{resource};
+  for (;;) {
+    const auto need = std::ranges::find(why.needs, resource, &Need::resource);
+    if (need == why.needs.end() || !seen.insert(need->needed).second) return chain;
+    chain.push_back(*need);
+    resource = need->needed;
+  }
 }
 
 std::string outcome_of(const Reasons& why, const std::string& resource) {
@@ -47,7 +71,7 @@ std::string outcome_of(const Reasons& why, const std::string& resource) {
   for (const BlockedAction& b : why.blocked)
     for (const InstancePlacement& p : why.placements)
       if (b.task == "start" && p.resource == b.resource && concerns(p, resource)) waiting.insert(p.to);
-  if (nodes.empty()) return "nowhere";
+  if (nodes.empty()) return "stopped";
   return fmt::format("on {}{}", fmt::join(nodes, ", "), waiting.empty() ? "" : " (its start is blocked)");
 }
 
@@ -72,8 +96,9 @@ class Explainer {
     result_.stop_all = why_->stop_all;
     result_.fencing_without_device = why_->fencing_without_device;
     before_ = signature(*why_, resource_);
+    find_root_causes();
     find_linked();
-    nodes();
+    for (InstanceExplanation& i : result_.instances) i.nodes = nodes_of(i.placement, options_.node);
     if (options_.max_trials > 0) {
       decisive();
       ways();
@@ -101,7 +126,8 @@ class Explainer {
     });
   }
 
-  // Instances, members and ancestors of what was asked for, and what is tied to them by colocation.
+  // Instances, members and ancestors of what was asked for, what they lack, and what is tied to those by
+  // colocation.
   void find_linked() {
     for (const InstanceExplanation& i : result_.instances) {
       own_.insert(i.placement.resource);
@@ -109,6 +135,8 @@ class Explainer {
       own_.insert(i.placement.ancestors.begin(), i.placement.ancestors.end());
     }
     std::set<std::string> all = own_;
+    for (const RootCause& cause : result_.root_causes)
+      for (const Need& need : cause.chain) link(all, need.needed);
     for (bool more = true; more;) {
       more = false;
       for (const Reason& r : why_->records) {
@@ -154,20 +182,45 @@ class Explainer {
     return names;
   }
 
-  void nodes() {
-    for (InstanceExplanation& i : result_.instances) {
-      for (const NodeVerdict& v : i.placement.nodes) {
-        if (!options_.node.empty() && v.node != options_.node && v.node != i.placement.to) continue;
-        NodeExplanation e{v, v.node == i.placement.to, {}, {}};
-        for (const Reason& r : why_->records) {
-          if (r.node != v.node || r.score == 0 || !bears_on(r, i.placement)) continue;
-          e.reasons.push_back(r);
-          if (r.cause == Cause::kStopped && r.id == "target-role")
-            e.reasons.back().other = target_role(i.placement);
-        }
-        i.nodes.push_back(std::move(e));
+  // With `only`: that node, and the chosen one.
+  std::vector<NodeExplanation> nodes_of(const InstancePlacement& p, const std::string& only) const {
+    std::vector<NodeExplanation> nodes;
+    for (const NodeVerdict& v : p.nodes) {
+      if (!only.empty() && v.node != only && v.node != p.to) continue;
+      NodeExplanation e{v, v.node == p.to, {}, {}};
+      for (const Reason& r : why_->records) {
+        if (r.node != v.node || r.score == 0 || !bears_on(r, p)) continue;
+        Reason reason = r;
+        if (r.cause == Cause::kStopped && r.id == "target-role") reason.other = target_role(p);
+        add_or_merge(e.reasons, std::move(reason));
       }
+      nodes.push_back(std::move(e));
     }
+    return nodes;
+  }
+
+  // The members of a group mostly share one root cause; the first member's chain stands for all.
+  void find_root_causes() {
+    std::set<std::string> roots;
+    for (const InstanceExplanation& i : result_.instances) {
+      std::vector<Need> chain = chain_from(*why_, i.placement.configured);
+      if (!chain.empty() && roots.insert(chain.back().needed).second)
+        result_.root_causes.push_back(root_cause(std::move(chain)));
+    }
+  }
+
+  RootCause root_cause(std::vector<Need> chain) const {
+    RootCause cause{std::move(chain), {}, {}, {}};
+    const std::string& root = cause.chain.back().needed;
+    for (const InstancePlacement& p : why_->placements) {
+      if (p.configured != root) continue;
+      cause.instances.push_back({p, nodes_of(p, "")});
+      for (const BlockedAction& b : why_->blocked)
+        if (b.resource == p.resource) cause.blocked.push_back(b);
+    }
+    for (const FailedOperation& failure : why_->failures)
+      if (failure.resource == root) cause.failures.push_back(failure);
+    return cause;
   }
 
   // Of who is promoted, what counts for the group counts for its members.
@@ -314,7 +367,18 @@ class Explainer {
     ++trials_;
     cib::Document copy = document_.clone();
     for (const Change& change : changes) apply(change, copy);
+    if (joins_restore_quorum(changes)) inject_quorum(copy, true);
     return run(copy);
+  }
+
+  // The CIB has no votes, so each node counts as one. That is not assumed where a majority lacks quorum.
+  bool joins_restore_quorum(const std::vector<Change>& changes) const {
+    const Quorum& quorum = why_->quorum;
+    const std::size_t present = quorum.present.size(), all = present + quorum.absent.size();
+    const auto joining = static_cast<std::size_t>(std::ranges::count_if(changes, [&](const Change& change) {
+      return change.kind == Kind::kNodeUp && std::ranges::count(quorum.absent, change.node) > 0;
+    }));
+    return !quorum.held && 2 * present <= all && 2 * (present + joining) > all;
   }
 
   bool changes_something(const std::vector<Change>& changes, std::string* outcome) {
@@ -324,13 +388,16 @@ class Explainer {
     return signature(*plan->reasons, resource_) != before_;
   }
 
-  // Drops what is not needed for `holds` to hold.
+  // Drops what is not needed for `holds` to hold. Dropping one change can make another needless, so it
+  // repeats.
   template <typename Holds>
   void minimise(std::vector<Change>& changes, Holds holds) {
-    for (std::size_t i = changes.size(); i-- > 0 && changes.size() > 1;) {
-      std::vector<Change> fewer = changes;
-      fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
-      if (holds(fewer)) changes = std::move(fewer);
+    for (std::size_t before = 0; std::exchange(before, changes.size()) != changes.size();) {
+      for (std::size_t i = changes.size(); i-- > 0 && changes.size() > 1;) {
+        std::vector<Change> fewer = changes;
+        fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
+        if (holds(fewer)) changes = std::move(fewer);
+      }
     }
   }
 

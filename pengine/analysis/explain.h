@@ -42,7 +42,7 @@ void apply(const Change& change, cib::Document& document);
 // Changes that together have an effect, and the placement that was then seen.
 struct Suggestion {
   std::vector<Change> changes;
-  std::string outcome;  // "on node2", "nowhere"
+  std::string outcome;  // "on node2", "stopped"
 };
 
 struct NodeExplanation {
@@ -66,6 +66,14 @@ struct ActionExplanation {
   std::string task, resource, node, why;
   std::vector<Wait> waits;
 };
+// The chain of dependencies from the resource to one that cannot run, or be promoted, for reasons of its own.
+struct RootCause {
+  std::vector<Need> chain;  // Not empty.
+  // Of the resource at its end:
+  std::vector<InstanceExplanation> instances;
+  std::vector<BlockedAction> blocked;
+  std::vector<FailedOperation> failures;
+};
 struct Explanation {
   std::string resource;
   std::vector<InstanceExplanation> instances;
@@ -79,6 +87,7 @@ struct Explanation {
   bool symmetric = true, maintenance_mode = false, stop_all = false, fencing_without_device = false;
   int trials = 0;        // Runs of the scheduler.
   bool complete = true;  // The limit of trials was not reached.
+  std::vector<RootCause> root_causes;
 };
 
 struct ExplainOptions {

@@ -104,12 +104,12 @@ class ActionReader {
   std::string why(const Action& a, const std::string& reason) const {
     const InstancePlacement* p = placement(a);
     if (!reason.empty()) return reason;
-    if (a.task == "monitor" && !recurring(a)) return "it is not known yet whether it runs there";
-    if (a.task == "monitor") return "the configured operation watches it there";
+    if (a.task == "monitor" && !recurring(a)) return "its state on this node is unknown";
+    if (a.task == "monitor") return "the configuration has a monitor for it";
     if (a.task == "notify") return "the clone has notify=true";
-    if (a.task == "cancel") return "the operation is not wanted there any more";
-    if (a.task == "do_shutdown") return "the node's shutdown was asked for";
-    if (p == nullptr) return "the cluster asks for it";
+    if (a.task == "cancel") return "the recurring operation no longer applies there";
+    if (a.task == "do_shutdown") return "the node's shutdown was requested";
+    if (p == nullptr) return "the scheduler requires it";
     const bool moves = !p->to.empty() && !p->from.empty() && p->from.front() != p->to;
     if (a.task == "stop") {
       if (p->removed) return "it is not in the configuration any more";
@@ -120,18 +120,18 @@ class ActionReader {
     if (a.task == "start") {
       if (moves) return fmt::format("it moves here from {}", fmt::join(p->from, ", "));
       if (!p->from.empty()) return p->failed ? "it failed and is recovered" : "it is restarted";
-      return "it is to run on this node and runs nowhere";
+      return "it is stopped and should run";
     }
     if (a.task == "promote") return promotion(*p);
     if (a.task == "demote") return demotion(*p);
     if (a.task == "migrate_to" || a.task == "migrate_from")
       return fmt::format("it migrates live from {} to {}", fmt::join(p->from, ", "), p->to);
-    return "the cluster asks for it";
+    return "the scheduler requires it";
   }
 
   static std::string promotion(const InstancePlacement& p) {
     if (p.role == "Promoted") return "it is promoted again after its demotion";
-    return fmt::format("it is the best of the instances, with a promotion score of {}; {} may be promoted",
+    return fmt::format("its promotion score of {} ranks highest; promoted-max is {}",
                        score_text(p.promotion_score), p.promoted_max);
   }
 
@@ -140,7 +140,7 @@ class ActionReader {
       return p.failed ? "it failed, and is demoted and promoted again" : "it is restarted";
     if (p.to.empty()) return "it is to stop, and is demoted first";
     if (p.promotion_score < 0) return "it may not be promoted any more";
-    return fmt::format("others come before it: its promotion score is {}, and {} may be promoted",
+    return fmt::format("other instances outrank its promotion score of {}; promoted-max is {}",
                        score_text(p.promotion_score), p.promoted_max);
   }
 
@@ -192,23 +192,23 @@ class ActionReader {
   }
 
   std::string wait_reason(const Action& first, const Action& then, const std::string& constraint) const {
-    if (first.task == "stonith") return "the node must be known to be down";
+    if (first.task == "stonith") return "the node must be confirmed down first";
     if (first.resource == then.resource) {
-      if (first.task == "monitor") return "first it must be known where it runs";
-      return "the steps of one resource come in turn";
+      if (first.task == "monitor") return "its state must be probed first";
+      return "a resource's actions run in sequence";
     }
     if (!constraint.empty()) return "order constraint " + constraint;
-    if (first.task == "monitor") return "first it must be known what runs where";
+    if (first.task == "monitor") return "that resource must be probed first";
     if (first.task == "start" && first.resource == then.node)
-      return fmt::format("{} is reached by it", then.node);
+      return fmt::format("it is the connection to {}", then.node);
     const InstancePlacement *a = placement(first), *b = placement(then);
     if (a && b && !a->ancestors.empty() && !b->ancestors.empty() &&
         a->ancestors.front() == b->ancestors.front())
       return "both are members of " + a->ancestors.front();
     if (first.task == "stop" && (then.task == "start" || then.task == "migrate_to"))
-      return "its place must be free first";
-    if (then.task == "do_shutdown") return "the node is emptied first";
-    return "the cluster's own order";
+      return "that resource must stop first";
+    if (then.task == "do_shutdown") return "the node's resources stop first";
+    return "an implicit order";
   }
 
   static bool either(const std::set<std::string>& ids, const char* id) { return ids.contains(id); }

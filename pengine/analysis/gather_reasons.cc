@@ -234,6 +234,9 @@ class PlacementReader {
              std::string(term.id), term.other ? config_[term.other].id : "", term.count,          term.limit};
     if (term.failure) r.failure = failed_operation(cluster_, term.failure);
     if (r.cause == Cause::kColocation && !colocation_ids_.contains(term.id)) r.id.insert(0, "#");
+    r.dependent = term.kind == Term::Kind::kDependent;
+    if (r.cause == Cause::kUnmanaged && cluster_.observed[resource].block != engine::Block::kNone)
+      r.id = "blocked";
     if (r.cause == Cause::kStickiness && term.other == resource) r.other.clear();
     if (r.cause == Cause::kTicket) r.other = config_.tickets[static_cast<std::size_t>(term.count)].ticket;
     if (r.cause == Cause::kUtilization) r.other = shortage(resource, term.node);
@@ -267,6 +270,7 @@ Reasons gather_reasons(const engine::Stages& stages, const std::vector<engine::S
   for (const ResourceId root : config.roots)
     for (const ResourceId resource : config.primitives(root)) reader.read(resource, reasons);
   reasons.failures = failed_operations(stages.cluster);
+  reasons.needs = gather_needs(stages);
   reasons.quorum = reader.quorum();
   reasons.symmetric = config.policy.symmetric;
   reasons.maintenance_mode = config.policy.maintenance;

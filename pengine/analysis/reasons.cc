@@ -21,7 +21,7 @@ std::string quorum_lack(const Quorum& quorum) {
 
 std::string quorum_loss(const Quorum& quorum) {
   const std::string& policy = quorum.policy;
-  const char* effect = policy == "ignore" ? "resources run all the same"
+  const char* effect = policy == "ignore" ? "resources keep running"
                        : policy == "freeze"
                            ? "what runs keeps running, and nothing is recovered from other nodes"
                        : policy == "demote" ? "promoted instances are demoted and other resources stop"

@@ -53,6 +53,7 @@ struct Reason {
   int count = 0, limit = 0;
   bool promotion = false;  // Counts for the choice of who is promoted, not for the place.
   std::optional<FailedOperation> failure = {};  // Of kFailure; of kThreshold, the latest one there.
+  bool dependent = false;  // Of kColocation: `other` follows this resource, not the reverse.
 };
 
 struct NodeVerdict {
@@ -106,6 +107,20 @@ struct BlockedAction {
   std::string reason;  // The root cause, as a clause: "n2 alone has no quorum".
 };
 
+// A resource of which no instance can run, or be promoted, because the same is true of another.
+struct Need {
+  std::string resource = {}, needed = {};  // Configured ids of primitives.
+  bool for_promotion = false;              // `resource` runs, but cannot be promoted.
+  bool needed_promoted = false;            // `needed` runs, but is needed in the promoted role.
+  std::string source = {};  // "colocation constraint c", "order constraint o", "group g"; may be empty.
+};
+
+// An unclean node that the plan does not fence.
+struct UnfencedNode {
+  std::string node;
+  std::string reason;  // "n3 is unclean and cannot be fenced: n1 alone has no quorum"
+};
+
 struct Quorum {
   bool held = true;
   std::string policy;                        // no-quorum-policy
@@ -120,6 +135,8 @@ struct Reasons {
   std::vector<Reason> records;
   std::vector<InstancePlacement> placements;
   std::vector<BlockedAction> blocked;
+  std::vector<Need> needs;  // At most one for each resource.
+  std::vector<UnfencedNode> unfenced;
   std::vector<FailedOperation> failures;
   std::vector<std::string> actions;  // Of each of Graph::actions, what made it necessary; may be empty.
   Quorum quorum;

@@ -1,6 +1,8 @@
 // Why a step is due, and the root cause of one that is blocked.
 #include <fmt/format.h>
 
+#include <set>
+
 #include "pengine/analysis/gather_reasons.h"
 #include "pengine/graph/decisions.h"
 #include "pengine/graph/names.h"
@@ -52,6 +54,20 @@ class MotiveReader {
     return next ? because_of(next) : own_obstacle(id);
   }
 
+  std::string unreachable(engine::NodeId node) const {
+    if (!node) return "";
+    const std::string& name = cluster_.config[node].name;
+    if (!cluster_.observed[node].unclean)
+      return name + (cluster_.observed[node].pending ? " is still joining" : " is offline");
+    const engine::FencingPolicy& fencing = cluster_.config.policy.fencing;
+    const std::string why = !fencing.enabled                     ? "fencing is disabled"
+                            : !fencing.has_device                ? "no fencing device is configured"
+                            : cluster_.config.policy.maintenance ? "the cluster is in maintenance mode"
+                            : !quorum_.held                      ? quorum_lack(quorum_)
+                                                                 : "";
+    return fmt::format("{} is unclean and cannot be fenced{}{}", name, why.empty() ? "" : ": ", why);
+  }
+
  private:
   std::string because_of(StepId id) {
     if (!id) return "";
@@ -86,6 +102,8 @@ class MotiveReader {
           return quorum_lack(quorum_);
         if (step.resource && placement_[step.resource].obstacle == engine::Obstacle::kTargetRole)
           return resource + " is to be stopped";
+        if (step.verb == Verb::kPromote && placement_[step.resource].node)
+          return resource + " is not chosen for promotion";
         return "no node can run " + resource;
       case Motive::Kind::kUnmanaged:
         if (step.resource && cluster_.observed[step.resource].block != engine::Block::kNone)
@@ -96,19 +114,6 @@ class MotiveReader {
       default:
         return "";
     }
-  }
-
-  std::string unreachable(engine::NodeId node) const {
-    if (!node) return "";
-    const std::string& name = cluster_.config[node].name;
-    if (!cluster_.observed[node].unclean)
-      return name + (cluster_.observed[node].pending ? " is still joining" : " is offline");
-    const engine::FencingPolicy& fencing = cluster_.config.policy.fencing;
-    const std::string why = !fencing.enabled      ? "fencing is disabled"
-                            : !fencing.has_device ? "no fencing device is configured"
-                            : !quorum_.held       ? quorum_lack(quorum_)
-                                                  : "";
-    return fmt::format("{} is unclean and cannot be fenced{}{}", name, why.empty() ? "" : ": ", why);
   }
 
   // "the start of db"
@@ -144,14 +149,19 @@ void gather_step_reasons(const engine::Stages& stages, const std::vector<engine:
   MotiveReader reader(stages, reasons.quorum);
   for (const engine::Source& source : sources)
     reasons.actions.push_back(source.step ? reader.why_due(source.step) : "");
+  std::set<engine::NodeId> fenced;
   for (const StepId id : stages.transition.steps.ids()) {
     const Step& step = stages.transition.steps[id];
+    if (step.verb == Verb::kFence && stages.transition.outcomes[id].in_graph()) fenced.insert(step.node);
     if (stages.transition.fate(id) != engine::Fate::kBlocked || step.is_milestone() || !step.resource ||
         !step.node)
       continue;
     reasons.blocked.push_back({config[step.resource].id, std::string(operation_of(step)),
                                config[step.node].name, reader.why_blocked(id)});
   }
+  for (const engine::NodeId node : config.nodes.ids())
+    if (stages.cluster.observed[node].unclean && !fenced.contains(node))
+      reasons.unfenced.push_back({config[node].name, reader.unreachable(node)});
 }
 
 }  // namespace systole::pengine

@@ -238,8 +238,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   WhatIf out;
   settle(s, now, fencing);
   if (s.rounds > 0)
-    out.assumptions.push_back(
-        "what the cluster has to do already is done first; \"before\" is how that ends");
+    out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
   const std::vector<Service> before = services_of(s.document, now);
   s = s.copy();
   for (const std::string& text : events) {
@@ -248,8 +247,8 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     out.events.push_back(std::move(*understood));
   }
   if (votes.assumed)
-    out.assumptions.push_back(votes.two_node ? "one vote a node; with two nodes, one alone keeps quorum"
-                                             : "one vote a node");
+    out.assumptions.push_back(votes.two_node ? "one vote per node; with two nodes, one alone keeps quorum"
+                                             : "one vote per node");
   settle(s, now, fencing);
   const std::vector<Service> after = services_of(s.document, now);
   for (const Service& was : before) {

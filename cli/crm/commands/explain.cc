@@ -4,6 +4,7 @@
 #include "cli/crm/commands/explain_past.h"
 #include "cli/session/host.h"
 #include "cli/session/output.h"
+#include "report/cause_text.h"
 #include "report/crm_simulate.h"
 #include "report/explain_text.h"
 
@@ -64,9 +65,10 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
     pengine::Options options;
     options.now = now;
     options.reasons = true;
-    const auto actions = pengine::explain_actions(document, pengine::schedule(document, options));
-    report::actions_tree(actions, tree.append_child("transition"));
-    text = actions.empty() ? "The cluster has nothing to do.\n" : report::actions_text(actions);
+    const pengine::Plan plan = pengine::schedule(document, options);
+    const auto actions = pengine::explain_actions(document, plan);
+    report::transition_tree(*plan.reasons, actions, tree);
+    text = report::transition_text(*plan.reasons, actions);
   } else {
     pengine::ExplainOptions options;
     if (words.size() == 2) options.node = words[1];
