@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "cli/findings/failed_resources.h"
 #include "cli/findings/health.h"
 #include "cli/session/document_session.h"
 #include "cli/session/output.h"
@@ -239,6 +240,41 @@ TEST_F(Health, AllIsWell) {
   EXPECT_TRUE(text.starts_with("ok     ring     OPERATIONAL, view 45.1, DC beta\n")) << text;
 }
 
+TEST_F(Health, ANodeThatShutDownIsStoppedNotLost) {
+  input.info.nodes[1].member = input.info.peers[0].heard = false;
+  pugi::xml_node state = document.section("status").append_child("node_state");
+  state.append_attribute("id") = "2";
+  state.append_attribute("incarnation") = "12";
+  state.append_attribute("expected") = "down";
+  EXPECT_EQ(found().front(), "WRONG nodes beta (2) is stopped: it shut down cleanly");
+  state.attribute("expected") = "member";
+  EXPECT_EQ(found().front(), "WRONG nodes beta (2) is lost");
+  state.attribute("expected") = "down";
+  state.remove_attribute("incarnation");
+  EXPECT_EQ(found().front(), "WRONG nodes beta (2) is lost") << "it was fenced";
+}
+
+TEST(FailedResources, EachNodeHasItsNewestReason) {
+  ClusterView view;
+  view.resources.emplace_back().id = "svc";
+  const auto failed = [&](const char* node, const char* task, const char* reason, std::int64_t when) {
+    OperationView& failure = view.failures.emplace_back();
+    failure.resource = "svc";
+    failure.node = node;
+    failure.task = task;
+    failure.exit_reason = reason;
+    failure.last_change = when;
+  };
+  failed("alpha", "start", "disk full", 30);
+  failed("alpha", "monitor", "query timed out", 10);
+  failed("beta", "start", "", 40);
+  failed("gamma", "start", "disk full", 50);
+  const auto findings = failed_resource_findings(view, healthy());
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].text,
+            "svc is not running and has failed on all nodes: alpha, gamma (start: disk full); beta (start)");
+}
+
 TEST_F(Health, EachTroubleIsFoundOnce) {
   struct Case {
     std::function<void(HealthInput&)> make;
@@ -250,7 +286,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.info.synced = false; }, "WRONG ring this node does not have"},
       {[](auto& in) { in.info.token_rotation_us = 600'000; }, "WRONG ring a token rotation takes 600 ms"},
       {[](auto& in) { in.info.delays = 3; }, "note ring the membership thread ran late 3 times"},
-      {[](auto& in) { in.info.key_waiting_for = {2}; }, "note ring a new key waits"},
+      {[](auto& in) { in.info.key_waiting_for = {2}; }, "note ring a key rotation is waiting"},
       {[](auto& in) { in.info.peers[0].quarantine_ms = 8200; },
        "WRONG nodes beta (2) left 0 times recently and is kept out for 9 s"},
       {[](auto& in) {
@@ -264,7 +300,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
          in.info.peers[0].levels = {1, 1};
        },
        "WRONG nodes beta (2) is kept out: it supports level 1 of the protocol, this node level 2"},
-      {[](auto& in) { in.info.peers[0].flaps = 2; }, "note nodes beta (2) left 2 times lately"},
+      {[](auto& in) { in.info.peers[0].flaps = 2; }, "note nodes beta (2) left 2 times recently"},
       {[](auto& in) { in.info.nodes[1].member = in.info.peers[0].heard = false; },
        "WRONG nodes beta (2) is lost"},
       {[](auto& in) { in.info.nodes[1].member = false; },
@@ -295,12 +331,12 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
          in.info.device_votes = 1;
          in.info.device_casts = in.info.nodes[1].device_casts = in.info.nodes[2].device_casts = true;
        },
-       "WRONG quorum this node gets no vote of the quorum device"},
+       "WRONG quorum this node does not get the quorum device's vote"},
       {[](auto& in) {
          in.info.device_votes = 1;
          in.info.device_casts = in.info.nodes[0].device_casts = in.info.nodes[2].device_casts = true;
        },
-       "note quorum beta (2) gets no vote of the quorum device"},
+       "note quorum beta (2) does not get the quorum device's vote"},
       {[](auto& in) { in.info.links[1].up = false; },
        "WRONG links link 1 to beta (2) is down (10.1.0.1 -> 10.1.0.2)"},
       {[](auto& in) { in.info.links[0].local = "127.0.1.1"; },
@@ -318,7 +354,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
        },
        "note links there is one network only"},
       {[](auto& in) { in.info.nodes[2].addresses[1].clear(); },
-       "note links gamma (3) hangs on one network, and the others have more"},
+       "note links gamma (3) has only one network, and the others have more"},
       {[](auto& in) {
          in.info.refused = {{"10.9.9.9", "auth", 4}};
        },
@@ -330,11 +366,11 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) {
          in.last_change = JournalVersion{"0.9.0", "root@beta", "", "", 1'700'000'300};
        },
-       "WRONG clock the last change (root@beta) was made 300 s after"},
+       "WRONG clock the last change (root@beta) is dated 300 s ahead"},
       {[](auto& in) {
          in.info.clock_ahead_ms = {{"beta", -9'000}, {"gamma", 12'500}};
        },
-       "WRONG clock that of gamma is 12 s ahead of this host's"},
+       "WRONG clock the clock of gamma is 12 s ahead of this host's"},
       {[](auto& in) { in.clock_synchronised = false; }, "note clock this host's clock is not synchronised"},
       {[](auto& in) { in.disk->free = 30ULL << 20; }, "WRONG disk /var/lib/systole: 30 MiB"},
       {[](auto& in) { in.disk->free = 900ULL << 20; }, "note disk /var/lib/systole: 900 MiB"},
@@ -345,7 +381,7 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.files->conf_differs = true; }, "note files corosync.conf on this node's disk"},
       {[](auto& in) { in.files->key_problem = "the cluster key is too short"; },
        "WRONG files this node would not start again: the cluster key"},
-      {[](auto& in) { in.files->key_differs = true; }, "WRONG files the key on this node's disk is not"},
+      {[](auto& in) { in.files->key_differs = true; }, "WRONG files the key on this node's disk differs"},
       {[](auto& in) {
          in.fencing = {{"beta", "reboot", "f", "", "", "timed out", false, 50},
                        {"beta", "reboot", "f", "", "", "", true, 40}};
@@ -395,7 +431,7 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   input.info.device_votes = 2;
   input.info.expected_votes = 5;
   input.info.threshold = 3;
-  EXPECT_TRUE(has(said("quorum"), "have the quorum device vote again")) << said("quorum");
+  EXPECT_TRUE(has(said("quorum"), "restore the quorum device's vote")) << said("quorum");
   input.info.device_votes = 0;  // Nor is there to be one.
   EXPECT_TRUE(has(said("quorum"), "correct expected_votes")) << said("quorum");
   EXPECT_FALSE(has(said("quorum"), "device")) << said("quorum");
@@ -439,7 +475,7 @@ TEST_F(Health, WhyANodesFramesAreRefusedIsWhatIsWrong) {
   EXPECT_TRUE(has(of_nodes(), "gamma (3) is lost")) << of_nodes();
   input.info.refused = {{"10.0.0.9", "twin", 9}};
   input.info.peers[1].heard = true;
-  EXPECT_TRUE(has(of_nodes(), "whose id another host has too; give each node a nodeid")) << of_nodes();
+  EXPECT_TRUE(has(of_nodes(), "another host uses this node's id; give each node a nodeid")) << of_nodes();
 }
 
 TEST_F(Health, FencingIsConfigured) {

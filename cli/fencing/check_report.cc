@@ -105,7 +105,7 @@ class CheckJudge {
             "configure one, or check pcmk_host_list, pcmk_host_map and the fencing topology");
     } else {
       const bool others_missing = not_asked_.size() > not_asked_.count(target.node());
-      wrong(itself ? fmt::format("only {0} itself reaches its devices, which is of no use when {0} fails",
+      wrong(itself ? fmt::format("only {0} itself reaches its devices, which does not help when {0} fails",
                                  target.node())
                    : fmt::format("no member reaches a working device for {}", target.node()),
             fmt::format("check the devices, the network to them and their location constraints{}",

@@ -20,7 +20,8 @@ const char* event_status(const FenceEvent& event) {
   return event.completed == 0 ? "pending" : event.succeeded ? "success" : "failed";
 }
 
-// The target rejoined, or the partition lost its right to fence. Old daemons say so only in the reason.
+// The target rejoined, or the partition lost its right to fence. Old daemons say so only in the reason,
+// and old tools look only there, so the fencer must keep these phrases.
 bool was_withdrawn(const FenceEvent& event) {
   return event.called_off || event.reason.find(" is a member") != std::string::npos ||
          event.reason.find(" since it was asked") != std::string::npos;
@@ -29,7 +30,7 @@ bool was_withdrawn(const FenceEvent& event) {
 std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
   const std::string target = printable(event.target), remark = printable(event_remark(event));
   const std::string check =
-      fmt::format("crm fencing check {0}; when it is mended: crm fencing cleanup {0}", target);
+      fmt::format("crm fencing check {0}; after fixing the cause: crm fencing cleanup {0}", target);
   const auto finding = [](Finding::Grade grade, std::string text, std::string remedy) {
     return Finding{grade, "fencing", std::move(text), std::move(remedy)};
   };
@@ -47,7 +48,9 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
   return finding(
       Finding::Grade::kWrong,
       fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
-      member ? check : "make its device work, or, if it is certainly off: stonith_admin --confirm " + target);
+      member
+          ? check
+          : "repair its device or, if you have verified that it is off: stonith_admin --confirm " + target);
 }
 
 }  // namespace

@@ -2,7 +2,10 @@
 
 #include <fmt/ranges.h>
 
+#include <algorithm>
+#include <map>
 #include <set>
+#include <tuple>
 
 #include "cli/session/output.h"
 
@@ -10,6 +13,25 @@ namespace systole::cli {
 namespace {
 
 std::string without_instance(const std::string& id) { return id.substr(0, id.find(':')); }
+
+using NewestFailures = std::map<std::string, const OperationView*>;  // By node.
+
+// "n1, n3 (start: disk full); n2 (monitor: query timed out)"
+std::string failures_text(const NewestFailures& failures) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> nodes_by_reason;
+  for (const auto& [node, failure] : failures) {
+    const std::string reason =
+        failure->exit_reason.empty() ? failure->task : failure->task + ": " + failure->exit_reason;
+    auto same = std::ranges::find_if(nodes_by_reason, [&](const auto& each) { return each.first == reason; });
+    if (same == nodes_by_reason.end()) same = nodes_by_reason.insert(same, {reason, {}});
+    same->second.push_back(node);
+  }
+  std::vector<std::string> parts;
+  parts.reserve(nodes_by_reason.size());
+  for (const auto& [reason, nodes] : nodes_by_reason)
+    parts.push_back(fmt::format("{} ({})", fmt::join(nodes, ", "), reason));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
 
 }  // namespace
 
@@ -21,12 +43,12 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
       if (primitive->active() && !primitive->failed) working.insert(without_instance(primitive->id));
     }
   }
-  std::map<std::string, std::set<std::string>> failed_on;
-  std::map<std::string, std::string> reasons;
+  std::map<std::string, NewestFailures> failed_on;
   for (const OperationView& failure : view.failures) {
-    const std::string id = without_instance(failure.resource);
-    failed_on[id].insert(failure.node);
-    if (!failure.exit_reason.empty()) reasons[id] = ": " + failure.exit_reason;
+    const OperationView*& newest = failed_on[without_instance(failure.resource)][failure.node];
+    if (newest == nullptr ||
+        std::tie(newest->last_change, newest->call) < std::tie(failure.last_change, failure.call))
+      newest = &failure;
   }
   std::vector<Finding> findings;
   for (const auto& [id, nodes] : failed_on) {
@@ -36,9 +58,9 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
       everywhere = everywhere && (!node.member || nodes.contains(node.name));
     findings.push_back(
         {Finding::Grade::kWrong, "resource",
-         printable(fmt::format("{} is not running and has failed on {}{}{}", id,
-                               everywhere ? "all nodes: " : "", fmt::join(nodes, ", "), reasons[id])),
-         printable(fmt::format("crm explain {0}; when the cause is mended: crm resource cleanup {0}", id))});
+         printable(fmt::format("{} is not running and has failed on {}{}", id,
+                               everywhere ? "all nodes: " : "", failures_text(nodes))),
+         printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}", id))});
   }
   return findings;
 }

@@ -89,6 +89,15 @@ class Checks {
     });
   }
 
+  // Fencing also leaves a node expected to be down, but erases its incarnation.
+  bool shut_down_cleanly(const ClusterInfo::Node& node) const {
+    if (in_.document == nullptr) return false;
+    const pugi::xml_node state = in_.document->section("status").find_child_by_attribute(
+        "node_state", "id", std::to_string(node.id).c_str());
+    return std::string_view(state.attribute("expected").value()) == "down" &&
+           !state.attribute("incarnation").empty();
+  }
+
   void check_ring();
   void check_level();
   void check_nodes();
@@ -115,13 +124,13 @@ void Checks::check_ring() {
   begin("ring");
   if (info_.engine && info_.engine->settings.empty())
     wrong("Corosync, the membership provider, is not running on this host",
-          "start it (systemctl start corosync), and see its log if it ends");
+          "start it (systemctl start corosync), and check its log if it exits");
   else if (info_.ring_state != "OPERATIONAL")
     wrong(fmt::format("it is in the state {}: a view is being formed", info_.ring_state),
           "if this lasts, look at the links and at the log");
   if (info_.dc.empty())
-    wrong("there is no DC: nothing is decided",
-          "one is elected with quorum; see the log if that does not happen");
+    wrong("there is no DC, so no resource is started, stopped or recovered",
+          "a member becomes DC once the membership has formed; check quorum and the log if this lasts");
   if (!info_.synced)
     wrong("this node does not have the cluster's configuration yet", "wait; see the log if this lasts");
   if (info_.token_rotation_us > token_us() / 2)
@@ -134,7 +143,7 @@ void Checks::check_ring() {
                      info_.worst_delay_us / 1000),
          "this host was overloaded or paused: check its load and its hypervisor");
   if (!info_.key_waiting_for.empty())
-    note(fmt::format("a new key waits for {} nodes", info_.key_waiting_for.size()),
+    note(fmt::format("a key rotation is waiting for {} nodes", info_.key_waiting_for.size()),
          "systole ring -1 names them");
   check_level();
   good(fmt::format("{}, view {}, DC {}", info_.ring_state, view_id(info_), info_.dc));
@@ -156,7 +165,7 @@ void Checks::check_level() {
   if (names.empty()) return;
   note(fmt::format("the cluster uses protocol level {}, and this node supports {}: it waits for {}",
                    info_.level, info_.levels.newest, fmt::join(names, ", ")),
-       fmt::format("{}; take nodes that are gone for good out of corosync.conf and run: crm cluster reload",
+       fmt::format("{}; remove permanently retired nodes from corosync.conf and run: crm cluster reload",
                    upgrade ? "finish the upgrade" : "start them"));
 }
 
@@ -176,10 +185,9 @@ void Checks::check_nodes() {
     const std::string name = node_name(info_, node.id);
     const auto* seen = peer(node.id);
     if (seen != nullptr && seen->quarantine_ms > 0) {
-      wrong(
-          fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
-                      (seen->quarantine_ms + 999) / 1000),
-          "find out why it flaps (its links, its load, its log); it is admitted again when the time is over");
+      wrong(fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
+                        (seen->quarantine_ms + 999) / 1000),
+            "find out why it flaps (its links, its load, its log); it is admitted again after that time");
     } else if (!node.member && seen != nullptr && info_.shares_no_level(*seen)) {
       wrong(fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
                         levels_text(seen->levels), levels_text(info_.levels)),
@@ -190,7 +198,7 @@ void Checks::check_nodes() {
       const RefusalWords words = refusal_words(refused->reason);
       wrong(fmt::format("{} is kept out, its frames are refused: {}", name, words.what), words.remedy);
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us && twin) {
-      wrong(fmt::format("{} does not listen to this node, whose id another host has too", name),
+      wrong(fmt::format("{} ignores this node, because another host uses this node's id", name),
             refusal_words("twin").remedy);
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us) {
       wrong(fmt::format("{} reaches this node, but does not receive this node's traffic", name),
@@ -201,11 +209,13 @@ void Checks::check_nodes() {
                         name),
             "check the network between it and the other nodes; this node's log names the two that cannot "
             "reach each other");
+    } else if (!node.member && shut_down_cleanly(node)) {
+      wrong(fmt::format("{} is stopped: it shut down cleanly", name), "run on that node: crm cluster start");
     } else if (!node.member) {
       wrong(fmt::format("{} {}", name, node.joins > 0 ? "is lost" : "was not seen since this node's start"),
             "start it (crm cluster start there), or look at the links to it");
     } else if (seen != nullptr && seen->flaps > 0) {
-      note(fmt::format("{} left {} times lately", name, seen->flaps), "look at its links, load and log");
+      note(fmt::format("{} left {} times recently", name, seen->flaps), "look at its links, load and log");
     }
   }
   good(fmt::format("all {} are members", info_.nodes.size()));
@@ -214,8 +224,8 @@ void Checks::check_nodes() {
 // What brings votes back that are expected and not here.
 std::string Checks::votes_remedy() const {
   if (missing_runs()) return "fix what keeps the running nodes out: see their entries above";
-  if (members() < info_.nodes.size()) return "bring the lost nodes back";
-  if (info_.device_votes > 0 && !info_.device_casts) return "have the quorum device vote again";
+  if (members() < info_.nodes.size()) return "bring the missing nodes back";
+  if (info_.device_votes > 0 && !info_.device_casts) return "restore the quorum device's vote";
   return fmt::format(
       "all nodes are present, so too many votes are expected: correct expected_votes in corosync.conf on all "
       "nodes, and run: corosync-quorumtool -e {}",
@@ -236,11 +246,11 @@ void Checks::check_device() {
   for (const auto& node : info_.nodes) {
     if (!node.member || node.device_casts) continue;
     if (!node.local)
-      note(fmt::format("{} gets no vote of the quorum device: it stops if it is left alone",
+      note(fmt::format("{} does not get the quorum device's vote, so it has no quorum on its own",
                        node_name(info_, node.id)),
            "run there: crm cluster health");
     else if (info_.device_problem.empty())
-      wrong("this node gets no vote of the quorum device, and others do",
+      wrong("this node does not get the quorum device's vote, but other nodes do",
             "look at the arbitrator (systole-qnetd-tool -l there) and at this node's log");
   }
 }
@@ -250,12 +260,13 @@ void Checks::check_quorum() {
   if (!info_.quorate && info_.waiting_for_all) {
     wrong(fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
           missing_runs() ? votes_remedy()
-                         : "start the missing nodes; where they are certainly off: "
+                         : "start the missing nodes; if you have verified that they are off: "
                            "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1");
   } else if (!info_.quorate) {
     wrong(fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
           members() < info_.nodes.size() && !missing_runs()
-              ? votes_remedy() + "; where they are certainly off for good: corosync-quorumtool -e VOTES"
+              ? votes_remedy() +
+                    "; if you have verified that they are off and will stay off: corosync-quorumtool -e VOTES"
               : votes_remedy());
   } else if (info_.votes < info_.expected_votes && info_.votes <= info_.threshold && !info_.two_node) {
     note(fmt::format("{} of {} votes, {} needed: losing one more node loses quorum", info_.votes,
@@ -265,7 +276,7 @@ void Checks::check_quorum() {
   check_device();
   if (info_.nodes.size() == 2 && !info_.two_node && info_.device_votes == 0)
     note("two nodes without two_node and without a device: the loss of one stops the other",
-         "set two_node: 1 in the quorum section of corosync.conf, or have a quorum device");
+         "set two_node: 1 in the quorum section of corosync.conf, or add a quorum device");
   good(fmt::format("{} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold));
 }
 
@@ -296,8 +307,8 @@ void Checks::check_networks() {
     note("there is one network only: its loss splits the cluster",
          "give every node a ring1_addr in corosync.conf and run: crm cluster reload");
   else if (!single.empty())
-    note(fmt::format("{} {} on one network, and the others have more: its loss cuts {} off",
-                     fmt::join(single, ", "), single.size() == 1 ? "hangs" : "hang",
+    note(fmt::format("{} {} only one network, and the others have more: its loss isolates {}",
+                     fmt::join(single, ", "), single.size() == 1 ? "has" : "have",
                      single.size() == 1 ? "that node" : "those nodes"),
          "add the missing ringX_addr in corosync.conf on all nodes, and run: crm cluster reload");
 }
@@ -349,18 +360,18 @@ void Checks::check_clock() {
   const std::int64_t now = epoch_seconds(in_.now);
   for (const auto& [name, ahead] : info_.clock_ahead_ms) {
     if (std::abs(ahead) <= kClockOff) continue;
-    wrong(fmt::format("that of {} is {} s {} this host's", printable(name), std::abs(ahead) / 1000,
+    wrong(fmt::format("the clock of {} is {} s {} this host's", printable(name), std::abs(ahead) / 1000,
                       ahead > 0 ? "ahead of" : "behind"),
           "synchronise the nodes' clocks (chrony); the one that differs from most others is wrong");
   }
   if (in_.last_change && in_.last_change->when > now + kClockAhead)
-    wrong(fmt::format("the last change ({}) was made {} s after this host's present",
+    wrong(fmt::format("the last change ({}) is dated {} s ahead of this host's clock",
                       printable(in_.last_change->author), in_.last_change->when - now),
           "the nodes' clocks differ: synchronise them (chrony)");
   if (in_.clock_synchronised == false)
-    note("this host's clock is not synchronised", "run chrony, or another client of NTP, on every node");
-  good(in_.clock_synchronised ? "this host's is synchronised, and ahead of the last change"
-                              : "this host's is ahead of the last change");
+    note("this host's clock is not synchronised", "run chrony, or another NTP client, on every node");
+  good(in_.clock_synchronised ? "this host's clock is synchronised, and not behind the last change"
+                              : "this host's clock is not behind the last change");
 }
 
 void Checks::check_disk() {
@@ -391,15 +402,16 @@ void Checks::check_files() {
     wrong("this node would not start again: " + printable(files.conf_problem),
           "correct corosync.conf, or copy it from another node, before anything is restarted");
   if (files.conf_differs)
-    note("corosync.conf on this node's disk is not the one that the ring runs with",
-         "have the same file on all nodes and run: crm cluster reload; or put the old one back");
+    note("corosync.conf on this node's disk differs from the running configuration",
+         "copy the same file to all nodes and run: crm cluster reload; or restore the old one");
   if (!files.key_problem.empty())
     wrong("this node would not start again: " + printable(files.key_problem),
           "copy authkey from another node, before this one is restarted");
   if (files.key_differs)
-    wrong("the key on this node's disk is not the ring's: once restarted, this node would be kept out",
-          "copy authkey from another node; a new key for all comes by: crm cluster rotate-key");
-  good("corosync.conf and the key are those that the ring runs with");
+    wrong(
+        "the key on this node's disk differs from the key in use: this node could not rejoin after a restart",
+        "copy authkey from another node; to replace the key on all nodes, run: crm cluster rotate-key");
+  good("corosync.conf and the key match the running configuration");
 }
 
 void Checks::check_fencing() {

@@ -191,7 +191,7 @@ def wrong_clock(suite, lab, cluster, others):
             lab.exec("n4", "crm_attribute", "-t", "crm_config", "-n", "asked", "-v", value, check=True)
         told_once(r"the clock of n4 is 7\d{3} days ahead of this node's")
         shown = lab.exec("n1", "crm", "cluster", "health").stdout
-        expect(re.search(r"WRONG +clock +that of n4 is \d+ s ahead", shown), shown)
+        expect(re.search(r"WRONG +clock +the clock of n4 is \d+ s ahead", shown), shown)
         for node in others:
             expect([v.members for v in cluster.views(node, began)] == [lab.names], f"{node}: {cluster.views(node, began)}")
     with suite.step("its clock is set right, and it boots: it is let in though its last life began later"):

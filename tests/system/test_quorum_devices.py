@@ -137,7 +137,7 @@ def steps_of_arbitrator(suite, lab, cluster, qnetd, ping):
         health = lambda n: lab.exec(n, "crm", "cluster", "health").stdout
         # The vote's lease may end a moment before the connection does.
         for node, finding in (("n2", r"^WRONG +quorum +Could not reach the quorum device at "),
-                              ("n1", r"^note +quorum +n2 \(2\) gets no vote")):
+                              ("n1", r"^note +quorum +n2 \(2\) does not get the quorum device's vote")):
             wait_for(lambda n=node, f=finding: re.search(f, health(n), re.M), 10, f"the finding on {node}", last=lambda n=node: health(n))
         lab.heal()
         for node in lab.names:

@@ -107,8 +107,8 @@ def ring_and_health(suite, lab):
                 file.write(whole)
             expect(re.search(said, text, re.M), text)
         spoilt("corosync.conf", lambda whole: whole + b"nodelist {\n", r"^WRONG +files +this node would not start again: .*corosync.conf")
-        spoilt("corosync.conf", lambda whole: whole + b"# Seen.\n", r"^note +files +corosync.conf on this node's disk is not")
-        spoilt("authkey", lambda whole: whole[::-1], r"^WRONG +files +the key on this node's disk is not the ring's")
+        spoilt("corosync.conf", lambda whole: whole + b"# Seen.\n", r"^note +files +corosync.conf on this node's disk differs")
+        spoilt("authkey", lambda whole: whole[::-1], r"^WRONG +files +the key on this node's disk differs from the key in use")
         spoilt("authkey", lambda whole: whole[:50], r"^WRONG +files +this node would not start again: the cluster key .* is too short")
         expect(len(findings(lab, "n1")[0]) == 1, "the old files are back")
     with suite.step("a cut network is found, by link and node, and found to be mended"):
@@ -123,6 +123,11 @@ def ring_and_health(suite, lab):
         lab.start("n3")
         Cluster(lab).wait_online(*lab.names)
         expect(keys(lab, "n1", "-g", "runtime.members.3.join_count")["runtime.members.3.join_count"] == ("u32", "2"), "joins")
+    with suite.step("a node that shut down cleanly is called stopped, not lost"):
+        lab.stop("n3")
+        wait_for(lambda: [w for w in findings(lab, "n1")[0] if "n3 (3) is stopped" in w], 5, "n3 found stopped")
+        lab.start("n3")
+        Cluster(lab).wait_online(*lab.names)
     with suite.step("without quorum corosync-quorumtool ends with 2, and health says what is missing"):
         lab.kill_daemon("n2")
         lab.kill_daemon("n3")
