@@ -60,10 +60,9 @@ void warn_of_unknown_size(Setup& setup) {
   if (!setup.config.discovery || setup.config.discovery->stated_votes > 0 || setup.roster.cib_votes > 0)
     return;
   setup.config.warnings.emplace_back(
-      "nothing says how many nodes there are, so quorum needs most of all nodes that have ever joined, and "
-      "at "
-      "least two. Nodes that first start apart form separate clusters: set quorum.expected_votes, or write a "
-      "nodelist");
+      "the cluster size is not configured, so quorum needs a majority of all nodes that have ever joined, "
+      "and at least two. Nodes that cannot reach each other at their first start form separate clusters: "
+      "set quorum.expected_votes, or write a nodelist");
 }
 
 // Before the daemon writes anything: a newer release must find all of its state as it left it.
@@ -127,8 +126,8 @@ Result<Bytes> read_config(Files& files, const Paths& paths) {
   if (text) return text;
   if (text.error().code == Errc::kDenied) {
     return fail(Errc::kDenied,
-                "the daemon's user may not read {}, so this node cannot change its ring while it runs: run  "
-                "chmod 0644 {}  (there is no secret in it)",
+                "the daemon's user may not read {}, so this node cannot reload it: run  "
+                "chmod 0644 {}  (it contains no secrets)",
                 paths.conf, paths.conf);
   }
   if (text.error().code != Errc::kNotFound) return fail(text.error());

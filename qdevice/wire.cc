@@ -25,7 +25,7 @@ Result<std::vector<NodeId>> nodes_of(const google::protobuf::RepeatedField<std::
 
 Result<Greeting> read(const wire::Hello& hello) {
   if (hello.version() != kProtocol)
-    return fail(Errc::kParse, "protocol version {} is not known, only {}: update the older side",
+    return fail(Errc::kParse, "protocol version {} is not supported, only {}: upgrade the older side",
                 hello.version(), kProtocol);
   const std::string& name = hello.cluster();
   const bool printable = std::all_of(name.begin(), name.end(), [](char c) { return c > ' ' && c < 127; });

@@ -32,7 +32,7 @@ void Fencer::cancel_query(std::uint64_t id) { state_->runner.cancel(id); }
 std::string Fencer::State::why_not_asked(const std::string& id, const std::string& action,
                                          const std::string& target) const {
   if (action != "status" && action != "monitor" && action != "list")
-    return fmt::format("cannot be asked for \"{}\": a query is status, monitor or list", action);
+    return fmt::format("does not support the query \"{}\": use status, monitor or list", action);
   const auto found = registry.devices.find(id);
   if (found == registry.devices.end()) return "is not configured, or is stopped";
   const Device& device = found->second;

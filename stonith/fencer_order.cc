@@ -185,13 +185,16 @@ void Fencer::State::mark_ended(const RequestId& id) {
 // and decide now. Without quorum a partition shoots its own members only.
 std::string Fencer::State::objection(const Request& request, const Grounds& had) const {
   if (!cuts(request.action)) return {};
-  if (lost_majority(request, had)) return fmt::format("{} has lost the majority since it was asked", name);
-  if (had.quorate && !quorate) return fmt::format("{} has lost quorum since it was asked", name);
+  if (lost_majority(request, had))
+    return fmt::format("{} has lost the majority since it was asked to fence {}", name, request.target);
+  if (had.quorate && !quorate)
+    return fmt::format("{} has lost quorum since it was asked to fence {}", name, request.target);
   // As under no-quorum-policy=suicide. If there is another reason to fence the member, the DC asks again.
   if (!had.quorate && quorate && !had.absent && !grounds(request).absent)
-    return fmt::format("{} has regained quorum since it was asked", name);
+    return fmt::format("{} has regained quorum since it was asked to fence {}", name, request.target);
   if (!had.absent && grounds(request).absent && !quorate)
-    return fmt::format("{} has left since it was asked for, and {} has no quorum", request.target, name);
+    return fmt::format("{} has no quorum, and has lost contact with {} since it was asked to fence it", name,
+                       request.target);
   return rejoined(request, had);
 }
 
@@ -205,7 +208,7 @@ std::string Fencer::State::rejoined(const Request& request, const Grounds& had) 
       return fmt::format("{} has restarted and is a member: it is not fenced for its previous incarnation",
                          request.target);
     }
-    if (is_target && had.absent) return fmt::format("{} was missed and is a member again", request.target);
+    if (is_target && had.absent) return fmt::format("{} has rejoined and is a member again", request.target);
   }
   return {};
 }

@@ -63,7 +63,7 @@ void Fencer::State::allow(Key key, Milliseconds time) {
     if (late == pending.end()) return;
     // For when they hear again: a request that stays open would take in every later one.
     give_up(key, "timed out");
-    close(key, {late->second.request, false, "", "", "timed out, and the other nodes could not be told",
+    close(key, {late->second.request, false, "", "", "timed out, and the other nodes could not be notified",
                 ports.clock->wall()});
   });
 }

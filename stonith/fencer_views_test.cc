@@ -212,7 +212,7 @@ TEST(Fencer, AMemberThatLeavesIsNotShotOnWithoutQuorum) {
   c.time.run(Seconds(90));
   EXPECT_EQ(c.plant.calls, Calls{"n1 ipmi off n2"});
   ASSERT_EQ(c.answers.size(), 1U);
-  EXPECT_NE(c.answers[0].reason.find("has left since"), std::string::npos) << c.answers[0].reason;
+  EXPECT_NE(c.answers[0].reason.find("has lost contact with"), std::string::npos) << c.answers[0].reason;
 }
 
 // The ring carries what was written before a view change into the next view.

@@ -76,7 +76,9 @@ std::string Shot::objection() {
   if (!cuts_power()) return {};
   note_standstill();
   if (stood_still_)
-    return fmt::format("{} stood still since it was asked, and may have missed what happened", world_.self);
+    return fmt::format(
+        "{} has stalled since it was asked to fence {}, and may have missed a membership change", world_.self,
+        request_.target);
   return world_.objection();
 }
 
@@ -103,7 +105,8 @@ void Shot::leave_unclear() {
   if (called_off_) return;  // Nobody tries.
   for (const std::string& device : std::exchange(unclear_, {})) {
     if (to_give_back_.erase(device) == 0) continue;
-    world_.log.warning("{} may have no power from {} until it is fenced", request_.target, device);
+    world_.log.warning("Device {1} did not answer; {0} may stay without power from it until fencing succeeds",
+                       request_.target, device);
   }
 }
 
@@ -264,8 +267,8 @@ void Shot::wait_delay(const Device& device, Next next) {
   }
   if (device_ == 0) delay += request_.delay;
   if (delay <= Milliseconds::zero()) return next(true, "");
-  world_.log.notice("fencing {} by {}: waiting {} ms as configured", request_.target, device.id,
-                    delay.count());
+  world_.log.notice("Fencing {} with device {}: waiting for the configured delay of {} ms", request_.target,
+                    device.id, delay.count());
   after(delay, [next = std::move(next)] { next(true, ""); });
 }
 
@@ -290,7 +293,7 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     called_off_ = !stood_still_;
     return next(false, objected);
   }
-  world_.log.notice("fencing {}: {} by device {}", request_.target, step_, device.id);
+  world_.log.notice("Fencing {}: sending {} to device {}", request_.target, step_, device.id);
   // From now on it may be off, whatever becomes of the agent.
   if (step_ == "off" && step_of(device).powers_on) to_give_back_.insert(device.id);
   run(device, [this, &device, tries_left, next](const DeviceRunner::Answer& answer) {

@@ -41,6 +41,11 @@ std::optional<Version> fork_in_note(std::string_view note) {
   return is_superseded_note(note) ? parse_version(text_after(kForkLead, note)) : std::nullopt;
 }
 
+std::string note_for_display(std::string_view note) {
+  if (!is_superseded_note(note)) return std::string(note);
+  return fmt::format("superseded by {}", note.substr(kSupersededLead.size()));
+}
+
 std::string adopted_note(std::string_view source, const std::optional<HistoryGap>& gap) {
   std::string note = fmt::format("taken over from {}", source);
   if (!gap) return note;

@@ -17,6 +17,8 @@ std::string superseded_note(const Version& winner, std::string_view source, cons
 bool is_superseded_note(std::string_view note);
 // None for other notes, and for those of releases that did not record the fork.
 std::optional<Version> fork_in_note(std::string_view note);
+// The note as people are shown it. Parse only the stored one.
+std::string note_for_display(std::string_view note);
 
 // Versions that were made while this node was away.
 struct HistoryGap {

@@ -476,7 +476,7 @@ TEST_F(ShellTest, ClusterCommandsSayWhatTheyNeed) {
   // Here is a document, no cluster.
   for (const char* command : {"status", "health", "reload", "rotate-key", "wait_for_startup 0"})
     EXPECT_TRUE(run_fails(fmt::format("cluster {}", command)).starts_with("ERROR: ")) << command;
-  EXPECT_NE(run_fails("cluster wait_for_startup soon").find("is no time"), std::string::npos);
+  EXPECT_NE(run_fails("cluster wait_for_startup soon").find("not a duration"), std::string::npos);
   EXPECT_NE(run_fails("cluster health now").find("usage"), std::string::npos);
   // What is asked is the cluster, whatever configuration is worked on.
   EXPECT_NE(run_ok("-c nowhere cluster stop").find("not running"), std::string::npos);

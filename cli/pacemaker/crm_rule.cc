@@ -21,7 +21,7 @@ Manual crm_rule_manual() {
            output_options()},
           "  crm_rule --check --rule cli-prefer-rule-WebIP\n",
           "Of the last rule that is not in effect: 105 not found, 110 expired, 111 not yet in effect, 113 "
-          "outside its date_spec, 3 cannot be judged. 0 if all are in effect."};
+          "outside its date_spec, 3 cannot be evaluated. 0 if all are in effect."};
 }
 
 struct RuleVerdict {
@@ -45,14 +45,14 @@ RuleVerdict judge_rule(const cib::Document& document, const std::string& id, Wal
   const pugi::xml_node rule = document.root().select_node(path.c_str()).node();
   if (!rule) return {105, "was not found"};
   const pugi::xpath_node_set dates = rule.select_nodes(".//date_expression");
-  if (dates.size() != 1) return {3, "cannot be judged: it does not have exactly one date expression"};
+  if (dates.size() != 1) return {3, "cannot be evaluated: it does not have exactly one date expression"};
   const pugi::xml_node date = dates.first().node(), spec = date.child("date_spec");
   if (spec && (!spec.attribute("years") || spec.attribute("moon")))
-    return {3, "cannot be judged: its date_spec recurs"};
+    return {3, "cannot be evaluated: its date_spec recurs"};
   pugi::xml_document alone;
   add(alone, "rule").append_copy(date);
   const auto parsed = pengine::engine::parse_rule(alone.document_element());
-  if (parsed.children.empty()) return {3, "cannot be judged: its date expression is not valid"};
+  if (parsed.children.empty()) return {3, "cannot be evaluated: its date expression is not valid"};
   return judge_date(parsed.children.front(), local_time(when), epoch_seconds(when));
 }
 

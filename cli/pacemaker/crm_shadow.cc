@@ -109,7 +109,7 @@ class Shadow {
     }
     if (parsed_.has("batch")) return 0;
     return say(
-        fmt::format("A shadow configuration {} was made. Use it with: CIB_shadow={}; export CIB_shadow\n",
+        fmt::format("A shadow configuration {} was created. Use it with: CIB_shadow={}; export CIB_shadow\n",
                     printable(name), printable(name)),
         0);
   }

@@ -109,8 +109,9 @@ std::vector<std::string> places(const ResourceCall& call, const cib::Document& d
 }
 
 int active_often(const ResourceCall& call, std::size_t places, const char* what) {
-  call.err(fmt::format("crm_resource: {0} is active on {1} nodes: say with --node which one it is to {2}\n",
-                       printable(call.resource), places, what));
+  call.err(
+      fmt::format("crm_resource: {0} is active on {1} nodes: use --node to name the one that it is to {2}\n",
+                  printable(call.resource), places, what));
   return 64;
 }
 

@@ -16,7 +16,7 @@ constexpr int kArchiverNice = 10;
 constexpr const char* kInputSubject = "a scheduler input";
 constexpr const char* kExportSubject = "cib.xml";
 
-tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk does not keep up"); }
+tl::unexpected<Error> queue_full() { return fail(Errc::kUnavailable, "the disk is too slow"); }
 
 }  // namespace
 

@@ -56,7 +56,7 @@ void Announcer::receive(const Endpoint& from, ByteView datagram) {
   const auto opened = opener.unseal(datagram);
   if (opened.refusal != membership::Refusal::kNone)
     return warn_once(
-        fmt::format("{} has another key or cluster_name and is not taken as a node", from.address));
+        fmt::format("{} has another key or cluster_name and is not added as a node", from.address));
   auto roster = membership::parse_roster(as_text(opened.frame), "from " + from.address);
   if (!roster) return warn_once(roster.error().message);
   if (roster->nodes.contains(*sender)) heard_[*sender] = {ports_.clock->now(), std::move(*roster)};

@@ -20,7 +20,7 @@ Duration commit_timeout(const RingParameters& p) { return std::max<Duration>(p.t
 
 void TotemRing::enter_gather(const char* why, const std::vector<NodeLife>& extra,
                              const std::vector<NodeLife>& failed, Duration at_least) {
-  log_.debug("gathering: {}", why);
+  log_.debug("Forming a new membership: {}", why);
   std::vector<NodeLife> candidates = extra;
   candidates.insert(candidates.end(), ring_->members.begin(), ring_->members.end());
   if (new_ring_) candidates.insert(candidates.end(), new_ring_->members.begin(), new_ring_->members.end());
@@ -61,7 +61,7 @@ void TotemRing::renew(Time now, std::uint64_t after) {
   if (stored == Stored::kSoon) renew_after_ = after;
   if (stored != Stored::kYes) return;
   ring_sequence_ = std::max(ring_sequence_, after);
-  enter_gather("a later ring is wanted", {}, {});
+  enter_gather("quorum requires a newer ring", {}, {});
 }
 
 // After a change of the sets. Many changes in a row, as when a large cluster starts, make one join; where
@@ -127,7 +127,7 @@ void TotemRing::on_join(NodeLife from, Peer& peer, const Join& join) {
     case State::kOperational:
       if (ring_->contains(from)) {
         if (join.ring_sequence < ring_->id.sequence) return;  // Sent before it came to this ring.
-        enter_gather("a member gathers", {}, {});
+        enter_gather("a member started a membership change", {}, {});
         gather_join(from, peer, join);
       } else {
         look_for_merge();
@@ -156,7 +156,7 @@ void TotemRing::on_join(NodeLife from, Peer& peer, const Join& join) {
         if (state_ == State::kCommit) repeat_join(from.node);
         return;
       }
-      enter_gather("a member of the coming ring gathers", {}, {});
+      enter_gather("a member of the new ring restarted the membership change", {}, {});
       gather_join(from, peer, join);
       return;
     }
@@ -187,7 +187,7 @@ void TotemRing::gather_join(NodeLife from, Peer& peer, const Join& join) {
     for (const auto& [id, candidate] : gather_.candidates()) candidates.push_back(candidate.life);
     std::ranges::copy_if(gather_.failed(), std::back_inserter(failed),
                          [this](NodeLife life) { return !gather_.gave_us_up(life); });
-    enter_gather("another member declared it failed", candidates, failed);
+    enter_gather("another member reported it as failed", candidates, failed);
   }
   if (state_ != State::kGather || gather_.has_failed(from)) return;
   bool changed = false;

@@ -315,9 +315,14 @@ std::vector<std::pair<NodeId, const char*>> TotemRing::take_departures(const Rin
   for (const NodeLife& life : before.members) {
     if (ring_->contains(life)) continue;
     const auto cause = causes_.find(life.node);
+    // A join names the failed nodes, but not who gave them up first, or why.
+    const Peer* peer = peers_.find(life.node);
+    const bool silent = peer != nullptr && peer->heard_at && now_ - *peer->heard_at >= parameters_.token / 2;
+    const char* reported = silent ? "it stopped responding, and another member reported it as failed"
+                                  : "another member reported it as failed; that member's log has the cause";
     departures.emplace_back(life.node, left_well.contains(life.node) ? kLeftCleanly
                                        : cause != causes_.end()      ? cause->second
-                                                                     : "another member declared it failed");
+                                                                     : reported);
   }
   causes_.clear();
   return departures;

@@ -80,7 +80,7 @@ void Clusters::take(Time now, Connection connection, Client& client, const wire:
 }
 
 void Clusters::greet(Time now, Connection connection, Client& client, const wire::Hello& hello) {
-  if (!client.cluster.empty()) return refuse(connection, "it greets twice");
+  if (!client.cluster.empty()) return refuse(connection, "it repeated the handshake");
   auto greeting = read(hello);
   if (!greeting) return refuse(connection, greeting.error().message);
   if (!client.certified.empty() && client.certified != greeting->cluster)
@@ -206,10 +206,10 @@ void Clusters::settle(Time now, const std::string& name) {
     if (to == cluster.connections.end()) continue;
     const std::uint64_t after = vote.casts ? cluster.after(vote.ring) : 0;
     log_.notice(
-        "cluster {}: node {} is told {} for ring {}.{}{}", name, raw(vote.to),
-        after > 0    ? "to form a later one"
-        : vote.casts ? "yes"
-                     : "no",
+        "Cluster {}: vote for node {} {} in ring {}.{}{}", name, raw(vote.to),
+        after > 0    ? "deferred (it must form a newer ring)"
+        : vote.casts ? "granted"
+                     : "denied",
         raw(vote.ring.representative), vote.ring.sequence,
         cluster.arbiter.outdated(vote.to)
             ? ": its nodelist is not the newest. Copy corosync.conf to it; if it has the newest, raise "

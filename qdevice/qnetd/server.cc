@@ -156,7 +156,8 @@ void Server::State::sort_out(std::shared_ptr<tcp::socket> socket, const std::str
                        char first = 0;
                        if (::recv(socket->native_handle(), &first, 1, MSG_PEEK | MSG_DONTWAIT) != 1) return;
                        const bool tls = first == kTlsHandshake;
-                       if (tls && !s.options.tls) return s.refuse(*socket, "it wants TLS");
+                       if (tls && !s.options.tls)
+                         return s.refuse(*socket, "it uses TLS, which is switched off here");
                        if (!tls && s.options.tls && s.options.tls_required)
                          return s.refuse(*socket,
                                          "it does not use TLS: copy its cluster's certificates to it, then "
@@ -194,7 +195,7 @@ void Server::State::adopt(Clusters::Connection id, tcp::socket socket, bool tls,
     arm();
   };
   handler.closed = [this, id, address](const std::string& why) {
-    log.info("{} is gone: {}", address, why);
+    log.info("Connection from {} closed: {}", address, why);
     clusters.closed(runtime.clock().now(), id);
     drop(id);
     arm();
@@ -297,7 +298,7 @@ Result<void> Server::listen() {
   const bool any = s.options.address.empty();
   tcp::endpoint at(tcp::v6(), s.options.port);
   if (!any) at = tcp::endpoint(asio::ip::make_address(s.options.address, error), s.options.port);
-  if (error) return fail(Errc::kInvalidArgument, "{} is no address", s.options.address);
+  if (error) return fail(Errc::kInvalidArgument, "\"{}\" is not an IP address", s.options.address);
   s.acceptor.open(at.protocol(), error);
   if (error && any) {  // No IPv6 here.
     at = tcp::endpoint(tcp::v4(), s.options.port);
@@ -338,8 +339,8 @@ LastVotes Server::last_votes() const { return state_->clusters.last_votes(); }
 
 Result<std::string> ask_server(const std::string& socket, const std::string& request) {
   const auto failed = [&](const char* why, Errc code = Errc::kIo) {
-    return fail(code, "cannot ask the arbitrator at {}: {}: does systole-qnetd run on this host?", socket,
-                why);
+    return fail(code, "cannot connect to the arbitrator at {}: {}: does systole-qnetd run on this host?",
+                socket, why);
   };
   asio::io_context io;
   Local::socket s(io);

@@ -80,7 +80,7 @@ def recover_changes(suite, lab, cluster):
         expect("1970" not in log and "not recorded" not in log, log)
         shown = {version: cluster.crm("n3", "history", "diff", version).stdout for version in set(re.findall(r"^\S+", log, re.M))}
         expect(all("<diff" in text for text in shown.values()), str(shown))
-        loser = re.search(r"^(\S+) .*gave way", log, re.M)[1]
+        loser = re.search(r"^(\S+) .*superseded by", log, re.M)[1]
         expect('id="extra"' in shown[loser], shown[loser])
     with suite.step("reapply on another node restores three changes and reports the one that conflicts"):
         result = cluster.crm("n1", "history", "reapply", check=False)

@@ -66,7 +66,7 @@ def no_nodelist(suite):
         with suite.step("with a Corosync 1 multicast file, one node starts without quorum and says what is missing"):
             lab.start("n1")
             wait_votes(lab, "n1", 2, False)
-            expect("nothing says how many nodes" in lab.log("n1"), lab.log("n1"))
+            expect("the cluster size is not configured" in lab.log("n1"), lab.log("n1"))
         with suite.step("the second node is found, and the two have quorum"):
             lab.start("n2")
             Cluster(lab).wait_online("n1", "n2", seconds=PATIENCE)

@@ -44,7 +44,7 @@ tl::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
   const auto gap = cib::gap_in_note(entry.note);
   return fail(Errc::kInvalidConfig,
               "Cannot undo {}: this node has it only as a whole CIB ({}), not as one change. {}",
-              entry.version, entry.note,
+              entry.version, cib::note_for_display(entry.note),
               gap ? "Run undo on " + gap->holders : "`crm history log` lists other versions to name");
 }
 

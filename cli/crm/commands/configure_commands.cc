@@ -118,7 +118,7 @@ bool run_rename(Shell& shell, const Invocation& call) {
   if (!configuration) return false;
   if (configuration->find_resource(call.args[0]) && find_running(shell, {call.args[0]}) &&
       !shell.overrides(fmt::format("resource {} is running", call.args[0]),
-                       ", can't rename it: under its new name it would be started anew"))
+                       ", can't rename it: it would be restarted under its new name"))
     return false;
   auto renamed = configuration->rename(call.args[0], call.args[1]);
   return renamed ? true : shell.error(renamed.error());
@@ -217,7 +217,7 @@ bool run_schema(Shell& shell, const Invocation& call) {
   if (call.args.size() > 1) return shell.usage(call);
   if (!cib::is_known_schema(call.args[0]))
     return shell.error(
-        fmt::format("{} is no known schema; the newest is {}", call.args[0], cib::kNewestSchema));
+        fmt::format("{} is not a known schema; the newest is {}", call.args[0], cib::kNewestSchema));
   set_attr((*copy)->mine.root(), "validate-with", call.args[0]);
   return true;
 }

@@ -51,7 +51,8 @@ bool run_wait_for_startup(Shell& shell, const Invocation& call) {
   if (!call.args.empty()) {
     const auto given = cli::parse_interval(call.args.front());
     if (!given)
-      return shell.error(fmt::format("{} is no time: 60, 90s, 2min", cli::printable(call.args.front())));
+      return shell.error(
+          fmt::format("'{}' is not a duration (examples: 60, 90s, 2min)", cli::printable(call.args.front())));
     most = *given;
   }
   const WallTime end = shell.context().now() + most;
@@ -223,7 +224,7 @@ constexpr Command kCommands[] = {
      .help =
          "Nodes and links are added and removed, timers changed, while the cluster runs. The file must be "
          "the same\n"
-         "on all members. Where one is not ready, nothing changes. A node is stopped before it is removed.",
+         "on all members. If one is not ready, nothing changes. A node is stopped before it is removed.",
      .run = run_reload},
     {.name = "rotate-key",
      .usage = "",

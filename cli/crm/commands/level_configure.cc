@@ -16,7 +16,7 @@ constexpr Command kCommands[] = {
          "[meta <name>=<value>...] [utilization <name>=<value>...] [operations $id=<id>] [op <name> "
          "[<name>=<value>...]...]",
      .brief = "define a resource",
-     .help = "A resource: something that the cluster starts, watches and stops through an agent.\n\n"
+     .help = "A resource: something that the cluster starts, monitors and stops through an agent.\n\n"
              "  primitive WebIP ocf:heartbeat:IPaddr2 params ip=192.0.2.10 cidr_netmask=24 op monitor "
              "interval=10s\n"
              "  primitive WebSite lsb:httpd\n\n"
@@ -24,7 +24,7 @@ constexpr Command kCommands[] = {
              "is-managed,\n"
              "resource-stickiness, migration-threshold…), op says how often and how long (monitor "
              "interval=10s timeout=20s).\n"
-             "The class may be left away for ocf:heartbeat. params may be left away as a word.",
+             "The prefix ocf:heartbeat: and the keyword params may be omitted.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kAgent, Arg::kDefinition}},
     {.name = "group",
@@ -39,8 +39,8 @@ constexpr Command kCommands[] = {
      .brief = "a resource that runs on several nodes",
      .help = "  clone ping-everywhere ping meta interleave=true\n\n"
              "meta: clone-max, clone-node-max, interleave, ordered, notify, globally-unique; promotable=true "
-             "makes one of\n"
-             "them the promoted one (see ms).",
+             "lets\n"
+             "instances be promoted (see ms).",
      .run = run_define,
      .args = {Arg::kNone, Arg::kResource, Arg::kMetaAttribute}},
     {.name = "ms",
@@ -67,7 +67,7 @@ constexpr Command kCommands[] = {
              "Expressions: ATTRIBUTE [number:|string:|version:]{eq|ne|lt|lte|gt|gte} VALUE, defined "
              "ATTRIBUTE, not_defined\n"
              "ATTRIBUTE, date {lt|gt} MOMENT, date in start=… end=…, date spec hours=9-16 weekdays=1-5. "
-             "#uname is the node's name.\nHours and days are those of the DC's time zone, and so are moments "
+             "#uname is the node's name.\nHours and days are those of the DC's time zone, and so are dates "
              "with a time but no zone.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kResource, Arg::kNode}},
@@ -79,7 +79,7 @@ constexpr Command kCommands[] = {
              "  colocation site-with-ip inf: WebSite WebIP\n"
              "  colocation apart -inf: db1 db2\n"
              "  colocation chain inf: site ( fs1 fs2 ) drbd:Master\n\n"
-             "Sets: a b c in sequence, ( a b ) side by side.",
+             "Sets: a b c in sequence, ( a b ) independently of each other.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kNone, Arg::kResource},
      .other_names = "collocation"},
@@ -88,11 +88,12 @@ constexpr Command kCommands[] = {
               "[symmetrical=<bool>] | <id> "
               "[<kind>:] <set>...",
      .brief = "what is started before what",
-     .help = "  order ip-first Mandatory: WebIP WebSite\n"
-             "  order promoted-first Mandatory: drbd-clone:promote fs:start\n"
-             "  order all-then-app Mandatory: ( fs1 fs2 ) app\n\n"
-             "Mandatory: never without; Optional: only if both change at once; Serialize: never at once. [ a "
-             "b ]: any of them.",
+     .help =
+         "  order ip-first Mandatory: WebIP WebSite\n"
+         "  order promoted-first Mandatory: drbd-clone:promote fs:start\n"
+         "  order all-then-app Mandatory: ( fs1 fs2 ) app\n\n"
+         "Mandatory: the second needs the first. Optional: the order applies only if both actions are due.\n"
+         "Serialize: they never run at the same time. [ a b ]: any one of them is enough.",
      .run = run_define,
      .args = {Arg::kNone, Arg::kNone, Arg::kResource}},
     {.name = "rsc_ticket",
@@ -156,7 +157,7 @@ constexpr Command kCommands[] = {
      .help = "  role operator read cib write meta:WebSite:target-role write location:WebSite\n  acl_target "
              "bob operator\n\n"
              "Shortcuts: cib, status, meta:RSC[:NAME], params:RSC[:NAME], utilization:RSC, location:RSC, "
-             "property[:NAME], node[:NODE], nodeattr[:NAME], nodeutil[:NODE]. Roles count once the property "
+             "property[:NAME], node[:NODE], nodeattr[:NAME], nodeutil[:NODE]. Roles apply once the property "
              "enable-acl is true.",
      .run = run_define},
     {.name = "acl_target",
@@ -181,7 +182,7 @@ constexpr Command kCommands[] = {
               "[to [{] <recipient> [attributes ...] [meta ...] [}]]...",
      .brief = "a program that is run on events",
      .help = "  alert pager /usr/local/bin/page meta timeout=20s select fencing to oncall@example.org\n\n"
-             "attributes and meta behind a recipient are that recipient's, unless braces end it.",
+             "attributes and meta after a recipient apply to that recipient, unless braces end it.",
      .run = run_define,
      .minor = true},
     {.name = "bundle",
@@ -195,14 +196,14 @@ constexpr Command kCommands[] = {
      .minor = true},
     {.name = "monitor",
      .usage = "<primitive>[:<role>] <interval>[:<timeout>]",
-     .brief = "watch a resource",
+     .brief = "add a monitor operation",
      .help = "Adds a monitor operation.\n\n  monitor WebIP 10s:20s\n  monitor db:Promoted 11s",
      .run = run_monitor,
      .args = {Arg::kPrimitive, Arg::kNone}},
     {.name = "xml",
      .usage = "<element>",
      .brief = "define an object in XML",
-     .help = "For what this language cannot say, such as nested rules:\n\n"
+     .help = "For what this syntax cannot express, such as nested rules:\n\n"
              "  xml <primitive id=\"web\" class=\"lsb\" type=\"httpd\"/>",
      .run = run_define},
     {.name = "show",
@@ -234,7 +235,7 @@ constexpr Command kCommands[] = {
      .minor = true},
     {.name = "default-timeouts",
      .usage = "<primitive>...",
-     .brief = "take the timeouts that the agent advises",
+     .brief = "use the timeouts that the agent recommends",
      .help = "Sets them for start, stop and the other configured operations. They are minimums: measure your "
              "own.",
      .run = run_default_timeouts,
@@ -265,10 +266,11 @@ constexpr Command kCommands[] = {
     {.name = "delete",
      .usage = "[--force] <id> [<id>...]",
      .brief = "delete objects",
-     .help = "Deletes the objects and what hangs on them (constraints, their place in tags and sets). The "
-             "constraints of a group or clone go to its first member. A "
-             "running resource is\n"
-             "not deleted, unless forced.",
+     .help =
+         "Deletes the objects and the references to them (constraints, their place in tags and sets). The "
+         "constraints of a group or clone go to its first member. A "
+         "running resource is\n"
+         "not deleted, unless forced.",
      .run = run_delete,
      .args = {Arg::kObject},
      .other_names = "rm"},
@@ -286,7 +288,8 @@ constexpr Command kCommands[] = {
     {.name = "verify",
      .usage = "",
      .brief = "check the changes for errors",
-     .help = "Structure, references, the agents' parameters and timeouts, and what the scheduler says.",
+     .help = "Structure, references, the agents' parameters and timeouts, and the scheduler's errors and "
+             "warnings.",
      .run = run_configure_verify},
     {.name = "validate_all",
      .usage = "<primitive>",
@@ -310,9 +313,9 @@ constexpr Command kCommands[] = {
      .args = {Arg::kCommitOption}},
     {.name = "undo",
      .usage = "[--dry-run] [<version>]",
-     .brief = "take back a committed change",
+     .brief = "revert a committed change",
      .help =
-         "Takes back the newest change that is not undone yet, whoever made it, or the version given "
+         "Reverts the newest change that is not undone yet, whoever made it, or the version given "
          "(`history log` lists them). It shows the difference and the transition first. Later changes "
          "stay; if one of them has altered the same setting, nothing is undone. To redo a change, undo the "
          "version of its undo.\n\n"

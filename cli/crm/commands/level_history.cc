@@ -16,7 +16,7 @@ std::string log_line(const cli::JournalVersion& version) {
   const std::string when =
       version.when == 0 ? "(time not recorded) " : utc_text(WallTime(Seconds(version.when)));
   return fmt::format("{:<12} {} {}{}{}\n", version.version, when, version.author,
-                     version.note.empty() ? "" : "  ", version.note);
+                     version.note.empty() ? "" : "  ", cib::note_for_display(version.note));
 }
 
 // The merge that skipped `wanted`, if there is one.
@@ -48,10 +48,10 @@ bool run_log(Shell& shell, const Invocation& call) {
   if (!call.args.empty()) {
     const std::string& text = call.args[0];
     if (std::from_chars(text.data(), text.data() + text.size(), most).ec != std::errc{} || most == 0)
-      return shell.error(
-          fmt::format("'{}' is no number of versions. A node's log is not offered here: use `journalctl -u "
-                      "systole` on it",
-                      text));
+      return shell.error(fmt::format(
+          "'{}' is not a number of versions. A node's log is not offered here: use `journalctl -u "
+          "systole` on it",
+          text));
   }
   auto session = shell.session();
   if (!session) return shell.error(session.error());
@@ -109,10 +109,9 @@ constexpr Command kCommands[] = {
     {.name = "diff",
      .usage = "<version>",
      .brief = "what a version changed",
-     .help =
-         "After a merge several entries may have the same version; all are shown. A CIB that gave way is\n"
-         "shown as its difference from the one that replaced it.\n"
-         "  diff 0.12.0",
+     .help = "After a merge several entries may have the same version; all are shown. A superseded CIB is\n"
+             "shown as its difference from the one that replaced it.\n"
+             "  diff 0.12.0",
      .run = run_diff},
     {.name = "dropped",
      .usage = "[<id>|<version> ...]",

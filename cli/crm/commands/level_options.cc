@@ -143,21 +143,22 @@ constexpr Command kCommands[] = {
      .args = {Arg::kOnOff, Arg::kNone}},
     {.name = "check-frequency",
      .usage = "{always|on-verify|never}",
-     .brief = "whether a commit asks agents and scheduler",
-     .help = "With on-verify and never only `verify` asks them. References, the schema and the values of "
+     .brief = "whether a commit runs the agent and scheduler checks",
+     .help = "With on-verify and never only `verify` runs them. References, the schema and the values of "
              "options are always checked.",
      .run = run_set,
      .minor = true},
     {.name = "check-mode",
      .usage = "{strict|relaxed}",
-     .brief = "whether their objections stop a commit",
+     .brief = "whether errors of those checks stop a commit",
      .help = "",
      .run = run_set,
      .minor = true},
     {.name = "manage-children",
      .usage = "{always|never}",
      .brief = "whether a container overrides its members",
-     .help = "With always, `resource stop` and its like delete the same meta attribute from a container's "
+     .help = "With always, `resource stop` and similar commands delete the same meta attribute from a "
+             "container's "
              "members.",
      .run = run_set,
      .minor = true},

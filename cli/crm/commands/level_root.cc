@@ -93,7 +93,8 @@ constexpr Command kCommands[] = {
     {.name = "verify",
      .usage = "[scores]",
      .brief = "check the cluster's configuration for errors",
-     .help = "Structure, references, the agents' parameters and timeouts, and what the scheduler says.",
+     .help = "Structure, references, the agents' parameters and timeouts, and the scheduler's errors and "
+             "warnings.",
      .run = run_verify},
     {.name = "report",
      .usage = "[-f <time>] [-t <time>] [-l <log file>]... [-p <pattern>]... [-d] [-Z] [<name>]",
@@ -115,9 +116,9 @@ constexpr Command kCommands[] = {
      .brief = "why a resource is where it is, and what would change that",
      .help = "Names every constraint, score and failure that counts, node by node, what the cluster is about "
              "to do\n"
-             "and why. Every change that is suggested has been tried out on a copy of the configuration.\n"
-             "  explain                           what the cluster is about to do, and what waits for what\n"
-             "  explain WebIP                     of the cluster\n"
+             "and why. Every change that is suggested has been simulated on a copy of the configuration.\n"
+             "  explain                           planned actions, and blocked ones with their cause\n"
+             "  explain WebIP                     why it runs where it does, or why it does not run\n"
              "  explain WebIP on node2            only why (not) there\n"
              "  explain WebIP --at 02:14          why it last moved, started or stopped up to then\n"
              "  explain WebIP -x pe-input-7.bz2   of a saved input or configuration\n"
@@ -128,19 +129,18 @@ constexpr Command kCommands[] = {
      .usage = "'<event>' ['<event>'…] | --all-single | --all-double  [--all] [-x <file>] "
               "[--output-as=text|json|xml]",
      .brief = "what a failure or an intervention would lead to",
-     .help =
-         "Works out on paper where everything ends up, what stops on the way, and what cannot be solved.\n"
-         "Events:\n"
-         "  NODE dies | leaves | returns | standby | online | maintenance\n"
-         "  RESOURCE fails [for good] [on NODE] | stops | starts\n"
-         "  device DEVICE fails\n"
-         "  ticket TICKET revoked | granted | standby | active\n"
-         "  quorum lost | regained\n"
-         "Examples:\n"
-         "  whatif 'node2 dies' 'device pdu1 fails'\n"
-         "  whatif node2 dies and web fails on node1\n"
-         "  whatif --all-single               every node, resource and fencing device, one at a time\n"
-         "  whatif --all-double -x cib.xml    every two of them\n",
+     .help = "Simulates the events. Shows where resources end up, which stop, and what cannot be recovered.\n"
+             "Events:\n"
+             "  NODE dies | leaves | returns | standby | online | maintenance\n"
+             "  RESOURCE fails [for good] [on NODE] | stops | starts\n"
+             "  device DEVICE fails\n"
+             "  ticket TICKET revoked | granted | standby | active\n"
+             "  quorum lost | regained\n"
+             "Examples:\n"
+             "  whatif 'node2 dies' 'device pdu1 fails'\n"
+             "  whatif node2 dies and web fails on node1\n"
+             "  whatif --all-single               every node, resource and fencing device, one at a time\n"
+             "  whatif --all-double -x cib.xml    every pair of them\n",
      .run = run_whatif,
      .args = {Arg::kObject}},
     kAvailabilityCommand,
@@ -154,7 +154,7 @@ constexpr Level kLevel = {
         "shell.\n\n"
         "First steps:\n"
         "  crm status                        what runs where\n"
-        "  crm ra info ocf:heartbeat:IPaddr2  what an agent wants to know\n"
+        "  crm ra info ocf:heartbeat:IPaddr2  an agent's parameters\n"
         "  crm configure primitive WebIP ocf:heartbeat:IPaddr2 params ip=192.0.2.10\n"
         "  crm resource move WebIP node2     and `crm resource clear WebIP` afterwards\n"
         "  crm node standby node1            before maintenance, then `crm node online node1`",

@@ -59,7 +59,7 @@ class ObjectReader {
     Words names;
     for (const Kind& kind : kinds()) names.emplace_back(kind.section);
     if (std::ranges::find(names, name_of(section)) == names.end())
-      return read_.errors.push_back(fmt::format("XML: <{}> is no section of a configuration{}",
+      return read_.errors.push_back(fmt::format("XML: <{}> is not a section of a configuration{}",
                                                 name_of(section),
                                                 cib::did_you_mean(name_of(section), names)));
     for (const auto element : elements(section)) {
