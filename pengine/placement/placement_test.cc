@@ -407,6 +407,18 @@ TEST_F(Placing, WhatMustBeTogetherGoesWhereAllOfItFits) {
   EXPECT_EQ(placed(), "a=n2 b=n2 c=-");
 }
 
+TEST_F(Placing, DislikeOfACloneThatRunsEverywhereMovesNothing) {
+  add(collection("clone", "c", primitive("p")) + primitive("a") + primitive("b") + primitive("d"));
+  for (const auto& [id, node] : Pairs{{"a", "n1"}, {"b", "n2"}, {"d", "n3"}}) {
+    colocate(id, "c", "-10");
+    run_on(id, node);
+  }
+  placed();
+  EXPECT_EQ(of("a").node, cluster_.config.find_node("n1"));
+  EXPECT_EQ(of("b").node, cluster_.config.find_node("n2"));
+  EXPECT_EQ(of("d").node, cluster_.config.find_node("n3"));
+}
+
 TEST_F(Placing, WhatIsActiveGetsCapacityFirst) {
   properties_.emplace_back("placement-strategy", "utilization");
   capacity_ = {{"n1", {{"cpu", "1"}}}};

@@ -51,7 +51,12 @@ class Follower {
   }
 
  private:
+  // A dislike of every node is not applied to the last one. That is where the subject runs, so that it stays.
   void prefer_all() {
+    const NodeId home = link_.score < 0 ? home_of(board_.cluster(), subject_) : NodeId();
+    if (home)
+      std::stable_partition(positions_.begin(), positions_.end(),
+                            [&](const Position& position) { return position.node != home; });
     for (const Position& position : positions_) prefer(position);
   }
 
