@@ -21,7 +21,6 @@ from tools.jobs import ROOT, Job, Runner, Stage
 
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "system", "browser", "readme", "asan-core"]
 NAMED = ["servers", "fencing", "lvs", "clients", "migration", "web", "asan", "tsan", "deadlines"]
-SCHEDULER_CASES = ROOT.parent / "shared" / "scheduler-suite"
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -223,8 +222,6 @@ def main() -> int:
         return 0
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, lambda received, _: sys.exit(128 + received))
-    if SCHEDULER_CASES.is_dir():
-        os.environ.setdefault("SYSTOLE_SUITE", str(SCHEDULER_CASES))
     plan = plan_for(sys.argv[1:])
     if plan is None:
         return 0
