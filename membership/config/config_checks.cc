@@ -148,8 +148,8 @@ Result<void> ConfigParser::check_links() {
     const auto line = group_lines_.find(link);
     const bool group = options.broadcast || !options.multicast_group.empty();
     if (group && t.transport != "udp") {
-      warn({line->second, {}, {}},
-           fmt::format("it has no effect with transport {}: write transport: udp", t.transport));
+      unused({line->second, options.broadcast ? "broadcast" : "mcastaddr", {}},
+             fmt::format("transport {} uses unicast, so the line can be removed", t.transport));
     }
     if (link >= config_.links())
       warn({last_line_, {}, {}},
@@ -180,6 +180,7 @@ void ConfigParser::check_two_node() {
   const bool two = config_.discovery || config_.nodes.size() == 2;
   if (two && q.expected_votes == 1U) {
     q.expected_votes = 2;
+    if (config_.discovery) config_.discovery->stated_votes = 2;
     warn(line, "with two_node, expected_votes is 2, not 1");
   }
   if (two && q.expected_votes.value_or(2) == 2 && !q.auto_tie_breaker) return;
@@ -200,6 +201,8 @@ Result<void> ConfigParser::check_quorum() {
     votes += node.votes;
     equal &= node.votes == 1;
   }
+  if (q.two_node && !device_ && !config_.discovery && votes != 2)
+    unused({two_node_line_, "two_node", {}}, "it needs exactly two nodes with one vote each");
   for (const NodeId id : q.tie_breaker_nodes) {
     if (config_.find(id) == nullptr && !config_.discovery)
       warn({tie_breaker_line_, {}, {}},

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <set>
 
-#include "base/pasted_text.h"
+#include "membership/config/conf_text.h"
 #include "membership/config/config_parser.h"
 #include "membership/wire.h"
 
@@ -12,23 +12,6 @@ namespace {
 
 constexpr std::size_t kMaxText = 1 << 20;
 constexpr std::size_t kMaxDepth = 4;
-
-std::string_view trim(std::string_view s) {
-  constexpr std::string_view kBlank = " \t\r\f\v";
-  const auto first = s.find_first_not_of(kBlank);
-  if (first == std::string_view::npos) return {};
-  return s.substr(first, s.find_last_not_of(kBlank) - first + 1);
-}
-
-// Corosync 1 and 2 read a number up to the first other character, so comments follow values in old files.
-std::string_view without_trailing_comment(std::string_view line) {
-  const std::string_view key = trim(line.substr(0, line.find(':')));
-  for (const std::string_view free_text : {"name", "cluster_name", "keyfile", "logfile", "device", "key"}) {
-    if (key == free_text) return line;
-  }
-  if (key.starts_with("exec_")) return line;
-  return trim(line.substr(0, std::min({line.find('#'), line.find(" //"), line.find("\t//")})));
-}
 
 // The sections that concern only Corosync's own process or its plugins.
 constexpr std::pair<std::string_view, std::string_view> kIgnoredSections[] = {
@@ -41,7 +24,7 @@ constexpr std::pair<std::string_view, std::string_view> kIgnoredSections[] = {
     {"system", "it tunes Corosync's process"},
     {"qb", "it tunes Corosync's process"},
     {"resources", "the watchdog is set by SBD_WATCHDOG_DEV in /etc/default/systole"},
-    {"nozzle", "no network device is made over the ring"}};
+    {"nozzle", "Systole creates no virtual network device"}};
 
 // Empty for any other section.
 std::string_view why_ignored(std::string_view section) {
@@ -87,21 +70,18 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
                 "corosync.conf has {} bytes, at most {} are expected: is it the right file?", text.size(),
                 kMaxText);
   }
-  const std::string plain = with_plain_blanks(without_byte_order_mark(text));
+  const std::string plain = normalized_conf(text);
   text = plain;
-  const char line_end = plain.find('\n') == std::string::npos ? '\r' : '\n';
   while (!text.empty()) {
-    const auto end = text.find(line_end);
-    const std::string_view raw = text.substr(0, end);
+    const auto end = text.find('\n');
+    const std::string line = conf_statement(text.substr(0, end));
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
     ++last_line_;
-    const std::string_view line = trim(raw);
-    if (line.empty() || line.front() == '#') continue;
-    if (line.find('\0') != std::string_view::npos) {
+    if (line.empty()) continue;
+    if (line.find('\0') != std::string::npos) {
       return bad({last_line_, {}, {}}, "the file contains a zero byte: is it the right file?");
     }
-    if (auto taken = take({last_line_, without_trailing_comment(line), {}}); !taken)
-      return fail(taken.error());
+    if (auto taken = take({last_line_, line, {}}); !taken) return fail(taken.error());
   }
   if (auto finished = finish(); !finished) return fail(finished.error());
   return std::move(config_);
@@ -110,21 +90,22 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
 Result<void> ConfigParser::take(const Line& line) {
   const std::string_view text = line.key;
   if (text == "}") return end_section(line);
-  if (text.back() == '{') return begin_section({line.number, trim(text.substr(0, text.size() - 1)), {}});
+  if (text.back() == '{')
+    return begin_section({line.number, trim_conf_blanks(text.substr(0, text.size() - 1)), {}});
   const auto colon = text.find(':');
   if (colon == std::string_view::npos) {
     return bad(line, fmt::format("\"{}\" is neither `section {{`, `}}` nor `key: value`", shown(text)));
   }
-  const Line option{line.number, trim(text.substr(0, colon)), trim(text.substr(colon + 1))};
+  const Line option{line.number, trim_conf_blanks(text.substr(0, colon)),
+                    trim_conf_blanks(text.substr(colon + 1))};
   if (option.key.empty()) return bad(line, "there is no key before the colon");
   if (sections_.empty() && option.key == "compatibility") {
     unused(option, "it concerns OpenAIS");
     return {};
   }
   if (sections_.empty()) {
-    return bad(option,
-               fmt::format("{} stands outside of any section: put it into totem, nodelist, quorum or logging",
-                           shown(option.key)));
+    return bad(option, fmt::format("{} is not inside a section: put it in totem, nodelist, quorum or logging",
+                                   shown(option.key)));
   }
   const std::string& section = sections_.back().path;
   if (section == "totem") return totem(option);
@@ -141,8 +122,7 @@ Result<void> ConfigParser::take(const Line& line) {
   }
   if (section == "systole") return systole(option);
   if (section == "nodelist") {
-    return bad(option,
-               fmt::format("{} belongs into a node {{ }} section within nodelist", shown(option.key)));
+    return bad(option, fmt::format("{} belongs in a node {{ }} section within nodelist", shown(option.key)));
   }
   unknown(option);
   return {};

@@ -75,7 +75,7 @@ Result<void> ConfigParser::totem(const Line& line) {
     return {};
   }
   if (key == "rrp_mode" || key.starts_with("rrp_")) {
-    unused(line, "each link is watched by itself, and link_mode says how they are used");
+    unused(line, "all links are always monitored; link_mode sets how they are used");
     return {};
   }
   if (key == "downcheck" || key == "fail_to_recv_const" || key == "heartbeat_failures_allowed" ||

@@ -130,7 +130,7 @@ INSTANTIATE_TEST_SUITE_P(
     Table, BadCorosyncConf,
     ::testing::Values(
         Bad{"", "lists no nodes"}, Bad{"totem {\n", "line 1: section totem is not closed"},
-        Bad{"}\n", "line 1: unmatched closing brace"}, Bad{"token: 1000\n", "line 1: token stands outside"},
+        Bad{"}\n", "line 1: unmatched closing brace"}, Bad{"token: 1000\n", "line 1: token is not inside"},
         Bad{"totem {\nhello\n}\n", "line 2"}, Bad{"{\n}\n", "line 1: a section needs a name"},
         Bad{"to tem {\n}\n", "line 1"}, Bad{"totem {\n: 5\n}\n", "line 2: there is no key"},
         Bad{std::string("totem {\nto\0ken: 5\n}\n", 18), "line 2: the file contains a zero byte"},
@@ -167,7 +167,7 @@ INSTANTIATE_TEST_SUITE_P(
             "line 5: ring1_addr"},
         Bad{"nodelist {\nnode {\nnodeid: 1\nringx_addr: a\n}\n}\n", "line 4"},
         Bad{"nodelist {\nnode {\nnodeid: 1\nring99_addr: a\n}\n}\n", "line 4"},
-        Bad{"nodelist {\nnodeid: 1\n}\n", "line 2: nodeid belongs into a node"},
+        Bad{"nodelist {\nnodeid: 1\n}\n", "line 2: nodeid belongs in a node"},
         Bad{"nodelist {\nnode {\nnodeid: 1\nring0_addr: a\n}\nnode {\nnodeid: 1\nring0_addr: b\n}\n}\n",
             "line 6: nodeid 1"},
         Bad{"nodelist {\nnode {\nnodeid: 1\nring0_addr: a\n}\nnode {\nnodeid: 2\nring0_addr: a\nname: "

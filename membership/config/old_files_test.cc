@@ -88,6 +88,22 @@ TEST(OldCorosyncConf, TwoNodeGivesWayAndKeepsWaitingForAll) {
   EXPECT_EQ(with_quorum(2, "two_node: 1\nexpected_votes: 1").quorum.expected_votes, 2U);
 }
 
+TEST(OldCorosyncConf, TwoNodeWithMoreThanTwoVotesIsAWarning) {
+  EXPECT_THAT(with_quorum(2, "two_node: 1", "quorum_votes: 2").warnings,
+              testing::ElementsAre(testing::HasSubstr("line 2: option two_node has no effect")));
+}
+
+TEST(OldCorosyncConf, AGroupBesideUnicastIsNamed) {
+  for (const std::string line : {"mcastaddr: 239.1.1.1", "broadcast: yes"}) {
+    EXPECT_THAT(
+        accepted("totem {\ntransport: udpu\ninterface {\n" + line +
+                 "\n}\n}\nnodelist {\nnode {\nring0_addr: 10.0.0.1\n}\n}\n")
+            .warnings,
+        testing::ElementsAre("line 4: option " + line.substr(0, line.find(':')) +
+                             " has no effect: transport udpu uses unicast, so the line can be removed"));
+  }
+}
+
 TEST(OldCorosyncConf, OtherQuorumOptionsThatCorosyncStartsWith) {
   EXPECT_FALSE(with_quorum(3, "last_man_standing: 1", "quorum_votes: 2").quorum.last_man_standing);
   EXPECT_FALSE(with_quorum(2, "expected_votes: 0").quorum.expected_votes);

@@ -135,6 +135,10 @@ void apply_roster(ClusterConfig& config, const Roster& roster) {
   if (quorum.two_node && quorum.expected_votes != 2U) {
     quorum.wait_for_all = quorum.wait_for_all.value_or(true);
     quorum.two_node = false;
+    config.warnings.push_back(fmt::format(
+        "quorum: two_node is off, because the discovered nodes or the property expected-quorum-votes make it "
+        "{} expected votes",
+        *quorum.expected_votes));
   }
 }
 

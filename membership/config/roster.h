@@ -28,7 +28,8 @@ Result<Roster> own_roster(const ClusterConfig& config, const std::vector<Interfa
 
 // The votes that are expected however few nodes are known: at least 2, unless the file says 1.
 unsigned least_votes(const Discovery& discovery, const Roster& roster);
-// Sets the nodes and the expected votes of a configuration that has `discovery`.
+// Sets the nodes and the expected votes of a configuration that has `discovery`. With more than two votes it
+// turns two_node off, and adds a warning.
 void apply_roster(ClusterConfig& config, const Roster& roster);
 
 struct RosterSituation {

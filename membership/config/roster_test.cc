@@ -79,5 +79,41 @@ TEST(Roster, FindingAnExpectedNodeLeavesTheExpectedVotes) {
   }
 }
 
+ClusterConfig discovering_pair(std::string_view options) {
+  return parse_corosync_conf(
+             fmt::format("totem {{\ninterface {{\nbindnetaddr: 10.0.0.0\n}}\n}}\nquorum {{\nprovider: "
+                         "corosync_votequorum\ntwo_node: 1\n{}\n}}\n",
+                         options))
+      .value();
+}
+
+// A reload applies the stored roster first, and then the longer one.
+TEST(Roster, TwoNodeOutlastsTheTimeAlone) {
+  for (const char* options : {"", "expected_votes: 1", "expected_votes: 2"}) {
+    ClusterConfig config = discovering_pair(options);
+    apply_roster(config, roster_of("1"));
+    QuorumJudge judge(config);
+    const View alone{{}, {{NodeId{1}}}}, both{{}, {{NodeId{1}}, {NodeId{2}}}};
+    EXPECT_FALSE(judge.judge(alone, {}).quorate) << options;
+    apply_roster(config, roster_of("12"));
+    judge.set_config(config);
+    EXPECT_TRUE(judge.judge(both, {}).quorate) << options;
+    EXPECT_TRUE(judge.judge(alone, {}).quorate) << options;
+  }
+}
+
+TEST(Roster, TurningTwoNodeOffIsAWarning) {
+  Roster raised = roster_of("12");
+  raised.cib_votes = 3;
+  for (const Roster& roster : {roster_of("123"), raised}) {
+    ClusterConfig config = discovering_pair("");
+    apply_roster(config, roster);
+    apply_roster(config, roster);
+    EXPECT_FALSE(config.quorum.two_node);
+    EXPECT_THAT(config.warnings,
+                testing::ElementsAre(testing::ContainsRegex("two_node is off.* 3 expected")));
+  }
+}
+
 }  // namespace
 }  // namespace systole::membership

@@ -72,6 +72,34 @@ def first_start_apart(suite):
             wait_votes(lab, "n4", 4, True)
 
 
+def pair_that_expects_one_vote(suite):
+    with suite.laboratory(3, start=False) as lab:
+        cluster = Cluster(lab)
+        rewrite(lab, lambda _: MULTICAST + "quorum {\nprovider: corosync_votequorum\nexpected_votes: 1\ntwo_node: 1\n}\n")
+        with suite.step("with two_node and expected_votes: 1, the first node waits for the second"):
+            start(lab, "n1")
+            wait_votes(lab, "n1", 2, False)
+            start(lab, "n2")
+            cluster.wait_online("n1", "n2", seconds=PATIENCE)
+        for lost, survivor in (("n1", "n2"), ("n2", "n1")):
+            with suite.step(f"{survivor} takes over from {lost}"):
+                if lost == "n1":
+                    cluster.load("n1", "property stonith-enabled=false", "rsc_defaults resource-stickiness=1000",
+                                 "primitive app ocf:pacemaker:Dummy", "location here app 100: n1")
+                cluster.wait_running("app", lost, seconds=PATIENCE, asking=survivor)
+                lab.kill(lost)
+                cluster.wait_running("app", survivor, seconds=PATIENCE, asking=survivor)
+                start(lab, lost)
+                cluster.wait_online("n1", "n2", seconds=PATIENCE)
+        with suite.step("a third node turns two_node off, and each node logs that"):
+            expect("two_node is off" not in lab.log("n1"), lab.log("n1"))
+            start(lab, "n3")
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+            for node in lab.names:
+                wait_votes(lab, node, 3, True)
+                expect("two_node is off" in lab.log(node), lab.log(node))
+
+
 def names_that_are_addresses(suite):
     with suite.laboratory(3, token=3000, start=False) as lab:
         cluster, addresses = Cluster(lab), [lab.address(node) for node in lab.names]
@@ -98,4 +126,4 @@ def names_that_are_addresses(suite):
 
 
 if __name__ == "__main__":
-    main("old-corosync-conf", growth, first_start_apart, names_that_are_addresses)
+    main("old-corosync-conf", growth, first_start_apart, pair_that_expects_one_vote, names_that_are_addresses)
