@@ -105,9 +105,11 @@ TEST_F(Import, WhatHasNoEquivalentIsReportedByLine) {
   keepalived(instance("A", "192.0.2.9 scope link",
                       "use_vmac\nvirtual_routes {\nblackhole 198.51.100.0/24\n}\npriorty 3") +
              "static_routes {\n}\n");
-  EXPECT_THAT(reports, AllOf(HasSubstr("k:4: scope"), HasSubstr("k:6: use_vmac"),
-                             HasSubstr("k:8: a route with blackhole"), HasSubstr("did you mean priority?"),
-                             HasSubstr("k:12: static_routes")));
+  EXPECT_THAT(
+      reports,
+      AllOf(HasSubstr("k:4: scope"), HasSubstr("k:6: use_vmac"),
+            HasSubstr("k:8: the route is not imported: the Route agent does not support \"blackhole\""),
+            HasSubstr("did you mean priority?"), HasSubstr("k:12: static_routes")));
   heartbeat("serial /dev/ttyS0\ndeadtme 3\nrespawn root /opt/x", "");
   EXPECT_THAT(reports, AllOf(HasSubstr("ha.cf:2: serial"), HasSubstr("did you mean deadtime?"),
                              HasSubstr("ha.cf:4: \"x\"")));
@@ -116,6 +118,62 @@ TEST_F(Import, WhatHasNoEquivalentIsReportedByLine) {
               HasSubstr("target-role=Stopped"));
   EXPECT_THAT(reports, AllOf(HasSubstr("c:2: nfslock of <service>"), HasSubstr("c:3: <ASEHAagent>"),
                              HasSubstr("c:4: <events>")));
+}
+
+TEST_F(Import, ARouteWithSeveralGatewaysIsReported) {
+  keepalived(instance("A", "192.0.2.9", "virtual_routes {\n198.51.100.0/24 via 192.0.2.1 or 192.0.2.2\n}"));
+  EXPECT_THAT(reports, HasSubstr("does not support several gateways"));
+}
+
+TEST_F(Import, PastedBlanksInQuotedValuesAreReported) {
+  EXPECT_THAT(keepalived("vrrp_script s {\nscript \"/bin/pgrep\u00a0-x\u00a0 a\u200bb\"\n}\n" +
+                         instance("A", "192.0.2.9", "track_script {\ns\n}")),
+              HasSubstr("script=\"/bin/pgrep -x ab\""));
+  EXPECT_THAT(reports,
+              HasSubstr("k:2: a quoted value has a no-break or zero-width space; it is imported with"));
+  keepalived(
+      "virtual_server 192.0.2.9 80 {\nreal_server 192.0.2.1 80 {\nMISC_CHECK {\nmisc_path "
+      "\"/bin/a\u00a0b\"\n}\n}\n}\n");
+  EXPECT_THAT(reports, HasSubstr("k:4: a quoted value has a no-break or zero-width space; correct it"));
+  cman("<service name='s'><apache name='w' httpd_options=\"-D\u00a0X\"/></service>");
+  EXPECT_THAT(reports, HasSubstr("c:2: httpd_options has a no-break"));
+}
+
+TEST_F(Import, LabelsAndUuidsBecomeWhatTheFilesystemAgentTakes) {
+  const std::vector<std::pair<std::string, std::string>> devices = {
+      {"LABEL=/data", "\"-L /data\""},
+      {"LABEL=\"x\"", "\"-L x\""},
+      {"UUID=0a-1b", "\"-U 0a-1b\""},
+      {"PARTUUID=0a-01", "/dev/disk/by-partuuid/0a-01"},
+      {"/dev/sda1", "/dev/sda1"}};
+  for (const auto& [old, now] : devices) {
+    EXPECT_THAT(heartbeat("", "a Filesystem::" + old + "::/d::ext4"), HasSubstr("device=" + now + " "));
+    EXPECT_THAT(cman("<service name='s'><fs name='f' mountpoint='/d' device='" + old + "'/></service>"),
+                HasSubstr("device=" + now + " "));
+  }
+  EXPECT_THAT(cman("<service name='s'><fs name='f' mountpoint='/d' device='LABEL=my data'/></service>"),
+              HasSubstr(R"(/dev/disk/by-label/my\x20data)"));
+  EXPECT_THAT(heartbeat("", "a Filesystem::LABEL=::/d"), HasSubstr("error: haresources:1: "));
+}
+
+TEST_F(Import, HeartbeatsOwnScriptsNeedNoArguments) {
+  EXPECT_THAT(heartbeat("", "a drbddisk drbdupper nfs"),
+              AllOf(HasSubstr("drbddisk heartbeat:drbddisk "), HasSubstr("drbdupper heartbeat:drbdupper "),
+                    HasSubstr("nfs service:nfs ")));
+}
+
+TEST_F(Import, CmanQuorumSettingsThatAreLeftOutAreReported) {
+  const auto import = [&](const std::string& settings, const std::string& third) {
+    run(Format::kCman, {{"c", "<cluster name='x'><cman " + settings +
+                                  "/><clusternodes><clusternode name='a'/><clusternode name='b'/>" + third +
+                                  "</clusternodes></cluster>"}});
+    return reports;
+  };
+  EXPECT_THAT(
+      import("expected_votes='1' two_node='1'", "<clusternode name='c'/>"),
+      AllOf(HasSubstr("there are 3 votes, and quorum needs 2"), HasSubstr("two_node is not imported")));
+  EXPECT_THAT(import("expected_votes='1' two_node='1'", ""), Not(HasSubstr("not imported")));
+  EXPECT_THAT(import("expected_votes='3'", "<clusternode name='c'/>"), Not(HasSubstr("not imported")));
 }
 
 TEST_F(Import, ErrorsNameFileAndLine) {

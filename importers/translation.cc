@@ -3,6 +3,8 @@
 #include <charconv>
 #include <filesystem>
 
+#include "base/pasted_text.h"
+
 namespace systole::importers {
 namespace {
 
@@ -61,6 +63,16 @@ const Node* find_node(const std::vector<Node>& nodes, std::string_view name) {
 
 bool is_one_of(std::string_view word, std::string_view space_separated) {
   return std::ranges::count(split(space_separated), word) > 0;
+}
+
+std::string plain_value(std::string_view value) {
+  std::string plain;
+  while (!value.empty()) {  // Piece by piece, because with_plain_blanks() spares what follows a quote.
+    const std::string_view piece = value.substr(0, std::min(value.find('"'), value.size() - 1) + 1);
+    plain += with_plain_blanks(piece);
+    value.remove_prefix(piece.size());
+  }
+  return plain;
 }
 
 std::string directory_of(const std::string& path) { return path.substr(0, path.rfind('/') + 1); }

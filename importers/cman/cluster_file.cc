@@ -68,6 +68,10 @@ Element ClusterFile::child(Element parent, std::string_view name) {
 std::string ClusterFile::text(Element element, const char* attribute, const std::string& otherwise) {
   const pugi::xml_attribute found = element.attribute(attribute);
   read_attributes_.insert(found);
+  if (plain_value(found.value()) != found.value())
+    translation_.warn(place(element),
+                      "{} has a no-break or zero-width space, which is kept; correct it if it was pasted",
+                      attribute);
   return *found.value() == '\0' ? otherwise : found.value();
 }
 

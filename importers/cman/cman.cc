@@ -67,6 +67,24 @@ QuorumDisk read_quorum_disk(ClusterFile& file, Element quorumd) {
   return disk;
 }
 
+void report_quorum(Translation& translation, const std::string& place) {
+  const Membership& membership = translation.membership();
+  const unsigned expected = membership.expected_votes, votes = membership.votes();
+  if (membership.uses_two_node()) {
+    translation.note(place, "the two nodes wait for each other at their first start (wait_for_all)");
+    if (expected > votes)
+      translation.warn(place, "expected_votes=\"{}\" is not imported: two_node expects 2 votes", expected);
+    return;
+  }
+  if (membership.two_node)
+    translation.warn(place,
+                     "two_node is not imported: it needs two nodes with one vote each, and no quorum disk");
+  if (expected != 0 && expected < votes)
+    translation.warn(place,
+                     "expected_votes=\"{}\" is not imported: there are {} votes, and quorum needs {} of them",
+                     expected, votes, votes / 2 + 1);
+}
+
 void read_membership(ClusterFile& file) {
   Translation& translation = file.translation();
   translation.set_nodes(read_cluster_nodes(file));
@@ -81,9 +99,7 @@ void read_membership(ClusterFile& file) {
   membership.token = Milliseconds(file.number(file.child(file.root(), "totem"), "token", 10'000, 3'600'000));
   if (const Element quorumd = file.child(file.root(), "quorumd"))
     membership.disk = read_quorum_disk(file, quorumd);
-  if (membership.two_node)
-    translation.note(file.place(cman),
-                     "the two nodes wait for each other at their first start (wait_for_all)");
+  report_quorum(translation, file.place(cman));
 }
 
 void read_fence_daemon(ClusterFile& file) {

@@ -1,5 +1,7 @@
 #include "importers/cman/resources.h"
 
+#include "importers/filesystem_device.h"
+
 namespace systole::importers {
 namespace {
 
@@ -110,9 +112,10 @@ class ResourceReader {
 
   Primitive mount(const std::string& device, const std::string& type) {
     inherited_ = {required("mountpoint"), text("fsid")};
-    Primitive primitive(
-        "ocf:heartbeat:Filesystem",
-        {{"device", device}, {"directory", inherited_.path}, {"fstype", type}, {"options", text("options")}});
+    Primitive primitive("ocf:heartbeat:Filesystem", {{"device", filesystem_device(device)},
+                                                     {"directory", inherited_.path},
+                                                     {"fstype", type},
+                                                     {"options", text("options")}});
     if (!text("force_unmount").empty())
       primitive.params.set("force_unmount", file_.flag(element_, "force_unmount") ? "true" : "false");
     if (file_.flag(element_, "force_fsck")) primitive.params.set("run_fsck", "force");

@@ -1,5 +1,7 @@
 #include "importers/heartbeat/haresources.h"
 
+#include "importers/filesystem_device.h"
+
 namespace systole::importers {
 namespace {
 
@@ -26,6 +28,9 @@ constexpr std::pair<std::string_view, std::string_view> kWrappedAgents[] = {
     {"ids", "informixdir informixserver onconfig dbname sqltestquery"},
     {"portblock", "protocol portno action"},
 };
+
+// The other scripts that Heartbeat and DRBD install in resource.d. None is an init script.
+constexpr std::string_view kPackagedScripts = "drbddisk drbdupper OCF SendArp";
 
 struct Script {
   std::string name;
@@ -145,6 +150,7 @@ class ResourceLine {
     Primitive primitive("ocf:heartbeat:" + script.name, parameters);
     if (script.name == "Delay") fit_timeouts_to_delays(primitive);
     if (script.name != "Filesystem") return crm_.add_primitive(script.name, primitive);
+    primitive.params.set("device", filesystem_device(parameters.get("device")));
     if (parameters.get("fstype").empty()) primitive.params.set("fstype", "auto");
     return crm_.add_primitive("fs-" + base_name(parameters.get("directory")), primitive);
   }
@@ -168,7 +174,9 @@ class ResourceLine {
       translation_.warn(line_.place, "link {} into /etc/ha.d/resource.d on every node", shown(script.name));
     }
     const bool own = name != script.name ? !init_script : !find_file({"resource.d/" + name}).empty();
-    if (script.arguments.empty() && !own) return crm_.add_primitive(name, {"service:" + name, {}});
+    const bool packaged = !init_script && is_one_of(name, kPackagedScripts);
+    if (script.arguments.empty() && !own && !packaged)
+      return crm_.add_primitive(name, {"service:" + name, {}});
     Pairs parameters;
     for (std::size_t i = 0; i < script.arguments.size(); ++i)
       parameters.set(std::to_string(i + 1), script.arguments[i]);

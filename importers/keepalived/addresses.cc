@@ -79,7 +79,8 @@ std::optional<NamedPrimitive> route_resource(Translation& translation, const Sta
     } else if (balancer::parse_network(word)) {
       parameters.set("destination", word);
     } else if (is_one_of(word, "blackhole unreachable prohibit throw local nat nexthop or encap")) {
-      translation.warn(entry.place, "a route with {} has no agent and is not imported", word);
+      translation.warn(entry.place, "the route is not imported: the Route agent does not support {}",
+                       is_one_of(word, "or nexthop") ? "several gateways" : shown(word));
       return std::nullopt;
     } else if (!is_one_of(word, "default default6 inet inet6 unicast no_track add append prepend")) {
       const bool has_value = word != "onlink" && i + 1 < entry.words.size();

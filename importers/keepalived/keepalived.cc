@@ -33,10 +33,25 @@ struct NodeFile {
   std::string path, host;
 };
 
+// Blanks outside of quotes are plain already. The director reads virtual servers from the file itself, so
+// there a replacement would not help.
+void check_pasted_blanks(Translation& translation, Statement& statement, bool replace) {
+  for (std::string& word : statement.words) {
+    std::string plain = plain_value(word);
+    if (plain == word) continue;
+    translation.warn(statement.place, "a quoted value has a no-break or zero-width space; {}",
+                     replace ? "it is imported with plain spaces" : "correct it in the file");
+    if (replace) word = std::move(plain);
+  }
+  for (Statement& inner : statement.block) check_pasted_blanks(translation, inner, replace);
+}
+
 balancer::StatementTree tree_of(Translation& translation, const NodeFile& file) {
   auto tree = parse_keepalived_tree(file.path, translation.read(file.path),
                                     SystemOfHost(translation.system(), file.host));
   if (!tree) throw balancer::Refusal{tree.error().message, true};
+  for (Statement& section : tree->root.block)
+    check_pasted_blanks(translation, section, !section.words[0].starts_with("virtual_server"));
   return std::move(*tree);
 }
 

@@ -86,14 +86,12 @@ void write_disk(ConfWriter& conf, const QuorumDisk& disk) {
 }
 
 void write_quorum(ConfWriter& conf, const Membership& membership) {
-  unsigned votes = membership.disk ? membership.disk->votes : 0;
-  for (const Node& node : membership.nodes) votes += node.votes;
   conf.open("quorum");
   conf.set("provider", "corosync_votequorum");
-  if (membership.two_node && membership.nodes.size() == 2 && votes == 2 && !membership.disk) {
+  if (membership.uses_two_node()) {
     conf.set("two_node", 1);
     if (membership.starts_alone) conf.set("wait_for_all", 0);
-  } else if (membership.expected_votes > votes) {
+  } else if (membership.expected_votes > membership.votes()) {
     conf.set("expected_votes", membership.expected_votes);
   }
   if (membership.disk) write_disk(conf, *membership.disk);
@@ -120,6 +118,12 @@ void write_nodes(ConfWriter& conf, const std::vector<Node>& nodes) {
 }
 
 }  // namespace
+
+unsigned Membership::votes() const {
+  unsigned sum = disk ? disk->votes : 0;
+  for (const Node& node : nodes) sum += node.votes;
+  return sum;
+}
 
 std::string corosync_conf(const Membership& membership) {
   ConfWriter conf;

@@ -32,6 +32,9 @@ struct Membership {
   bool starts_alone = false;
   unsigned expected_votes = 0;  // Has an effect only above the sum of all votes.
   std::optional<QuorumDisk> disk;
+
+  unsigned votes() const;  // Of the nodes and the disk.
+  bool uses_two_node() const { return two_node && nodes.size() == 2 && votes() == 2 && !disk; }
 };
 
 // A value with a control character throws balancer::Refusal.
