@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <csignal>
 #include <filesystem>
 
 #include "cli/session/host.h"
@@ -46,6 +47,24 @@ class AgentTool : public ::testing::Test {
     const Outcome outcome = test();
     EXPECT_EQ(outcome.code, 1);
     EXPECT_THAT(outcome.out, HasSubstr("FAILED   " + check));
+  }
+
+  void expect_one_survivor() {
+    const Outcome outcome = test({"-o", "arguments=60"});
+    EXPECT_EQ(outcome.code, 1);
+    const std::string lead = "FAILED   no process is left after stop\n           Still running: ";
+    ASSERT_THAT(outcome.out, HasSubstr(lead));
+    const pid_t pid = std::stoi(outcome.out.substr(outcome.out.find(lead) + lead.size()));
+    EXPECT_THAT(outcome.out, HasSubstr(fmt::format("{}{} (/bin/sleep 60). ", lead, pid)));
+    EXPECT_EQ(::kill(pid, SIGKILL), 0);
+  }
+
+  Ran traced(const std::string& action, const std::string& where) {
+    return run_program({path_, action},
+                       {"PATH=/usr/bin:/bin", "OCF_RESOURCE_INSTANCE=web", "HA_RSCTMP=" + directory_,
+                        "OCF_RESKEY_trace_ra=1", "OCF_RESKEY_" + where},
+                       "", Seconds(60))
+        .value();
   }
 
   Bench bench_{"<cib/>"};
@@ -107,6 +126,45 @@ TEST_F(AgentTool, CatchesAStartThatIsNotIdempotent) {
 TEST_F(AgentTool, CatchesAStopThatStopsNothing) {
   edit("stop) stop ;;", "stop) ;;");
   expect_caught("monitor reports a stopped resource after stop");
+}
+
+TEST_F(AgentTool, CatchesAStopThatOnlyForgetsTheProcess) {
+  edit("stop) stop ;;", "stop) rm -f \"$pidfile\" ;;");
+  edit("setsid ", "setsid env -i ");
+  expect_one_survivor();
+}
+
+TEST_F(AgentTool, CatchesASecondStartThatLaunchesACopy) {
+  edit("if ! is_running; then", "if true; then");
+  expect_one_survivor();
+}
+
+TEST_F(AgentTool, AStopMayWaitForTheProcessIdToDisappear) {
+  edit("stop) stop ;;", "stop) stop; while kill -0 \"$pid\"; do sleep 0.1; done ;;");
+  EXPECT_EQ(test().code, 0);
+}
+
+TEST_F(AgentTool, NamesWhatIsWrongWithTheFirstLine) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"#!/bin/sh\r\n", "Windows (CRLF) line ends"},
+      {"#!/usr/bin/env sh\r\n", "Windows (CRLF) line ends"},
+      {"\xef\xbb\xbf#!/bin/sh\n", "byte order mark"},
+      {"", "does not begin with a line such as #!"},
+      {"#! /no/such -e\n", "interpreter '/no/such' is not installed"}};
+  for (const auto& [line, says] : cases) {
+    ASSERT_TRUE(write_file(path_, line + script_.substr(script_.find('\n') + 1), 0755));
+    EXPECT_THAT(test().out, HasSubstr(says));
+  }
+}
+
+TEST_F(AgentTool, ANewAgentWritesTracesAndKeepsItsExitReason) {
+  EXPECT_EQ(traced("monitor", "trace_dir=" + directory_ + "/t").code, 7);
+  EXPECT_THAT(list_folder(directory_ + "/t/shop"),
+              ::testing::ElementsAre(::testing::StartsWith("web.monitor.")));
+  EXPECT_EQ(traced("odd", "trace_file=" + directory_ + "/log").errors,
+            "ocf-exit-reason:unknown action: odd\n");
+  EXPECT_THAT(read_file(directory_ + "/log").value(), HasSubstr("+ exit 3"));
+  EXPECT_EQ(traced("stop", "trace_file=" + directory_).code, 0);
 }
 
 TEST_F(AgentTool, CatchesAStartThatHangs) {

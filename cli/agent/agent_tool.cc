@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "cib/document/nearest.h"
+#include "cli/agent/first_line.h"
 #include "cli/agent/local_subject.h"
 #include "cli/agent/skeleton.h"
 #include "cli/session/host.h"
@@ -138,6 +139,7 @@ std::optional<Description> describe(Subject& subject, const std::string& path, c
   else if (answer->code != 0)
     fault = fmt::format("meta-data returned {}: {}", answer->code,
                         answer->errors.substr(0, answer->errors.find('\n')));
+  if (const std::string cause = fault.empty() ? "" : first_line_fault(path); !cause.empty()) fault = cause;
   tell({fault.empty() ? Verdict::Result::kPassed : Verdict::Result::kFailed,
         "meta-data succeeds without parameters", fault});
   if (!fault.empty()) return std::nullopt;

@@ -66,6 +66,7 @@ class Exercise {
     }
     stops("stop succeeds", "monitor reports a stopped resource after stop");
     expect({"a second stop succeeds", "stop", {kSuccess}, "A failed stop gets the node fenced."});
+    leaves_no_process();
     report_({slow_.empty() ? Grade::kPassed : Grade::kWarning,
              "actions take less than half of their advertised timeouts",
              fmt::format("{}", fmt::join(slow_, "; "))});
@@ -158,6 +159,17 @@ class Exercise {
               "monitor",
               {kNotRunning},
               "stop must return only when the service is down, or it may run on two nodes."});
+  }
+
+  void leaves_no_process() {
+    constexpr Milliseconds kTimeForHelpers{3000};  // Such as one that sends gratuitous ARP.
+    const auto left = subject_.survivors(kTimeForHelpers);
+    report_({left.empty() ? Grade::kPassed : Grade::kFailed, "no process is left after stop",
+             left.empty()
+                 ? ""
+                 : fmt::format("Still running: {}. Either stop does not end the service, or a second start "
+                               "launched another copy. It would run on two nodes after a move.",
+                               fmt::join(left, ", "))});
   }
 
   void optional_actions() {

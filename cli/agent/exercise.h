@@ -24,6 +24,8 @@ class Subject {
   virtual Result<Answer> run(const std::string& action, const Parameters& parameters,
                              Milliseconds timeout) = 0;
   virtual bool has_promotion_score() = 0;
+  // The processes that its actions started and that still run after at most `patience`.
+  virtual std::vector<std::string> survivors(Milliseconds patience) = 0;
 };
 
 // Leaves the resource stopped if the agent can stop it. Touches nothing if the resource is active at first.

@@ -4,6 +4,7 @@
 
 #include <memory>
 
+#include "cli/agent/descendants.h"
 #include "cli/agent/exercise.h"
 #include "cli/session/context.h"
 
@@ -20,6 +21,9 @@ class LocalSubject final : public Subject {
 
   Result<Answer> run(const std::string& action, const Parameters& parameters, Milliseconds timeout) override;
   bool has_promotion_score() override;
+  std::vector<std::string> survivors(Milliseconds patience) override {
+    return descendants_.survivors(patience);
+  }
 
  private:
   LocalSubject(std::string path, std::string scratch)
@@ -28,6 +32,7 @@ class LocalSubject final : public Subject {
 
   std::string path_, scratch_;
   std::map<std::string, std::string> environment_;
+  Descendants descendants_;
 };
 
 }  // namespace systole::cli::agent

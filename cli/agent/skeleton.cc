@@ -58,8 +58,18 @@ XML
 
 # fail CODE REASON: crm_mon and crm explain show the reason.
 fail() {
-  printf '%s%s\n' "${OCF_EXIT_REASON_PREFIX:-ocf-exit-reason:}" "$2" >&2
+  printf '%s%s\n' "${OCF_EXIT_REASON_PREFIX:-ocf-exit-reason:}" "$2" >&3
   exit "$1"
+}
+
+# For `crm resource trace`: logs each command to a file. An action never fails because the file cannot be written.
+trace() {
+  case ${OCF_RESKEY_trace_ra:-} in 1 | true | yes | on) ;; *) return ;; esac
+  log=${OCF_RESKEY_trace_dir:-/var/lib/heartbeat/trace_ra}/@NAME@/${OCF_RESOURCE_INSTANCE:-default}.$1.$(date +%F.%T)
+  log=${OCF_RESKEY_trace_file:-$log}
+  (umask 077 && mkdir -p "$(dirname "$log")" && true >>"$log") || return
+  exec 2>>"$log"
+  set -x
 }
 
 # When the process began, or nothing if it has ended. This tells it from a later process with the same PID.
@@ -95,7 +105,7 @@ start() {
 @P    rm -f "$pidfile.promoted"
     set -f
     # shellcheck disable=SC2086
-    setsid "$program" $arguments </dev/null >/dev/null 2>&1 &
+    setsid "$program" $arguments 3>&- </dev/null >/dev/null 2>&1 &
     echo "$! $(start_time $!)" >"$pidfile"
   fi
   while sleep 0.2 && is_running; do
@@ -134,6 +144,8 @@ stop() {
 @P  rm -f "$pidfile.promoted"
 @P}
 
+exec 3>&2 # The cluster reads the exit reason here, also while standard error goes to a trace.
+trace "${1:-}"
 case ${1:-} in
 meta-data) metadata ;;
 start) start ;;
