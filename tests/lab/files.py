@@ -5,6 +5,7 @@ import shutil
 from . import accounts
 
 LAB_BIN, LAB_AGENTS = "/usr/lib/systole/bin", "/usr/lib/systole/agents"
+LAB_ALERTS = "/usr/share/systole/alerts"
 
 # Folder of the node's disk -> where the node sees it.
 DISK = {"corosync": "/etc/corosync", "init.d": "/etc/init.d", "ha.d": "/etc/ha.d", "systole": "/var/lib/systole",
@@ -13,7 +14,7 @@ DISK = {"corosync": "/etc/corosync", "init.d": "/etc/init.d", "ha.d": "/etc/ha.d
 # although this host may lack it. All else of this host it can only read.
 OVERLAYS = {"/etc": ["corosync", "init.d", "ha.d"], "/var/lib": ["systole", "corosync", "pacemaker", "nginx"],
             "/usr/lib": ["systole/bin", "systole/agents"], "/usr/local": [], "/var/cache": [], "/var/spool": [],
-            "/opt": [], "/root": []}
+            "/usr/share": ["systole/alerts"], "/opt": [], "/root": []}
 
 
 def write(path, text, mode=0o644):

@@ -41,7 +41,8 @@ def _mount_disk(lab):
     if lab.get("state_size"):
         kernel.mount("tmpfs", files.DISK["systole"], "tmpfs", 0, f"mode=750,size={lab['state_size']}")
         accounts.give(_cluster_user(), [files.DISK["systole"]])
-    for source, target in ((lab["bin"], files.LAB_BIN), (lab["agents"], files.LAB_AGENTS)):
+    alerts = os.path.join(os.path.dirname(lab["bin"]), "alerts")
+    for source, target in ((lab["bin"], files.LAB_BIN), (lab["agents"], files.LAB_AGENTS), (alerts, files.LAB_ALERTS)):
         if os.path.isdir(source):
             kernel.mount(source, target, None, kernel.MS_BIND)
 

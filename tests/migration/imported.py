@@ -1,6 +1,5 @@
 """Starts a lab's nodes from another cluster manager's files, with the commands of docs/guide/importing.md."""
 import pathlib
-import shutil
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
@@ -21,9 +20,7 @@ def import_and_start(lab, *arguments):
         lab.start(node)
     cluster = Cluster(lab)
     cluster.wait_online(*lab.names, seconds=PATIENCE)
-    shutil.copy(TESTS.parent / "agents" / "alerts" / "alert_mail", lab.shared("alert_mail"))  # The lab does not install it.
-    text = imported.stdout.replace("/usr/share/systole/alerts/", "/run/lab/")
-    lab.exec("n1", "crm", "configure", "load", "update", "-", input=text, check=True)
+    lab.exec("n1", "crm", "configure", "load", "update", "-", input=imported.stdout, check=True)
     return cluster
 
 
