@@ -3,16 +3,15 @@
 import glob
 import json
 import os
-import pathlib
 
 from harness import FENCING, Cluster, accounts, expect, files, main, wait_for
 
-AGENTS = pathlib.Path(__file__).resolve().parents[2] / "agents" / "alerts"
 ALERTS = """<alerts>
 <alert id="hang" path="/run/lab/hang"><meta_attributes id="hm"><nvpair id="ht" name="timeout" value="2s"/></meta_attributes>
   <select><select_fencing/></select></alert>
-<alert id="file" path="/run/lab/alert_file"><recipient id="log" value="/tmp/alerts.log"/></alert>
-<alert id="mail" path="/run/lab/alert_mail"><select><select_fencing/></select><recipient id="to" value="ops@example.com"/>
+<alert id="file" path="/usr/share/systole/alerts/alert_file"><recipient id="log" value="/tmp/alerts.log"/></alert>
+<alert id="mail" path="/usr/share/systole/alerts/alert_mail"><select><select_fencing/></select>
+  <recipient id="to" value="ops@example.com"/>
   <instance_attributes id="mi"><nvpair id="mc" name="email_client" value="/run/lab/sendmail"/></instance_attributes></alert>
 </alerts>"""
 ACLS = """<acls><acl_target id="nobody"><role id="operator"/></acl_target><acl_role id="operator">
@@ -27,8 +26,6 @@ def text_of(lab, node, path):
 
 def alerts_and_inputs(suite, lab, cluster):
     with suite.step("the file agent records a start"):
-        for agent in AGENTS.glob("alert_*"):
-            files.write(lab.shared(agent.name), agent.read_text(), 0o755)
         files.write(lab.shared("hang"), "#!/bin/sh\nexec sleep 600\n", 0o755)
         files.write(lab.shared("sendmail"), '#!/bin/sh\n{ id -un; echo "$@"; cat; } >> /tmp/mail\n', 0o755)
         cluster.wait_online(*lab.names, seconds=90)
@@ -52,6 +49,10 @@ def alerts_and_inputs(suite, lab, cluster):
         cluster.wait_online(*lab.names, seconds=90)
         said = cluster.crm("n1", "explain", "web", "--at", "now").stdout
         expect(".bz2 on n2, which was DC then" in said and f"n1 -> {home}" in said, said)
+        stamp = lab.log("n2").splitlines()[-1].split()[:3]
+        for time in (stamp, [lab.exec("n1", "env", "TZ=CET-1", "date").stdout.strip()]):
+            again = lab.exec("n1", "env", *(() if time is stamp else ("TZ=CET-1",)), "crm", "explain", "--at", *time, "web")
+            expect("Fence (reboot) n1" in again.stdout, f"{time}: {again.stdout}{again.stderr}")
         source = json.loads(cluster.crm("n3", "explain", "web", "--at", "now", "--output-as=json").stdout)
         expect("pe-warn-" in json.dumps(source), source)
     with suite.step("crm_simulate reads the input, and only its owner reads it or cib.xml"):

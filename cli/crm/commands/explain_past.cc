@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cib/document/saved.h"
+#include "cli/crm/commands/earlier_inputs.h"
 #include "cli/crm/commands/explain_time.h"
 #include "cli/session/output.h"
 #include "ipc/systole.pb.h"
@@ -66,23 +67,21 @@ std::string next_action_line(const InputChoice& choice, const std::string& subje
 }
 
 std::string input_heading(const InputChoice& choice, const ipc::SavedInput& input,
-                          const std::string& subject) {
+                          const std::vector<ipc::SavedInput>& earlier, const std::string& subject) {
   std::string text =
       choice.acting != nullptr
           ? fmt::format("The last action on {} up to then was planned at {}, in transition {}.\n", subject,
                         input_time(input), input.transition())
           : fmt::format("No saved input up to then has an action on {}. This is the state at {}.\n", subject,
                         input_time(input));
-  text += fmt::format("  Input:   {} on {}, which was DC then\n  Trigger: {}\n", input.path(), input.node(),
-                      input.cause());
+  text += fmt::format("  Input:   {} on {}, which was DC then\n", input.path(), input.node());
+  text += trigger_lines(input, earlier);
   for (const std::string& decision : input.decisions()) text += fmt::format("  Planned: {}\n", decision);
   if (choice.next != nullptr) text += next_action_line(choice, subject) + ".\n";
   return text + "\n";
 }
 
-pugi::xml_document input_tree(const ipc::SavedInput& input) {
-  pugi::xml_document tree;
-  pugi::xml_node root = tree.append_child("saved-input");
+void describe_input(const ipc::SavedInput& input, pugi::xml_node root) {
   root.append_attribute("node") = input.node().c_str();
   root.append_attribute("path") = input.path().c_str();
   root.append_attribute("time") = static_cast<long long>(input.at_ms() / 1000);
@@ -90,7 +89,21 @@ pugi::xml_document input_tree(const ipc::SavedInput& input) {
   root.append_attribute("trigger") = input.cause().c_str();
   for (const std::string& decision : input.decisions())
     root.append_child("decision").append_attribute("text") = decision.c_str();
+}
+
+pugi::xml_document input_tree(const ipc::SavedInput& input, const std::vector<ipc::SavedInput>& earlier) {
+  pugi::xml_document tree;
+  pugi::xml_node root = tree.append_child("saved-input");
+  describe_input(input, root);
+  for (const ipc::SavedInput& before : earlier) describe_input(before, root.append_child("earlier-input"));
   return tree;
+}
+
+std::optional<ipc::SavedInput> last_input(cli::Session& session, ipc::InputRequest body, std::int64_t at_ms) {
+  body.set_at_ms(at_ms);
+  const ipc::Response found = ask_for_inputs(session, body).value_or(ipc::Response());
+  const ipc::SavedInput* latest = choose_input(found, at_ms).latest;
+  return latest == nullptr ? std::nullopt : std::optional(*latest);
 }
 
 }  // namespace
@@ -102,7 +115,13 @@ Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now) {
   auto end = option + 1;
   std::string text = *option == "--at" ? "" : option->substr(5);
   if (*option == "--at" && end != words.end()) text = *end++;
-  for (; end != words.end() && parse_past_time(text + " " + *end, now); ++end) text += " " + *end;
+  std::string longer = text;  // The most words that are a time: "Dec" alone is none.
+  for (auto word = end; word != words.end(); ++word) {
+    longer += " " + *word;
+    if (!parse_past_time(longer, now)) continue;
+    text = longer;
+    end = word + 1;
+  }
   words.erase(option, end);
   return parse_past_time(text, now).map([](WallTime at) { return std::optional(at); });
 }
@@ -132,7 +151,10 @@ Result<PastInput> past_input(Shell& shell, const std::string& resource, WallTime
   auto document = fetch_input(**session, *input);
   if (!document) return fail(std::move(document.error()));
   const LocalTime planned(WallTime(Milliseconds(input->at_ms())), Seconds(input->utc_offset()));
-  return PastInput{std::move(*document), planned, input_heading(choice, *input, subject), input_tree(*input)};
+  const auto earlier =
+      earlier_inputs(*input, [&](std::int64_t at_ms) { return last_input(**session, body, at_ms); });
+  return PastInput{std::move(*document), planned, input_heading(choice, *input, earlier, subject),
+                   input_tree(*input, earlier)};
 }
 
 }  // namespace systole::crm

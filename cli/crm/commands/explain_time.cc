@@ -1,9 +1,11 @@
 #include "cli/crm/commands/explain_time.h"
 
+#include <algorithm>
 #include <charconv>
 #include <optional>
 
 #include "cib/document/values.h"
+#include "cli/crm/commands/date_words.h"
 
 namespace systole::crm {
 namespace {
@@ -36,6 +38,7 @@ class TimeText {
     const auto hours = number(2, 23), minutes = take(":") ? number(2, 59) : std::nullopt;
     const auto seconds = take(":") ? number(2, 59) : edge == TimeEdge::kEnd ? 59 : 0;
     if (!hours || !minutes || !seconds) return {};
+    if (take(".")) rest_.remove_prefix(std::min(rest_.find_first_not_of("0123456789"), rest_.size()));
     return Seconds(*hours * 3600 + *minutes * 60 + *seconds);
   }
 
@@ -92,6 +95,21 @@ std::optional<WallTime> calendar_time(std::string_view text, WallTime now, Local
   return has_day || on(*day) < now + Seconds(60) ? on(*day) : on(*day - std::chrono::days(1));
 }
 
+// Without a year it is the latest such day, up to today.
+std::optional<WallTime> named_month_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),
+                                         TimeEdge edge) {
+  const auto date = read_date_words(text);
+  if (!date) return {};
+  const std::chrono::year_month_day today(std::chrono::floor<std::chrono::days>(now + zone(now).utc_offset));
+  const bool is_ahead =
+      std::chrono::month(date->month) / std::chrono::day(date->day) > today.month() / today.day();
+  const auto year =
+      date->year.value_or(static_cast<unsigned>(static_cast<int>(today.year()) - (is_ahead ? 1 : 0)));
+  return calendar_time(fmt::format("{}-{:02}-{:02}{}{}", year, date->month, date->day,
+                                   date->time.empty() ? "" : " ", date->time),
+                       now, zone, edge);
+}
+
 }  // namespace
 
 Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),
@@ -103,11 +121,12 @@ Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime 
   }
   auto second = unix_time(text);
   if (!second) second = calendar_time(text, now, zone, edge);
+  if (!second) second = named_month_time(text, now, zone, edge);
   if (second) return *second + Milliseconds(edge == TimeEdge::kEnd ? 999 : 0);
-  return fail(
-      Errc::kInvalidArgument,
-      "--at: \"{}\" is not a time. Examples: 02:14, \"yesterday 23:10\", \"2026-03-01 02:14:30\", \"2h ago\"",
-      text);
+  return fail(Errc::kInvalidArgument,
+              "--at: \"{}\" is not a time. Examples: 02:14, \"yesterday 23:10\", \"2026-03-01 02:14:30\", "
+              "\"Mar 1 02:14:30\", \"2h ago\"",
+              text);
 }
 
 }  // namespace systole::crm

@@ -11,8 +11,9 @@ namespace systole::crm {
 enum class TimeEdge : unsigned char { kEnd, kBegin };
 
 // "02:14[:30]" (the latest such time), "yesterday 23:10", "2026-03-01 02:14[:30][Z|+01:00]", "2026-03-01",
-// "20min ago", "now", or Unix seconds with or without "@". The result is the end of the last unit that is
-// given, so that "02:14" includes what happened at 02:14:30; or its beginning. Error: kInvalidArgument.
+// the forms of date_words.h, "20min ago", "now", or Unix seconds with or without "@". The result is the end
+// of the last unit that is given, so that "02:14" includes what happened at 02:14:30; or its beginning.
+// Error: kInvalidArgument.
 Result<WallTime> parse_past_time(std::string_view text, WallTime now,
                                  LocalTime (*zone)(WallTime) = local_time, TimeEdge edge = TimeEdge::kEnd);
 

@@ -31,6 +31,20 @@ TEST(ExplainTime, TimesAreLocalAndIncludeTheirLastUnit) {
   EXPECT_EQ(asked_time("@1774742401"), 1);
 }
 
+TEST(ExplainTime, TimesOfTheLogAndOfDate) {
+  for (const char* text :
+       {"Mar 29 07:00:00", "Mar 29 07:00:00.123", "Sun Mar 29 07:00:00 2026", "Sun Mar 29 05:00:00 UTC 2026",
+        "Sun Mar 29 05:00:00 AM UTC 2026", "Sun 29 Mar 05:00:00 GMT 2026", "Sun, 29 Mar 2026 08:00:00 +0300"})
+    EXPECT_EQ(asked_time(text), 5 * kHour) << text;
+  EXPECT_EQ(asked_time("Sat Mar 28 11:00:00 PM UTC 2026"), -kHour);
+  EXPECT_EQ(asked_time("Mar 29 12:00:05 AM UTC"), 5);
+  EXPECT_EQ(asked_time("Mar  1 01:00:00"), -kHour * 24 * 28);
+  EXPECT_EQ(asked_time("Dec 31 23:00"), asked_time("2025-12-31 23:00"));
+  for (const char* text :
+       {"Mar", "Feb 30 01:00", "Mar 29 25:00", "Mar 29 13:00 PM", "Mar 29 07:00 XYZT", "Mar 29 07:00 web"})
+    EXPECT_EQ(asked_time(text), std::nullopt) << text;
+}
+
 TEST(ExplainTime, AnythingElseIsRefused) {
   for (const char* text :
        {"", "web", "24:00", "12", "2026-02-30", "2026-03-29 5", "10:00 web", "10:00 2", "@-1", "ago"})
