@@ -10,6 +10,7 @@
 #include "cli/crm/edit/unique_values.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
+#include "cli/crm/rule_dates.h"
 #include "cli/session/host.h"
 #include "pengine/analysis/verify.h"
 
@@ -197,6 +198,26 @@ void judge_references(const Configuration& before, const Configuration& after, J
     if (!known.contains(found[i])) append(judgement.refusals, {told[i]});
 }
 
+// A device that does not exist is told as a dangling reference.
+std::vector<std::string> false_fence_devices(const Configuration& configuration) {
+  std::vector<std::string> problems;
+  const auto topology = configuration.section("fencing-topology");
+  if (!topology.first_child()) return problems;
+  const IdIndex ids(configuration.node());
+  for (const auto level : topology.children("fencing-level")) {
+    for (string_view rest = attr(level, "devices"); !rest.empty();) {
+      const string_view id = rest.substr(0, rest.find(','));
+      rest.remove_prefix(std::min(id.size() + 1, rest.size()));
+      const auto device = ids.holder(id);
+      if (device &&
+          (name_of(device) != "primitive" || attr(definition_of(ids, device), "class") != "stonith"))
+        problems.push_back(
+            fmt::format("fencing_topology: {} is not a fence device; name a primitive of class stonith", id));
+    }
+  }
+  return problems;
+}
+
 std::vector<std::string> complaints(const std::vector<pengine::Problem>& problems,
                                     pengine::Problem::Severity severity) {
   std::vector<std::string> messages;
@@ -297,6 +318,12 @@ Judgement judge(Shell& shell, const cib::Document* before, const cib::Document& 
   if (judgement.refusals.empty()) judge_options(old, after, judgement);
   if (!judgement.refusals.empty() || !deep) return judgement;
   add_new(judgement.warnings, unknown_nodes(in(after)), unknown_nodes(in(old)));
+  add_new(judgement.errors, false_fence_devices(in(after)), false_fence_devices(in(old)));
+  if (Checked dates = check_rule_dates(in(after)); !dates.errors.empty() || !dates.warnings.empty()) {
+    const Checked earlier = check_rule_dates(in(old));
+    add_new(judgement.errors, std::move(dates.errors), earlier.errors);
+    add_new(judgement.warnings, std::move(dates.warnings), earlier.warnings);
+  }
   judge_agents(shell, {in(old)}, {in(after)}, judgement);
   judge_schedule(before, after, shell.context().now(), judgement);
   return judgement;

@@ -161,7 +161,7 @@ TEST_F(ShellTest, SavedAndLoadedItIsTheSame) {
 TEST_F(ShellTest, AFileWithErrorsChangesNothingAndNamesThemAll) {
   std::ofstream(path("bad")) << "primitive a Dummy\nprimitve b Dummy\norder o\n";
   run_fails("configure load update " + path("bad"));
-  EXPECT_NE(console_.all.find("line 2: 'primitve'"), std::string::npos) << console_.all;
+  EXPECT_NE(console_.all.find("line 2: Unknown object type 'primitve'"), std::string::npos) << console_.all;
   EXPECT_NE(console_.all.find("line 3: "), std::string::npos);
   run_fails("configure show a");
 }

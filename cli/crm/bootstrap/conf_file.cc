@@ -3,20 +3,19 @@
 #include <algorithm>
 #include <cctype>
 
+#include "membership/config/conf_text.h"
+
 namespace systole::crm::bootstrap {
 namespace {
 
-std::string_view strip_blanks(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\r\n\f\v";
-  const auto first = text.find_first_not_of(kBlanks);
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(kBlanks) - first + 1);
-}
+using membership::trim_conf_blanks;
 
 // The lines of a file that the parser has accepted: each is a comment, `name {`, `}` or `key: value`.
 class ConfLines {
  public:
-  explicit ConfLines(std::string_view text) {
+  explicit ConfLines(std::string_view stored) {
+    const std::string normalized = membership::normalized_conf(stored);
+    std::string_view text = normalized;
     while (!text.empty()) {
       const auto end = std::min(text.find('\n'), text.size());
       lines_.emplace_back(text.substr(0, end));
@@ -71,16 +70,17 @@ class ConfLines {
 
   std::vector<Item> items() const {
     std::vector<Item> all;
-    std::vector<std::string_view> path;
+    std::vector<std::string> path;
     for (std::size_t number = 0; number < lines_.size(); ++number) {
-      const std::string_view line = strip_blanks(lines_[number]);
-      if (line.empty() || line.front() == '#') continue;
+      const std::string statement = membership::conf_statement(lines_[number]);
+      const std::string_view line = statement;
+      if (line.empty()) continue;
       if (line.back() == '{') {
-        path.push_back(strip_blanks(line.substr(0, line.size() - 1)));
+        path.emplace_back(trim_conf_blanks(line.substr(0, line.size() - 1)));
         continue;
       }
       all.push_back({number, fmt::format("{}", fmt::join(path, ".")),
-                     std::string(strip_blanks(line.substr(0, line.find(':'))))});
+                     std::string(trim_conf_blanks(line.substr(0, line.find(':'))))});
       if (line == "}") path.pop_back();
     }
     return all;
@@ -133,7 +133,8 @@ Result<ConfFile> ConfFile::parse(std::string text) {
   auto config = membership::parse_corosync_conf(text);
   if (!config) return fail(config.error());
   // The daemon also runs with Corosync 1's member sections, without nodes, and with ids made of host names.
-  if (config->discovery || config->find(NodeId{}) != nullptr || text.find("nodelist") == std::string::npos) {
+  if (config->discovery || config->find(NodeId{}) != nullptr ||
+      membership::normalized_conf(text).find("nodelist") == std::string::npos) {
     return fail(Errc::kInvalidConfig,
                 "This command needs a nodelist section in corosync.conf, with each node's nodeid or address");
   }

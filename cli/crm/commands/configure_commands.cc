@@ -36,6 +36,12 @@ bool none_running(Shell& shell, const std::vector<std::string>& resources, bool 
                          force);
 }
 
+bool tell_side_effects(Shell& shell, const std::vector<std::string>& notes) {
+  if (!notes.empty() && shell.one_shot() && !shell.commit(false)) return false;
+  for (const auto& note : notes) shell.info(note);
+  return true;
+}
+
 bool run_define(Shell& shell, const Invocation& call) {
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
@@ -63,9 +69,8 @@ bool run_define(Shell& shell, const Invocation& call) {
   Successors containers;
   add_members(object->node(), containers);
   const Words notes = redirect_all(configuration.section("constraints"), containers);
-  for (const auto& note : notes) shell.info(note);
   if (!notes.empty()) (*copy)->index.reset();
-  return true;
+  return tell_side_effects(shell, notes);
 }
 
 bool run_monitor(Shell& shell, const Invocation& call) {
@@ -108,8 +113,7 @@ bool run_delete(Shell& shell, const Invocation& call) {
   if (!none_running(shell, stopping, force)) return false;
   auto also = configuration->remove(ids);
   if (!also) return shell.error(also.error());
-  for (const auto& message : *also) shell.info(message);
-  return true;
+  return tell_side_effects(shell, *also);
 }
 
 bool run_rename(Shell& shell, const Invocation& call) {

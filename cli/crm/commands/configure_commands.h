@@ -10,6 +10,8 @@ namespace systole::crm {
 bool none_running(Shell& shell, const std::vector<std::string>& resources, bool force = false);
 // The working copy. None: said why.
 std::optional<Configuration> edited(Shell& shell);
+// Prints what an edit changed besides. A single command is committed first, and prints nothing if that fails.
+bool tell_side_effects(Shell& shell, const std::vector<std::string>& notes);
 
 bool run_define(Shell& shell, const Invocation& call);
 bool run_monitor(Shell& shell, const Invocation& call);

@@ -225,11 +225,10 @@ bool put_read_objects(Shell& shell, const ReadObjects& read, Configuration::Put 
   if (!also) shell.error(also.error());
   const auto lost = resources_lost((*copy)->mine, attempt);
   if (!also || !none_running(shell, lost)) return shell.error("nothing was changed");
-  for (const auto& message : *also) shell.info(message);
   keep_own_properties(Configuration((*copy)->mine.root()), configuration);
   (*copy)->mine = std::move(attempt);
   for (const auto& object : read.objects) note_origin(**copy, object, line_of(object));
-  return true;
+  return tell_side_effects(shell, *also);
 }
 
 bool run_load(Shell& shell, const Invocation& call) {

@@ -34,20 +34,20 @@ class EarlierInputs : public testing::Test {
 TEST_F(EarlierInputs, AnInterruptedTransitionIsFollowedBackToItsTrigger) {
   save("n2", 4, "the configuration changed", "Start web");
   save("n2", 0, "the status changed");
-  save("n2", 5, "a new view", "Fence n1");
+  save("n2", 5, "the membership changed", "Fence n1");
   save("n2", 6, kResumed);
   save("n2", 7, kResumed, "Start web");
   EXPECT_EQ(lines_of_last(),
-            "  Trigger: a new view; this continues the interrupted transition 5\n"
-            "  Earlier: transition 5 (a new view), in 3.bz2\n"
+            "  Trigger: the membership changed; this continues the interrupted transition 5\n"
+            "  Earlier: transition 5 (the membership changed), in 3.bz2\n"
             "             Fence n1\n");
 }
 
 TEST_F(EarlierInputs, AnotherDcsInputsAndGapsEndTheSearch) {
-  save("n1", 4, "a new view", "Fence n3");
+  save("n1", 4, "the membership changed", "Fence n3");
   save("n2", 5, "quorum changed");
   EXPECT_EQ(lines_of_last(), "  Trigger: quorum changed\n");
-  save("n2", 5, "a new view", "Fence n1");
+  save("n2", 5, "the membership changed", "Fence n1");
   save("n2", 7, kResumed);
   EXPECT_EQ(lines_of_last(), std::string("  Trigger: ") + kResumed + "\n");
 }

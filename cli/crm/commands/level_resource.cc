@@ -446,9 +446,9 @@ constexpr Command kCommands[] = {
     {.name = "trace",
      .usage = "<primitive> [<operation> [<interval>]] [<directory>]",
      .brief = "let its agent log each command",
-     .help = "Sets trace_ra=1 on the operation, or on all. OCF agents that use ocf-shellfuncs then write one "
-             "file for "
-             "each run, which may hold passwords. The parameters of start change, so tracing it restarts the "
+     .help = "Sets trace_ra=1 on the operation, or on all. OCF agents that use ocf-shellfuncs or come from "
+             "`systole agent new` then write one file for each run, which may hold passwords. The parameters "
+             "of start change, so tracing it restarts the "
              "resource.\n\n"
              "  trace WebFS monitor\n  trace WebFS probe /var/log/trace",
      .run = run_trace,

@@ -189,7 +189,7 @@ Result<void> Configuration::rename(string_view from, string_view to) {
   if (!object) return fail(Errc::kNotFound, "{}", missing("object", from));
   if (name_of(object) == "node" || name_of(object) == "fencing-topology")
     return fail(Errc::kInvalidConfig, "{} cannot be renamed", describe(object));
-  if (!valid_id(to)) return fail(Errc::kInvalidArgument, "'{}' cannot be an id", to);
+  if (!valid_id(to)) return fail(Errc::kInvalidArgument, "Invalid id '{}'", to);
   const bool unique = has_unique_id(object);
   if (unique ? IdIndex(node()).holder(to) : find(fmt::format("{}:{}", kind_of(object)->keyword, to)))
     return fail(Errc::kExists, "{}: id is already in use", to);
@@ -236,7 +236,7 @@ Result<void> Configuration::add_to_group(string_view group_id, string_view id, s
   const auto beside = find_resource(anchor);
   if (!beside || beside.parent() != group)
     return fail(Errc::kNotFound, "{} is not in group {}", anchor, group_id);
-  if (beside == member) return fail(Errc::kInvalidArgument, "{} cannot stand beside itself", id);
+  if (beside == member) return fail(Errc::kInvalidArgument, "Cannot place {} before or after itself", id);
   if (after)
     group.insert_move_after(member, beside);
   else

@@ -73,7 +73,7 @@ std::string as_id(std::string_view text) {
 }
 
 Result<void> take_given_id(Cursor& c, const std::string& id, std::set<std::string>& used) {
-  if (!valid_id(id)) return c.error(fmt::format("'{}' cannot be an id", id));
+  if (!valid_id(id)) return c.error(fmt::format("Invalid id '{}'", id));
   if (!used.insert(id).second) return c.error(fmt::format("the id {} is used twice", id));
   c.note_id(id);
   return {};
@@ -83,7 +83,7 @@ Result<std::string> parse_role_name(const Cursor& c, std::string_view text) {
   const Words roles = {"Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave"};
   for (const auto& role : roles)
     if (same_nocase(role, text)) return role;
-  return c.error(fmt::format("'{}' is no role ({})", text, join(roles, ", ")), text, roles);
+  return c.error(fmt::format("Invalid role '{}' (use {})", text, join(roles, ", ")), text, roles);
 }
 
 }  // namespace systole::crm

@@ -53,6 +53,19 @@ TEST(Grammar, IsShownAsItWasWritten) {
     EXPECT_EQ(shown_again(text), text);
 }
 
+TEST(Grammar, AMetaAttributeInAnotherPlaceIsAWarning) {
+  for (const char* text : {"primitive a Dummy op monitor interval=10s target-role=Stopped",
+                           "primitive a Dummy op start op_meta is-managed=false",
+                           "primitive a @t op start priority=1", "primitive a Dummy migration-threshold=2",
+                           "rsc_template a Dummy params resource-stickiness=1", "group g a b priority=1"})
+    EXPECT_THAT(warnings_of(text), HasSubstr("write `meta` before it")) << text;
+  for (const char* text :
+       {"primitive a Dummy op monitor interval=10s OCF_CHECK_LEVEL=10 meta target-role=Stopped",
+        "primitive f stonith:fence_scsi params priority=1 provides=unfencing",
+        "primitive c lxc params container=web"})
+    EXPECT_EQ(warnings_of(text), "") << text;
+}
+
 TEST(Grammar, OlderAndShorterFormsMeanTheSame) {
   const std::pair<const char*, const char*> forms[] = {
       {"location l a rule \\#uname eq n1", "location l a rule inf: #uname eq n1"},
@@ -105,7 +118,7 @@ TEST(Grammar, SlipsAreRefusedAtTheirLineAndWord) {
       {"\n\norder o Mandatroy: a b",
        "line 3: syntax in order: expected Mandatory:, Optional:, Serialize: or a score near <Mandatroy:>; "
        "did you mean Mandatory?"},
-      {"colocation c inf: a \\\n b:Mastr c", "line 2: syntax in colocation: 'Mastr' is no role"},
+      {"colocation c inf: a \\\n b:Mastr c", "line 2: syntax in colocation: Invalid role 'Mastr'"},
       {"location l a rule -imf: defined x", "did you mean -inf?"},
       {"locaton l a 1: n", "did you mean location?"},
       {"property maintenance-mode true", "not understood"},

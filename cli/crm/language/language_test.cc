@@ -231,7 +231,7 @@ TEST_P(Refuses, AndSaysWhere) {
 INSTANTIATE_TEST_SUITE_P(
     Errors, Refuses,
     testing::Values(
-        Wrong{"primitve a b", "'primitve' is no kind of object"},
+        Wrong{"primitve a b", "Unknown object type 'primitve'"},
         Wrong{"primitive", "the resource's id is missing"}, Wrong{"primitive 1a lsb:x", "'1a' cannot be"},
         Wrong{"primitive a", "the agent"}, Wrong{"primitive a ocf::", "an agent is"},
         Wrong{"primitive a lsb:x:y", "only agents of class ocf"},
@@ -245,7 +245,7 @@ INSTANTIATE_TEST_SUITE_P(
         Wrong{"location l a rule 1: x eq", "value to compare"},
         Wrong{"location l a rule 1: defined x and defined y or defined z", "cannot be mixed"},
         Wrong{"colocation c a b", "the score"}, Wrong{"colocation c inf: a", "two resources"},
-        Wrong{"colocation c inf: a b:start", "'start' is no role"},
+        Wrong{"colocation c inf: a b:start", "Invalid role 'start'"},
         Wrong{"colocation c inf: a b foo=1", "attribute foo"}, Wrong{"colocation c inf: ( a b", "not closed"},
         Wrong{"colocation c inf: a ) b", "closes nothing"},
         Wrong{"colocation c inf: ( ( a ) )", "set within a set"},

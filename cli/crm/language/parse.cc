@@ -58,7 +58,7 @@ tl::unexpected<Error> unknown_keyword(std::string_view word) {
   for (const std::string_view command :
        {"crm", "sudo", "configure", "commit", "verify", "delete", "end", "cib"})
     if (word == command) hint = "; a file of commands is run with `crm -f FILE` or by a shell";
-  return fail(Errc::kParse, "'{}' is no kind of object{}", beginning(word, 80),
+  return fail(Errc::kParse, "Unknown object type '{}'{}", beginning(word, 80),
               hint.empty() ? "; `crm help configure` lists them" : hint);
 }
 

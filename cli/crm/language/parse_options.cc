@@ -52,10 +52,10 @@ Result<void> parse_node(Parsing& p) {
     name.erase(colon);
   }
   if (name.empty() || is_assignment(name))
-    return fail(Errc::kParse, "syntax in node: '{}' is no node's name", name);
+    return fail(Errc::kParse, "syntax in node: Invalid node name '{}'", name);
   if (type == "normal") type.clear();  // Later schemas only have "member", which is the default.
   if (!type.empty() && type != "member" && type != "ping" && type != "remote")
-    return fail(Errc::kParse, "syntax in node: '{}' is no type of node (member, ping, remote)", type);
+    return fail(Errc::kParse, "syntax in node: Invalid node type '{}' (use member, ping or remote)", type);
   if (!id.empty()) set_attr(p.node, "id", id);
   set_attr(p.node, "uname", name);
   if (!type.empty()) set_attr(p.node, "type", type);
@@ -85,7 +85,7 @@ Result<void> parse_options(Parsing& p) {
   } else {
     named = false;
   }
-  if (!valid_id(id)) return p.c.error(fmt::format("'{}' cannot be an id", id));
+  if (!valid_id(id)) return p.c.error(fmt::format("Invalid id '{}'", id));
   if (p.c.done() && !named) return p.c.error("NAME=VALUE is missing");
   bool any_value = false;
   for (std::size_t i = 0; i < p.c.words_left(); ++i) any_value |= is_assignment(p.c.peek(i));
@@ -101,7 +101,7 @@ Result<void> parse_tag(Parsing& p) {
   if (p.c.done()) return p.c.error("the tag's id is missing");
   std::string id = p.c.next();
   if (ends_in_colon(id)) id.pop_back();
-  if (!valid_id(id)) return p.c.error(fmt::format("'{}' cannot be a tag's id", id));
+  if (!valid_id(id)) return p.c.error(fmt::format("Invalid tag id '{}'", id));
   set_attr(p.node, "id", id);
   p.c.accept(":");
   accept_description(p.c, p.node);

@@ -154,12 +154,30 @@ void move_requires(Parsing& p) {
   }
 }
 
+bool is_meta_attribute(string_view name) {
+  return cib::find_option(cib::OptionScope::kResource, name) != nullptr;
+}
+
+// Some agents have parameters of these names. For any other agent the commit refuses them as unknown.
+bool is_also_parameter(string_view name) {
+  return name == "priority" || name == "provides" || name == "notify" || name == "container";
+}
+
 void warn_of_misplaced_meta(Parsing& p) {
+  const bool has_agent = name_of(p.node) == "primitive" || name_of(p.node) == "template";
   for (const auto set : p.node.children("instance_attributes"))
     for (const auto pair : set.children("nvpair"))
-      if (cib::find_option(cib::OptionScope::kResource, attr(pair, "name")) != nullptr)
-        p.c.warn(fmt::format("{} is given as a parameter for the agents; write `meta` before it",
-                             attr(pair, "name")));
+      if (const auto name = attr(pair, "name");
+          is_meta_attribute(name) && !(has_agent && is_also_parameter(name)))
+        p.c.warn(fmt::format("{} is given as a parameter for the {}; write `meta` before it", name,
+                             has_agent ? "agent" : "agents"));
+  for (const auto op : p.node.child("operations").children("op"))
+    for (const auto set : op.children())
+      for (const auto pair : set.children("nvpair"))
+        if (is_meta_attribute(attr(pair, "name")))
+          p.c.warn(fmt::format(
+              "{} is read as part of op {} and does not apply to the resource; write `meta` before it",
+              attr(pair, "name"), attr(op, "name")));
 }
 
 Result<void> parse_named_set(Parsing& p, const char* element) {
@@ -234,6 +252,7 @@ Result<void> parse_primitive(Parsing& p) {
   }
   if (auto clauses = parse_clauses(p, true); !clauses) return clauses;
   move_requires(p);
+  warn_of_misplaced_meta(p);
   return {};
 }
 

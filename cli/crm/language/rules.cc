@@ -154,8 +154,8 @@ Result<void> parse_head(Cursor& c, pugi::xml_node rule) {
   // Any other word names a node attribute; a mistyped score would silently count as 0.
   const bool attribute = word.starts_with('#') || (valid_id(word) && cib::nearest_name(word, scores).empty());
   if (score.empty() && !attribute)
-    return c.error(fmt::format("'{}' is no score (a number, inf, -inf or a node attribute)", word), word,
-                   scores);
+    return c.error(fmt::format("Invalid score '{}' (use a number, inf, -inf or a node attribute)", word),
+                   word, scores);
   set_attr(rule, score.empty() ? "score-attribute" : "score", score.empty() ? word : score);
   c.next();
   return {};

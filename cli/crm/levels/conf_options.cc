@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "cli/crm/language/text.h"
+#include "membership/config/conf_text.h"
 
 namespace systole::crm {
 namespace {
@@ -10,7 +11,8 @@ namespace {
 // An option, or the end of a section: then its path is the section's, followed by ".}".
 struct ConfEntry {
   std::string path;
-  std::string_view line, value;
+  std::string_view line;
+  std::string value;
 };
 
 std::vector<ConfEntry> conf_entries(std::string_view text) {
@@ -19,16 +21,17 @@ std::vector<ConfEntry> conf_entries(std::string_view text) {
   while (!text.empty()) {
     const auto whole = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(whole.size() + 1, text.size()));
-    const auto line = trim_blanks(whole);
-    if (line.empty() || line.front() == '#') continue;
+    const std::string statement = membership::conf_statement(whole);
+    const std::string_view line = statement;
+    if (line.empty()) continue;
     const auto colon = std::min(line.find(':'), line.size());
     if (line.back() == '{') {
       sections.emplace_back(trim_blanks(line.substr(0, std::min(colon, line.size() - 1))));
       continue;
     }
     sections.emplace_back(trim_blanks(line.substr(0, colon)));
-    entries.push_back(
-        {join(sections, "."), whole, trim_blanks(line.substr(std::min(colon + 1, line.size())))});
+    entries.push_back({join(sections, "."), whole,
+                       std::string(trim_blanks(line.substr(std::min(colon + 1, line.size()))))});
     sections.pop_back();
     if (line == "}" && !sections.empty()) sections.pop_back();
   }
@@ -39,19 +42,22 @@ std::vector<ConfEntry> conf_entries(std::string_view text) {
 
 Words conf_values(std::string_view text, std::string_view path) {
   Words values;
-  for (const auto& entry : conf_entries(text))
+  const std::string normalized = membership::normalized_conf(text);
+  for (const auto& entry : conf_entries(normalized))
     if (entry.path == path) values.emplace_back(entry.value);
   return values;
 }
 
-Result<std::string> with_conf_value(std::string_view text, std::string_view path, std::string_view value) {
+Result<std::string> with_conf_value(std::string_view stored, std::string_view path, std::string_view value) {
   const auto dot = path.rfind('.');
   if (dot == std::string_view::npos || dot + 1 == path.size() ||
       path.find_first_of(" \n:{}#") != std::string_view::npos)
-    return fail(Errc::kInvalidArgument, "'{}' is no path of an option, such as totem.token", path);
+    return fail(Errc::kInvalidArgument, "Invalid option path '{}'; write SECTION.OPTION, such as totem.token",
+                path);
   if (value.empty() || value.find_first_of("\r\n{}") != std::string_view::npos)
     return fail(Errc::kInvalidArgument, "The value of {} must be one line without braces", path);
   const std::string end = fmt::format("{}.}}", path.substr(0, dot));
+  const std::string text = membership::normalized_conf(stored);
   const auto entries = conf_entries(text);
   const auto sections = std::ranges::count(entries, end, &ConfEntry::path);
   if (sections == 0)

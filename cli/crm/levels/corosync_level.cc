@@ -17,9 +17,9 @@ const std::string& conf_path(Shell& shell) { return shell.context().paths.conf; 
 
 // Only a file with which the daemon would start is written.
 bool write_conf(Shell& shell, const Result<std::string>& text) {
-  const auto conf = text.and_then(ConfFile::parse);
+  const auto conf = text.and_then(membership::parse_corosync_conf);
   if (!conf) return shell.error(fmt::format("{} is unchanged: {}", conf_path(shell), conf.error().message));
-  for (const auto& warning : conf->config().warnings) shell.warn("corosync.conf: " + warning);
+  for (const auto& warning : conf->warnings) shell.warn("corosync.conf: " + warning);
   if (const auto written = cli::overwrite_file(conf_path(shell), *text, 0644); !written)
     return shell.error(written.error());
   shell.info("changed on this node; `corosync push` and `corosync reload` bring it into effect");
@@ -113,10 +113,9 @@ bool run_conf_reload(Shell& shell, const Invocation& call) {
 
 bool run_conf_log(Shell& shell, const Invocation& call) {
   if (!call.args.empty()) return shell.usage(call);
-  const auto conf = cli::read_file(conf_path(shell)).and_then(ConfFile::parse);
+  const auto conf = cli::read_file(conf_path(shell)).and_then(membership::parse_corosync_conf);
   if (!conf) return shell.error(conf.error());
-  const std::string& file =
-      shell.context().paths.log.empty() ? conf->config().log_file : shell.context().paths.log;
+  const std::string& file = shell.context().paths.log.empty() ? conf->log_file : shell.context().paths.log;
   if (file.empty())
     return shell.error("corosync.conf names no log file; read the log with `journalctl -u systole`");
   const auto text = output_of(shell.context(), {"tail", "-c", "16M", "--", file});

@@ -142,6 +142,15 @@ TEST_F(Levels, UntraceUndoesTrace) {
   run_fails("resource untrace a");
 }
 
+TEST_F(Levels, TracePromisesFilesOnlyIfTheAgentWritesThem) {
+  EXPECT_THAT(run_ok("resource trace a"), HasSubstr("WARNING: trace_ra is set, but expect no trace files"));
+  std::ofstream(path("ocf/resource.d/heartbeat/Dummy"), std::ios::app)
+      << "echo \"$OCF_RESKEY_trace_ra\" >&2\n";
+  EXPECT_THAT(run_ok("resource trace b"), HasSubstr("INFO: each traced operation of b now writes a file"));
+  run_ok("-F configure primitive c ocf:elsewhere:Other");
+  EXPECT_THAT(run_ok("resource trace c"), HasSubstr("INFO: if its agent supports trace_ra, each"));
+}
+
 TEST_F(Levels, MadeUpEventsChangeOnlyTheSimulation) {
   const std::string before = document_->serialize();
   EXPECT_EQ(batch("cibstatus\nnode node2 online\nquorum true\nshow changed\nrun\n"), 0) << console_.all;
@@ -165,6 +174,31 @@ TEST_F(Levels, CorosyncConfIsEditedAndStaysValid) {
   EXPECT_EQ(conf_values(run_ok("corosync show"), "nodelist.node.name"), Words{"node1"});
 }
 
+TEST_F(Levels, CorosyncConfIsReadAsTheDaemonReadsIt) {
+  for (const std::string end : {"\r", "\r\n", " # remark\n", "\u00a0\n"}) {
+    std::string text = "\xef\xbb\xbf";
+    for (const char* line : {"totem\u00a0{", "token:\u00a01000", "}", "nodelist {", "node {", "nodeid: 1",
+                             "ring0_addr: 192.0.2.1", "}", "}"})
+      text += line + end;
+    std::ofstream(paths_.conf) << text;
+    run_ok("corosync add-node 192.0.2.2 node2");
+    run_ok("corosync del-node 192.0.2.1");
+    EXPECT_EQ(run_ok("corosync get nodelist.node.nodeid"), "2\n");
+    std::ofstream(paths_.conf) << text;
+    EXPECT_EQ(run_ok("corosync get totem.token"), "1000\n");
+    run_ok("corosync set totem.token 2000");
+    run_ok("corosync set totem.join 60");
+    EXPECT_EQ(run_ok("corosync get totem.token"), "2000\n");
+    EXPECT_EQ(run_ok("corosync get totem.join"), "60\n");
+  }
+}
+
+TEST_F(Levels, AnOptionIsSetInAFileWithoutNodes) {
+  std::ofstream(paths_.conf) << "totem {\ninterface {\nbindnetaddr: 192.0.2.0\n}\n}\nquorum {\n}\n";
+  run_ok("corosync set quorum.expected_votes 3");
+  EXPECT_EQ(run_ok("corosync get quorum.expected_votes"), "3\n");
+}
+
 TEST_F(Levels, AReportHasNoSecrets) {
   run_ok("-F configure primitive s Dummy params passwd=hunter<2 site=mine fake=\"user=u password=inline1\"");
   std::ofstream(path("log")) << "login with hunter<2 failed at https://bob:url3@host/\ntoken: lost\n";
@@ -178,6 +212,13 @@ TEST_F(Levels, AReportHasNoSecrets) {
   for (const char* secret : {"hunter", "inline1", "url3", "\"mine\""})
     EXPECT_THAT(unpacked->output, Not(HasSubstr(secret)));
   EXPECT_THAT(run_fails("report " + path("r")), HasSubstr("-Z overwrites"));
+}
+
+TEST(Redaction, NamesThatEndInPwAreSecret) {
+  for (const char* name : {"bindpw", "ROOTPW", "db_pw"}) EXPECT_TRUE(Redactor().is_secret(name)) << name;
+  EXPECT_FALSE(Redactor().is_secret("upward"));
+  EXPECT_EQ(Redactor().redact_text("bindpw=one rootpw: two Pwd='t 3' upward=4"),
+            "bindpw=****** rootpw: ****** Pwd='******' upward=4");
 }
 
 TEST(Redaction, APatchLosesBothCopiesOfAValue) {

@@ -8,6 +8,8 @@
 #include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/xml.h"
+#include "cli/session/host.h"
+#include "cli/session/local_agents.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::crm {
@@ -141,7 +143,7 @@ Result<OpList> ops_to_trace(Configuration& configuration, pugi::xml_node primiti
   const Words known = {"start",  "stop",   "monitor",      "promote",    "demote",
                        "notify", "reload", "reload-agent", "migrate_to", "migrate_from"};
   if (!request.operation.empty() && std::ranges::find(known, request.operation) == known.end())
-    return fail(Errc::kInvalidArgument, "{} is no operation{}", request.operation,
+    return fail(Errc::kInvalidArgument, "Unknown operation '{}'{}", request.operation,
                 cib::did_you_mean(request.operation, known));
   if (!request.operation.empty())
     return own_ops(configuration, primitive, request.operation, request.interval);
@@ -153,6 +155,27 @@ Result<OpList> ops_to_trace(Configuration& configuration, pugi::xml_node primiti
   for (const auto& name : names)
     if (auto ops = own_ops(configuration, primitive, name, ""); !ops) return ops;
   return ops_of(primitive, "");
+}
+
+// The cluster only passes trace_ra; it is the agent that writes the files.
+void tell_where_traces_go(Shell& shell, const TraceRequest& request, const std::string& provider,
+                          const std::string& type) {
+  const auto script = cli::local_agent_program(shell.context().paths, "ocf", provider, type)
+                          .and_then([](const std::string& path) { return cli::read_file(path); });
+  const auto mentions = [&](std::string_view word) { return script->find(word) != std::string::npos; };
+  if (script &&
+      !(script->starts_with("#!") && (mentions("ocf-shellfuncs") || mentions("OCF_RESKEY_trace_ra"))))
+    return shell.warn(
+        fmt::format("trace_ra is set, but expect no trace files: ocf:{}:{} neither reads it nor uses "
+                    "ocf-shellfuncs. Undo "
+                    "it with `crm resource untrace {}`",
+                    provider, type, request.id));
+  shell.info(
+      fmt::format("{0}each traced operation of {1} now writes a file on its node, by default below {2}, "
+                  "until `crm resource "
+                  "untrace {1}`",
+                  script ? "" : "if its agent supports trace_ra, ", request.id,
+                  request.directory.empty() ? "/var/lib/heartbeat/trace_ra" : request.directory));
 }
 
 // What is left of an operation that was only added to be traced.
@@ -201,12 +224,17 @@ bool run_default_timeouts(Shell& shell, const Invocation& call) {
 bool run_trace(Shell& shell, const Invocation& call) {
   const auto request = parse_trace(call.args, true);
   if (!request) return shell.usage(call);
+  std::string provider, type;
   const bool done = shell.change([&](Configuration& configuration) -> Result<void> {
     const auto primitive = configuration.find_resource(request->id);
     if (name_of(primitive) != "primitive")
       return fail(Errc::kNotFound, "{}", configuration.missing("primitive", request->id));
     const auto ops = ops_to_trace(configuration, primitive, *request);
     if (!ops) return fail(ops.error());
+    const auto definition =
+        primitive.attribute("template") ? configuration.find(attr(primitive, "template")) : primitive;
+    provider = attr(definition, "provider");
+    type = attr(definition, "type");
     for (const auto op : *ops) {
       set_resource_attribute(configuration, op, "instance_attributes", "trace_ra", "1");
       if (!request->directory.empty())
@@ -215,10 +243,7 @@ bool run_trace(Shell& shell, const Invocation& call) {
     return {};
   });
   if (!done) return false;
-  shell.info(fmt::format(
-      "each traced operation of {0} now writes a file below {1} on its node, until `crm resource untrace "
-      "{0}`",
-      request->id, request->directory.empty() ? "/var/lib/heartbeat/trace_ra" : request->directory));
+  tell_where_traces_go(shell, *request, provider, type);
   return shell.settle();
 }
 

@@ -72,7 +72,7 @@ bool Redactor::is_secret(std::string_view name) const {
   for (const std::string_view part :
        {"passw", "passphrase", "pwd", "secret", "token", "community", "credential"})
     if (small.find(part) != std::string::npos) return true;
-  return small.ends_with("key") || small.ends_with("pass") ||
+  return small.ends_with("key") || small.ends_with("pass") || small.ends_with("pw") ||
          (also_secret_ && also_secret_(std::string(name)));
 }
 
@@ -106,7 +106,7 @@ void Redactor::redact_tree(pugi::xml_node tree) {
 }
 
 std::string Redactor::redact_inline(std::string text) {
-  for (const std::string_view mark : {"passw", "passphrase", "secret", "://"}) {
+  for (const std::string_view mark : {"passw", "passphrase", "secret", "pw=", "pw:", "pwd=", "://"}) {
     const std::string small = lower(text);
     std::string kept;
     std::size_t done = 0;

@@ -206,7 +206,7 @@ bool run_report(Shell& shell, const Invocation& call) {
   const std::string top = std::filesystem::path(name).filename().string(),
                     target = request->directory ? name : name + ".tar.gz";
   if (top.empty() || top == "." || top == "..")
-    return shell.error(fmt::format("{} is no name for a report", name));
+    return shell.error(fmt::format("Invalid report name '{}'", name));
   if (cli::file_exists(target) && !request->overwrite)
     return shell.error(fmt::format("{} exists; -Z overwrites it", target));
   shell.info("collecting configuration, status, history and logs");

@@ -1,0 +1,62 @@
+// What the schema allows and a commit still objects to, and what a refused commit prints.
+#include <gmock/gmock.h>
+
+#include "cli/crm/testing/shell_test_support.h"
+
+namespace systole::crm {
+namespace {
+
+class CommitChecks : public ShellTest {
+ protected:
+  void SetUp() override {
+    ShellTest::SetUp();
+    run_ok("configure primitive a Dummy");
+  }
+};
+
+TEST_F(CommitChecks, ALevelNamesOnlyFenceDevices) {
+  run_ok("-F configure rsc_template t stonith:fence_x");
+  run_ok("-F configure primitive f @t");
+  run_ok("configure group g f");
+  for (const std::string id : {"a", "g", "t"})
+    EXPECT_THAT(run_fails("configure fencing_topology node1: f," + id),
+                testing::HasSubstr("fencing_topology: " + id + " is not a fence device"));
+  run_ok("configure fencing_topology node1: f");
+}
+
+TEST_F(CommitChecks, DatesThatNeverMatchAreErrors) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
+      {"spec hours=25-99", "l: date spec hours=25-99 never matches: hours go from 0 to 23"},
+      {"spec weekdays=0", "weekdays go from 1 to 7"},
+      {"spec hours=22-6", "does not wrap around"},
+      {"spec weekdays=1,3", "not a number or a range"},
+      {"spec months=jan-mar", "not a number or a range"},
+      {"lt tomorrow", "invalid date 'tomorrow'"},
+      {"in start=2026-01-01 hours=two", "hours=two is not a whole number"}};
+  for (const auto& [date, says] : cases)
+    EXPECT_THAT(run_fails("configure location l a rule -inf: date " + date), testing::HasSubstr(says));
+  EXPECT_EQ(run_ok("configure location l a rule -inf: date spec hours=0-23 weekdays=7 years=2026-"), "");
+  EXPECT_THAT(run_ok("configure location m a rule -inf: date spec hours=18-24"),
+              testing::HasSubstr("WARNING: m: date spec hours=18-24 is partly out of range"));
+}
+
+TEST_F(CommitChecks, AStoredFaultHoldsUpNoOtherChange) {
+  run_ok("-F configure location l a rule -inf: date spec hours=25");
+  run_ok("-F configure fencing_topology a");
+  EXPECT_EQ(run_ok("configure primitive b Dummy"), "");
+  EXPECT_THAT(run_fails("configure verify"),
+              testing::AllOf(testing::HasSubstr("never matches"), testing::HasSubstr("not a fence device")));
+}
+
+TEST_F(CommitChecks, ARefusedCommandTellsOfNoSideEffects) {
+  run_ok("configure primitive b Dummy params $shared:fake=1");
+  run_ok("configure primitive c Dummy params @shared");
+  run_ok("configure location l b 1: node1");
+  EXPECT_THAT(run_fails("-F configure delete b"), testing::Not(testing::HasSubstr("INFO")));
+  EXPECT_THAT(run_fails("configure group g b meta target-role=Sleeping"),
+              testing::Not(testing::HasSubstr("INFO")));
+  EXPECT_EQ(run_ok("configure delete b c"), "INFO: hanging location:l deleted\n");
+}
+
+}  // namespace
+}  // namespace systole::crm
