@@ -66,6 +66,14 @@ TEST(AvailabilityFigures, PlannedAndUnknownTimeAreLeftOut) {
             std::tuple(450, 50, 0.9, 0.5));
 }
 
+TEST(AvailabilityFigures, WhatNeverRanHasNoMtbf) {
+  ipc::Availability::Resource resource;
+  resource.set_unplanned_ms(100);
+  resource.set_unplanned_outages(1);
+  EXPECT_EQ(figures_of(resource).mtbf_ms, std::nullopt);
+  EXPECT_EQ(figures_of(resource).availability, 0);
+}
+
 TEST(AvailabilityFigures, JsonHasSecondsAndNullForWhatIsNotKnown) {
   const auto json = availability_json(sample_record());
   EXPECT_EQ(json["resources"][0]["outages"][0]["end"].dump(), "1772323260.001");

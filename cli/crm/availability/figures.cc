@@ -92,8 +92,10 @@ Result<ipc::Availability> read_availability(cli::Session& session, const ipc::Av
 
 Figures figures_of(const ipc::Availability::Resource& resource) {
   const std::int64_t up = resource.up_ms(), down = resource.unplanned_ms();
-  return {ratio(up, resource.unplanned_outages()), ratio(down, resource.unplanned_outages()),
-          ratio(up, up + down), ratio(up, up + down + resource.planned_ms())};
+  // What was never up has no time between failures.
+  return {up > 0 ? ratio(up, resource.unplanned_outages()) : std::nullopt,
+          ratio(down, resource.unplanned_outages()), ratio(up, up + down),
+          ratio(up, up + down + resource.planned_ms())};
 }
 
 const char* state_word(ipc::Availability::State state) {
