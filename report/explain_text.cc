@@ -91,6 +91,42 @@ class ExplanationPrinter {
     return std::move(text_);
   }
 
+  std::vector<std::string> lines(const InstancePlacement& p, const NodeExplanation& n) const {
+    const NodeVerdict& v = n.verdict;
+    std::vector<std::string> out;
+    if (v.state != State::kUsable) out.emplace_back(node_state_text(v.state));
+    if (!v.allowed)
+      out.emplace_back(
+          e_.symmetric
+              ? "the node belongs to a bundle, and no constraint allows it there"
+              : "the cluster is asymmetric (symmetric-cluster=false), and no constraint allows it here");
+    bool speaks_against = !out.empty();
+    for (const Reason& reason : n.reasons) {
+      // On an unusable node these only repeat that other resources cannot run there either.
+      const bool derived = reason.cause == Cause::kInstances || reason.cause == Cause::kColocation;
+      if (reason.promotion || (derived && !n.here && v.state != State::kUsable)) continue;
+      if (reason.cause == Cause::kUnmanaged && n.here) continue;  // The choice says so.
+      out.push_back(reason_text(reason));
+      speaks_against = speaks_against || reason.score <= -kInfinity;
+    }
+    if (n.here) {
+      if (const std::string choice = choice_text(p); !choice.empty()) out.push_back(choice);
+    } else if (!speaks_against) {
+      out.push_back(p.to.empty() ? why_not_started(p, cluster_) : rival(p, v));
+    }
+    return out;
+  }
+
+  std::vector<std::string> promotion_lines(const InstanceExplanation& i) const {
+    const InstancePlacement& p = i.placement;
+    std::vector<std::string> out;
+    for (const NodeExplanation& n : i.nodes)
+      for (const Reason& r : n.reasons)
+        if (n.here && r.promotion) out.push_back(reason_text(r));
+    if (p.next_role != "Promoted" && p.promotion_score >= 0) out.push_back(ahead_of(p));
+    return out;
+  }
+
  private:
   void failures() {
     for (const FailedOperation& failure : e_.failures) {
@@ -191,13 +227,8 @@ class ExplanationPrinter {
 
   void promotion(const InstanceExplanation& i) {
     const InstancePlacement& p = i.placement;
-    std::vector<std::string> lines;
-    for (const NodeExplanation& n : i.nodes)
-      for (const Reason& r : n.reasons)
-        if (n.here && r.promotion) lines.push_back(reason_text(r));
-    const bool promoted = p.next_role == "Promoted";
-    if (!promoted && p.promotion_score >= 0) lines.push_back(ahead_of(p));
-    say(promoted ? "Why promoted on" : "Why not promoted on", {p.to}, score_text(p.promotion_score), lines);
+    say(p.next_role == "Promoted" ? "Why promoted on" : "Why not promoted on", {p.to},
+        score_text(p.promotion_score), promotion_lines(i));
   }
 
   std::string ahead_of(const InstancePlacement& p) const {
@@ -238,32 +269,6 @@ class ExplanationPrinter {
   static std::string score_of(const NodeExplanation& n) {
     if (!n.here && n.verdict.state != State::kUsable) return "";
     return n.verdict.allowed ? score_text(n.verdict.score) : "-INFINITY";
-  }
-
-  std::vector<std::string> lines(const InstancePlacement& p, const NodeExplanation& n) const {
-    const NodeVerdict& v = n.verdict;
-    std::vector<std::string> out;
-    if (v.state != State::kUsable) out.emplace_back(node_state_text(v.state));
-    if (!v.allowed)
-      out.emplace_back(
-          e_.symmetric
-              ? "the node belongs to a bundle, and no constraint allows it there"
-              : "the cluster is asymmetric (symmetric-cluster=false), and no constraint allows it here");
-    bool speaks_against = !out.empty();
-    for (const Reason& reason : n.reasons) {
-      // On an unusable node these only repeat that other resources cannot run there either.
-      const bool derived = reason.cause == Cause::kInstances || reason.cause == Cause::kColocation;
-      if (reason.promotion || (derived && !n.here && v.state != State::kUsable)) continue;
-      if (reason.cause == Cause::kUnmanaged && n.here) continue;  // The choice says so.
-      out.push_back(reason_text(reason));
-      speaks_against = speaks_against || reason.score <= -kInfinity;
-    }
-    if (n.here) {
-      if (const std::string choice = choice_text(p); !choice.empty()) out.push_back(choice);
-    } else if (!speaks_against) {
-      out.push_back(p.to.empty() ? why_not_started(p, cluster_) : rival(p, v));
-    }
-    return out;
   }
 
   static std::string rival(const InstancePlacement& p, const NodeVerdict& v) {
@@ -470,6 +475,15 @@ std::string actions_text(const std::vector<ActionExplanation>& actions) {
 }
 
 std::string explanation_text(const Explanation& e) { return ExplanationPrinter(e).print(); }
+
+std::vector<std::string> placement_clauses(const Explanation& e, const InstanceExplanation& instance,
+                                           const NodeExplanation& node) {
+  return ExplanationPrinter(e).lines(instance.placement, node);
+}
+
+std::vector<std::string> promotion_clauses(const Explanation& e, const InstanceExplanation& instance) {
+  return ExplanationPrinter(e).promotion_lines(instance);
+}
 
 void explanation_tree(const Explanation& e, pugi::xml_node parent) {
   pugi::xml_node root = element_of(parent, "explanation",

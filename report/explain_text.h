@@ -6,6 +6,12 @@
 namespace systole::report {
 
 std::string explanation_text(const pengine::Explanation& e);
+// The lists in that text: why an instance is or is not on a node, and why it is or is not promoted.
+std::vector<std::string> placement_clauses(const pengine::Explanation& e,
+                                           const pengine::InstanceExplanation& instance,
+                                           const pengine::NodeExplanation& node);
+std::vector<std::string> promotion_clauses(const pengine::Explanation& e,
+                                           const pengine::InstanceExplanation& instance);
 // <explanation> below `parent`.
 void explanation_tree(const pengine::Explanation& e, pugi::xml_node parent);
 void actions_tree(const std::vector<pengine::ActionExplanation>& actions,

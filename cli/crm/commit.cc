@@ -38,11 +38,17 @@ struct Indexed {
   IdIndex ids{configuration.node()};
 };
 
+// Empty where op_defaults have several: which one applies depends on their rules and scores.
 std::string default_timeout(const Configuration& configuration) {
+  std::set<string_view> values;
+  bool unconditional = false;
   for (const auto set : elements(configuration.section("op_defaults")))
-    if (const auto pair = find_nvpair(set, "timeout"); pair && !set.child("rule"))
-      return std::string(attr(pair, "value"));
-  return std::string(cib::find_option(cib::OptionScope::kOperation, "timeout")->default_value);
+    if (const auto pair = find_nvpair(set, "timeout")) {
+      values.insert(attr(pair, "value"));
+      unconditional |= !set.child("rule");
+    }
+  if (!unconditional) values.insert(cib::find_option(cib::OptionScope::kOperation, "timeout")->default_value);
+  return values.size() == 1 ? std::string(*values.begin()) : std::string();
 }
 
 // The element that names a resource's agent: its template, or itself. Null for a template that is missing.

@@ -422,7 +422,8 @@ TEST_F(ShellTest, MoveBanAndClear) {
       run_ok("configure show type:location").find("location cli-ban-d1-on-node1 d1 role=Started -inf: node1"),
       std::string::npos)
       << console_.all;
-  EXPECT_EQ(run_ok("resource clear d1"), "INFO: Removed migration constraints for d1\n");
+  EXPECT_EQ(run_ok("resource clear d1"),
+            "INFO: Removed migration constraints for d1: cli-prefer-d1, cli-ban-d1-on-node1\n");
   EXPECT_EQ(run_ok("configure show type:location"), "");
   run_ok("resource move d1 node1 PT1H");
   EXPECT_NE(run_ok("configure show type:location")

@@ -1,4 +1,4 @@
-// `configure commit --dry-run` and `configure undo`.
+// What the shell says about a change: `configure commit --dry-run`, `configure undo`, and moves.
 #include <gmock/gmock.h>
 
 #include "cli/crm/testing/cluster_test_support.h"
@@ -43,6 +43,81 @@ TEST_F(ChangesTest, DryRunTellsWhatWouldHappenAnyway) {
   EXPECT_THAT(output, Not(ContainsRegex("Start +db[^\n]*also without")));
 }
 
+TEST_F(ChangesTest, AStepThatStaysBlockedIsNoEffectOfTheChange) {
+  crm("configure\nprimitive off Dummy meta target-role=Stopped\nprimitive late Dummy\n"
+      "order o Mandatory: off late\nlocation l late 5: node2\n");
+  settle();
+  EXPECT_THAT(crm("configure\nlocation m late 50: node3\ncommit --dry-run\n"),
+              ContainsRegex("Start +late[^\n]*node3[^\n]*blocked[^\n]*also without this change"));
+}
+
+TEST_F(ChangesTest, AStopNamesTheSettingThatCausesIt) {
+  crm("configure\nprimitive c Dummy\nclone cc c\n");
+  settle();
+  const auto dry_run = [&](const std::string& line) {
+    return crm("configure\n" + line + "\ncommit --dry-run\n");
+  };
+  EXPECT_THAT(
+      dry_run("rsc_defaults target-role=Stopped"),
+      testing::AllOf(ContainsRegex("Stop +web[^\n]*due to target-role"), Not(HasSubstr("availability"))));
+  EXPECT_THAT(dry_run("property stop-all-resources=true"),
+              ContainsRegex("web[^\n]*due to stop-all-resources"));
+  EXPECT_THAT(dry_run("location never web rule -inf: defined #uname"), HasSubstr("due to node availability"));
+}
+
+TEST_F(ChangesTest, AMoveThatCannotWorkSaysWhy) {
+  EXPECT_THAT(crm("resource move web node2"), Not(HasSubstr("WARNING")));
+  crm("node standby node2\nconfigure location never web -inf: node3");
+  EXPECT_THAT(crm("resource move web node2"),
+              HasSubstr("WARNING: web will not move to node2: the node is in standby\n"));
+  EXPECT_THAT(crm("resource move web node3"),
+              HasSubstr("WARNING: web will not move to node3: location constraint never forbids it there\n"));
+  EXPECT_THAT(crm("resource move web"), HasSubstr("WARNING: No other node can run web, so it will stop"));
+  crm("resource stop web");
+  EXPECT_THAT(crm("resource move web node2"), HasSubstr("while its target-role is Stopped"));
+}
+
+TEST_F(ChangesTest, AMoveOfAPromotedInstanceSaysWhyItIsNotPromotedThere) {
+  crm("configure\nprimitive db Dummy\nclone dbs db meta promotable=true\n"
+      "location lead dbs role=Promoted 5: node1\nlocation never dbs role=Promoted -inf: node3\n");
+  settle();
+  EXPECT_THAT(crm("resource move dbs node3"),
+              ContainsRegex("will not be promoted on node3: .*never forbids"));
+}
+
+TEST_F(ChangesTest, AMoveOrBanWithALifetimeSaysWhenItEnds) {
+  for (const char* line :
+       {"resource move web node2 PT1M", "resource move web PT1M", "resource ban web node3 PT1M"})
+    EXPECT_THAT(crm(line),
+                testing::AllOf(HasSubstr("It expires at 2026-09-21 14:14:20Z"), Not(HasSubstr("stays"))));
+}
+
+TEST_F(ChangesTest, ClearSaysWhatItRemovedAndWhatStays) {
+  crm("configure group g web\nresource ban web node2\nresource ban g node3");
+  const std::string stays = "INFO: cli-ban-web-on-node2 stays; `crm resource clear web` removes it\n";
+  EXPECT_EQ(crm("resource clear g node1"), "INFO: g has no migration constraints for node1\n");
+  EXPECT_EQ(crm("resource clear g"),
+            "INFO: Removed migration constraints for g: cli-ban-g-on-node3\n" + stays);
+  EXPECT_EQ(crm("resource clear g"), "INFO: g has no migration constraints\n" + stays);
+}
+
+TEST_F(ChangesTest, StartingAGroupLeavesNoEmptySetInAMember) {
+  crm("configure group g web");
+  const std::string before = crm("configure show web");
+  crm("resource stop web\nresource start g");
+  EXPECT_EQ(crm("configure show web"), before);
+}
+
+TEST_F(ChangesTest, ATimeoutFromATemplateOrFromDefaultsCounts) {
+  crm("configure\nop_defaults timeout=5s\n"
+      "rsc_template slow Dummy op start timeout=60s\n");
+  EXPECT_THAT(
+      crm("configure primitive t @slow"),
+      testing::AllOf(Not(HasSubstr("start times out")), HasSubstr("stop times out after 5s by default")));
+  crm("configure op_defaults long: rule #uname eq node1 timeout=60s");
+  EXPECT_THAT(crm("configure primitive u Dummy"), Not(HasSubstr("times out")));
+}
+
 TEST_F(ChangesTest, DryRunFailsWhereTheCommitWould) {
   EXPECT_THAT(crm("configure\nprimitive ip IPaddr2\ncommit --dry-run\n", 1), HasSubstr("ip"));
   crm("configure\nprimitive ip IPaddr2\ncommit --dry-run force\n");
@@ -74,7 +149,8 @@ TEST_F(ChangesTest, UndoOfAnUndoRedoesTheChange) {
   EXPECT_THAT(cluster_.journal.back().version.author, testing::EndsWith("via crm undo " + version));
   crm("configure undo " + newest_version());
   EXPECT_EQ(shown(), stopped);
-  EXPECT_THAT(crm("configure undo --dry-run"), HasSubstr("Undo of " + version));
+  EXPECT_THAT(crm("configure undo --dry-run"),
+              testing::AllOf(HasSubstr("Undo of " + version), HasSubstr("Dry run: nothing was undone")));
   EXPECT_EQ(shown(), stopped);
 }
 

@@ -141,7 +141,11 @@ bool run_undo(Shell& shell, const Invocation& call) {
     return shell.error(fmt::format("Nothing of {} is in effect, so there is nothing to undo", entry.version));
   shell.info(cli::printable(fmt::format("Undo of {}, made by {} at {}", entry.version, entry.author,
                                         utc_text(WallTime(Seconds(entry.when))))));
-  if (dry_run) return rehearse_commit(shell, copy, shell.options().force, false);
+  if (dry_run) {
+    const bool possible = rehearse_commit(shell, copy, shell.options().force, false);
+    shell.info("Dry run: nothing was undone");
+    return possible;
+  }
   shell.out(preview_text(copy.base, copy.mine, shell.context().now()));
   if (shell.interactive && !shell.ask("Undo it")) return false;
   shell.forget_working();

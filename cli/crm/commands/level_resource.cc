@@ -25,16 +25,26 @@ Result<cib::Document> live_document(Shell& shell) {
   return (*session)->document();
 }
 
+// A set must stay if another resource shares it, or if a user may have the right to its pairs only.
+bool may_remove_set(const Configuration& configuration, pugi::xml_node set) {
+  return !configuration.node().find_node([&](pugi::xml_node node) {
+    if (name_of(node) != "acl_permission") return attr(node, "id-ref") == attr(set, "id");
+    return attr(node, "xpath").find("nvpair") != std::string_view::npos ||
+           attr(node, "object-type") == "nvpair";
+  });
+}
+
 // Members that say otherwise would win over their container: what they say is taken away.
-void clear_members(pugi::xml_node resource, std::string_view name, std::vector<std::string>& cleared) {
-  for (const auto member : elements(resource)) {
+void clear_members(const Configuration& configuration, pugi::xml_node resource, std::string_view name,
+                   std::vector<std::string>& cleared) {
+  for (auto member : elements(resource)) {
     if (!is_resource(member)) continue;
-    for (auto set : member.children("meta_attributes"))
-      if (auto pair = find_nvpair(set, name)) {
-        set.remove_child(pair);
-        cleared.emplace_back(attr(member, "id"));
-      }
-    clear_members(member, name, cleared);
+    for (auto set : elements(member)) {
+      if (name_of(set) != "meta_attributes" || !set.remove_child(find_nvpair(set, name))) continue;
+      cleared.emplace_back(attr(member, "id"));
+      if (!set.first_child() && may_remove_set(configuration, set)) member.remove_child(set);
+    }
+    clear_members(configuration, member, name, cleared);
   }
 }
 
@@ -58,7 +68,7 @@ bool set_meta(Shell& shell, const Words& ids, const char* name, const char* valu
       const auto resource = configuration.find_resource(id);
       if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
       set_resource_attribute(configuration, resource, "meta_attributes", name, value);
-      if (shell.options().clear_children) clear_members(resource, name, cleared);
+      if (shell.options().clear_children) clear_members(configuration, resource, name, cleared);
     }
     return {};
   });
@@ -353,7 +363,7 @@ constexpr Command kCommands[] = {
     {.name = "clear",
      .usage = "<rsc> [<node>]",
      .brief = "remove the constraints of move and ban",
-     .help = "",
+     .help = "Those of its members and of its group or clone stay, and are named.",
      .run = run_clear,
      .args = {Arg::kResource, Arg::kNode, Arg::kNone},
      .other_names = "unmove,unmigrate,unban"},

@@ -5,6 +5,8 @@
 
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
+#include "cli/crm/changes/forecast.h"
+#include "cli/crm/changes/move_obstacle.h"
 #include "cli/crm/edit/agents.h"
 #include "cli/crm/language/xml.h"
 #include "cli/crm/running.h"
@@ -103,8 +105,33 @@ Result<std::string> only_place(const pengine::ClusterStatus& status, const std::
   return places.front().node;
 }
 
-std::string use_clear(const std::string& rsc) {
-  return fmt::format("It stays until `crm resource clear {}`", rsc);
+std::string how_long(const Request& request, WallTime now) {
+  if (!request.lifetime) return fmt::format("It stays until `crm resource clear {}`", request.rsc);
+  return fmt::format("It expires at {}; `crm resource clear {}` ends it earlier",
+                     utc_text(now + *request.lifetime), request.rsc);
+}
+
+// Whether `move` or `ban` made the constraint.
+bool is_move_constraint(pugi::xml_node constraint) {
+  const std::string rsc(attr(constraint, "rsc"));
+  const auto id = attr(constraint, "id");
+  return id == "cli-prefer-" + rsc || id == "cli-standby-" + rsc || id.starts_with("cli-ban-" + rsc + "-on-");
+}
+
+bool concerns_node(pugi::xml_node constraint, const std::string& node) {
+  return same_nocase(node_of(constraint), node) ||
+         same_nocase(attr(constraint, "id"), fmt::format("cli-ban-{}-on-{}", attr(constraint, "rsc"), node));
+}
+
+// The ids of its members and its containers.
+std::set<std::string_view> relatives_of(pugi::xml_node resource) {
+  std::set<std::string_view> ids;
+  walk(resource, [&](pugi::xml_node part) {
+    if (part != resource && is_resource(part)) ids.insert(attr(part, "id"));
+  });
+  for (auto parent = resource.parent(); is_resource(parent); parent = parent.parent())
+    ids.insert(attr(parent, "id"));
+  return ids;
 }
 
 }  // namespace
@@ -136,33 +163,28 @@ bool run_move(Shell& shell, const Invocation& call) {
   auto request = parse_request(call.args, Configuration(document->root()));
   if (!request) return shell.error(request.error());
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
-  if (request->node.empty()) {
-    auto away_from = only_place(status, request->rsc);
-    if (!away_from) return shell.error(away_from.error());
-    const bool done = shell.change([&](Configuration& c) -> Result<void> {
-      drop(c, "cli-prefer-" + request->rsc);
-      add_constraint(c, *request, *away_from, false, shell.context().now());
-      return {};
-    });
-    if (!done) return false;
-    shell.info(fmt::format("Move constraint created for {} away from {}", request->rsc, *away_from));
-    shell.info(use_clear(request->rsc));
-    return shell.settle();
-  }
+  const bool away = request->node.empty();
+  const auto node = away ? only_place(status, request->rsc) : Result<std::string>(request->node);
+  if (!node) return shell.error(node.error());
   const auto places = places_of(status, request->rsc);
   const bool there = places.size() == 1 && places.front().node == request->node;
   if (there && !request->force && shell.live())
     return shell.error(
         fmt::format("{} is already running on {}; nothing to move (force makes the constraint all the same)",
                     request->rsc, request->node));
-  const bool done = shell.change([&](Configuration& c) -> Result<void> {
-    drop(c, fmt::format("cli-ban-{}-on-{}", request->rsc, request->node));
-    add_constraint(c, *request, request->node, true, shell.context().now());
+  const WallTime now = shell.context().now();
+  const auto constrain = [&](Configuration& c) -> Result<void> {
+    drop(c, away ? "cli-prefer-" + request->rsc : fmt::format("cli-ban-{}-on-{}", request->rsc, *node));
+    add_constraint(c, *request, *node, !away, now);
     return {};
-  });
-  if (!done) return false;
-  shell.info(fmt::format("Move constraint created for {} to {}", request->rsc, request->node));
-  shell.info(use_clear(request->rsc));
+  };
+  if (!shell.change(constrain)) return false;
+  shell.info(
+      fmt::format("Move constraint created for {} {} {}", request->rsc, away ? "away from" : "to", *node));
+  shell.info(how_long(*request, now));
+  if (Configuration moved(document->root()); shell.live() && has_status(*document) && constrain(moved))
+    if (const auto obstacle = move_obstacle(*document, now, request->rsc, request->node))
+      shell.warn(*obstacle);
   return shell.settle();
 }
 
@@ -178,36 +200,43 @@ bool run_ban(Shell& shell, const Invocation& call) {
     if (!place) return shell.error(place.error());
     request->node = *place;
   }
+  const WallTime now = shell.context().now();
   const bool done = shell.change([&](Configuration& c) -> Result<void> {
-    add_constraint(c, *request, request->node, false, shell.context().now());
+    add_constraint(c, *request, request->node, false, now);
     return {};
   });
   if (!done) return false;
   shell.info(fmt::format("Ban constraint created for {} to {}", request->rsc, request->node));
-  shell.info(use_clear(request->rsc));
+  shell.info(how_long(*request, now));
   return shell.settle();
 }
 
 bool run_clear(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
   const std::string& rsc = call.args[0];
+  const std::string node = call.args.size() == 2 ? call.args[1] : "";
+  Words removed, remarks;
   const bool done = shell.change([&](Configuration& c) -> Result<void> {
-    if (!c.find_resource(rsc)) return fail(Errc::kNotFound, "{}", c.missing("resource", rsc));
+    const auto resource = c.find_resource(rsc);
+    if (!resource) return fail(Errc::kNotFound, "{}", c.missing("resource", rsc));
+    const auto relatives = relatives_of(resource);
     auto place = c.section("constraints");
-    const std::string ban = fmt::format("cli-ban-{}-on-", rsc), prefer = "cli-prefer-" + rsc,
-                      standby = "cli-standby-" + rsc;
     for (auto constraint : elements(place)) {
-      const std::string id(attr(constraint, "id"));
-      const bool ours = id == prefer || id == standby || id.starts_with(ban);
-      if (!ours || attr(constraint, "rsc") != rsc) continue;
-      const bool of_node = call.args.size() == 1 || same_nocase(node_of(constraint), call.args[1]) ||
-                           same_nocase(id, ban + call.args[1]);
-      if (of_node) place.remove_child(constraint);
+      if (!is_move_constraint(constraint) || (!node.empty() && !concerns_node(constraint, node))) continue;
+      const auto id = attr(constraint, "id"), owner = attr(constraint, "rsc");
+      if (relatives.contains(owner))
+        remarks.push_back(fmt::format("{} stays; `crm resource clear {}` removes it", id, owner));
+      if (owner != rsc) continue;
+      removed.emplace_back(id);
+      place.remove_child(constraint);
     }
     return {};
   });
   if (!done) return false;
-  shell.info(fmt::format("Removed migration constraints for {}", rsc));
+  shell.info(removed.empty()
+                 ? fmt::format("{} has no migration constraints{}", rsc, node.empty() ? "" : " for " + node)
+                 : fmt::format("Removed migration constraints for {}: {}", rsc, join(removed, ", ")));
+  for (const auto& remark : remarks) shell.info(remark);
   return shell.settle();
 }
 

@@ -168,6 +168,31 @@ void report_unannounced(pugi::xml_node resource, pugi::xml_node op, const Agent&
                              cib::did_you_mean(name, names)));
 }
 
+// The operations that a resource has from its template, or shares with another resource.
+std::vector<pugi::xml_node> borrowed_operations(pugi::xml_node resource) {
+  auto section = resource;
+  while (section && name_of(section) != "resources") section = section.parent();
+  const auto operations_of = [&](pugi::xml_node owner) {
+    const auto shared = attr(owner.child("operations"), "id-ref");
+    if (shared.empty()) return elements(owner.child("operations"));
+    return elements(section.find_node([&](pugi::xml_node node) { return attr(node, "id") == shared; }));
+  };
+  std::vector<pugi::xml_node> borrowed;
+  if (resource.child("operations").attribute("id-ref")) borrowed = operations_of(resource);
+  if (const auto model = resource.attribute("template"))
+    for (const auto op : operations_of(section.find_child_by_attribute("template", "id", model.value())))
+      borrowed.push_back(op);
+  return borrowed;
+}
+
+// Empty: the default applies.
+string_view own_timeout(pugi::xml_node op) {
+  if (op.attribute("timeout")) return attr(op, "timeout");
+  for (const auto set : op.children("meta_attributes"))
+    if (const auto pair = find_nvpair(set, "timeout")) return attr(pair, "value");
+  return {};
+}
+
 void check_operations(pugi::xml_node resource, const Agent& agent, string_view default_timeout,
                       Checked& checked) {
   std::set<string_view> configured;
@@ -193,10 +218,12 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
     }
     if (!known && !agent.actions.empty()) report_unannounced(resource, op, agent, checked);
     if (advised == nullptr) continue;
-    const bool own = static_cast<bool>(op.attribute("timeout"));
-    check_timeout(resource, name, own ? attr(op, "timeout") : default_timeout, advised->attribute("timeout"),
-                  !own, checked);
+    const auto own = own_timeout(op);
+    check_timeout(resource, name, own.empty() ? default_timeout : own, advised->attribute("timeout"),
+                  own.empty(), checked);
   }
+  // These are checked with the object that defines them.
+  for (const auto op : borrowed_operations(resource)) configured.insert(attr(op, "name"));
   for (const auto& action : agent.actions)
     if ((action.name == "start" || action.name == "stop") && !configured.contains(action.name))
       check_timeout(resource, action.name, default_timeout, action.attribute("timeout"), true, checked);
