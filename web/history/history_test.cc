@@ -70,7 +70,7 @@ class WebHistory : public testing::Test {
 
 TEST_F(WebHistory, MergesItsSourcesNewestFirst) {
   EXPECT_THAT(kinds(), ElementsAre("move", "fencing", "failure", "change"));
-  EXPECT_EQ(answer["events"][3]["text"].get<std::string>(), "root changed group:g, primitive:db");
+  EXPECT_EQ(answer["events"][3]["text"].get<std::string>(), "root created group:g, primitive:db");
   EXPECT_FALSE(answer["more"].get<bool>());
   EXPECT_THAT(kinds({{"limit", "2"}}), ElementsAre("move", "fencing"));
   EXPECT_TRUE(answer["more"].get<bool>());
@@ -99,11 +99,39 @@ TEST_F(WebHistory, BadParametersAreRefused) {
   EXPECT_EQ(get("history/change").status, 400U);
 }
 
+TEST_F(WebHistory, NamesANodeAndSaysWhatWasDeleted) {
+  using Kind = cib::Op::Kind;
+  const auto newest = [&](Kind kind, const char* section, const char* xml) {
+    EXPECT_TRUE(session.cib({.kind = kind, .section = section, .xml = xml}, false));
+    kinds({{"kind", "change"}});
+    return answer["events"][0]["text"].get<std::string>();
+  };
+  EXPECT_EQ(newest(Kind::kCreate, "nodes", R"(<node id="2" uname="n2"/>)"), "root created node:n2");
+  EXPECT_EQ(newest(Kind::kModify, "nodes", R"(<node id="2" description="x"/>)"), "root changed node:n2");
+  EXPECT_EQ(newest(Kind::kDelete, "resources", R"(<group id="g"/>)"), "root deleted group:g");
+}
+
+std::vector<std::string> deeds(const std::string& changes) {
+  std::vector<std::string> list;
+  for (const PatchedObject& object : patched_objects("<diff>" + changes + "</diff>"))
+    list.push_back(fmt::format("{} {}", object.verb, object.name));
+  return list;
+}
+
 TEST(WebHistoryPatch, NamesTheInnermostObjectOfEachChange) {
-  EXPECT_THAT(patched_objects(R"(<diff><change operation="modify" path="/cib"/>
-    <change operation="modify" path="/cib/configuration/resources/clone[@id='c']/primitive[@id='p']/operations"/>
-    <change operation="delete" path="/cib/configuration/constraints/rsc_location[@id='l']"/></diff>)"),
-              ElementsAre("primitive:p", "location:l"));
+  EXPECT_THAT(deeds(R"(<change operation="modify" path="/cib"/>
+    <change operation="delete" path="/cib/configuration/resources/clone[@id='c']/primitive[@id='p']/operations"/>
+    <change operation="delete" path="/cib/configuration/constraints/rsc_location[@id='l']"/>)"),
+              ElementsAre("changed primitive:p", "deleted location:l"));
+}
+
+TEST(WebHistoryPatch, AResourceThatEntersOrLeavesAGroupIsNotNew) {
+  EXPECT_THAT(deeds(R"(<change operation="delete" path="/cib/configuration/resources/primitive[@id='p']"/>
+    <change operation="create" path="/cib/configuration/resources"><group id="g"><primitive id="p"/></group></change>)"),
+              ElementsAre("changed primitive:p", "created group:g"));
+  EXPECT_THAT(deeds(R"(<change operation="delete" path="/cib/configuration/resources/group[@id='g']"/>
+    <change operation="create" path="/cib/configuration/resources"><primitive id="p"/></change>)"),
+              ElementsAre("deleted group:g", "changed primitive:p"));
 }
 
 }  // namespace

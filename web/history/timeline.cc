@@ -9,6 +9,7 @@ namespace {
 
 constexpr unsigned kJournalEntries = 10'000;  // As many as the daemon lists.
 constexpr std::size_t kListedObjects = 50, kNamedObjects = 3;
+constexpr std::string_view kCreated = "created", kChanged = "changed", kDeleted = "deleted";
 
 // The shell's word for an element that it shows as an object; empty for any other.
 std::string_view object_kind(std::string_view element) {
@@ -42,35 +43,71 @@ std::string object_name(std::string_view element, std::string_view id) {
   return kind.empty() || id.empty() ? kind : kind + ":" + std::string(id);
 }
 
-// The innermost object on a path such as
-// /cib/configuration/resources/group[@id='g']/primitive[@id='p']/operations.
-std::string object_on_path(std::string_view path) {
-  std::string innermost;
+struct PathEnd {
+  std::string object;  // The innermost on the path.
+  bool whole = false;  // The path ends at it.
+};
+
+// Of a path such as /cib/configuration/resources/group[@id='g']/primitive[@id='p']/operations.
+PathEnd end_of_path(std::string_view path) {
+  PathEnd end;
   while (!path.empty()) {
     const std::string_view step = path.substr(0, path.find('/'));
     path.remove_prefix(std::min(step.size() + 1, path.size()));
     const std::size_t open = step.find('\''), close = step.rfind('\'');
     std::string name = object_name(step.substr(0, step.find('[')),
                                    open == close ? "" : step.substr(open + 1, close - open - 1));
-    if (!name.empty()) innermost = std::move(name);
+    end.whole = !name.empty();
+    if (end.whole) end.object = std::move(name);
   }
-  return innermost;
+  return end;
 }
 
-void add_created(pugi::xml_node parent, std::vector<std::string>& objects) {
+// An object that is deleted in one place and created in another has changed.
+void add_patched(std::vector<PatchedObject>& objects, std::string name, std::string_view verb) {
+  const auto known = std::ranges::find(objects, name, &PatchedObject::name);
+  if (known == objects.end()) {
+    objects.push_back({std::move(name), verb});
+  } else if (known->verb != verb) {
+    known->verb = kChanged;
+  }
+}
+
+void add_created(pugi::xml_node parent, std::vector<PatchedObject>& objects) {
   for (const pugi::xml_node element : parent.children()) {
     if (std::string name = object_name(element.name(), element.attribute("id").value()); !name.empty())
-      objects.push_back(std::move(name));
+      add_patched(objects, std::move(name), kCreated);
     add_created(element, objects);
   }
 }
 
+bool is_kind(const std::string& object, std::initializer_list<std::string_view> kinds) {
+  return std::ranges::count(kinds, std::string_view(object).substr(0, object.find(':'))) > 0;
+}
+
 std::string change_text(const std::string& user, const std::string& note,
-                        const std::vector<std::string>& objects) {
+                        const std::vector<PatchedObject>& objects) {
   if (objects.empty()) return note.empty() ? user + " changed the configuration" : "Configuration: " + note;
-  const std::size_t named = std::min(objects.size(), kNamedObjects);
-  return fmt::format("{} changed {}{}", user, fmt::join(std::span(objects).first(named), ", "),
-                     objects.size() > named ? fmt::format(" and {} more", objects.size() - named) : "");
+  std::vector<std::string> clauses;
+  for (const std::string_view verb : {kCreated, kChanged, kDeleted}) {
+    std::vector<std::string_view> names;
+    for (const PatchedObject& object : objects)
+      if (object.verb == verb) names.emplace_back(object.name);
+    const std::size_t named = std::min(names.size(), kNamedObjects);
+    if (named > 0)
+      clauses.push_back(
+          fmt::format("{} {}{}", verb, fmt::join(std::span(names).first(named), ", "),
+                      names.size() > named ? fmt::format(" and {} more", names.size() - named) : ""));
+  }
+  return fmt::format("{} {}", user, fmt::join(clauses, "; "));
+}
+
+// Without the status; empty if the user may read none of it.
+Result<cib::Document> readable_configuration(cli::Session& cluster) {
+  const auto xml = cluster.cib({.section = "configuration"});
+  if (xml) return cib::Document::parse("<cib>" + *xml + "</cib>");
+  if (xml.error().code == Errc::kDenied || xml.error().code == Errc::kNotFound) return cib::Document::empty();
+  return fail(xml.error());
 }
 
 const char* fencing_state(const cli::FenceEvent& event) {
@@ -79,8 +116,12 @@ const char* fencing_state(const cli::FenceEvent& event) {
 
 class Timeline {
  public:
-  Timeline(cli::Session& cluster, const TimelineQuery& query, Mask mask)
-      : cluster_(cluster), query_(query), mask_(std::move(mask)) {}
+  Timeline(cli::Session& cluster, const TimelineQuery& query, const cib::Document& configuration)
+      : cluster_(cluster), query_(query), mask_(configuration) {
+    for (const pugi::xml_node node : configuration.section("nodes").children("node"))
+      node_names_[object_name("node", node.attribute("id").value())] =
+          object_name("node", node.attribute("uname").value());
+  }
 
   Result<Json> read() {
     // In this order, so that of events at one time the cause comes below its effects.
@@ -199,12 +240,16 @@ class Timeline {
     };
     if (!query_.resource.empty() && !is_named(query_.resource) && std::ranges::none_of(members_, is_named))
       return false;
-    std::vector<std::string> objects = patched_objects(version.patch);
+    std::vector<PatchedObject> patched = patched_objects(version.patch);
+    std::vector<std::string> objects;
+    for (PatchedObject& object : patched) {
+      if (const auto node = node_names_.find(object.name); node != node_names_.end())
+        object.name = node->second;
+      if (objects.size() < kListedObjects) objects.push_back(object.name);
+    }
     const std::string user =
         version.author.substr(0, version.author.substr(0, version.author.find(" via ")).rfind('@'));
-    std::string text = change_text(user, version.note, objects);
-    objects.resize(std::min(objects.size(), kListedObjects));
-    add("change", version.when * 1000, std::move(text),
+    add("change", version.when * 1000, change_text(user, version.note, patched),
         {{"version", version.version},
          {"entry", version.entry},
          {"user", user},
@@ -217,6 +262,7 @@ class Timeline {
   cli::Session& cluster_;
   const TimelineQuery& query_;
   Mask mask_;
+  NamedValues node_names_;         // "node:n2" for "node:2".
   std::set<std::string> members_;  // The resource asked for, and those in it.
   std::vector<Event> events_;
   std::vector<std::string> notes_;
@@ -224,33 +270,35 @@ class Timeline {
 
 }  // namespace
 
-std::vector<std::string> patched_objects(const std::string& patch) {
+std::vector<PatchedObject> patched_objects(const std::string& patch) {
   pugi::xml_document diff;
   diff.load_buffer(patch.data(), patch.size());
-  std::vector<std::string> objects;
+  std::vector<PatchedObject> objects;
+  bool frees_members = false;
   for (const pugi::xml_node change : diff.child("diff").children("change")) {
     const std::string_view path = change.attribute("path").value();
+    const std::string_view operation = change.attribute("operation").value();
     if (!path.starts_with("/cib/configuration")) continue;
-    if (std::string name = object_on_path(path); !name.empty()) objects.push_back(std::move(name));
-    if (std::string_view(change.attribute("operation").value()) == "create") add_created(change, objects);
+    const PathEnd end = end_of_path(path);
+    const bool deletes = operation == "delete" && end.whole;
+    frees_members |= deletes && is_kind(end.object, {"group", "clone", "ms", "bundle"});
+    if (!end.object.empty()) add_patched(objects, end.object, deletes ? kDeleted : kChanged);
+    if (operation == "create") add_created(change, objects);
   }
-  std::set<std::string> seen;
-  std::erase_if(objects, [&seen](const std::string& name) { return !seen.insert(name).second; });
+  // A patch does not list the members of a container that it deletes, so these may have been among them.
+  for (PatchedObject& object : objects)
+    if (frees_members && object.verb == kCreated && is_kind(object.name, {"primitive", "group"}))
+      object.verb = kChanged;
   return objects;
 }
 
 Result<Mask> read_mask(cli::Session& cluster) {
-  const auto xml = cluster.cib({.section = "configuration"});
-  if (!xml && (xml.error().code == Errc::kDenied || xml.error().code == Errc::kNotFound)) return Mask();
-  if (!xml) return fail(xml.error());
-  return cib::Document::parse("<cib>" + *xml + "</cib>").map([](const cib::Document& cib) {
-    return Mask(cib);
-  });
+  return readable_configuration(cluster).map([](const cib::Document& cib) { return Mask(cib); });
 }
 
 Result<Json> timeline(cli::Session& cluster, const TimelineQuery& query) {
-  return read_mask(cluster).and_then(
-      [&](Mask mask) { return Timeline(cluster, query, std::move(mask)).read(); });
+  return readable_configuration(cluster).and_then(
+      [&](const cib::Document& configuration) { return Timeline(cluster, query, configuration).read(); });
 }
 
 }  // namespace systole::web

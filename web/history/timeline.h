@@ -22,7 +22,10 @@ Result<Json> timeline(cli::Session& cluster, const TimelineQuery& query);
 
 Result<Mask> read_mask(cli::Session& cluster);  // For the passwords that are configured now.
 
-// The objects that a patch of the journal touches: "primitive:web", "location:not-n2", "node:2".
-std::vector<std::string> patched_objects(const std::string& patch);
+struct PatchedObject {
+  std::string name;       // "primitive:web", "location:not-n2", "node:2"
+  std::string_view verb;  // "created", "changed" or "deleted"
+};
+std::vector<PatchedObject> patched_objects(const std::string& patch);  // Of a patch of the journal.
 
 }  // namespace systole::web
