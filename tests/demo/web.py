@@ -21,7 +21,8 @@ SERVICES = [
     "op monitor interval=10s role=Promoted op monitor interval=11s role=Unpromoted",
     "clone db-replicas db meta promotable=true",
     "order db-before-site Optional: db-replicas:promote site:start",
-    'primitive reports ocf:pacemaker:Dummy description="Can run on n3 only" op monitor interval=10s',
+    'primitive reports ocf:pacemaker:Dummy description="Can run on n3 only" params state=/run/reports.state '
+    "op monitor interval=2s",
     "location reports-on-n3 reports rule -inf: #uname ne n3",
     "rsc_defaults resource-stickiness=100",
 ]
@@ -51,7 +52,7 @@ From another computer:   ssh -L {port}:127.0.0.1:{port} THIS-MACHINE
 
 Try in another terminal, and watch the page:
     ./dev cluster kill n2 --lab {lab.name}      n2 loses power, is fenced and boots again
-    ./dev cluster exec n3 --lab {lab.name} -- crm_resource --fail -r reports -N n3
+    ./dev cluster exec n3 --lab {lab.name} -- rm /run/reports.state      reports fails and is restarted
     curl -H 'Authorization: Bearer {console.token}' {console.url("n1")}metrics
 
 Ctrl-C ends the demo and removes its nodes."""

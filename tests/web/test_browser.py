@@ -112,6 +112,9 @@ def failover(suite):
             user.confirm(f"crm resource move app {victim}")
             user.sees("app", "started", victim)
         with suite.step("its node is killed: the page shows the fencing and the failover without a reload"):
+            # Else it returns as soon as the node has booted again, which can be before the page is looked at.
+            cluster.load("n1", "rsc_defaults resource-stickiness=100")
+            cluster.crm("n1", "-w", "resource", "clear", "app")
             cluster.lab.kill(victim)
             browser.find("[aria-label=Fencing] tr", "Succeeded")
             browser.find("[aria-label=Fencing] tr", victim)
@@ -119,7 +122,7 @@ def failover(suite):
         with suite.step("the outage is on record as unplanned, and the history names the author"):
             browser.click("nav a", "Availability")
             browser.click("main a", "app")
-            browser.find("tr:has(.badge.bad) [data-label=Cause]", victim)
+            browser.find("tr:has(.badge.bad) [data-label=Cause]", f"node {victim} was lost")
             browser.find("[data-label=Kind]", "Planned")
             browser.click("nav a", "History")
             browser.find("[data-kind=change]", "alice")
@@ -387,6 +390,80 @@ def many_resources(suite):
             browser.find(".empty", "No resource matches")
 
 
+EDGES_THROUGH_BOXES = """
+    const boxes = [...document.querySelectorAll(".graph .box rect")].map((rect) => rect.getBBox());
+    const isInside = ({x, y}) => boxes.some((b) => x > b.x + 1 && x < b.x + b.width - 1 && y > b.y && y < b.y + b.height);
+    return [...document.querySelectorAll(".graph .edge path:not(.head)")]
+        .filter((path) => Array.from({length: path.getTotalLength()}, (_, at) => path.getPointAtLength(at)).some(isInside))
+        .map((path) => path.parentNode.textContent);
+"""
+
+
+def explanations(suite):
+    configuration = (
+        "rsc_template model ocf:pacemaker:Dummy params fake=shared", "primitive t1 @model", "primitive t2 @model",
+        "primitive last ocf:pacemaker:Dummy", "primitive each ocf:pacemaker:Dummy", "clone everywhere each",
+        "order chain Mandatory: everywhere ( t1 t2 ) last", "order loose Optional: t1 t2", "location t1-on-n1 t1 100: n1",
+        "primitive db ocf:pacemaker:Stateful op monitor interval=10s role=Promoted", "clone database db meta promotable=true",
+        "primitive broken ocf:pacemaker:Dummy params op_sleep=never")
+    with visiting(suite, *configuration) as (user, browser, cluster):
+        with suite.step("a resource that cannot start is not shown as one that waits"):
+            user.log_in("alice")
+            browser.find("tr[data-resource=broken] .badge.bad", "Stopped (failed)")
+        with suite.step("a narrow window shows the DC, the votes and each failure whole"):
+            browser.resize(390, 700)
+            browser.find(".status-bar [data-key=dc]")
+            browser.find(".status-bar .muted", "3 of 3 votes")
+            hidden = browser.run("return arguments[0].scrollHeight - arguments[0].clientHeight",
+                                 browser.find("[aria-label=Failures] .scroller"))
+            expect(hidden == 0, f"{hidden} pixels of the failures are cut off")
+            browser.resize(1280, 900)
+        with suite.step("a clone that runs everywhere can be moved off a node, also from its member's menu"):
+            user.pick("each", "Move")
+            browser.choose("dialog select[name=node]", "off n3")
+            user.confirm("crm resource ban everywhere n3", "Stop")
+        with suite.step("a move to a node in standby warns, and the explanation names the standby"):
+            cluster.crm("n1", "node", "standby", "n3")
+            browser.find("[data-node=n3]", "Standby")
+            user.pick("t1", "Move")
+            browser.choose("dialog select[name=node]", "n3")
+            browser.find("dialog .notice.warn", "t1 will not move to n3: the node is in standby")
+            browser.find("dialog .notes", "will report")
+            user.visit("resource?id=t1")
+            browser.find("[data-label=Decision]", "Standby")
+            browser.find("[data-label=Reasons]", "the node is in standby")
+        with suite.step("no edge passes behind a box, and an optional order says so"):
+            browser.find(".graph .edge.optional", "optional: starts before")
+            expect(not browser.run(EDGES_THROUGH_BOXES), browser.run(EDGES_THROUGH_BOXES))
+            inspect_page(browser, "picture")
+        with suite.step("a promotion has a score and reasons of its own"):
+            user.visit("resource?id=database")
+            browser.find("tr:has([data-label='Promotion score'])", "the promotion score that its agent has set")
+            inspect_page(browser, "promotion")
+        with suite.step("a form names the template, and shows what it supplies"):
+            user.visit("edit?id=t1")
+            browser.find(".notice", "made from the template model")
+            browser.find("input[name=fake][placeholder='From model: shared']")
+        with suite.step("another agent drops the first one's parameters, and only passwords keep their blanks"):
+            user.visit("create")
+            browser.fill("input[name=id]", "new")
+            browser.fill("input[name=agent]", "ocf:systole:IPaddr2")
+            browser.fill("input[name=ip]", "192.0.2.1")
+            browser.fill("input[name=agent]", "ocf:pacemaker:Dummy")
+            browser.gone("input[name=ip]")
+            browser.click("summary", "Optional parameters")
+            browser.fill("input[name=passwd]", " secret ")
+            browser.fill("input[name=fake]", " word " + ENTER)
+            user.confirm("First replace each ******")
+            text = user.configuration()
+            expect("fake=word" in text and 'passwd=" secret "' in text and "192.0.2.1" not in text, text)
+        with suite.step("what-if promises nothing while nothing runs"):
+            cluster.crm("n1", "-w", "configure", "property", "stop-all-resources=true")
+            user.visit("whatif")
+            browser.find(".notice.warn", "No service is running")
+            expect("urvives" not in browser.page_text(), browser.page_text())
+
+
 SHOP = (
     'primitive address ocf:systole:IPaddr2 description="Service address" params ip=10.77.0.100 op monitor interval=10s',
     'primitive shop ocf:pacemaker:Dummy description="Web shop" op monitor interval=10s',
@@ -442,4 +519,4 @@ def every_page(suite):
 if __name__ == "__main__":
     with CLEANUP:
         main("browser", failover, keyboard_only, markup_stays_text, editing_and_conflicts, every_action, lost_connection,
-             many_resources, every_page)
+             many_resources, explanations, every_page)

@@ -5,67 +5,11 @@
 #include "cli/crm/commands/move.h"
 #include "cli/crm/language/xml.h"
 #include "web/api/configuration_text.h"
+#include "web/api/equivalent_command.h"
 #include "web/api/resource_form.h"
 
 namespace systole::web {
 namespace {
-
-// -- Command lines.
-
-std::string shell_word(std::string_view word) {
-  const auto equals = word.find('=');
-  if (equals != std::string_view::npos && is_plain_word(word.substr(0, equals)))
-    return std::string(word.substr(0, equals + 1)) + shell_word(word.substr(equals + 1));
-  if (is_plain_word(word)) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
-}
-
-std::string command_line(const crm::Words& words, bool force = false) {
-  std::string line = force ? "crm -F" : "crm";
-  for (const std::string& word : words) line += ' ' + shell_word(word);
-  return line;
-}
-
-std::string load_command(const std::string& definitions, bool force) {
-  return fmt::format("{} <<'EOF'\n{}EOF", command_line({"configure", "load", "update", "-"}, force),
-                     definitions);
-}
-
-// `load update` neither deletes objects nor removes attributes from nodes and sets of properties.
-std::string edit_command(const Json& difference, bool force) {
-  crm::Words removed = {"configure", "delete"}, existing = {"configure", "edit"};
-  std::string definitions;
-  bool loadable = true, adds = false;
-  for (const Json& change : difference) {
-    const std::string key = change["object"], id = key.substr(key.find(':') + 1);
-    const crm::Kind* kind = crm::kind_named(key.substr(0, key.find(':')));
-    if (change["change"] == "removed")
-      removed.push_back(id);
-    else
-      definitions += change["after"].get<std::string>() + '\n';
-    adds |= change["change"] == "added";
-    existing.push_back(id);
-    loadable &= change["change"] == "added" || (change["change"] == "changed" && kind != nullptr &&
-                                                !kind->attribute_set && kind->keyword != "node");
-  }
-  if (difference.empty()) return command_line({"configure", "edit"});
-  if (definitions.empty()) return command_line(removed, force);
-  if (loadable) return load_command(definitions, force);
-  return command_line(adds ? crm::Words{"configure", "edit"} : existing, force);
-}
-
-std::string create_command(const Json& difference, bool force) {
-  const std::string definition = difference.size() == 1 ? difference[0]["after"].get<std::string>() : "xml";
-  const auto lines = crm::logical_lines(definition);
-  auto words = crm::split_words(lines.size() == 1 ? lines[0].text : "xml");
-  if (!words || words->front() == "xml") return edit_command(difference, force);
-  words->insert(words->begin(), "configure");
-  return command_line(*words, force);
-}
-
-// -- Reading a request.
 
 // The members of one request, and the configuration that they refer to.
 class ActionRequest {
@@ -98,7 +42,7 @@ class ActionRequest {
     if (auto good = finish(); !good) return fail(good.error());
     std::erase(words, "");
     return Action{[words](crm::Shell& shell) { return shell.run_once(words) == 0; },
-                  [words](const Json&) { return command_line(words); }};
+                  [words](const cib::Document&, const Json&) { return command_line(words); }};
   }
 
   Members members;
@@ -123,7 +67,9 @@ Result<Action> text_action(const cib::Document& live, const ConfigurationText& e
                                  crm::Definitions::From::kEditor) &&
            shell.commit(force);
   };
-  return Action{run, [force](const Json& difference) { return edit_command(difference, force); }};
+  return Action{run, [force](const cib::Document& before, const Json& difference) {
+                  return edit_command(before, difference, force);
+                }};
 }
 
 Result<Action> read_create(ActionRequest& request) {
@@ -135,7 +81,10 @@ Result<Action> read_create(ActionRequest& request) {
   const auto definition = created_definition(request.live, id, agent, fields);
   if (!definition) return fail(Errc::kInvalidConfig, "{}", definition.error().message);
   auto action = text_action(request.live, {*definition, {}}, force, true);
-  if (action) action->command = [force](const Json& difference) { return create_command(difference, force); };
+  if (action)
+    action->command = [force](const cib::Document& before, const Json& difference) {
+      return create_command(before, difference, force);
+    };
   return action;
 }
 
@@ -168,9 +117,9 @@ Result<Action> read_text(ActionRequest& request) {
   return text_action(request.live, edited, force, false);
 }
 
-Result<Action> read_move(ActionRequest& request) {
+Result<Action> read_move(ActionRequest& request, const char* verb) {
   const std::string lifetime = request.members.word("lifetime");
-  auto action = request.command({"resource", "move", request.required_resource(), request.node(), lifetime});
+  auto action = request.command({"resource", verb, request.required_resource(), request.node(), lifetime});
   // The shell would take any other word for a node or for `force`.
   if (const auto length = crm::parse_lifetime(lifetime); action && !lifetime.empty() && !length)
     return fail(Errc::kInvalidConfig, "{}", length.error().message);
@@ -215,7 +164,8 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
      [](ActionRequest& r) {
        return r.command({"resource", "stop", r.required_resource()});
      }},
-    {"move", read_move},
+    {"move", [](ActionRequest& r) { return read_move(r, "move"); }},
+    {"ban", [](ActionRequest& r) { return read_move(r, "ban"); }},
     {"clear",
      [](ActionRequest& r) {
        return r.command({"resource", "clear", r.required_resource()});

@@ -14,7 +14,7 @@ namespace systole::web {
 struct Action {
   std::function<bool(crm::Shell&)> run;  // False: it has told the shell why.
   // The equivalent command line, given the change as masked_difference() has it.
-  std::function<std::string(const Json& difference)> command;
+  std::function<std::string(const cib::Document& before, const Json& difference)> command;
 };
 
 // `request` is the body without "token". Errors: kInvalidArgument if it is malformed; kInvalidConfig if it

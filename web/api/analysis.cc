@@ -46,17 +46,33 @@ Json suggestions_json(pugi::xml_node parent, const char* element) {
   return list;
 }
 
-Json instance_json(pugi::xml_node instance, const pengine::InstancePlacement& placement) {
-  Json json = attributes_json(instance, {"id", "to", "role", "next-role"});
+Json reasons_json(pugi::xml_node node) {
+  Json list = Json::array();
+  for (const pugi::xml_node reason : node.children("reason")) {
+    list.push_back(attributes_json(reason, {"cause", "score", "id", "text"}));
+    list.back()["promotion"] = reason.attribute("promotion").as_bool();
+  }
+  return list;
+}
+
+Json instance_json(pugi::xml_node element, const pengine::Explanation& whole,
+                   const pengine::InstanceExplanation& instance) {
+  const pengine::InstancePlacement& placement = instance.placement;
+  Json json = attributes_json(element, {"id", "to", "role", "next-role"});
   json["from"] = placement.from;
-  json["nodes"] = Json::array();
-  for (const pugi::xml_node node : instance.children("node")) {
+  Json nodes = Json::array();
+  for (const pugi::xml_node node : element.children("node")) {
     Json verdict = attributes_json(node, {"name", "score", "state"});
     verdict["chosen"] = node.attribute("chosen").as_bool();
-    verdict["reasons"] = children_json(node, "reason", {"cause", "score", "id", "text"});
+    verdict["why"] = report::placement_clauses(whole, instance, instance.nodes[nodes.size()]);
+    verdict["reasons"] = reasons_json(node);
     verdict["ways"] = suggestions_json(node, "way");
-    json["nodes"].push_back(std::move(verdict));
+    nodes.push_back(std::move(verdict));
   }
+  json["nodes"] = std::move(nodes);
+  if (placement.promotable && !placement.to.empty())
+    json["promotion"] = {{"score", pengine::score_text(placement.promotion_score)},
+                         {"why", report::promotion_clauses(whole, instance)}};
   return json;
 }
 
@@ -79,6 +95,15 @@ Json fault_json(const pengine::Fault& fault) {
           {"text", pengine::fault_text(fault)}};
 }
 
+std::ptrdiff_t services_at_stake(const cib::Document& document, LocalTime now,
+                                 const pengine::Survey& survey) {
+  const pengine::FencingPaths fencing(document);
+  const std::set<std::string> idle(survey.never_run.begin(), survey.never_run.end());
+  return std::ranges::count_if(pengine::services_of(document, now), [&](const pengine::Service& service) {
+    return !fencing.is_device(service.id) && !idle.contains(service.id);
+  });
+}
+
 }  // namespace
 
 Result<Json> explanation(cib::Document document, LocalTime now, const std::string& resource,
@@ -96,7 +121,7 @@ Result<Json> explanation(cib::Document document, LocalTime now, const std::strin
             {"complete", explained->complete}};
   Json& instances = json["instances"] = Json::array();
   for (const pugi::xml_node instance : tree.children("instance"))
-    instances.push_back(instance_json(instance, explained->instances[instances.size()].placement));
+    instances.push_back(instance_json(instance, *explained, explained->instances[instances.size()]));
   json["decisive"] = suggestions_json(tree, "decisive");
   json["together"] = suggestions_json(tree, "together");
   json["failures"] = children_json(tree, "failure", {"resource", "node", "text", "remedy"});
@@ -121,9 +146,14 @@ Json single_failures(const cib::Document& document, LocalTime now, const cli::Cl
     if (node.online && std::ranges::none_of(survey.casualties, is_case))
       harmless.push_back(fault_json(fault));
   }
-  return {{"nodes", survey.nodes}, {"resources", survey.resources},   {"devices", survey.devices},
-          {"cases", survey.cases}, {"not_running", survey.never_run}, {"casualties", casualties},
-          {"harmless", harmless}};
+  return {{"nodes", survey.nodes},
+          {"resources", survey.resources},
+          {"devices", survey.devices},
+          {"cases", survey.cases},
+          {"not_running", survey.never_run},
+          {"casualties", casualties},
+          {"harmless", harmless},
+          {"running", services_at_stake(document, now, survey)}};
 }
 
 }  // namespace systole::web

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "cli/crm/testing/cluster_test_support.h"
+#include "cli/session/host.h"
 #include "web/api/json.h"
 #include "web/api/routes.h"
 
@@ -75,6 +76,22 @@ class ApiTest : public crm::ClusterShellTest {
   Json row(const std::string& id) { return item_with(get("overview")["resources"], "id", id); }
   std::string shown() { return crm("configure show"); }
 
+  // Lets a Unix shell read `command`, and runs the call of crm that it comes to.
+  void run_in_shell(const std::string& command) {
+    const auto ran = cli::run_program({"/bin/sh", "-c", "crm() { printf '%s\\0' \"$@\"; cat; }\n" + command},
+                                      {"PATH=/usr/bin:/bin"}, "", Seconds(30));
+    ASSERT_TRUE(ran);
+    cli::Context c = cluster_context();
+    c.environment["PATH"] = "/usr/bin:/bin";
+    std::string rest = ran->output;
+    for (auto end = rest.find('\0'); end != std::string::npos; end = rest.find('\0')) {
+      c.args.push_back(rest.substr(0, end));
+      rest.erase(0, end + 1);
+    }
+    console_.input_text = rest;
+    EXPECT_EQ(crm::crm_tool(c), 0) << command << "\n" << console_.all;
+  }
+
   RouteTable routes_;
   std::string user_ = "root";
   std::string sent_;  // All bodies of responses.
@@ -141,6 +158,7 @@ TEST_F(ApiTest, EachActionHasItsCommandAndEffect) {
   check(R"({"action": "move", "resource": "web", "lifetime": "1h"})", "crm resource move web 1h",
         {"Move web node1>node2"});
   check(R"({"action": "clear", "resource": "web"})", "crm resource clear web", {"Move web node2>node1"});
+  check(R"({"action": "ban", "resource": "web", "node": "node3"})", "crm resource ban web node3", {});
   check(R"({"action": "standby", "node": "node1"})", "crm node standby node1", {"Move web node1>node2"});
   check(R"({"action": "online", "node": "node1"})", "crm node online node1", {"Move web node2>node1"});
   check(R"({"action": "maintenance", "resource": "web", "on": true})", "crm resource maintenance web on", {});
@@ -150,7 +168,8 @@ TEST_F(ApiTest, EachActionHasItsCommandAndEffect) {
   check(R"({"action": "maintenance", "node": "node2", "on": true})", "crm node maintenance node2", {});
   EXPECT_EQ(get("overview")["nodes"][1]["state"], "maintenance");
   check(R"({"action": "maintenance", "node": "node2", "on": false})", "crm node ready node2", {});
-  EXPECT_THAT(refusal({{"action", "delete"}, {"resource", "web"}}, 422), HasSubstr("is running"));
+  EXPECT_THAT(refusal({{"action", "delete"}, {"resource", "web"}}, 422),
+              AllOf(HasSubstr("is running"), Not(HasSubstr("force"))));
   check(R"({"action": "stop", "resource": "web"})", "crm resource stop web", {"Stop web node1>"});
   check(R"({"action": "delete", "resource": "web"})", "crm configure delete web", {});
   check(R"({"action": "maintenance", "on": true})", "crm configure property maintenance-mode=true", {});
@@ -323,6 +342,59 @@ TEST_F(ApiTest, ATextEditKeepsTheChangesOfOthersOrConflicts) {
                     HasSubstr("primitive d"), Not(HasSubstr("primitive b")), Not(HasSubstr("primitive c"))));
 }
 
+TEST_F(ApiTest, TheCommandOfATextEditMakesTheSameChange) {
+  crm("configure\nprimitive a Dummy description=\"it's $HOME\"\nprimitive b Dummy\ngroup g a b\n"
+      "primitive c Dummy\nclone cc c\norder o Mandatory: cc g\nrsc_defaults priority=1 "
+      "resource-stickiness=2\n"
+      "property batch-limit=4\nup\nnode attribute node2 set site east\n");
+  const cib::Document original = cluster_.document.clone();
+  for (const auto& [old, with, verb] : std::vector<std::array<std::string, 3>>{
+           {"priority=1", "priority=3", "load"},
+           {"batch-limit=4", "batch-limit=5 migration-limit=2", "load"},
+           {"priority=1", "", "filter"},
+           {"batch-limit=4", "migration-limit=2", "filter"},
+           {"site=east", "rack=1", "filter"},
+           {"group g a b\n", "", "filter"},
+           {"clone cc c\n", "primitive n Dummy description=\"it's $HOME\"\n", "filter"},
+           {"order o Mandatory: cc g\n", "", "delete"}}) {
+    const std::string command = act(text_edit(get("configuration"), old, with))["command"];
+    const std::string by_web = shown();
+    cluster_.document = original.clone();
+    EXPECT_THAT(command, testing::StartsWith("crm configure " + verb));
+    run_in_shell(command);
+    EXPECT_EQ(shown(), by_web) << command;
+    cluster_.document = original.clone();
+  }
+}
+
+TEST_F(ApiTest, NoCommandIsOfferedThatWouldAlsoDeleteANamesake) {
+  crm("configure primitive node2 Dummy\nnode attribute node2 set site east\n");
+  EXPECT_THAT(preview(text_edit(get("configuration"), "site=east", "rack=1"))["command"].get<std::string>(),
+              testing::EndsWith("editor:\ncrm configure edit"));
+}
+
+TEST_F(ApiTest, AFormNamesWhatItInherits) {
+  crm("configure\nrsc_template base Db params host=a password=hunter22\nprimitive db @base\n"
+      "group g db params host=b url=u\n");
+  const Json form = get("resource", {{"id", "db"}});
+  EXPECT_EQ(form["template"], "base");
+  EXPECT_EQ(form["inherited"], Json::parse(R"({"host": {"value": "a", "from": "base"},
+      "password": {"value": "******", "from": "base"}, "url": {"value": "u", "from": "g"}})"));
+}
+
+TEST_F(ApiTest, APreviewWarnsAUserWhoLocksThemselvesOut) {
+  crm("configure\nrole admin write cib\nrole viewer read cib\nacl_target eve admin\nacl_target bob admin\n");
+  user_ = "eve";
+  const auto warnings = [&](const char* old, const char* with) {
+    return preview(text_edit(get("configuration"), old, with))["warnings"].dump();
+  };
+  EXPECT_EQ(warnings("acl_target eve", "acl_target ann"), "[]");
+  crm("configure property enable-acl=true");
+  EXPECT_THAT(warnings("acl_target eve", "acl_target ann"), HasSubstr("eve will no longer be able to see"));
+  EXPECT_THAT(warnings("write xpath", "read xpath"), HasSubstr("able to change anything"));
+  EXPECT_EQ(warnings("acl_target bob", "acl_target ann"), "[]");
+}
+
 TEST_F(ApiTest, PasswordsAreMaskedAndSurviveEdits) {
   crm("configure\nprimitive db Db params host=a password=hunter22 url=\"pg://u:hunter33@h/d\"\n"
       "primitive two Db params rule #uname eq node1 password=hunter44 params password=hunter55\n"
@@ -344,6 +416,8 @@ TEST_F(ApiTest, PasswordsAreMaskedAndSurviveEdits) {
   edit["base"] = get("resource", {{"id", "db"}})["base"];
   edit["parameters"]["password"] = "hunter77";
   EXPECT_EQ(preview(edit)["difference"][0]["change"], "changed");
+  EXPECT_THAT(preview(edit)["command"].get<std::string>(),
+              testing::StartsWith("# First replace each ******"));
   crm("resource param db set password hunter88");
   refusal(edit, 409);
   preview({{"action", "undo"}});
@@ -407,6 +481,23 @@ TEST_F(ApiTest, ExplanationAndSingleFailures) {
   const Json survey = get("whatif");
   EXPECT_EQ(item_with(survey["casualties"], "name", "node1")["lost"], Json{"web"});
   EXPECT_EQ(survey["harmless"].size(), 2U);
+  EXPECT_EQ(survey["running"], 1);
+  crm("resource stop web");
+  EXPECT_EQ(get("whatif")["running"], 0);
+}
+
+TEST_F(ApiTest, AnExplanationHasTheNodesStateAndKeepsPromotionApart) {
+  crm("configure\nprimitive db Dummy\nclone dbs db meta promotable=true\n"
+      "location lead dbs role=Promoted 70: node1\nup\nnode standby node3\n");
+  const Json instance = item_with(get("explanation", {{"resource", "dbs"}})["instances"], "to", "node1");
+  EXPECT_EQ(item_with(instance["nodes"], "name", "node3")["why"], Json{"the node is in standby"});
+  const Json chosen = item_with(instance["nodes"], "name", "node1");
+  EXPECT_THAT(chosen["why"].dump(), Not(HasSubstr("lead")));
+  EXPECT_EQ(item_with(chosen["reasons"], "id", "lead")["promotion"], true);
+  EXPECT_THAT(instance["promotion"]["why"].dump(), HasSubstr("lead counts +70"));
+  EXPECT_THAT(
+      get("explanation", {{"resource", "dbs"}})["text"].get<std::string>(),
+      HasSubstr(fmt::format("promoted on node1 (score {})", instance["promotion"].value("score", ""))));
 }
 
 TEST_F(ApiTest, TheConstraintGraphReachesAsFarAsAsked) {

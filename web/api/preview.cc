@@ -5,7 +5,9 @@
 
 #include "cli/crm/changes/difference.h"
 #include "cli/crm/changes/forecast.h"
+#include "ipc/peer.h"
 #include "web/api/actions.h"
+#include "web/api/lost_access.h"
 #include "web/api/mask.h"
 #include "web/api/rehearsal.h"
 
@@ -55,7 +57,7 @@ class Trial {
     (void)trial->mask_.masked(trial->rehearsal.after());
     trial->request_ = json_line(request);
     trial->difference = masked_difference(trial->rehearsal.before(), trial->rehearsal.after());
-    trial->command = action->command(trial->difference);
+    trial->command = action->command(trial->rehearsal.before(), trial->difference);
     return trial;
   }
 
@@ -133,8 +135,11 @@ Json transition_json(const std::vector<crm::ForecastStep>& steps) {
   return list;
 }
 
-std::vector<std::string> preview_warnings(Trial& trial) {
+std::vector<std::string> preview_warnings(Trial& trial, const std::string& user) {
   std::vector<std::string> warnings = trial.masked(trial.rehearsal.warnings());
+  if (auto loss =
+          lost_access(trial.rehearsal.before(), trial.rehearsal.after(), {user, ipc::groups_of(user)}))
+    warnings.insert(warnings.begin(), std::move(*loss));
   if (!trial.rehearsal.info().quorate && !trial.difference.empty())
     warnings.emplace_back(
         "This partition has no quorum. The change may be superseded when the cluster merges");
@@ -165,7 +170,8 @@ Error as_refusal(Error error) {
 
 }  // namespace
 
-Result<Json> preview(const cli::Context& context, cli::Session& cluster, const Json& request) {
+Result<Json> preview(const cli::Context& context, cli::Session& cluster, const std::string& user,
+                     const Json& request) {
   const auto tried = Trial::run(context, cluster, request);
   if (!tried) return fail(tried.error());
   Trial& trial = **tried;
@@ -177,7 +183,7 @@ Result<Json> preview(const cli::Context& context, cli::Session& cluster, const J
   return Json{{"command", trial.command},
               {"transition", transition_json(steps)},
               {"difference", trial.difference},
-              {"warnings", preview_warnings(trial)},
+              {"warnings", preview_warnings(trial, user)},
               {"notes", fences ? crm::Words{} : trial.masked(trial.rehearsal.notes())},
               {"token", PreviewToken{trial.subject(), trial.circumstances(), effect_of(steps)}.text()}};
 }

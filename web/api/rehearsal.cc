@@ -37,6 +37,9 @@ class MessageSorter : public cli::Console {
     if (!text.starts_with(prefix)) return;
     std::string message(text.substr(prefix.size(), text.size() - prefix.size() - 1));
     std::ranges::replace(message, '\n', ' ');
+    // The console does not offer that option.
+    if (constexpr std::string_view kAdvice = ", or --force"; message.ends_with(kAdvice))
+      message.resize(message.size() - kAdvice.size());
     list.push_back(std::move(message));
   }
 };

@@ -60,6 +60,20 @@ std::string agent_of(const crm::Configuration& configuration, pugi::xml_node res
   return crm::Agent{part("class"), part("provider"), part("type")}.name();
 }
 
+// The parameters that apply where the resource sets none: its template's, then those of its containers.
+Json inherited_parameters(const crm::Configuration& configuration, pugi::xml_node resource) {
+  Json inherited = Json::object();
+  const auto add = [&](pugi::xml_node owner) {
+    for (const auto& [name, value] : form_values(form_set(owner, kParameterSet)))
+      if (!inherited.contains(name)) inherited[name] = {{"value", value}, {"from", crm::attr(owner, "id")}};
+  };
+  for (; crm::is_resource(resource); resource = resource.parent()) {
+    add(configuration.find(crm::attr(resource, "template")));
+    if (crm::is_resource(resource.parent())) add(resource.parent());
+  }
+  return inherited;
+}
+
 void fill_set(pugi::xml_node resource, const char* element, const NamedValues& values, crm::Ids& used) {
   pugi::xml_node set = form_set(resource, element);
   if (!set && values.empty()) return;
@@ -158,6 +172,8 @@ Result<Json> resource_form(const cib::Document& document, const std::string& id)
               {"kind", crm::name_of(resource) == "master" ? "clone" : resource.name()},
               {"agent", agent_of(configuration, resource)},
               {"parent", crm::attr(resource.parent(), "id")},
+              {"template", crm::attr(resource, "template")},
+              {"inherited", inherited_parameters(configuration, resource)},
               {"description", crm::attr(resource, "description")},
               {"parameters", form_values(form_set(resource, kParameterSet))},
               {"meta", form_values(form_set(resource, kMetaSet))},

@@ -119,7 +119,7 @@ class Api {
 
   Result<Json> post_preview(const Request& request, cli::Session& cluster) {
     return parse_request_body(request.body).and_then([&](const Json& body) {
-      return preview(context_, cluster, body);
+      return preview(context_, cluster, request.user, body);
     });
   }
 

@@ -44,7 +44,7 @@ export function resourceActions(resource: Resource, overview: Overview): MenuIte
   const offered = [
     (disabled || resource.state !== "started") && item("Start", `Start ${id}`, { action: "start", resource: id }),
     (!disabled || resource.on.length > 0) && item("Stop", `Stop ${id}`, { action: "stop", resource: id }),
-    { label: "Move", run: () => proposeMove(resource, overview.nodes) },
+    { label: "Move", run: () => proposeMove(resource, overview) },
     resource.moved && item("Clear move", `Clear the move of ${id}`, { action: "clear", resource: id }),
     cleanup(id),
     maintenance(id, !resource.maintenance, { resource: id }),

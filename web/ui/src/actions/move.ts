@@ -1,4 +1,5 @@
-import type { ClusterNode, Resource } from "../api/overview";
+import type { Action } from "../api/configuration";
+import type { ClusterNode, Overview, Resource } from "../api/overview";
 import { type Choice, field, select } from "../widgets/fields";
 import { propose } from "./dialog";
 
@@ -9,27 +10,53 @@ const LIFETIMES: Choice[] = [
   ["P1D", "1 day"],
 ];
 
-export function proposeMove(resource: Resource, nodes: ClusterNode[], target?: string): void {
-  const here = resource.on.filter(({ state }) => !resource.promotable || state === "promoted").map(({ node }) => node);
+/** Before a node's name in a choice: take the instance off that node. No name has a blank. */
+const OFF = "off ";
+
+/** What is in a clone or a bundle runs where that does. */
+function placedBy(resource: Resource, resources: Resource[]): Resource {
+  const parent = resources.find(({ id }) => id === resource.parent);
+  const outermost = parent && placedBy(parent, resources);
+  return outermost && outermost.kind !== "group" ? outermost : resource;
+}
+
+function targetsOf(resource: Resource, nodes: ClusterNode[]): Choice[] {
+  const promoted = resource.on.filter(({ state }) => state === "promoted");
+  const here = (promoted.length > 0 ? promoted : resource.on).map(({ node }) => node);
   const others = nodes.filter(({ name }) => !here.includes(name));
-  const targets = others.map(({ name, state }): Choice => [name, state === "online" ? name : `${name} (${state})`]);
-  if (here.length > 0) targets.push(["", `Any node but ${here.length === 1 ? here[0] : "the current one"}`]);
-  let node = target ?? others.find(({ state }) => state === "online")?.name ?? targets[0]?.[0] ?? "";
+  const online = others.filter(({ state }) => state === "online");
+  return [
+    ...online.map(({ name }): Choice => [name, name]),
+    ...here.map((name): Choice => (here.length === 1 ? ["", `Any node but ${name}`] : [OFF + name, `Away from ${name}`])),
+    ...others.filter((node) => !online.includes(node)).map(({ name, state }): Choice => [name, `${name} (${state})`]),
+  ];
+}
+
+function moveAction(resource: string, target: string, lifetime?: string): Action {
+  return target.startsWith(OFF)
+    ? { action: "ban", resource, node: target.slice(OFF.length), lifetime }
+    : { action: "move", resource, node: target || undefined, lifetime };
+}
+
+export function proposeMove(chosen: Resource, { resources, nodes }: Overview): void {
+  const resource = placedBy(chosen, resources);
+  const targets = targetsOf(resource, nodes);
+  let node = targets[0]?.[0] ?? "";
   let lifetime = "";
   propose({
     title: `Move ${resource.id}`,
     verb: "Move",
-    action: () => ({ action: "move", resource: resource.id, node: node || undefined, lifetime: lifetime || undefined }),
+    action: () => moveAction(resource.id, node, lifetime || undefined),
     fields: (changed) => [
       field(
-        "To",
+        "Where",
         select("node", targets, node, (value) => {
           node = value;
           changed();
         }),
       ),
       field(
-        "Keep it there",
+        "How long",
         select("lifetime", LIFETIMES, lifetime, (value) => {
           lifetime = value;
           changed();

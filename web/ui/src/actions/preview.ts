@@ -19,9 +19,6 @@ const STEP_LOOKS = new Map<string, [Tone, IconName]>([
   ["Fence", ["bad", "bolt"]],
 ]);
 
-/** What the scheduler says of any resource that may run nowhere, also of one that was stopped on purpose. */
-const DEFAULT_REASON = "node availability";
-
 function stepBadge({ action, blocked }: Step): HTMLElement {
   const [tone, shape] = STEP_LOOKS.get(action) ?? ["info", "arrow"];
   return blocked ? badge("bad", "barred", `${action} (blocked)`) : badge(tone, shape, action);
@@ -31,11 +28,15 @@ function place({ from, to }: Step): string {
   return from && to && from !== to ? `${from} → ${to}` : from || to;
 }
 
+function reason({ action, reason }: Step): Child {
+  return detail(reason && (action === "Fence" ? reason : `due to ${reason}`));
+}
+
 function steps(rows: Step[]): HTMLElement {
   return table(rows, (step) => `${step.action} ${step.resource} ${step.from}`, [
     { title: "Step", cell: stepBadge },
     { title: "Resource", cell: (step) => step.resource },
-    { title: "Node", kind: "wide", cell: (step) => [place(step), detail(step.reason !== DEFAULT_REASON && step.reason)] },
+    { title: "Node", kind: "wide", cell: (step) => [place(step), reason(step)] },
   ]);
 }
 
@@ -69,6 +70,6 @@ export function previewView(preview: Preview): Child {
     part("transition", "What will happen", transition(preview.transition)),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),
-    detail(list(preview.notes)),
+    preview.notes.length > 0 && part("notes", "What it will report once it is done", detail(list(preview.notes))),
   ];
 }

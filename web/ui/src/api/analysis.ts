@@ -11,7 +11,8 @@ export interface Candidate {
   name: string;
   chosen: boolean;
   score: string;
-  reasons: { text: string }[];
+  state: string;
+  why: string[];
   ways?: Way[];
 }
 
@@ -22,6 +23,7 @@ export interface Instance {
   role: string;
   next_role: string;
   nodes: Candidate[];
+  promotion?: { score: string; why: string[] };
 }
 
 export interface Explanation {
@@ -68,6 +70,7 @@ export interface SingleFailure {
 
 export interface Survey {
   cases: number;
+  running: number;
   not_running: string[];
   casualties: SingleFailure[];
   harmless: SingleFailure[];

@@ -17,7 +17,12 @@ export interface Settings {
   operations: Values[];
 }
 
+/** Parameters that a template or a container supplies. */
+export type Inherited = Record<string, { value: string; from: string }>;
+
 export interface Definition extends Settings, ConfigurationText {
+  template: string;
+  inherited: Inherited;
   id: string;
   kind: string;
   agent: string;
@@ -47,7 +52,7 @@ export interface Agent {
 
 export type Action =
   | { action: "start" | "stop" | "clear" | "delete"; resource: string }
-  | { action: "move"; resource: string; node?: string; lifetime?: string }
+  | { action: "move" | "ban"; resource: string; node?: string; lifetime?: string }
   | { action: "cleanup"; resource?: string; node?: string }
   | { action: "standby" | "online" | "fence"; node: string }
   | { action: "maintenance"; on: boolean; resource?: string; node?: string }

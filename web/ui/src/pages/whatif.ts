@@ -25,12 +25,13 @@ function lostServices({ lost = [] }: SingleFailure): Child {
   return lost.length > 0 ? [links, lost.length > MOST_NAMES && ` and ${lost.length - MOST_NAMES} more`] : muted("–");
 }
 
-function verdict({ cases, casualties, not_running }: Survey): HTMLElement {
+function verdict({ cases, casualties, not_running, running }: Survey): HTMLElement {
   const excluded =
     not_running.length > 0 && h("p", {}, `Not counted, because they do not run now: ${someOf(not_running, MOST_NAMES)}.`);
+  if (running === 0) return notice("warn", "No service is running, so no failure can stop one", excluded);
   return casualties.length > 0
     ? notice("warn", `${casualties.length} of ${count(cases, "single failure")} would do harm`, excluded)
-    : notice("good", "Every service survives any single failure", excluded);
+    : notice("good", `Every ${excluded ? "running " : ""}service survives any single failure`, excluded);
 }
 
 export class WhatIfPage implements Page {
@@ -89,6 +90,7 @@ export class WhatIfPage implements Page {
     const unlisted = survey.cases - survey.casualties.length - survey.harmless.length;
     const rest = `Not listed: ${count(unlisted, "failure")} of a resource or a fencing device that every service survives.`;
     const outdated = this.version !== this.simulatedVersion && notice("info", "", "The cluster has changed since this simulation.");
+    if (survey.running === 0 && survey.casualties.length === 0) return padded(verdict(survey), outdated);
     return [
       padded(verdict(survey), outdated),
       cases.length > 0 ? rows : empty("No failure matches."),

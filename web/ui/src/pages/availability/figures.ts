@@ -61,7 +61,7 @@ function outageTable(outages: Outage[]): HTMLElement {
   return table(outages, (outage) => String(outage.begin), [
     { title: "Began", cell: (outage) => timestamp(outage.begin) },
     { title: "Kind", cell: ({ planned }) => (planned ? badge("info", "pause", "Planned") : badge("bad", "cross", "Unplanned")) },
-    { title: "Cause", kind: "wide", cell: (outage) => [capitalize(outage.text), detail(outage.reason)] },
+    { title: "Cause", kind: "wide", cell: (outage) => [outage.text, detail(outage.reason)] },
     { title: "Duration", kind: "number", cell: outageLength },
     { title: "Recovered on", cell: (outage) => outage.recovered_on || "–" },
   ]);

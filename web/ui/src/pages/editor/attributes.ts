@@ -1,6 +1,6 @@
 // Fields for parameters or meta attributes, made from an agent's metadata.
 
-import type { Parameter, Values } from "../../api/configuration";
+import type { Inherited, Parameter, Values } from "../../api/configuration";
 import { type Child, h } from "../../dom/build";
 import { button, disclosure, muted } from "../../widgets/blocks";
 import { type Choice, field, input, labelled, select } from "../../widgets/fields";
@@ -15,6 +15,9 @@ function help({ summary, description }: Parameter): Child {
   return disclosure(summary || "Description", h("p", { class: "lines" }, description.trim()));
 }
 
+/** For names that the metadata does not know. */
+const SECRET_NAME = /pass|secret|token|key|community/i;
+
 export class AttributeFields {
   readonly element = h("div", { class: "stack" });
   /** Changes only when the user types, so values that a field cannot show exactly stay as they are. */
@@ -25,6 +28,7 @@ export class AttributeFields {
   constructor(
     private readonly noun: string,
     values: Values,
+    private readonly inherited = new Map<string, Inherited[string]>(),
   ) {
     this.current = new Map(Object.entries(values));
     this.draw();
@@ -40,10 +44,16 @@ export class AttributeFields {
     this.draw();
   }
 
+  /** Forgets the values that the metadata does not know. */
+  dropUnknown(): void {
+    for (const name of this.current.keys()) if (!this.specifications.some((each) => each.name === name)) this.current.delete(name);
+    this.draw();
+  }
+
   private draw(): void {
     const known = new Set(this.specifications.map(({ name }) => name));
     const others = [...this.current.keys()].filter((name) => !known.has(name)).map((name) => ({ name }));
-    const isMain = ({ name, required }: Parameter) => required === true || this.current.has(name);
+    const isMain = ({ name, required }: Parameter) => required === true || this.current.has(name) || this.inherited.has(name);
     const main = h(
       "div",
       { class: "fields" },
@@ -58,7 +68,8 @@ export class AttributeFields {
   }
 
   private field(specification: Parameter): HTMLElement {
-    const { name, required, deprecated } = specification;
+    const { name, deprecated } = specification;
+    const required = specification.required && !this.inherited.has(name);
     const control = this.control(specification);
     control.ariaRequired = String(required === true);
     this.controls.set(name, control);
@@ -68,23 +79,27 @@ export class AttributeFields {
   private control(specification: Parameter): HTMLElement {
     const { name, secret, default: fallback } = specification;
     const value = this.current.get(name) ?? "";
-    const changed = (text: string) => (text === "" ? this.current.delete(name) : this.current.set(name, text));
+    const inherited = this.inherited.get(name);
+    const unset = inherited ? `From ${inherited.from}: ${inherited.value}` : fallback && `Default: ${fallback}`;
+    const changed = (typed: string) => {
+      const text = (secret ?? SECRET_NAME.test(name)) ? typed : typed.trim();
+      return text === "" ? this.current.delete(name) : this.current.set(name, text);
+    };
     const choices = choicesOf(specification);
     if (choices.length === 0) {
       return input(
         {
           name,
           value,
-          placeholder: fallback && `Default: ${fallback}`,
+          placeholder: unset,
           ...(secret && { type: "password", autocomplete: "new-password" }),
         },
         changed,
       );
     }
-    const unset = fallback ? `Default: ${fallback}` : "Not set";
     return select(
       name,
-      [...new Set(["", ...choices, value])].map((each): Choice => [each, each || unset]),
+      [...new Set(["", ...choices, value])].map((each): Choice => [each, each || unset || "Not set"]),
       value,
       changed,
     );

@@ -96,6 +96,7 @@ export class CreatePage implements Page {
     patch(this.agentNote, note);
     this.panels.hidden = false;
     this.settings.describe(agent);
+    if (agent) this.settings.dropUnknownParameters();
     this.settings.operations.suggest(agent?.operations ?? []);
   }
 

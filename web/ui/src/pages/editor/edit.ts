@@ -21,6 +21,15 @@ function mergedNotice(before: Definition, after: Definition): HTMLElement {
   return notice("warn", `Someone else changed ${after.id} while you edited it`, advice, difference(before.text, after.text));
 }
 
+function unshownParts({ id, template, complete }: Definition): Child {
+  if (!template) {
+    return !complete && notice("info", "", "The definition has parts that this form does not show, such as rules. They are kept.");
+  }
+  const link = h("a", { href: address("configuration", { id: template }) }, template);
+  const rest = ", which supplies what is not set here, operations too. Parts that this form does not show are kept.";
+  return notice("info", "", `${id} is made from the template `, link, rest);
+}
+
 export class EditPage implements Page {
   readonly title: string;
   readonly element: HTMLElement;
@@ -58,12 +67,10 @@ export class EditPage implements Page {
     try {
       const definition = await getDefinition(this.id);
       const old = this.draft;
-      const fields = new SettingsFields(old ? mergeSettings(old.definition, old.fields.values, definition) : definition);
+      const settings = old ? mergeSettings(old.definition, old.fields.values, definition) : definition;
+      const fields = new SettingsFields(settings, definition.inherited);
       const metadataNote = await this.describe(fields, definition.agent);
-      const partial =
-        !definition.complete &&
-        notice("info", "", "The definition has parts that this form does not show, such as rules. They are kept.");
-      patch(this.notes, old && mergedNotice(old.definition, definition), metadataNote, partial);
+      patch(this.notes, old && mergedNotice(old.definition, definition), metadataNote, unshownParts(definition));
       this.show({ definition, fields });
       if (old) this.notes.focus();
     } catch (thrown) {

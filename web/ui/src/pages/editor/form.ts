@@ -1,6 +1,6 @@
 // What the forms to create and to edit a resource share.
 
-import type { Agent, Settings } from "../../api/configuration";
+import type { Agent, Inherited, Settings } from "../../api/configuration";
 import { type Child, h } from "../../dom/build";
 import { notice, padded, panel } from "../../widgets/blocks";
 import { field, input } from "../../widgets/fields";
@@ -14,15 +14,15 @@ export class SettingsFields {
   private readonly meta: AttributeFields;
   private descriptionText: string;
 
-  constructor(settings: Settings) {
+  constructor(settings: Settings, inherited: Inherited = {}) {
     this.descriptionText = settings.description;
     this.description = field(
       "Description",
       input({ name: "description", value: settings.description }, (text) => {
-        this.descriptionText = text;
+        this.descriptionText = text.trim();
       }),
     );
-    this.parameters = new AttributeFields("parameter", settings.parameters);
+    this.parameters = new AttributeFields("parameter", settings.parameters, new Map(Object.entries(inherited)));
     this.meta = new AttributeFields("meta attribute", settings.meta);
     this.operations = new OperationFields(settings.operations);
   }
@@ -39,6 +39,11 @@ export class SettingsFields {
   describe(agent: Agent | undefined): void {
     this.parameters.describe(agent?.parameters ?? []);
     this.meta.describe(agent?.meta ?? []);
+  }
+
+  /** After another agent was chosen: only the parameters that it has too are kept. */
+  dropUnknownParameters(): void {
+    this.parameters.dropUnknown();
   }
 
   panels(withOperations: boolean): Child {

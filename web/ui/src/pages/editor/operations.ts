@@ -59,7 +59,7 @@ export class OperationFields {
   private add(values: Values): HTMLElement {
     const operation = new Map(Object.entries(values));
     const fields = COLUMNS.map(({ key, label, usual }) => {
-      const changed = (text: string) => (text === "" ? operation.delete(key) : operation.set(key, text));
+      const changed = (text: string) => (text.trim() === "" ? operation.delete(key) : operation.set(key, text.trim()));
       const control = input({ name: `op-${key}`, value: operation.get(key) }, changed);
       return [field(label, control), usual.length > 0 && suggestions(control, usual)];
     });

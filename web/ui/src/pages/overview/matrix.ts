@@ -9,7 +9,7 @@ import { detail } from "../../widgets/blocks";
 import { icon } from "../../widgets/icons";
 import { actionsButton } from "../../widgets/menu";
 import { lookOf } from "../../widgets/states";
-import { placesOf, stateOf, typeOf } from "../resource/labels";
+import { failedResources, placesOf, stateOf, typeOf } from "../resource/labels";
 import type { Row } from "./filter";
 
 /** With more nodes, the columns are only as wide as an icon. */
@@ -28,7 +28,7 @@ function placeCell(resource: Resource, node: string, state: string | undefined):
   return h("td", { class: "place", title: `${resource.id} on ${node}: ${state}` }, mark);
 }
 
-function line({ resource, depth }: Row, overview: Overview): HTMLElement {
+function line({ resource, depth }: Row, overview: Overview, failed: Set<string>): HTMLElement {
   const { id, state, kind, on, description } = resource;
   const states = new Map(on.map((place) => [place.node, place.state]));
   const about = [typeOf(resource), description].filter(Boolean).join(" · ");
@@ -36,7 +36,7 @@ function line({ resource, depth }: Row, overview: Overview): HTMLElement {
     "tr",
     { "data-key": id, "data-resource": id, "data-state": state, "data-nodes": [...states.keys()].join(" "), "data-kind": kind },
     h("th", { scope: "row", "data-depth": depth, title: about }, h("div", {}, resourceLink(id), detail(about))),
-    h("td", { class: "state" }, h("div", { class: "labels" }, stateOf(resource))),
+    h("td", { class: "state" }, h("div", { class: "labels" }, stateOf(resource, failed))),
     h("td", { class: "places" }, someOf(placesOf(resource), 2)),
     overview.nodes.map(({ name }) => placeCell(resource, name, states.get(name))),
     h(
@@ -55,7 +55,8 @@ export function matrix(rows: Row[], overview: Overview): HTMLElement {
     overview.nodes.map(nodeHeading),
     h("th", { scope: "col", class: "tools" }, h("span", { class: "unseen" }, "Actions")),
   ];
-  const lines = rows.map((row) => line(row, overview));
+  const failed = failedResources(overview);
+  const lines = rows.map((row) => line(row, overview, failed));
   const style = overview.nodes.length > MOST_WIDE_COLUMNS ? "matrix dense" : "matrix";
   return h(
     "div",

@@ -4,7 +4,7 @@ import type { Constraints } from "../../api/analysis";
 import { address } from "../../app/addresses";
 import { type Child, h, svg } from "../../dom/build";
 import { codeBlock, detail, empty, padded } from "../../widgets/blocks";
-import { BOX_WIDTH, type Box, type End, LANE_LENGTH, layOut, type Route } from "./layout";
+import { BEND_LENGTH, BOX_WIDTH, type Box, type End, LANE_LENGTH, layOut, type Route } from "./layout";
 
 const MARGIN = 12;
 const RESOURCE_KINDS = ["primitive", "group", "clone", "bundle"];
@@ -28,9 +28,20 @@ function arrowHead({ x, y, side }: End): SVGElement {
   return svg("path", { class: "head", d: `M${x} ${y}l${8 * side} -4v8z` });
 }
 
-/** Straight along the lane of the outer box, and then in a curve to the other. */
-function course({ outer, inner }: Route): string {
+/** A curve from the point `x`, `y` to the height `to`, in the direction `side`. */
+function bend(x: number, y: number, to: number, side: number): string {
+  const middle = x + (side * BEND_LENGTH) / 2;
+  return `H${x}C${middle} ${y} ${middle} ${to} ${x + side * BEND_LENGTH} ${to}`;
+}
+
+/** Straight along the lane of the outer box, and then in a curve, or by way of its track, to the other. */
+function course({ outer, inner, track }: Route): string {
   const laneEnd = outer.x + outer.side * LANE_LENGTH;
+  if (track !== undefined) {
+    const trackEnd = inner.x + inner.side * (LANE_LENGTH + BEND_LENGTH);
+    const bends = bend(laneEnd, outer.y, track, outer.side) + bend(trackEnd, track, inner.y, outer.side);
+    return `M${outer.x} ${outer.y}${bends}H${inner.x}`;
+  }
   const sameColumn = inner.side === outer.side;
   const curveEnd = sameColumn ? laneEnd : inner.x + inner.side * 8;
   const pull = sameColumn ? laneEnd + outer.side * 24 : (laneEnd + curveEnd) / 2;
@@ -39,10 +50,11 @@ function course({ outer, inner }: Route): string {
 
 function edgeShape(route: Route): SVGElement {
   const { edge, outer, inner } = route;
-  const label = /\d/.test(edge.score) ? `${edge.label} (${edge.score})` : edge.label;
+  const optional = edge.score === "Optional";
+  const label = /\d/.test(edge.score) ? `${edge.label} (${edge.score})` : `${optional ? "optional: " : ""}${edge.label}`;
   return svg(
     "g",
-    { class: `edge ${edge.kind}${edge.score.startsWith("-") ? " negative" : ""}` },
+    { class: `edge ${edge.kind}${edge.score.startsWith("-") ? " negative" : ""}${optional ? " optional" : ""}` },
     svg("title", {}, edge.text || edge.label),
     svg("path", { d: course(route) }),
     arrowHead(edge.to === outer.box.vertex.id ? outer : inner),
@@ -57,10 +69,11 @@ function centreOn(scroller: HTMLElement, x: number, y: number): void {
 
 function picture({ resource, vertices, edges }: Constraints): HTMLElement {
   const { boxes, routes } = layOut(`resource:${resource}`, vertices, edges);
+  const tracks = routes.flatMap(({ track }) => track ?? []);
   const left = Math.min(0, ...boxes.map(({ x }) => x)) - BOX_WIDTH / 2 - MARGIN;
-  const top = Math.min(0, ...boxes.map(({ y, height }) => y - height / 2)) - MARGIN;
+  const top = Math.min(0, ...tracks, ...boxes.map(({ y, height }) => y - height / 2)) - MARGIN;
   const width = Math.max(0, ...boxes.map(({ x }) => x)) + BOX_WIDTH / 2 + MARGIN - left;
-  const height = Math.max(0, ...boxes.map(({ y, height }) => y + height / 2)) + MARGIN - top;
+  const height = Math.max(0, ...tracks, ...boxes.map(({ y, height }) => y + height / 2)) + MARGIN - top;
   const attributes = { class: "graph", width, height, viewBox: `${left} ${top} ${width} ${height}`, role: "group" };
   const scroller = h(
     "div",

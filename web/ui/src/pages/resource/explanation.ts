@@ -2,8 +2,8 @@
 
 import type { Candidate, Explanation, Instance, Way } from "../../api/analysis";
 import { type Child, h } from "../../dom/build";
-import { codeBlock, detail, disclosure, list, muted, notice, padded } from "../../widgets/blocks";
-import { badge } from "../../widgets/states";
+import { codeBlock, detail, disclosure, list, notice, padded } from "../../widgets/blocks";
+import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
 function way({ outcome, changes }: Way): Child {
@@ -11,17 +11,27 @@ function way({ outcome, changes }: Way): Child {
   return [`If ${conditions}, it is ${outcome}.`, changes.map(({ command }) => detail(command && h("code", {}, command)))];
 }
 
-function verdict({ chosen, score }: Candidate): HTMLElement {
+function verdict({ chosen, score, state }: Candidate): HTMLElement {
   if (chosen) return badge("good", "check", "Chosen");
+  if (state !== "usable") return stateBadge(state === "standby-on-fail" ? "standby" : state);
   return score.startsWith("-") ? badge("warn", "barred", "Excluded") : badge("idle", "stop", "Not chosen");
 }
 
-function reasons({ name, reasons, ways = [] }: Candidate): Child {
-  return [
-    reasons.map(({ text }) => h("div", {}, text)),
-    reasons.length === 0 && muted("Nothing counts for or against it"),
-    ways.length > 0 && disclosure(`What would bring it to ${name}`, list(ways.map(way))),
-  ];
+const clauses = (why: string[]) => why.map((text) => h("div", {}, text));
+
+function reasons({ name, why, ways = [] }: Candidate): Child {
+  return [clauses(why), ways.length > 0 && disclosure(`What would bring it to ${name}`, list(ways.map(way)))];
+}
+
+function promotionTable({ promotion, to, next_role }: Instance): Child {
+  if (!promotion) return undefined;
+  const decision = next_role === "Promoted" ? badge("good", "star", "Promoted") : badge("idle", "stop", "Not promoted");
+  return table([promotion], () => to, [
+    { title: "Node", cell: () => to },
+    { title: "Promotion", cell: () => decision },
+    { title: "Promotion score", kind: "number", cell: ({ score }) => score },
+    { title: "Reasons", kind: "wide", cell: ({ why }) => clauses(why) },
+  ]);
 }
 
 function placement({ id, from, to, role, next_role }: Instance): string {
@@ -44,6 +54,7 @@ function instanceView(instance: Instance, index: number): HTMLElement {
     { class: "group", "data-key": instance.id, open: index === 0 },
     h("summary", {}, placement(instance)),
     candidates,
+    promotionTable(instance),
   );
 }
 

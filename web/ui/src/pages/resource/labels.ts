@@ -1,6 +1,6 @@
 // How a resource is described, on its own page and in the overview.
 
-import type { Resource } from "../../api/overview";
+import type { Overview, Resource } from "../../api/overview";
 import type { Child } from "../../dom/build";
 import { badge, stateBadge, tag } from "../../widgets/states";
 
@@ -8,10 +8,18 @@ export function typeOf({ agent, kind, promotable }: Resource): string {
   return agent ?? (promotable && kind === "clone" ? "promotable clone" : kind);
 }
 
-export function stateOf(resource: Resource): Child {
+/** The ids of the resources that have a failed action, and of their containers. */
+export function failedResources({ failures, resources }: Overview): Set<string> {
+  const failed = new Set(failures.map(({ resource }) => resource.replace(/:\d+$/, "")));
+  for (const { id, parent } of [...resources].reverse()) if (parent && failed.has(id)) failed.add(parent);
+  return failed;
+}
+
+export function stateOf(resource: Resource, failed: Set<string>): Child {
   const unwanted = resource.state === "stopped" && !resource.disabled;
+  const stopped = () => (failed.has(resource.id) ? badge("bad", "cross", "Stopped (failed)") : badge("warn", "stop", "Stopped"));
   return [
-    unwanted ? badge("warn", "stop", "Stopped") : stateBadge(resource.state),
+    unwanted ? stopped() : stateBadge(resource.state),
     resource.disabled && tag("disabled", "Its target-role is Stopped"),
     resource.maintenance ? tag("maintenance") : resource.unmanaged && tag("unmanaged"),
     resource.moved && tag("moved", "A move or ban holds it until that is cleared"),

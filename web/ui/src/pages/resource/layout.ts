@@ -1,11 +1,13 @@
 // Places a resource's constraints: the resource in the middle, what it depends on to its left, the rest to its right.
 // Each edge has a lane of its own beside the outer of its two boxes, where its label goes, so labels never overlap.
+// An edge that crosses other columns does so on a track that is clear of their boxes.
 
 import type { Edge, Vertex } from "../../api/analysis";
 
 export const BOX_WIDTH = 132;
 export const LANE_LENGTH = 136;
-const COLUMN_WIDTH = BOX_WIDTH + LANE_LENGTH + 44;
+export const BEND_LENGTH = 44;
+const COLUMN_WIDTH = BOX_WIDTH + LANE_LENGTH + BEND_LENGTH;
 const LANE_HEIGHT = 22;
 const ROW_GAP = 14;
 
@@ -32,6 +34,8 @@ export interface Route {
   edge: Edge;
   outer: End;
   inner: End;
+  /** The y at which it crosses the columns between its ends, if there are any. */
+  track?: number;
 }
 
 function prerequisite(edge: Edge): string | undefined {
@@ -96,6 +100,21 @@ function spreadEnds(box: Box, side: number, routes: Route[]): void {
   });
 }
 
+/** The free y nearest to the middle of the edge: beside a box that is in its way, and on no other track. */
+function freeTrack({ outer, inner }: Route, boxes: Box[], taken: number[]): number | undefined {
+  const crossed = boxes.filter(({ column }) => (column - outer.box.column) * (column - inner.box.column) < 0);
+  const clearance = ROW_GAP / 2;
+  const middle = (outer.y + inner.y) / 2;
+  const isFree = (track: number) =>
+    crossed.every(({ y, height }) => Math.abs(track - y) > height / 2 + clearance - 1) &&
+    taken.every((other) => Math.abs(track - other) > clearance - 1);
+  const distances = Array.from({ length: 2 * taken.length + 1 }, (_, index) => (index + 1) * clearance);
+  return crossed
+    .flatMap(({ y, height }) => distances.flatMap((distance) => [y - height / 2 - distance, y + height / 2 + distance]))
+    .sort((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
+    .find(isFree);
+}
+
 /** What is connected to the vertex `rootId`, whose centre is at 0, 0. */
 export function layOut(rootId: string, vertices: Vertex[], edges: Edge[]): { boxes: Box[]; routes: Route[] } {
   const all = new Map<string, Box>();
@@ -114,5 +133,10 @@ export function layOut(rootId: string, vertices: Vertex[], edges: Edge[]): { box
       0,
     );
   for (const box of boxes) for (const side of [-1, 1]) spreadEnds(box, side, routes);
+  const tracks: number[] = [];
+  for (const route of routes) {
+    route.track = freeTrack(route, boxes, tracks);
+    if (route.track !== undefined) tracks.push(route.track);
+  }
   return { boxes, routes };
 }

@@ -14,7 +14,7 @@ import { menuButton } from "../../widgets/menu";
 import { failuresPanel } from "../overview/failures";
 import { constraintsView } from "./constraints";
 import { explanationView } from "./explanation";
-import { placesOf, stateOf, typeOf } from "./labels";
+import { failedResources, placesOf, stateOf, typeOf } from "./labels";
 
 const BUTTONS = 3;
 
@@ -26,14 +26,14 @@ function actionBar(resource: Resource, overview: Overview): Child {
   ];
 }
 
-function facts(resource: Resource, members: Resource[]): HTMLElement {
+function facts(resource: Resource, members: Resource[], overview: Overview): HTMLElement {
   const { id, parent } = resource;
   const fact = (title: string, value: Child) =>
     value && h("div", { "data-key": title }, h("dt", {}, title), h("dd", { class: "labels" }, value));
   return h(
     "dl",
     { class: "panel facts" },
-    fact("State", stateOf(resource)),
+    fact("State", stateOf(resource, failedResources(overview))),
     fact("Runs on", someOf(placesOf(resource), 8) || "No node"),
     fact("Type", typeOf(resource)),
     fact("Part of", parent && resourceLink(parent)),
@@ -88,7 +88,7 @@ export class ResourcePage implements Page {
     patch(
       this.summary,
       pageHeading(resource.id, resource.description, actionBar(resource, overview)),
-      facts(resource, members),
+      facts(resource, members, overview),
       failuresPanel(overview.failures.filter((failure) => ids.has(failure.resource))),
     );
     if (!resource.orphaned) for (const loader of this.loaders) loader.follow(overview.version);
