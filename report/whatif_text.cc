@@ -101,7 +101,8 @@ std::string survey_text(const Survey& s, bool doubles) {
     text += "(The placement strategy ties all resources together, so every case was simulated.)\n";
   if (!s.never_run.empty()) text += fmt::format("Not running even now: {}\n", fmt::join(s.never_run, " "));
   if (s.casualties.empty())
-    return text + fmt::format("\nEvery service survives every {} failure.\n", doubles ? "double" : "single");
+    return text + fmt::format("\nEvery service{} survives every {} failure.\n",
+                              s.never_run.empty() ? "" : " that runs now", doubles ? "double" : "single");
   std::size_t width = 7;
   for (const Casualty& c : s.casualties) width = std::max(width, faults_text(c).size());
   text +=

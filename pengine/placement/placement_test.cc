@@ -419,6 +419,16 @@ TEST_F(Placing, DislikeOfACloneThatRunsEverywhereMovesNothing) {
   EXPECT_EQ(of("d").node, cluster_.config.find_node("n3"));
 }
 
+TEST_F(Placing, DislikeOfACloneDoesNotMakeAnotherPrimaryMove) {
+  add(primitive("a") + collection("clone", "c", primitive("p")) + primitive("b"));
+  colocate("a", "c", "-100");
+  colocate("a", "b", "500");
+  run_on("a", "n1");
+  run_on("b", "n1");
+  placed();
+  EXPECT_EQ(of("b").node, cluster_.config.find_node("n1"));
+}
+
 TEST_F(Placing, WhatIsActiveGetsCapacityFirst) {
   properties_.emplace_back("placement-strategy", "utilization");
   capacity_ = {{"n1", {{"cpu", "1"}}}};

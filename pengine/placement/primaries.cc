@@ -51,9 +51,12 @@ class Follower {
   }
 
  private:
-  // A dislike of every node is not applied to the last one. That is where the subject runs, so that it stays.
+  // A dislike of every node is not applied to the last one. That is where the subject runs, so that it stays;
+  // but a primary that is placed later reads these scores, and must not be moved by where the subject is.
   void prefer_all() {
-    const NodeId home = link_.score < 0 ? home_of(board_.cluster(), subject_) : NodeId();
+    const auto placed = [&](const Link* link) { return board_.decided(link->primary); };
+    const bool stays = link_.score < 0 && std::ranges::all_of(board_.links().primaries(subject_), placed);
+    const NodeId home = stays ? home_of(board_.cluster(), subject_) : NodeId();
     if (home)
       std::stable_partition(positions_.begin(), positions_.end(),
                             [&](const Position& position) { return position.node != home; });

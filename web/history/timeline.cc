@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/journal/notes.h"
 #include "cli/crm/availability/figures.h"
 
 namespace systole::web {
@@ -249,7 +250,7 @@ class Timeline {
     }
     const std::string user =
         version.author.substr(0, version.author.substr(0, version.author.find(" via ")).rfind('@'));
-    add("change", version.when * 1000, change_text(user, version.note, patched),
+    add("change", version.when * 1000, change_text(user, cib::note_for_display(version.note), patched),
         {{"version", version.version},
          {"entry", version.entry},
          {"user", user},

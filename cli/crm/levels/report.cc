@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "cib/journal/notes.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/edit/fit.h"
 #include "cli/crm/language/cursor.h"
@@ -101,7 +102,7 @@ class ReportCollector {
     std::string& text = files_["history.txt"];
     for (const auto& version : *versions) {
       text += fmt::format("# {} {} {} {}\n", version.version, utc_text(WallTime(Seconds(version.when))),
-                          version.author, version.note);
+                          version.author, cib::note_for_display(version.note));
       const auto patch = cib::parse_xml(version.patch);
       if (!patch) continue;
       redactor_.redact_tree(patch->document_element());
