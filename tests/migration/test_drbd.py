@@ -36,6 +36,7 @@ cp {SHARE}/systole.service /etc/systemd/system/
 getent group haclient || groupadd --system haclient
 getent passwd hacluster || useradd --system --gid haclient hacluster
 mkdir -p /srv/data
+ip link set eth0 gso_max_segs 1  # The guests' driver drops larger frames, which slows replication to 170 KB/s.
 systemctl daemon-reload
 """
 TRANSITIONS = 3 * PATIENCE  # A failover is a dozen agent calls in a row.
