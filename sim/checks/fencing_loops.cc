@@ -1,6 +1,7 @@
 // L13: a node is not fenced again and again for the same stop failure.
 #include <algorithm>
 
+#include "pengine/observed/stop_records.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -46,16 +47,27 @@ class FencingLoops : public Checker {
     return std::ranges::count(by.view.members, bench_.cluster.machine(event.node).life) > 0;
   }
 
+  // A blocked resource is not why its node is fenced, unless no other has failed there.
+  std::set<std::string> causes(const ClusterWorld::Event& event, const std::set<std::string>& failed) {
+    std::set<std::string> unblocked = failed;
+    const cib::Document& document = bench_.cluster.machine(event.by).node->cib().document();
+    std::erase_if(unblocked, [&](const std::string& resource) {
+      return pengine::stop_failure_blocks(document, event.node, resource);
+    });
+    return unblocked.empty() ? failed : unblocked;
+  }
+
   void fenced(const ClusterWorld::Event& event) {
     NodeHistory& node = nodes_[event.node];
     if (node.failed.empty() || node.counted || !is_for_failed_stop(event)) return;
     node.counted = true;
+    const std::set<std::string> resources = causes(event, node.failed);
     bool loop = true;
-    for (const std::string& resource : node.failed) loop = ++node.fencings[resource] > kMostFencings && loop;
+    for (const std::string& resource : resources) loop = ++node.fencings[resource] > kMostFencings && loop;
     if (!loop) return;
     bench_.violated("L13 no fencing loop",
                     fmt::format("{} is fenced {} times in a row because {} fails to stop", event.node,
-                                kMostFencings + 1, fmt::join(node.failed, " and ")));
+                                kMostFencings + 1, fmt::join(resources, " and ")));
   }
 
   std::map<std::string, NodeHistory> nodes_;
