@@ -323,7 +323,7 @@ Entry Tracker::explain_stop(const Place& place, std::int64_t now) {
 }
 
 Entry Tracker::judge(const Item& item, const Primitive& primitive) const {
-  const Entry unmonitored{.state = State::kUnknown, .cause = causes::kMaintenance};
+  Entry unmonitored{.state = State::kUnknown, .cause = causes::kMaintenance};
   if (settings_.maintenance || item.maintenance) return unmonitored;
   std::optional<Entry> up, unknown;
   for (const auto& [place, instance] : primitive.instances) {

@@ -76,7 +76,8 @@ class Console:
             source = pathlib.Path(__file__).with_name("forward.py").read_text(encoding="utf-8")
             self._forwarders[node] = self.lab.spawn(node, "python3", "-I", "-c", source, str(PORT),
                                                     stdin=self._listeners[node], stdout=log, stderr=log)
-        wait_for(lambda: "Listening on" in self.log(node)[earlier:] or not self.running(node), 60, f"systole-web listening on {node}")
+        wait_for(lambda: "Listening on" in self.log(node)[earlier:] or not self.running(node), 60,
+                 f"systole-web listening on {node}")
         if not self.running(node):
             raise LabError(f"systole-web did not start on {node}: {self.log(node)[earlier:]}")
 

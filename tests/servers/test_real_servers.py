@@ -259,7 +259,7 @@ def web_console_as_a_unit(suite):
             return json.loads(ask(f"api/v1/{path}", f"-H 'X-CSRF-Token: {csrf}'", "--json", shlex.quote(json.dumps(body))))
 
         with suite.step("the web console is off after the installation"):
-            lab.shell("n1", "dpkg -i systole_*.deb")
+            lab.shell("n1", "dpkg -i systole_*.deb; mkdir -p /etc/corosync")
             state = lab.unit("n1", "systole-web", "ActiveState"), lab.unit("n1", "systole-web", "UnitFileState")
             expect(state == ("inactive", "disabled"), state)
             lab.shell("n1", SINGLE_NODE)

@@ -78,8 +78,10 @@ def touching(suite):
     with suite.step("a source touches the suites that link its module, a test only its own"):
         origin = suites.Origin("stonith", frozenset({"base", "cib", "stonith"}))
         for file, name, wanted in (("cib/ops/diff.cc", "stonith_test", True), ("cib/ops/diff_test.cc", "stonith_test", False),
-                                   ("stonith/devices/agent_test.cc", "stonith_test", True), ("cli/session/plan.cc", "stonith_test", False),
-                                   ("stonith/devices/agent_test.cc", "stonith_fuzz_smoke", False), ("README.md", "stonith_test", False),
+                                   ("stonith/devices/agent_test.cc", "stonith_test", True),
+                                   ("cli/session/plan.cc", "stonith_test", False),
+                                   ("stonith/devices/agent_test.cc", "stonith_fuzz_smoke", False),
+                                   ("README.md", "stonith_test", False),
                                    ("tests/corpus/stonith_fuzz/a", "stonith_fuzz_smoke", True),
                                    ("cmake/component.cmake", "stonith_test", True)):
             expect(suites.touches(file, name, origin) == wanted, f"{file} and {name}")
