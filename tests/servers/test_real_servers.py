@@ -241,7 +241,7 @@ CONSOLE = """
 useradd --groups haclient alice
 echo alice:right | chpasswd
 install -d /etc/systole
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=n1 -addext subjectAltName=IP:10.77.0.1 \
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=n1 -addext subjectAltName=IP:10.77.0.11 \
   -out /etc/systole/web.crt -keyout /etc/systole/web.key
 (umask 077; openssl rand -hex 32 >/etc/systole/metrics.token)
 sed -i 's/^#SYSTOLE_WEB_OPTIONS/SYSTOLE_WEB_OPTIONS/' /etc/default/systole-web
@@ -253,7 +253,7 @@ CURL = "curl --silent --noproxy '*' --cacert /etc/systole/web.crt --cookie jar -
 def web_console_as_a_unit(suite):
     with servers(suite, 1, [build_packages()["systole"]]) as lab:
         def ask(path, *options):
-            return lab.shell("n1", f"{CURL} {' '.join(options)} https://{NETWORK}1:7630/{path}", check=False).stdout
+            return lab.shell("n1", f"{CURL} {' '.join(options)} https://{NETWORK}11:7630/{path}", check=False).stdout
 
         def post(path, body, csrf=""):
             return json.loads(ask(f"api/v1/{path}", f"-H 'X-CSRF-Token: {csrf}'", "--json", shlex.quote(json.dumps(body))))
