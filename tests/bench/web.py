@@ -22,7 +22,11 @@ from lab.client import Lab, LabError, end_orderly  # noqa: E402
 PATIENCE = 900
 NODES, RESOURCES, MANY_RESOURCES, PAGES = 3, 200, 2000, 50
 CHANGE_GOAL_MS, OVERVIEW_GOAL_MS, MEMORY_GOAL_MIB = 250, 1000, 40
-PROPERTIES = "property stonith-enabled=false enable-startup-probes=false node-action-limit=16 load-threshold=0 batch-limit=0"
+PROPERTIES = "property stonith-enabled=false enable-startup-probes=false"
+ONE_RESOURCE = [(f"crm resource {verb} r0000", f"tr[data-resource=r0000][data-state={state}]")
+                for verb, state in (("stop", "stopped"), ("start", "started"))]
+STANDBY = [(f"crm_attribute -N n3 -l reboot -n standby -v {value}", f"[data-node=n3][data-state={state}]")
+           for value, state in (("on", "standby"), ("off", "online"))]
 # window.drawn becomes the Unix time, in milliseconds, of the first frame with an element that matches.
 WATCH = """
     window.drawn = new Promise((resolve) => {
@@ -47,13 +51,11 @@ def run_resources(console, first, last):
         raise LabError(f"{states.count('started')} of {last} resources run")
 
 
-def change_delays(console, browser, runs):
-    """From the start of the command that changes a node's status on another node, so the cluster's own time is included."""
-    for turn in range(runs):
-        standby = turn % 2 == 0
-        selector = "[data-node=n3][data-state=standby]" if standby else "[data-node=n3][data-state=online]"
+def change_delays(console, browser, changes):
+    """From the start of a command on another node, so the cluster's own time is included."""
+    for change, selector in changes:
         browser.run(WATCH % json.dumps(selector))
-        command = f"echo $EPOCHREALTIME; crm_attribute -N n3 -l reboot -n standby -v {'on' if standby else 'off'}"
+        command = f"echo $EPOCHREALTIME; {change}"
         began = float(console.lab.exec("n2", "bash", "-c", command, check=True).stdout.split()[0].replace(",", "."))
         yield browser.run("return window.drawn") - began * 1000
         console.lab.exec("n1", "crm_resource", "--wait", check=True, timeout=PATIENCE)
@@ -100,7 +102,8 @@ def measure(runs):
         browser.fill("input[name=user]", "alice")
         browser.fill("input[name=password]", console.password + ENTER)
         browser.find("tr[data-resource]")
-        yield report("a status change is on the page after", list(change_delays(console, browser, 2 * runs)), "ms", CHANGE_GOAL_MS)
+        for what, changes in (("a resource that stops or starts", ONE_RESOURCE), ("standby, while a third of all move", STANDBY)):
+            yield report(f"{what}: on the page after", list(change_delays(console, browser, changes * runs)), "ms", CHANGE_GOAL_MS)
         browser.open("about:blank")
         print(f"Starting {MANY_RESOURCES} resources...", flush=True)
         run_resources(console, RESOURCES, MANY_RESOURCES)

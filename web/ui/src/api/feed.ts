@@ -16,6 +16,7 @@ export class Feed {
   currentAt = 0;
   private source: EventSource | undefined;
   private timer = 0;
+  private frame = 0;
 
   constructor(private readonly changed: () => void) {}
 
@@ -33,15 +34,13 @@ export class Feed {
     this.source.addEventListener("end", () => this.lose(0));
     this.on("ping", () => {});
     this.on("problem", (data) => this.enter({ state: "problem", error: errorOf(JSON.parse(data), "No overview") }));
-    this.on("overview", (data) => {
-      this.overview = JSON.parse(data);
-      this.enter({ state: "live" });
-    });
+    this.on("overview", (data) => this.show(data));
     this.expectEvent();
   }
 
   disconnect(): void {
     clearTimeout(this.timer);
+    cancelAnimationFrame(this.frame);
     this.source?.close();
     this.source = undefined;
   }
@@ -54,12 +53,23 @@ export class Feed {
     });
   }
 
+  /** Only the newest overview of a frame is drawn: drawing each of a burst would keep the browser from showing any. */
+  private show(data: string): void {
+    cancelAnimationFrame(this.frame);
+    this.frame = requestAnimationFrame(() => {
+      this.overview = JSON.parse(data);
+      this.currentAt = Date.now() / 1000;
+      this.enter({ state: "live" });
+    });
+  }
+
   private expectEvent(): void {
     clearTimeout(this.timer);
     this.timer = setTimeout(() => this.lose(), SILENCE_LIMIT_MS);
   }
 
   private enter(connection: Connection): void {
+    cancelAnimationFrame(this.frame);
     this.connection = connection;
     this.changed();
   }

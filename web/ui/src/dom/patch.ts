@@ -1,6 +1,7 @@
 // Updates a part of the page in place, so that focus, selection, scroll positions and open <details> survive live updates.
 // Siblings are matched by `data-key`, or else by order. Form fields keep their own state, so they stay outside patched parts.
 // An element with `data-self-updating` is left as it is once it is on the page.
+// In new content, an empty element with `data-unchanged` stands for the one of its key that is on the page.
 
 import { type Child, copyListeners, toNodes } from "./build";
 
@@ -19,7 +20,7 @@ function patchAttributes(target: Element, source: Element): void {
 
 function patchNode(target: Node, source: Node): void {
   if (target instanceof Element && source instanceof Element) {
-    if (target.hasAttribute("data-self-updating")) return;
+    if (target.hasAttribute("data-self-updating") || source.hasAttribute("data-unchanged")) return;
     patchAttributes(target, source);
     copyListeners(target, source);
     patch(target, [...source.childNodes]);

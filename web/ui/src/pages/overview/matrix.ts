@@ -28,7 +28,7 @@ function placeCell(resource: Resource, node: string, state: string | undefined):
   return h("td", { class: "place", title: `${resource.id} on ${node}: ${state}` }, mark);
 }
 
-function line({ resource, depth }: Row, overview: Overview, failed: Set<string>): HTMLElement {
+function line({ resource, depth }: Row, latest: () => Overview, failed: Set<string>): HTMLElement {
   const { id, state, kind, on, description } = resource;
   const states = new Map(on.map((place) => [place.node, place.state]));
   const about = [typeOf(resource), description].filter(Boolean).join(" · ");
@@ -38,16 +38,34 @@ function line({ resource, depth }: Row, overview: Overview, failed: Set<string>)
     h("th", { scope: "row", "data-depth": depth, title: about }, h("div", {}, resourceLink(id), detail(about))),
     h("td", { class: "state" }, h("div", { class: "labels" }, stateOf(resource, failed))),
     h("td", { class: "places" }, someOf(placesOf(resource), 2)),
-    overview.nodes.map(({ name }) => placeCell(resource, name, states.get(name))),
+    latest().nodes.map(({ name }) => placeCell(resource, name, states.get(name))),
     h(
       "td",
       { class: "tools" },
-      actionsButton(id, () => resourceActions(resource, overview)),
+      actionsButton(id, () => resourceActions(resource, latest())),
     ),
   );
 }
 
-export function matrix(rows: Row[], overview: Overview): HTMLElement {
+/** What each row on the page was drawn from. Drawing only the rows that differ keeps the page quick in a large transition. */
+const sources = new WeakMap<Element, Map<string, string>>();
+
+function changedLines(rows: Row[], latest: () => Overview, container: Element): HTMLElement[] {
+  const overview = latest();
+  const failed = failedResources(overview);
+  const columns = overview.nodes.map(({ name }) => name).join(" ");
+  const before = container.querySelector(".matrix") ? sources.get(container) : undefined;
+  const now = new Map(rows.map((row) => [row.resource.id, JSON.stringify([columns, row, failed.has(row.resource.id)])]));
+  sources.set(container, now);
+  return rows.map((row) => {
+    const { id } = row.resource;
+    return before?.get(id) === now.get(id) ? h("tr", { "data-key": id, "data-unchanged": "" }) : line(row, latest, failed);
+  });
+}
+
+/** To be patched into `container`. */
+export function matrix(rows: Row[], latest: () => Overview, container: Element): HTMLElement {
+  const overview = latest();
   const headings = [
     h("th", { scope: "col" }, "Resource"),
     h("th", { scope: "col" }, "State"),
@@ -55,8 +73,7 @@ export function matrix(rows: Row[], overview: Overview): HTMLElement {
     overview.nodes.map(nodeHeading),
     h("th", { scope: "col", class: "tools" }, h("span", { class: "unseen" }, "Actions")),
   ];
-  const failed = failedResources(overview);
-  const lines = rows.map((row) => line(row, overview, failed));
+  const lines = changedLines(rows, latest, container);
   const style = overview.nodes.length > MOST_WIDE_COLUMNS ? "matrix dense" : "matrix";
   return h(
     "div",

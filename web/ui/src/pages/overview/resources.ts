@@ -61,9 +61,7 @@ export class ResourcesPanel {
     if (!overview) return;
     const rows = filterRows(overview, this.filter);
     const nothing = overview.resources.length > 0 ? "No resource matches the filters." : "No resources are configured yet.";
-    patch(
-      this.body,
-      rows.length > 0 ? [matrix(this.pager.slice(rows), overview), this.pager.controls(rows.length)] : empty(nothing),
-    );
+    const table = () => matrix(this.pager.slice(rows), () => this.overview ?? overview, this.body);
+    patch(this.body, rows.length > 0 ? [table(), this.pager.controls(rows.length)] : empty(nothing));
   }
 }
