@@ -4,6 +4,7 @@ import math
 import pathlib
 import re
 import subprocess
+import time
 
 from console_lab import PATIENCE, console_lab
 from harness import expect, main, wait_for
@@ -80,6 +81,7 @@ def metrics(suite):
             lab.exec("n3", "rm", "/run/app.state", check=True)
             scrape = recovered(console, 1)
             scrape.has("ha_cluster_pacemaker_fail_count", 1, resource="app", node="n3")
+            time.sleep(1)  # The timeline has a fencing's time in whole seconds.
             lab.kill("n3")
             scrape = recovered(console, 2)
             scrape.check()
