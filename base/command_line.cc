@@ -7,6 +7,7 @@
 #include <cstdio>
 
 #include "base/roff.h"
+#include "base/version.h"
 
 namespace systole {
 namespace {
@@ -26,10 +27,10 @@ std::string man_text(const CLI::App& app) {
   const std::string what = app.get_description();
   const auto colon = std::min(what.find(": "), what.size());
   const std::string name = what.substr(0, colon), summary = what.substr(std::min(colon + 2, what.size()));
-  std::string text = fmt::format(
-      ".TH {0} 8 \"\" \"Systole 0.1.0\" \"Cluster administration\"\n.SH NAME\n{0} \\- {1}\n"
-      ".SH SYNOPSIS\n.B {0}\n[OPTION]...\n.SH OPTIONS\n",
-      roff(name), roff(summary));
+  std::string text = fmt::format(".TH {0} 8 \"\" \"Systole " SYSTOLE_VERSION
+                                 "\" \"Cluster administration\"\n.SH NAME\n{0} \\- {1}\n"
+                                 ".SH SYNOPSIS\n.B {0}\n[OPTION]...\n.SH OPTIONS\n",
+                                 roff(name), roff(summary));
   for (const CLI::Option* option : app.get_options()) text += roff_option(*option);
   return text + ".SH EXIT STATUS\n0 on success; 64 for an invalid option.\n";
 }

@@ -14,6 +14,7 @@
 #include "base/command_line.h"
 #include "base/os/asio_runtime.h"
 #include "base/os/log_writer.h"
+#include "base/version.h"
 #include "cib/journal/sqlite_journal.h"
 #include "controller/api/service.h"
 #include "controller/dc/cluster_properties.h"
@@ -436,9 +437,10 @@ int main(int argc, char** argv) {
   app.text("--helper", helper, "The process helper's program (default: systole-execd beside this one)");
   app.text("--user", user, "Run as this user: a name, UID or UID:GID (default: hacluster)", {},
            "SYSTOLE_USER");
-  app.version("-$,--version",
-              fmt::format("Systole 0.1.0\nPacemaker {} supporting v{}", systole::controller::kDcVersion,
-                          systole::controller::feature_set(systole::membership::kLevels.newest)));
+  app.version(
+      "-$,--version",
+      fmt::format("Systole " SYSTOLE_VERSION "\nPacemaker {} supporting v{}", systole::controller::kDcVersion,
+                  systole::controller::feature_set(systole::membership::kLevels.newest)));
   if (const auto done = app.parse(argc, argv)) return *done;
   return systole::daemon::start(helper, user);
 }

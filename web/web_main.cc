@@ -8,6 +8,7 @@
 
 #include "base/command_line.h"
 #include "base/paths.h"
+#include "base/version.h"
 #include "cli/session/live_session.h"
 #include "web/access/login_helper.h"
 #include "web/access/pam_account.h"
@@ -49,7 +50,7 @@ std::optional<int> parse_options(int argc, char** argv, Options& options) {
               "Seconds without a request or an open page that end a session", 2, kMonth);
   line.number("--session-timeout", options.session_seconds, "Seconds after which every session ends", 2,
               kMonth);
-  line.version("-v,--version", "systole-web 0.1.0");
+  line.version("-v,--version", "systole-web " SYSTOLE_VERSION);
   return line.parse(argc, argv);
 }
 

@@ -2,7 +2,6 @@
 pkg_check_modules(NETSNMP REQUIRED IMPORTED_TARGET netsnmp)
 
 component(fence_plugins DIRECTORIES protocol USES run_program LINKS PkgConfig::PUGIXML)
-configure_file(protocol/version.h.in protocol/version.h)
 
 component(fence_ipmi DIRECTORIES ipmi USES fence_plugins LINKS OpenSSL::Crypto)
 optimise_less(fence_ipmi)

@@ -5,5 +5,4 @@ component(balancer_director DIRECTORIES .
   USES balancer_config balancer_checks balancer_ipvs
   LINKS CURL::libcurl nlohmann_json::nlohmann_json Threads::Threads)
 program(ldirectord SOURCES ldirectord_main.cc USES balancer_director)
-target_compile_definitions(ldirectord PRIVATE LDIRECTORD_VERSION="${PROJECT_VERSION}")
 add_dependencies(programs ldirectord)

@@ -3,6 +3,7 @@
 
 #include "balancer/config/parameter_table.h"
 #include "balancer/director/commands.h"
+#include "base/version.h"
 
 namespace systole::balancer {
 namespace {
@@ -68,9 +69,8 @@ int ldirectord(const std::vector<std::string>& arguments) {
     if (!takes_options || !word.starts_with('-')) {
       operands.push_back(word);
     } else if (word == "-h" || word == "-?" || word == "--help" || word == "-v" || word == "--version") {
-      std::fputs(
-          word == "-v" || word == "--version" ? "ldirectord (Systole) " LDIRECTORD_VERSION "\n" : kUsage,
-          stdout);
+      std::fputs(word == "-v" || word == "--version" ? "ldirectord (Systole) " SYSTOLE_VERSION "\n" : kUsage,
+                 stdout);
       return 0;
     } else if (word == "--resource" && i + 1 < arguments.size()) {
       instance.is_resource = true;

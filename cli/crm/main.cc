@@ -1,5 +1,6 @@
 #include "cli/crm/main.h"
 
+#include "base/version.h"
 #include "cli/crm/commands/level_options.h"
 #include "cli/crm/language/cursor.h"
 #include "cli/crm/shell.h"
@@ -9,7 +10,7 @@
 namespace systole::crm {
 namespace {
 
-constexpr std::string_view kVersion = "crm 4.4.1 (Systole 0.1.0)\n";
+constexpr std::string_view kVersion = "crm 4.4.1 (Systole " SYSTOLE_VERSION ")\n";
 constexpr std::string_view kUsage =
     "usage: crm [OPTIONS] [LEVEL] [COMMAND [ARGUMENTS]]\n\n"
     "  -f, --file FILE     run the commands in FILE (-: standard input); stops at the first error\n"

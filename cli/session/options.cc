@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "base/roff.h"
+#include "base/version.h"
 #include "cib/document/saved.h"
 #include "cib/document/values.h"
 #include "cli/session/host.h"
@@ -260,9 +261,9 @@ std::string roff_option(const Option& option) {
 }  // namespace
 
 std::string man_text(const std::string& tool, const Manual& manual) {
-  std::string text =
-      fmt::format(".TH {} 8 \"\" \"Systole 0.1.0\" \"Cluster administration\"\n.SH NAME\n{} \\- {}\n",
-                  roff(tool), roff(tool), roff(manual.summary));
+  std::string text = fmt::format(".TH {} 8 \"\" \"Systole " SYSTOLE_VERSION
+                                 "\" \"Cluster administration\"\n.SH NAME\n{} \\- {}\n",
+                                 roff(tool), roff(tool), roff(manual.summary));
   text += fmt::format(".SH SYNOPSIS\n.B {}\n{}\n", roff(tool), roff(manual.usage));
   for (const OptionGroup& group : manual.groups) {
     text += fmt::format(".SH {}\n", roff(group.title));
@@ -329,8 +330,10 @@ std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed)
   return std::nullopt;
 }
 
+const char* const kBuild = "systole" SYSTOLE_VERSION;
+
 std::string version_text() {
-  return fmt::format("Pacemaker {}-{}\nSystole 0.1.0; its NOTICE file names the licences\n",
+  return fmt::format("Pacemaker {}-{}\nSystole " SYSTOLE_VERSION "; its NOTICE file names the licences\n",
                      kPacemakerVersion, kBuild);
 }
 

@@ -75,7 +75,7 @@ Result<std::string> input_document(Context& context, const Parsed& parsed);
 
 // First line as Pacemaker's clients look for it, second our own.
 std::string version_text();
-constexpr const char* kBuild = "systole0.1.0";
+extern const char* const kBuild;
 constexpr const char* kFeatures = "agent-manpages cibsecrets corosync-ge-2 monotonic ncurses systemd";
 
 // "10", "10s", "10000ms", "2min", "1h", "PT10S", "P1DT2H": milliseconds; a plain number counts `unit`.

@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <thread>
 
-#include "agents/fence/protocol/version.h"
+#include "base/version.h"
 
 namespace systole::fence {
 namespace {
@@ -122,10 +122,10 @@ class Call {
 
 Result<int> run_with_options(const Plugin& plugin, const Options& options) {
   if (options.flag("help") || options.flag("version") || options.text("action") == "metadata") {
-    fmt::print("{}", options.flag("help")      ? help_text(plugin.description)
-                     : options.flag("version") ? fmt::format("systole-fence-{} {}\n", plugin.description.type,
-                                                             SYSTOLE_FENCE_VERSION)
-                                               : metadata_xml(plugin.description));
+    fmt::print("{}", options.flag("help") ? help_text(plugin.description)
+                     : options.flag("version")
+                         ? fmt::format("systole-fence-{} {}\n", plugin.description.type, SYSTOLE_VERSION)
+                         : metadata_xml(plugin.description));
     return kExitSuccess;
   }
   if (const auto valid = check_common_options(plugin.description, options); !valid)
