@@ -17,9 +17,8 @@ Plan plan_from(const engine::Workings& workings, const Options& options) {
 
 engine::Workings::Workings(const cib::Document& document, const Options& options)
     : cluster(read_cluster(document, planning_time(document, options))),
-      placement(
-          place(cluster, {.scores = options.scores, .reasons = options.reasons, .strict = options.strict})),
-      transition(plan_transition(cluster, placement, options)) {}
+      placement(place(cluster, {.scores = options.scores, .reasons = options.reasons})),
+      transition(plan_transition(cluster, placement)) {}
 
 Plan schedule(const cib::Document& document, const Options& options) {
   return plan_from(engine::Workings(document, options), options);

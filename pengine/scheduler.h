@@ -26,11 +26,7 @@ struct Options {
   bool scores = false;     // Record every allocation and promotion score (Plan::scores).
   bool reasons = false;    // Record why (Plan::reasons).
   bool attributes = true;  // Of the graph's actions. Who only looks at what would be done needs none.
-  // Orders that Pacemaker's graphs lack, and without which constraints do not hold while much happens at
-  // once: what is being stopped or demoted is asked to do so again, so that what relies on it waits; what
-  // must not meet a group or bundle waits for the probes of its members; an optional order takes no mandatory
-  // one's place; a clone whose instance cannot come up does not restart what follows it; and nothing migrates
-  // live past what it follows, nor waits for itself. Off where Pacemaker's own graph is wanted.
+  // Has no effect: every plan is the one that a running cluster makes. Kept for programs that set it.
   bool strict = true;
 };
 

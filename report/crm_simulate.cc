@@ -175,7 +175,6 @@ void Report::change_tickets() {
 Options Report::options() const {
   Options options;
   options.now = result_.now;
-  options.strict = request_.strict;
   options.scores = request_.show_scores || request_.show_utilization;
   options.reasons = request_.explain_actions;
   options.attributes = executes() || request_.save_graph || request_.explain_actions;

@@ -24,7 +24,6 @@ struct SimulationRequest {
   bool show_scores = false;               // -s
   bool show_utilization = false;          // -U
   bool quiet = false;                     // -Q: no status, no transition.
-  bool strict = false;                    // Our addition: Options::strict, as a cluster of ours plans.
   // -A -c: what else is shown of a status, indented as the rest.
   std::function<std::string(const cib::Document&)> more;
   std::vector<std::string> explain;  // Our addition: why these resources are where they are.

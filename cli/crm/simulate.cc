@@ -36,7 +36,7 @@ bool simulate_document(Shell& shell, const Invocation& call, cib::Document docum
   }
   request.clock = shell.context().now();
   request.zone = local_time;
-  request.run = request.strict = true;
+  request.run = true;
   request.execute = execute;
   const auto report = systole::report::run_simulation(std::move(document), request);
   if (!report) return shell.error(report.error());

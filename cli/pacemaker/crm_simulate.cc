@@ -38,7 +38,7 @@ Manual crm_simulate_manual() {
          {"explain", 0, T::kValue, "RESOURCE",
           "Say why a resource is where it is, and what would change that"},
          {"explain-actions", 0, T::kNothing, "", "Say why each action is to be done, and what it waits for"},
-         {"strict", 0, T::kNothing, "", "Add the orders that a Systole cluster plans with (implied by -L)"}}},
+         {"strict", 0, T::kNothing, "", "Plan as a running cluster does (this is always so)"}}},
        {"Suppose that",
         {{"node-up", 'u', T::kValue, "NODE", "a node comes online"},
          {"node-down", 'd', T::kValue, "NODE", "a node leaves"},
@@ -122,7 +122,6 @@ Result<report::SimulationRequest> request_of(const Context& context, const Parse
   request.show_utilization = parsed.has("show-utilization");
   request.save_graph = parsed.has("save-graph") || parsed.has("save-dotfile");
   request.quiet = parsed.has("quiet");
-  request.strict = parsed.has("strict") || parsed.has("live-check");
   request.explain = parsed.values("explain");
   request.explain_actions = parsed.has("explain-actions");
   request.nodes_up = parsed.values("node-up");

@@ -4,8 +4,8 @@
 
 namespace systole::pengine::engine {
 
-Lifecycles plan_lifecycles(const Cluster& cluster, const Placement& placement, bool strict) {
-  Lifecycles out{.strict = strict};
+Lifecycles plan_lifecycles(const Cluster& cluster, const Placement& placement) {
+  Lifecycles out;
   const std::size_t resources = cluster.config.resources.size();
   out.steps.reserve(3 * resources);
   out.demands.reserve(3 * resources);
@@ -13,7 +13,7 @@ Lifecycles plan_lifecycles(const Cluster& cluster, const Placement& placement, b
   out.probes.resize(resources);
   out.nodes.resize(cluster.config.nodes.size());
   add_node_steps(cluster, placement, out);
-  add_role_steps(cluster, placement, strict, out);
+  add_role_steps(cluster, placement, out);
   add_probes(cluster, placement, out);
   return out;
 }

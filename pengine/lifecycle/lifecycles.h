@@ -27,7 +27,6 @@ struct Lifecycles {
   Table<ResourceId, RoleSteps> of;
   Table<ResourceId, std::vector<StepId>> probes;
   Table<NodeId, NodeSteps> nodes;
-  bool strict = true;
 
   StepId add(const Step& step, const Demand& demand) {
     demands.add(demand);
@@ -35,8 +34,8 @@ struct Lifecycles {
   }
 };
 
-// With `strict`, what an earlier transition is still stopping, promoting or demoting is asked to again.
-Lifecycles plan_lifecycles(const Cluster& cluster, const Placement& placement, bool strict);
+// What an earlier transition is still stopping, promoting or demoting is asked to again.
+Lifecycles plan_lifecycles(const Cluster& cluster, const Placement& placement);
 
 // Adds what follows from the fates of the other steps and decides none: reloads, recurring operations and
 // their cancellation, and the clearing of records.

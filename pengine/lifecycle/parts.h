@@ -6,7 +6,7 @@
 namespace systole::pengine::engine {
 
 void add_node_steps(const Cluster& cluster, const Placement& placement, Lifecycles& out);
-void add_role_steps(const Cluster& cluster, const Placement& placement, bool strict, Lifecycles& out);
+void add_role_steps(const Cluster& cluster, const Placement& placement, Lifecycles& out);
 void add_probes(const Cluster& cluster, const Placement& placement, Lifecycles& out);
 
 // With fencing enabled but no device, every resource is left alone as if it were unmanaged.

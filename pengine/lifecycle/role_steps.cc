@@ -10,15 +10,13 @@ using Why = Motive::Kind;
 
 class InstancePlanner {
  public:
-  InstancePlanner(const Cluster& cluster, const Placement& placement, bool strict, ResourceId id,
-                  Lifecycles& out)
+  InstancePlanner(const Cluster& cluster, const Placement& placement, ResourceId id, Lifecycles& out)
       : cluster_(cluster),
         placement_(placement),
         state_(cluster.observed[id]),
         settings_(cluster.config.settings(id)),
         wanted_(placement[id]),
         here_(wanted_.node ? state_.on(wanted_.node) : nullptr),
-        strict_(strict),
         id_(id),
         out_(out) {}
 
@@ -56,12 +54,12 @@ class InstancePlanner {
 
   // A partition without quorum that fences itself may not succeed, so it also stops what it can.
   bool stops_while_fenced(NodeId node) const {
-    if (!strict_ || cluster_.observed[node].cause != FenceCause::kNoQuorum) return false;
+    if (cluster_.observed[node].cause != FenceCause::kNoQuorum) return false;
     const Activity* at = state_.on(node);
     return at == nullptr || !at->failure || cluster_.observed.failures[at->failure].operation != "stop";
   }
 
-  bool repeats(const Activity& at, Task task) const { return strict_ && at.pending == task; }
+  static bool repeats(const Activity& at, Task task) { return at.pending == task; }
   Why why_lowered() const { return wanted_.obstacle == Obstacle::kNoQuorum ? Why::kNoQuorum : Why::kNoNode; }
   bool is_multiple() const { return state_.active.size() > 1; }
   bool keeps_expected() const {
@@ -161,7 +159,6 @@ class InstancePlanner {
   const Settings& settings_;
   const Assignment& wanted_;
   const Activity* here_;  // On the node where it is placed.
-  bool strict_;
   ResourceId id_;
   Lifecycles& out_;
 };
@@ -185,10 +182,10 @@ void add_milestones(const Configuration& config, ResourceId id, Lifecycles& out)
 
 }  // namespace
 
-void add_role_steps(const Cluster& cluster, const Placement& placement, bool strict, Lifecycles& out) {
+void add_role_steps(const Cluster& cluster, const Placement& placement, Lifecycles& out) {
   for (const ResourceId id : cluster.config.resources.ids()) {
     if (cluster.config[id].is_primitive())
-      InstancePlanner(cluster, placement, strict, id, out).plan();
+      InstancePlanner(cluster, placement, id, out).plan();
     else
       add_milestones(cluster.config, id, out);
   }

@@ -49,7 +49,7 @@ class UpkeepPlanner {
       if (!is_recurring(op) || is_ambiguous(definition, op)) continue;
       if (op.role == Role::kStopped)
         watch_stopped(op);
-      else if (node_ && (lifecycles_.strict || !is_blocked_in_role()))
+      else if (node_)
         watch_active(op, role, renewed);
     }
   }
@@ -80,10 +80,6 @@ class UpkeepPlanner {
     const Activity* at = state_.on(node_);
     if (at == nullptr) return agenda_.in_graph(steps_.start) ? lowest : Role::kStopped;
     return has(steps_.demotes, node_) ? lowest : at->role;
-  }
-
-  bool is_blocked_in_role() const {
-    return agenda_.fate(steps_.promote) == Fate::kBlocked && agenda_.fate(steps_.start) != Fate::kBlocked;
   }
 
   bool add_reload() {

@@ -117,7 +117,6 @@ struct Placement {
 
 struct PlacementOptions {
   bool scores = false, reasons = false, ties = false;
-  bool strict = true;  // Options::strict
   // For plans of a part of the resources. Called before the turn of each root, and at the end with no root:
   // it adds to the number of resources on each node those that were left out and come before this root.
   std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;

@@ -76,7 +76,7 @@ class Follower {
   bool interleaved() const {
     const Resource& primary = config_[link_.primary];
     if (!has_instances(primary) || !has_instances(config_[link_.dependent])) return false;
-    if (link_.score < 0 && board_.options().strict) return false;
+    if (link_.score < 0) return false;
     return is_bundle(primary) || config_.arrangement(link_.dependent).interleave;
   }
 

@@ -63,8 +63,7 @@ bool always_matters(const Cluster& cluster, ResourceId id) {
 struct Attempt {
   Attempt(const Cluster& cluster, const Options& options, const engine::PlacementOptions& placing)
       : placement(place(cluster, placing)),
-        plan(make_plan({cluster, placement, plan_transition(cluster, placement, options)}, options,
-                       &sources)) {}
+        plan(make_plan({cluster, placement, plan_transition(cluster, placement)}, options, &sources)) {}
 
   engine::Placement placement;
   std::vector<engine::Source> sources;
@@ -76,7 +75,6 @@ struct Attempt {
 struct Scheduler::Memory {
   Memory(const Cluster& cluster, const cib::Document& planned, const Options& options)
       : document(planned.root().internal_object()),
-        strict(options.strict),
         attributes(options.attributes),
         parts(cluster.config),
         turns(cluster.config, parts),
@@ -111,7 +109,7 @@ struct Scheduler::Memory {
   }
 
   const void* document;  // Its root element.
-  bool strict, attributes;
+  bool attributes;
   WallTime now;
   engine::Parts parts;
   engine::Turns turns;
@@ -129,7 +127,7 @@ Scheduler& Scheduler::operator=(Scheduler&&) noexcept = default;
 Plan Scheduler::all(const cib::Document& document, const Options& options) {
   memory_.reset();
   const Cluster cluster = engine::read_cluster(document, engine::planning_time(document, options));
-  Attempt attempt(cluster, options, {.ties = true, .strict = options.strict});
+  Attempt attempt(cluster, options, {.ties = true});
   planned_ = cluster.config.roots.size();
   if (is_separable(cluster) && attempt.plan.problems.size() == cluster.config.problems.size() &&
       !document.root().child("configuration").find_node(reads_what_changes) && !cib::upgraded(document)) {
@@ -155,7 +153,7 @@ std::optional<Plan> Scheduler::some(const cib::Document& document, const Options
   const auto before_turn = [&](ResourceId root, engine::Table<engine::NodeId, int>& load) {
     replay.advance(root ? std::string_view(cluster.config[root].id) : std::string_view(), load);
   };
-  Attempt attempt(cluster, options, {.ties = true, .strict = options.strict, .before_turn = before_turn});
+  Attempt attempt(cluster, options, {.ties = true, .before_turn = before_turn});
   for (const std::size_t part : replay.overturned()) selected[part] = true;
   if (!replay.overturned().empty()) return std::nullopt;
   if (attempt.plan.problems.size() != cluster.config.problems.size() || !memory.note(cluster, attempt))
@@ -172,8 +170,7 @@ Plan Scheduler::plan(const cib::Document& document, const Changes& changes, cons
     return schedule(document, options);
   }
   if (!memory_ || changes.anything || memory_->document != document.root().internal_object() ||
-      memory_->strict != options.strict || memory_->attributes != options.attributes ||
-      engine::planning_time(document, options) < memory_->now)
+      memory_->attributes != options.attributes || engine::planning_time(document, options) < memory_->now)
     return all(document, options);
   std::vector<bool> selected = memory_->busy;
   for (const std::string& id : changes.resources)
