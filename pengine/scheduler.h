@@ -28,6 +28,8 @@ struct Options {
   bool attributes = true;  // Of the graph's actions. Who only looks at what would be done needs none.
   // Has no effect: every plan is the one that a running cluster makes. Kept for programs that set it.
   bool strict = true;
+  // The verifier also checks orders, colocations and unmanaged resources (Plan::violations).
+  bool verify_constraints = false;
 };
 
 // One action of a transition graph; the fields are those of Pacemaker's graph XML.
@@ -90,6 +92,18 @@ struct Problem {
   enum class Severity { kError, kWarning, kNotice } severity = Severity::kError;
   std::string message;
 };
+// Harm that an action would do in some order that the graph allows. It shows a fault of the scheduler.
+struct Violation {
+  enum class Kind { kTooManyActive, kTooManyPromoted, kBeforeFencing, kOrder, kColocation, kUnmanaged };
+  Kind kind = Kind::kTooManyActive;
+  std::string task, resource, node;        // The action.
+  std::string other_resource, other_node;  // What it conflicts with.
+  std::string constraint;                  // Its id, for kOrder and kColocation.
+  bool withheld = false;                   // The action was taken out of the graph.
+  std::vector<std::string> dependents;     // Keys of the actions that were taken out with it.
+  std::string text;                        // All of this in one sentence.
+  bool operator==(const Violation&) const = default;
+};
 struct Reasons;  // reasons.h
 
 struct Plan {
@@ -102,6 +116,7 @@ struct Plan {
   bool quorate = true;
   // Node names to be fenced.
   std::vector<std::string> fence;
+  std::vector<Violation> violations;  // Found by the verifier.
 };
 
 // Never throws, never loops, on any document that Document::parse accepts.
