@@ -2,8 +2,8 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit conformance system browser readme asan-core
-  further parts   servers fencing lvs clients migration web asan tsan deadlines
+  default parts   layout fmt lint models sim unit conformance differential-few system browser readme asan-core
+  further parts   servers fencing lvs clients migration web differential asan tsan deadlines
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
 
@@ -19,8 +19,9 @@ from typing import Callable, Iterable, Optional
 from tools import history, results, suites
 from tools.jobs import ROOT, Job, Runner, Stage
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "system", "browser", "readme", "asan-core"]
-NAMED = ["servers", "fencing", "lvs", "clients", "migration", "web", "asan", "tsan", "deadlines"]
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "differential-few", "system", "browser", "readme",
+           "asan-core"]
+NAMED = ["servers", "fencing", "lvs", "clients", "migration", "web", "differential", "asan", "tsan", "deadlines"]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -30,6 +31,7 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "qdevice_test", "pengine_test"]
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
+FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
 
 Filter = Callable[[str], bool]
 
@@ -110,6 +112,10 @@ class Plan:
                 Job("sim-large", [program, "--seed", LARGE_SEED])]
         self.add("sim", jobs, self.programs(), background=True)
 
+    def differential(self, seeds: str) -> None:
+        job = Job("differential", [sys.executable, "tests/differential/main.py", seeds], results.of_script, 2 * 3600)
+        self.add(job.name, [job], self.programs(), background=True)
+
     def models(self) -> None:
         self.add("models", [script("tests/models.py")], background=True)
 
@@ -134,7 +140,7 @@ def plan_parts(parts: list[str]) -> Plan:
                                         ("readme", "servers", "tests/servers/test_real_servers.py", "readme")):
         if part in parts and whole not in parts:  # One scenario of that part.
             plan.add(part, [Job(part, [sys.executable, path, "--only", scenario], results.of_script)], plan.programs())
-    if "sim" in parts:
+    if {"sim", "differential", "differential-few"} & set(parts):
         plan.programs()
     if "unit" in parts:
         release = plan.build("unit", "release", ["all"])
@@ -148,6 +154,8 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.suites("unit, simulated", "release", release, is_simulated, background=True)
     if "sim" in parts:
         plan.sim()
+    if "differential" in parts or "differential-few" in parts:
+        plan.differential(ALL_CLUSTERS if "differential" in parts else FEW_CLUSTERS)
     if "lint" in parts:
         plan.lint()
     if "models" in parts:
@@ -193,6 +201,8 @@ def plan_changed(files: set[str]) -> Plan:
     plan.lint(sorted(files))
     if touched("systole-sim", sources):
         plan.sim()
+    if any(file.startswith(("pengine/", "tests/differential/")) for file in sources):
+        plan.differential(FEW_CLUSTERS)
     if long := [suite for suite in chosen if suite in LONG]:
         plan.suites("unit", "release", plan.build("unit", "release", long), long.__contains__)
     if any(file.startswith(("docs/models/", "tests/models.py")) for file in files):

@@ -1,0 +1,55 @@
+"""Compares the notifications of two plans by meaning: who is told what, when, and with which lists."""
+import rules
+
+PREFIX = "CRM_meta_notify_"
+# Lists of instances that have a list of their nodes, in the same order.
+PLACED = ("active", "promoted", "master", "unpromoted", "slave", "start", "stop", "promote", "demote")
+
+
+def lists_of(step):
+    """The numbers of a clone's instances are arbitrary, and so is the order within a list."""
+    def words(name):
+        return [word.split(":")[0] for word in step.attributes.get(PREFIX + name, "").split()]
+
+    lists = {name: sorted(words(name)) for name in ("inactive_resource", "available_uname", "all_uname")}
+    for name in PLACED:
+        resources, nodes = words(f"{name}_resource"), words(f"{name}_uname")
+        lists[name] = sorted(map("@".join, zip(resources, nodes))) if len(resources) == len(nodes) else [resources, nodes]
+    return lists
+
+
+def must_precede(configuration, plan, first, then):
+    """Rounds keep their places among the actions of their clone, and what waits for an action waits for the round after it."""
+    if first.task == "fence":
+        return then.task in ("post-stop", "post-demote")
+    if then.task == "fence":
+        return False
+    if configuration.owner[first.resource] is configuration.owner[then.resource]:
+        return True
+    return first.task.startswith("post-") and not then.is_notification and any(
+        (change, then) in plan.orders and rules.must_precede(configuration, change, then)
+        for change in plan.changes if change == (first.task.removeprefix("post-"), first.resource, first.node))
+
+
+def differences(configuration, ours, theirs):
+    """(kind, details) for each difference in the notifications of a clone that both plans change in the same way."""
+    for clone in configuration.resources.values():
+        def own(actions):
+            return {action for action in actions if action.resource in clone.members}
+
+        if clone.meta.get("notify") != "true" or own(ours.changes) != own(theirs.changes):
+            continue
+        if missing := own(theirs.notifications - ours.notifications):
+            yield "notification-missing", sorted(missing)
+        if extra := own(ours.notifications - theirs.notifications):
+            yield "notification-added", sorted(extra)
+        common = (ours.changes & theirs.changes) | (ours.notifications & theirs.notifications)
+        for action in sorted(own(common)):
+            mine, wanted = (lists_of(plan.steps[plan.key_of(action)]) for plan in (ours, theirs))
+            if wrong := [f"{name} is {mine[name]}, not {wanted[name]}" for name in wanted if mine[name] != wanted[name]]:
+                yield "notification-lists", [action, *wrong]
+                break
+        rounds = own(ours.notifications)
+        if unordered := sorted(pair for pair in theirs.orders - ours.orders if common.issuperset(pair) and rounds & set(pair)
+                               and must_precede(configuration, theirs, *pair)):
+            yield "notification-order", unordered[:3]
