@@ -1,7 +1,7 @@
 """Judges the difference between what Systole and the reference do with one CIB.
 
-If the plans differ, each program goes on until it has settled, and the two courses are compared. A difference is harmful unless
-its kind is in HARMLESS.
+Systole goes on until it has settled. If the first plans differ, so does the reference, and the two courses are compared.
+A difference is harmful unless its kind is in HARMLESS.
 """
 import collections
 import dataclasses
@@ -117,7 +117,7 @@ def compare_courses(configuration, cib, ours, theirs):
     return list(filter(None, found))
 
 
-def compare_plans(configuration, ours, theirs):
+def compare_plans(configuration, cib, ours, theirs):
     """Differences that lie in the first plans themselves."""
     common = ours.changes & theirs.changes
     if missing := sorted(pair for pair in theirs.orders - ours.orders
@@ -125,7 +125,7 @@ def compare_plans(configuration, ours, theirs):
         yield Difference("order-missing", missing[:3])
     if ours.changes == theirs.changes and theirs.monitors - ours.monitors:
         yield Difference("monitor-missing", sorted(theirs.monitors - ours.monitors))
-    for kind, details in notifications.differences(configuration, ours, theirs):
+    for kind, details in notifications.differences(configuration, history.roles(cib), ours, theirs):
         yield Difference(kind, details)
 
 
@@ -135,6 +135,8 @@ def own_faults(configuration, cib, course):
         return [Difference("never-settles", course.changes[-4:])]
     twice = {breach for state in course.cibs for breach in rules.duplicates(configuration, history.roles(state))}
     twice -= set(rules.duplicates(configuration, history.roles(cib)))
+    if not rules.is_anything_stuck(configuration, history.failures(cib)):
+        twice.update(rules.duplicates(configuration, history.roles(course.cibs[-1])))
     return [Difference("active-twice", sorted(twice))] if twice else []
 
 
@@ -152,18 +154,16 @@ def judge(cib, ours, reference):
     try:
         if theirs:
             verdict.same_changes = ours.plan(cib).changes == theirs.changes
-            verdict.differences += compare_plans(configuration, ours.plan(cib), theirs)
-        if verdict.same_changes:
-            return verdict
+            verdict.differences += compare_plans(configuration, cib, ours.plan(cib), theirs)
         course = history.Course(ours, cib)
     except ProgramError as error:
         verdict.differences.append(Difference("unsafe-plan" if isinstance(error, UnsafePlan) else "error", error))
         return verdict
-    their_course = attempt(history.Course, reference, cib)
     if faults := own_faults(configuration, cib, course):
         verdict.differences += faults
-    elif their_course and their_course.settles:
-        verdict.differences += compare_courses(configuration, cib, course, their_course)
-    else:
-        verdict.differences.append(Difference("reference-fails"))
+    elif not verdict.same_changes:
+        their_course = attempt(history.Course, reference, cib)
+        comparable = their_course and their_course.settles
+        verdict.differences += compare_courses(configuration, cib, course, their_course) if comparable else [
+            Difference("reference-fails")]
     return verdict

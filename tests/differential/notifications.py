@@ -1,4 +1,6 @@
 """Compares the notifications of two plans by meaning: who is told what, when, and with which lists."""
+import collections
+
 import rules
 
 PREFIX = "CRM_meta_notify_"
@@ -18,6 +20,32 @@ def lists_of(step):
     return lists
 
 
+def lists_by_manual(configuration, clone, before, plan):
+    """The instances as they are before the plan, and what it does to them. Fencing stops and demotes too."""
+    def placed(keys):
+        return sorted(f"{member}@{node}" for member, node in keys if member in clone.members)
+
+    fenced = {change.node for change in plan.changes if change.task == "fence"}
+    promoted = {key for key, role in before.items() if role == "Promoted"}
+    unpromoted = before.keys() - promoted if clone.meta.get("promotable") == "true" else ()
+    ended = {"stop": {key for key in before if key[1] in fenced}, "demote": {key for key in promoted if key[1] in fenced}}
+    lists = {task: placed({change[1:] for change in plan.changes if change.task == task} | ended.get(task, set()))
+             for task in ("start", "stop", "promote", "demote")}
+    instances = collections.Counter(clone.members * int(clone.meta.get("clone-max", len(configuration.attributes))))
+    inactive = instances - collections.Counter(member for member, _ in before)
+    return lists | {"active": placed(before), "inactive_resource": sorted(inactive.elements()), "promoted": placed(promoted),
+                    "master": placed(promoted), "unpromoted": placed(unpromoted), "slave": placed(unpromoted)}
+
+
+def wrong_lists(by_manual, actions, ours, theirs):
+    """The first action with a list that is neither the reference's nor true, and what is wrong with it."""
+    for action in sorted(actions):
+        mine, wanted = (lists_of(plan.steps[plan.key_of(action)]) for plan in (ours, theirs))
+        if wrong := [name for name in mine if mine[name] not in (wanted[name], by_manual.get(name))]:
+            return [action, *(f"{name} is {mine[name]}, not {wanted[name]}" for name in wrong)]
+    return None
+
+
 def must_precede(configuration, plan, first, then):
     """Rounds keep their places among the actions of their clone, and what waits for an action waits for the round after it."""
     if first.task == "fence":
@@ -31,7 +59,7 @@ def must_precede(configuration, plan, first, then):
         for change in plan.changes if change == (first.task.removeprefix("post-"), first.resource, first.node))
 
 
-def differences(configuration, ours, theirs):
+def differences(configuration, before, ours, theirs):
     """(kind, details) for each difference in the notifications of a clone that both plans change in the same way."""
     for clone in configuration.resources.values():
         def own(actions):
@@ -44,11 +72,8 @@ def differences(configuration, ours, theirs):
         if extra := own(ours.notifications - theirs.notifications):
             yield "notification-added", sorted(extra)
         common = (ours.changes & theirs.changes) | (ours.notifications & theirs.notifications)
-        for action in sorted(own(common)):
-            mine, wanted = (lists_of(plan.steps[plan.key_of(action)]) for plan in (ours, theirs))
-            if wrong := [f"{name} is {mine[name]}, not {wanted[name]}" for name in wanted if mine[name] != wanted[name]]:
-                yield "notification-lists", [action, *wrong]
-                break
+        if wrong := wrong_lists(lists_by_manual(configuration, clone, before, ours), own(common), ours, theirs):
+            yield "notification-lists", wrong
         rounds = own(ours.notifications)
         if unordered := sorted(pair for pair in theirs.orders - ours.orders if common.issuperset(pair) and rounds & set(pair)
                                and must_precede(configuration, theirs, *pair)):

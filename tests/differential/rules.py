@@ -69,12 +69,19 @@ def misplaced(configuration, failures, roles):
             yield Breach(member, f"has failed too often on {node}")
 
 
+def is_unmanaged(meta):
+    return meta.get("is-managed") == "false" or meta.get("maintenance") == "true"
+
+
+def is_anything_stuck(configuration, failures):
+    return any(map(is_unmanaged, configuration.meta.values())) or any(failure.on_fail == "block" for failure in failures)
+
+
 def trespasses(configuration, failures, changes):
     """Actions on what the cluster is to leave alone."""
     blocked = {(failure.resource, failure.node) for failure in failures if failure.on_fail == "block" and failure.is_latest}
     for _, member, node in (change for change in changes if change.resource):
-        meta = configuration.meta[member]
-        if meta.get("is-managed") == "false" or meta.get("maintenance") == "true" or (member, node) in blocked:
+        if is_unmanaged(configuration.meta[member]) or (member, node) in blocked:
             yield Breach(member, "is not left alone")
 
 

@@ -8,7 +8,7 @@ KEPT_OPTIONS = ("promotable", "stonith-enabled")
 
 def without_resource(cib, name):
     """Also removes its histories, its attributes and the constraints that name it."""
-    gone = {element.get("id") for element in cib.find(f"configuration/resources//*[@id='{name}']").iter()}
+    gone = {element.get("id") for element in cib.find(f"configuration/resources//*[@id='{name}']").iter()} - {None}
 
     def names_it(element):
         attribute = element.get("name", "").split("#")[0]
