@@ -1,6 +1,6 @@
 # The scheduler (docs/design/scheduler.md). Each stage is a component in its own directory.
 component(pengine_score SOURCES score.cc USES base cib LINKS PkgConfig::PUGIXML)
-subdirectories(config observed placement lifecycle dependencies graph replan)
+subdirectories(config observed verify placement lifecycle dependencies graph replan)
 
 # The pipeline of the stages, and the analyses that run it.
 compile_apart(analysis/explain_test.cc analysis/root_cause_test.cc migration_test.cc bad_input_test.cc)

@@ -1,13 +1,14 @@
 // Workings: the results of the scheduler's stages behind one plan. PlanWithStatus::workings points to them.
 #pragma once
 
-#include "pengine/graph/plan.h"
+#include "pengine/graph/verified_plan.h"
 
 namespace systole::pengine::engine {
 
 // The later results hold views into `cluster`.
 struct Workings {
-  Workings(const cib::Document& document, const Options& options);
+  // `plan` gets what comes of them.
+  Workings(const cib::Document& document, const Options& options, Plan& plan);
   Workings(const Workings&) = delete;
   Workings& operator=(const Workings&) = delete;
 
@@ -15,7 +16,7 @@ struct Workings {
 
   const Cluster cluster;
   const Placement placement;
-  const Transition transition;
+  Transition transition;
 };
 
 }  // namespace systole::pengine::engine

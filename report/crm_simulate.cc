@@ -99,7 +99,8 @@ class Report {
   bool executes() const { return request_.execute || !request_.fail.empty(); }
   bool decides() const {
     const auto& r = request_;
-    return r.run || executes() || r.save_graph || r.show_scores || r.show_utilization || r.explain_actions;
+    return r.run || executes() || r.save_graph || r.show_scores || r.show_utilization || r.explain_actions ||
+           r.verify;
   }
 
   Result<void> modify();
@@ -107,6 +108,7 @@ class Report {
   void change_tickets();
   Options options() const;
   void decided();
+  void verification();
   Result<void> explanations();
   Result<void> execute();
 
@@ -177,6 +179,7 @@ Options Report::options() const {
   options.now = result_.now;
   options.scores = request_.show_scores || request_.show_utilization;
   options.reasons = request_.explain_actions;
+  options.verify_constraints = request_.verify;
   options.attributes = executes() || request_.save_graph || request_.explain_actions;
   return options;
 }
@@ -195,6 +198,14 @@ void Report::decided() {
                       : "Utilization Information:",
          result_.scores);
   list("Transition Summary:", result_.decisions);
+  verification();
+}
+
+void Report::verification() {
+  std::vector<ReportLine> lines;
+  for (const Violation& violation : result_.made.plan.violations) lines.push_back({violation.text});
+  if (lines.empty() && request_.verify) lines.push_back({"No violations"});
+  if (!lines.empty()) list("Plan Verification:", lines);
 }
 
 Result<void> Report::explanations() {

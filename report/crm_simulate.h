@@ -28,6 +28,7 @@ struct SimulationRequest {
   std::function<std::string(const cib::Document&)> more;
   std::vector<std::string> explain;  // Our addition: why these resources are where they are.
   bool explain_actions = false;      // Our addition: why each action is there, and what it waits for.
+  bool verify = false;               // Our addition: the verifier also checks the constraints.
   // Modifications before scheduling.
   std::vector<std::string> nodes_up, nodes_down, nodes_failed;  // -u -d -f
   std::vector<std::string> inject, fail;                        // -i -F: OPERATION_KEY@NODE=RC

@@ -38,7 +38,7 @@ LAYERS = {
     "base": "os",
     "membership": "config crypto transport quorum totem node corosync",
     "cib": "document schema ops acl journal replica",
-    "pengine": "config observed placement lifecycle dependencies graph replan analysis",
+    "pengine": "config observed verify placement lifecycle dependencies graph replan analysis",
     "report": "format status availability",
     "lrmd": "execd secrets systemd",
     "stonith": "watchdog devices power requests",
@@ -62,6 +62,8 @@ SHARED = {
     "cli/crm/availability/availability_command.h",
     "sim/fencing/wiring.h",  # The cabling is part of the simulated world.
 }
+# Subdirectories that must not use a lower one either: the verifier shares no code with what it judges.
+APART = {f"pengine/{stage}": "verify" for stage in ("placement", "lifecycle", "dependencies")}
 MOST_FILES = 48  # In one source directory.
 
 WORLD = [
@@ -125,7 +127,7 @@ def check_layers(problems):
                 problems.append(f"{name}: {module}/{own} is not in LAYERS")
                 continue
             for header, other in re.findall(rf'^#include "({module}/(\w+)/[^"]*)"', path.read_text(), re.M):
-                if rank.get(other, -1) > rank[own] and header not in SHARED:
+                if (rank.get(other, -1) > rank[own] and header not in SHARED) or APART.get(f"{module}/{own}") == other:
                     problems.append(f"{name}: {module}/{own} must not use {module}/{other}: {header}")
 
 

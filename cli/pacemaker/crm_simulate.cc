@@ -38,6 +38,8 @@ Manual crm_simulate_manual() {
          {"explain", 0, T::kValue, "RESOURCE",
           "Say why a resource is where it is, and what would change that"},
          {"explain-actions", 0, T::kNothing, "", "Say why each action is to be done, and what it waits for"},
+         {"verify", 0, T::kNothing, "",
+          "Check every order of the actions against limits and constraints; exit code 107 on a violation"},
          {"strict", 0, T::kNothing, "", "Plan as a running cluster does (this is always so)"}}},
        {"Suppose that",
         {{"node-up", 'u', T::kValue, "NODE", "a node comes online"},
@@ -124,6 +126,7 @@ Result<report::SimulationRequest> request_of(const Context& context, const Parse
   request.quiet = parsed.has("quiet");
   request.explain = parsed.values("explain");
   request.explain_actions = parsed.has("explain-actions");
+  request.verify = parsed.has("verify");
   request.nodes_up = parsed.values("node-up");
   request.nodes_down = parsed.values("node-down");
   request.nodes_failed = parsed.values("node-fail");
@@ -186,6 +189,19 @@ Result<cib::Document> document_of(Context& context, const Parsed& parsed) {
 }
 
 bool as_xml(const Parsed& parsed) { return parsed.value("output-as") == "xml"; }
+
+// Prints the result and returns the exit code. Pacemaker's schema has no place for violations but the status.
+int tell_simulation(Context& context, const Parsed& parsed, const report::SimulationReport& simulated,
+                    XmlResult& xml) {
+  constexpr int kUnsafe = 107;
+  std::string violations;
+  for (const pengine::Violation& violation : simulated.made.plan.violations)
+    violations += printable(violation.text) + "\n";
+  const int code = parsed.has("verify") && !violations.empty() ? kUnsafe : 0;
+  context.console->out(as_xml(parsed) ? xml.finish(code, violations) : simulated.text);
+  if (!as_xml(parsed) && parsed.has("quiet") && !violations.empty()) context.console->err(violations);
+  return code;
+}
 
 // Processor time.
 double seconds_for(const cib::Document& document, WallTime clock, int times) {
@@ -252,9 +268,9 @@ int run_crm_simulate(Context& context) {
                      : report::run_simulation(std::move(*document), *request)));
   const auto& simulated = *kept.back();
   if (!simulated) return report(context, simulated.error(), as_xml(parsed));
-  context.console->out(as_xml(parsed) ? xml.finish(0) : simulated->text);
+  const int code = tell_simulation(context, parsed, *simulated, xml);
   const auto saved = save_all(parsed, *simulated);
-  return saved ? 0 : report(context, saved.error());
+  return saved ? code : report(context, saved.error());
 }
 
 }  // namespace systole::cli

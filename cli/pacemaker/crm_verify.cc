@@ -56,10 +56,13 @@ std::vector<Message> check_document(const cib::Document& document, WallTime now)
                         problem.message, !unknown});
     if (problem.fails_verify) told.insert(problem.message);
   }
-  for (const pengine::Problem& problem : pengine::verify(document, local_time(now))) {
+  std::vector<pengine::Violation> withheld;
+  for (const pengine::Problem& problem : pengine::verify(document, local_time(now), &withheld)) {
     if (told.contains(problem.message)) continue;
     messages.push_back({static_cast<Message::Severity>(problem.severity), problem.message});
   }
+  for (const pengine::Violation& violation : withheld)
+    messages.push_back({Message::Severity::kWarning, violation.text, true});
   return messages;
 }
 

@@ -111,6 +111,8 @@ class MotiveReader {
         return resource + " is not managed";
       case Motive::Kind::kUnreachable:
         return unreachable(step.node);
+      case Motive::Kind::kWithheld:
+        return "the plan verifier has withheld it as unsafe";
       default:
         return "";
     }

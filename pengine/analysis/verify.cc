@@ -50,10 +50,12 @@ class RuleReader : public pugi::xml_tree_walker {
 
 }  // namespace
 
-std::vector<Problem> verify(const cib::Document& document, LocalTime now) {
+std::vector<Problem> verify(const cib::Document& document, LocalTime now, std::vector<Violation>* withheld) {
   Options options;
   options.now = now;
-  std::vector<Problem> problems = schedule(document, options).problems;
+  Plan plan = schedule(document, options);
+  if (withheld != nullptr) *withheld = std::move(plan.violations);
+  std::vector<Problem> problems = std::move(plan.problems);
   RuleReader reader(problems);
   document.root().child("configuration").traverse(reader);
   return problems;

@@ -10,6 +10,8 @@
 
 namespace systole::pengine {
 
-std::vector<Problem> verify(const cib::Document& document, LocalTime now);
+// `withheld` gets what the plan verifier keeps from running, which is no mistake of the document.
+std::vector<Problem> verify(const cib::Document& document, LocalTime now,
+                            std::vector<Violation>* withheld = nullptr);
 
 }  // namespace systole::pengine

@@ -1,1 +1,1 @@
-component(pengine_graph DIRECTORIES . USES pengine_dependencies pengine_placement pengine_observed pengine_config)
+component(pengine_graph DIRECTORIES . USES pengine_verify pengine_dependencies pengine_placement pengine_observed pengine_config)

@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "cib/schema/upgrade.h"
+#include "pengine/graph/verified_plan.h"
 #include "pengine/replan/pieces.h"
 
 namespace systole::pengine {
@@ -62,8 +63,16 @@ bool always_matters(const Cluster& cluster, ResourceId id) {
 // One run of the stages after the first two.
 struct Attempt {
   Attempt(const Cluster& cluster, const Options& options, const engine::PlacementOptions& placing)
-      : placement(place(cluster, placing)),
-        plan(make_plan({cluster, placement, plan_transition(cluster, placement)}, options, &sources)) {}
+      : placement(place(cluster, placing)) {
+    engine::VerifiedPlan made = make_verified_plan(cluster, placement, options);
+    sources = std::move(made.sources);
+    plan = std::move(made.plan);
+  }
+
+  // Pieces hold neither problems nor violations of their own.
+  bool is_plain(const Cluster& cluster) const {
+    return plan.problems.size() == cluster.config.problems.size() && plan.violations.empty();
+  }
 
   engine::Placement placement;
   std::vector<engine::Source> sources;
@@ -76,6 +85,7 @@ struct Scheduler::Memory {
   Memory(const Cluster& cluster, const cib::Document& planned, const Options& options)
       : document(planned.root().internal_object()),
         attributes(options.attributes),
+        verify_constraints(options.verify_constraints),
         parts(cluster.config),
         turns(cluster.config, parts),
         pieces(turns.count()),
@@ -109,7 +119,7 @@ struct Scheduler::Memory {
   }
 
   const void* document;  // Its root element.
-  bool attributes;
+  bool attributes, verify_constraints;
   WallTime now;
   engine::Parts parts;
   engine::Turns turns;
@@ -129,7 +139,7 @@ Plan Scheduler::all(const cib::Document& document, const Options& options) {
   const Cluster cluster = engine::read_cluster(document, engine::planning_time(document, options));
   Attempt attempt(cluster, options, {.ties = true});
   planned_ = cluster.config.roots.size();
-  if (is_separable(cluster) && attempt.plan.problems.size() == cluster.config.problems.size() &&
+  if (is_separable(cluster) && attempt.is_plain(cluster) &&
       !document.root().child("configuration").find_node(reads_what_changes) && !cib::upgraded(document)) {
     memory_ = std::make_unique<Memory>(cluster, document, options);
     memory_->note(cluster, attempt);
@@ -156,8 +166,7 @@ std::optional<Plan> Scheduler::some(const cib::Document& document, const Options
   Attempt attempt(cluster, options, {.ties = true, .before_turn = before_turn});
   for (const std::size_t part : replay.overturned()) selected[part] = true;
   if (!replay.overturned().empty()) return std::nullopt;
-  if (attempt.plan.problems.size() != cluster.config.problems.size() || !memory.note(cluster, attempt))
-    return all(document, options);
+  if (!attempt.is_plain(cluster) || !memory.note(cluster, attempt)) return all(document, options);
   planned_ = cluster.config.roots.size();
   memory.pieces.complete(attempt.plan);
   attempt.plan.problems = memory.problems;
@@ -170,7 +179,9 @@ Plan Scheduler::plan(const cib::Document& document, const Changes& changes, cons
     return schedule(document, options);
   }
   if (!memory_ || changes.anything || memory_->document != document.root().internal_object() ||
-      memory_->attributes != options.attributes || engine::planning_time(document, options) < memory_->now)
+      memory_->attributes != options.attributes ||
+      memory_->verify_constraints != options.verify_constraints ||
+      engine::planning_time(document, options) < memory_->now)
     return all(document, options);
   std::vector<bool> selected = memory_->busy;
   for (const std::string& id : changes.resources)

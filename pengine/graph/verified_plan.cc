@@ -1,0 +1,52 @@
+#include "pengine/graph/verified_plan.h"
+
+#include "pengine/verify/verifier.h"
+#include "pengine/verify/witness.h"
+
+namespace systole::pengine::engine {
+namespace {
+
+VerifiedPlan draft(const Cluster& cluster, const Placement& placement, const Options& options,
+                   std::span<const StepId> withheld) {
+  VerifiedPlan out{plan_transition(cluster, placement, withheld), {}, {}};
+  out.plan = make_plan({cluster, placement, out.transition}, options, &out.sources);
+  return out;
+}
+
+// A migration is withheld with its stop, or it would become a stop and a start.
+void withhold(const Transition& transition, StepId id, std::vector<StepId>& withheld) {
+  const Step& step = transition.steps[id];
+  withheld.push_back(id);
+  if (step.verb != Verb::kMigrateTo && step.verb != Verb::kMigrateFrom) return;
+  const RoleSteps& own = transition.of[step.resource];
+  withheld.insert(withheld.end(), own.stops.begin(), own.stops.end());
+  withheld.push_back(own.start);
+}
+
+}  // namespace
+
+VerifiedPlan make_verified_plan(const Cluster& cluster, const Placement& placement, const Options& options) {
+  std::vector<StepId> withheld;
+  std::vector<Violation> violations;
+  VerifiedPlan made = draft(cluster, placement, options, withheld);
+  // A step that is withheld is in no later graph, so this ends.
+  for (;;) {
+    const std::vector<verifier::Offence> offences = verifier::check_safety(cluster, made.plan.graph);
+    if (offences.empty()) break;
+    for (const verifier::Offence& offence : offences)
+      withhold(made.transition, made.sources[offence.action.index()].step, withheld);
+    VerifiedPlan rest = draft(cluster, placement, options, withheld);
+    for (Violation& violation : verifier::as_withheld(offences, made.plan.graph, rest.plan.graph))
+      violations.push_back(std::move(violation));
+    made = std::move(rest);
+  }
+  made.plan.violations = violations;
+  if (options.verify_constraints || verifier::witness != nullptr)
+    for (verifier::Offence& offence : verifier::check_constraints(cluster, made.plan.graph))
+      violations.push_back(std::move(offence.violation));
+  if (verifier::witness != nullptr) std::ranges::for_each(violations, verifier::witness);
+  if (options.verify_constraints) made.plan.violations = std::move(violations);
+  return made;
+}
+
+}  // namespace systole::pengine::engine
