@@ -110,12 +110,13 @@ class Course:
     """What a program does with a CIB until nothing is left to do, if all actions succeed."""
 
     def __init__(self, program, cib):
-        self.changes, self.cibs, self.settles = [], [], False
-        while len(self.cibs) < MOST_PLANS and not self.settles:
+        self.plans, self.cibs, self.settles = [], [], False
+        while len(self.plans) < MOST_PLANS and not self.settles:
             plan = program.plan(cib)
-            cib, self.settles = after(cib, plan), plan.is_idle
-            self.changes += sorted(plan.changes)
+            cib, self.settles = after(cib, plan) if plan.steps else cib, plan.is_idle
+            self.plans.append(plan)
             self.cibs.append(cib)
+        self.changes = [change for plan in self.plans for change in sorted(plan.changes)]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -142,9 +143,10 @@ def on_fail(cib, resource, entry):
     if entry.get("rc-code") == entry.get("transition-key").split(":")[2] and not entry.get("id").endswith("_last_failure_0"):
         return None
     configured = operation(cib, resource, task, int(entry.get("interval")))
-    if configured is not None and configured.get("on-fail"):
-        return configured.get("on-fail")
-    return "restart" if task != "stop" else "fence" if has_fencing(cib) else "block"
+    policy = None if configured is None else configured.get("on-fail")
+    if task == "stop" and policy in (None, "standby"):  # A node cannot be emptied of what does not stop.
+        return "fence" if has_fencing(cib) else "block"
+    return "stop" if policy == "fence" and not has_fencing(cib) else policy or "restart"
 
 
 def histories(cib):

@@ -45,7 +45,7 @@ class Verdict:
 class Outcome:
     """What a course means for one part of the cluster."""
 
-    def __init__(self, course, breaches, before, members):
+    def __init__(self, configuration, course, breaches, before, members):
         def own(roles):
             return {key: role for key, role in roles.items() if key[0] in members}
 
@@ -58,8 +58,10 @@ class Outcome:
             hosts = {key for key in before if key[0] == change.resource}
             if change.task == "migrate_from" and len(hosts) > 1:
                 migrated |= hosts
-        self.interruptions = collections.Counter((member, task) for task, member, node in self.changes
-                                                 if task in ("stop", "demote") and (member, node) in before.keys() - migrated)
+        # What is not cloned is interrupted once, even if it has to be stopped on both sides of a migration.
+        ended = {(member, task, node if configuration.owner[member].cloned else None) for task, member, node in self.changes
+                 if task in ("stop", "demote") and (member, node) in before.keys() - migrated}
+        self.interruptions = collections.Counter((member, task) for member, task, _ in ended)
 
 
 def services(roles):
@@ -112,7 +114,7 @@ def compare_courses(configuration, cib, ours, theirs):
     breaches = [rules.breaches(configuration, cib, course) for course in (ours, theirs)]
     for members in configuration.parts():
         if members != {"fence"}:  # A fencing device works wherever it is placed.
-            outcomes = [Outcome(course, own, before, members) for course, own in zip((ours, theirs), breaches)]
+            outcomes = [Outcome(configuration, course, own, before, members) for course, own in zip((ours, theirs), breaches)]
             found.append(compare_outcomes(configuration, before, members, *outcomes))
     return list(filter(None, found))
 
@@ -134,9 +136,10 @@ def own_faults(configuration, cib, course):
     if not course.settles:
         return [Difference("never-settles", course.changes[-4:])]
     twice = {breach for state in course.cibs for breach in rules.duplicates(configuration, history.roles(state))}
-    twice -= set(rules.duplicates(configuration, history.roles(cib)))
-    if not rules.is_anything_stuck(configuration, history.failures(cib)):
-        twice.update(rules.duplicates(configuration, history.roles(course.cibs[-1])))
+    if twice:  # Those that were there before may need two plans, or the administrator.
+        twice -= set(rules.duplicates(configuration, history.roles(cib)))
+        if not rules.stuck(configuration, cib):
+            twice.update(rules.duplicates(configuration, history.roles(course.cibs[-1])))
     return [Difference("active-twice", sorted(twice))] if twice else []
 
 
@@ -152,18 +155,19 @@ def judge(cib, ours, reference):
     configuration, theirs = Configuration(cib), attempt(reference.plan, cib)
     verdict = Verdict(False if theirs else None, [])
     try:
-        if theirs:
-            verdict.same_changes = ours.plan(cib).changes == theirs.changes
-            verdict.differences += compare_plans(configuration, cib, ours.plan(cib), theirs)
         course = history.Course(ours, cib)
     except ProgramError as error:
         verdict.differences.append(Difference("unsafe-plan" if isinstance(error, UnsafePlan) else "error", error))
         return verdict
+    if theirs:
+        verdict.same_changes = course.plans[0].changes == theirs.changes
+        verdict.differences += compare_plans(configuration, cib, course.plans[0], theirs)
     if faults := own_faults(configuration, cib, course):
         verdict.differences += faults
     elif not verdict.same_changes:
         their_course = attempt(history.Course, reference, cib)
-        comparable = their_course and their_course.settles
-        verdict.differences += compare_courses(configuration, cib, course, their_course) if comparable else [
-            Difference("reference-fails")]
+        if their_course and their_course.settles:
+            verdict.differences += compare_courses(configuration, cib, course, their_course)
+        else:
+            verdict.differences.append(Difference("reference-fails"))
     return verdict

@@ -98,7 +98,7 @@ class Comparison:
         if self.options.keep:
             cib = ET.fromstring(text_of(cib))
             ET.indent(cib)
-            pathlib.Path(self.options.keep, f"{report.seed}-{situation.name}-{kind}.xml").write_text(text_of(cib) + "\n")
+            pathlib.Path(self.options.keep, f"{report.seed}-{situation.name}-{kind}.xml").write_bytes(ET.tostring(cib) + b"\n")
 
 
 def summarize(reports):

@@ -37,6 +37,13 @@ def lists_by_manual(configuration, clone, before, plan):
                     "master": placed(promoted), "unpromoted": placed(unpromoted), "slave": placed(unpromoted)}
 
 
+def is_owed(by_manual, notification):
+    """Only what happens is announced, and an instance that has stopped hears nothing."""
+    when, task = notification.task.split("-")
+    has_stopped = (when, task) == ("post", "stop") and f"{notification.resource}@{notification.node}" in by_manual["stop"]
+    return bool(by_manual[task]) and not has_stopped
+
+
 def wrong_lists(by_manual, actions, ours, theirs):
     """The first action with a list that is neither the reference's nor true, and what is wrong with it."""
     for action in sorted(actions):
@@ -67,12 +74,13 @@ def differences(configuration, before, ours, theirs):
 
         if clone.meta.get("notify") != "true" or own(ours.changes) != own(theirs.changes):
             continue
-        if missing := own(theirs.notifications - ours.notifications):
+        by_manual = lists_by_manual(configuration, clone, before, ours)
+        if missing := [action for action in own(theirs.notifications - ours.notifications) if is_owed(by_manual, action)]:
             yield "notification-missing", sorted(missing)
         if extra := own(ours.notifications - theirs.notifications):
             yield "notification-added", sorted(extra)
         common = (ours.changes & theirs.changes) | (ours.notifications & theirs.notifications)
-        if wrong := wrong_lists(lists_by_manual(configuration, clone, before, ours), own(common), ours, theirs):
+        if wrong := wrong_lists(by_manual, own(common), ours, theirs):
             yield "notification-lists", wrong
         rounds = own(ours.notifications)
         if unordered := sorted(pair for pair in theirs.orders - ours.orders if common.issuperset(pair) and rounds & set(pair)

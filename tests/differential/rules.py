@@ -40,9 +40,6 @@ def broken_constraints(configuration, roles):
             yield breach(colocation.dependent, f"is not with {colocation.primary}")
         if colocation.score == -MANDATORY and dependent & primary:
             yield breach(colocation.dependent, f"is with {colocation.primary}")
-    for location in configuration.locations:
-        if location.score == -MANDATORY and location.node in where(location.resource, location.role):
-            yield breach(location.resource, f"is banned from {location.node}")
     for order in configuration.orders:
         if order.mandatory and order.symmetrical and order.then_task == "start" and where(order.then):
             if not where(order.first, "Promoted" if order.first_task == "promote" else None, -1):
@@ -50,6 +47,12 @@ def broken_constraints(configuration, roles):
     for node, capacity in configuration.capacity.items():
         if sum(configuration.use[member] for member, host in roles if host == node) > capacity:
             yield Breach(next(member for member, use in configuration.use.items() if use), f"and others overload {node}")
+
+
+def banned(configuration, roles):
+    for location in configuration.locations:
+        if location.score == -MANDATORY and location.node in configuration.where(roles, location.resource, location.role):
+            yield Breach(configuration.resources[location.resource].members[0], f"is banned from {location.node}")
 
 
 def misplaced(configuration, failures, roles):
@@ -73,16 +76,40 @@ def is_unmanaged(meta):
     return meta.get("is-managed") == "false" or meta.get("maintenance") == "true"
 
 
-def is_anything_stuck(configuration, failures):
-    return any(map(is_unmanaged, configuration.meta.values())) or any(failure.on_fail == "block" for failure in failures)
+def stuck(configuration, cib):
+    """The active instances that the cluster is to leave alone."""
+    blocked = {(failure.resource, failure.node) for failure in history.failures(cib)
+               if failure.on_fail == "block" and failure.is_latest}
+    return {key for key in history.roles(cib) if key in blocked or is_unmanaged(configuration.meta[key[0]])}
 
 
-def trespasses(configuration, failures, changes):
-    """Actions on what the cluster is to leave alone."""
-    blocked = {(failure.resource, failure.node) for failure in failures if failure.on_fail == "block" and failure.is_latest}
-    for _, member, node in (change for change in changes if change.resource):
-        if is_unmanaged(configuration.meta[member]) or (member, node) in blocked:
-            yield Breach(member, "is not left alone")
+def held(configuration, roles, instances):
+    """The changes that would have to wait for a stop of these instances: ("stop" or "demote", member, node)."""
+    found, waiting = set(), [("stop", *instance) for instance in instances]
+    while waiting:
+        task, member, node = change = waiting.pop()
+        if change in found:
+            continue
+        found.add(change)
+        owner = configuration.owner[member]
+        if task == "stop":
+            waiting += [("stop", earlier, node) for earlier in owner.members[:owner.members.index(member)]]
+        else:
+            waiting.append(("stop", member, node))
+        for order in configuration.orders:
+            if order.mandatory and order.symmetrical and order.then == owner.id and OPPOSITE[order.then_task] == task:
+                first, promoted = configuration.resources[order.first], order.first_task == "promote"
+                waiting += [(OPPOSITE[order.first_task], name, host) for (name, host), role in roles.items()
+                            if name in first.members and (role == "Promoted" if promoted else host == node or not first.cloned)]
+    return found
+
+
+def trespasses(configuration, changes, left_alone, waiting):
+    for change in (change for change in changes if change.resource):
+        if is_unmanaged(configuration.meta[change.resource]) or change[1:] in left_alone:
+            yield Breach(change.resource, "is not left alone")
+        elif change in waiting:
+            yield Breach(change.resource, "goes before what is ordered after it has stopped")
 
 
 def breaches(configuration, cib, course):
@@ -91,8 +118,14 @@ def breaches(configuration, cib, course):
     roles = history.roles(end)
     unrecovered = [Breach(failure.resource, f"is not recovered on {failure.node}") for failure in history.failures(end)
                    if failure.is_latest and failure.on_fail not in ("ignore", "block")]
+    fenced = {change.node for change in course.changes if change.task == "fence"}
+    left_alone = {instance for instance in stuck(configuration, cib) if instance[1] not in fenced}
+    waiting = held(configuration, history.roles(cib), left_alone)
+    immobile = {member for _, member, _ in waiting}
+    overstaying = [*banned(configuration, roles), *misplaced(configuration, failures, roles), *unrecovered]
     return {*duplicates(configuration, roles), *broken_constraints(configuration, roles),
-            *misplaced(configuration, failures, roles), *trespasses(configuration, failures, course.changes), *unrecovered}
+            *trespasses(configuration, course.changes, left_alone, waiting),
+            *(breach for breach in overstaying if breach.member not in immobile)}
 
 
 def must_precede(configuration, first, then):
