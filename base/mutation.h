@@ -5,6 +5,8 @@
 
 #include <string_view>
 
+#include "mutations_built.h"
+
 namespace systole {
 
 #ifdef SYSTOLE_MUTATIONS

@@ -8,8 +8,7 @@ target_compile_options(options INTERFACE -fPIE -Wall -Wextra -Wpedantic -Wconver
                        $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
 target_include_directories(options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 # One definition for the whole build: spdlog and fmt as compiled libraries, Asio without deprecated names.
-target_compile_definitions(options INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION
-                           $<$<BOOL:${SYSTOLE_MUTATIONS}>:SYSTOLE_MUTATIONS>)
+target_compile_definitions(options INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION)
 
 # Clang writes the checkout's path into a precompiled header, so the compiler cache would serve no other checkout.
 if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
@@ -36,6 +35,12 @@ file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/places.h CONTENT [[
 #define SYSTOLE_BIN_DIR "@CMAKE_RUNTIME_OUTPUT_DIRECTORY@"
 #define SYSTOLE_AGENTS_BUILT "@CMAKE_BINARY_DIR@/resource.d"
 ]] @ONLY)
+
+# Likewise, so that the preset "mutants" compiles only the sources that include base/mutation.h.
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/mutations_built.h CONTENT [[
+#pragma once
+#cmakedefine SYSTOLE_MUTATIONS
+]])
 
 # What the test programs need, and nothing else: all that a slow build is made for.
 add_custom_target(suites)
