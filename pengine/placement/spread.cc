@@ -1,11 +1,13 @@
 #include "pengine/placement/spread.h"
 
-#include <tuple>
+#include <optional>
 
 #include "pengine/placement/agenda.h"
 #include "pengine/placement/choice.h"
 #include "pengine/placement/primaries.h"
 #include "pengine/placement/promotion.h"
+#include "pengine/placement/ranking.h"
+#include "pengine/placement/seats.h"
 #include "pengine/placement/tree.h"
 #include "pengine/placement/wishes.h"
 
@@ -30,124 +32,69 @@ void place_rest(Board& board, ResourceId id) {
   });
 }
 
-class Spreader {
- public:
-  // `instances` are primitives or groups.
-  Spreader(Board& board, ResourceId collection, std::vector<ResourceId> instances)
-      : board_(board),
-        config_(board.config()),
-        collection_(collection),
-        limits_(config_.arrangement(collection)),
-        instances_(std::move(instances)),
-        counts_(config_.nodes.size()) {}
+// The verdict on an instance, or on its first member, if the seats on the `promised` nodes go to others.
+Verdict apply_for_seat(const Board& board, const Seats& seats, ResourceId instance,
+                       const NodeSet& promised = {}, NodeId wanted = {}) {
+  const ResourceId head = head_of(board.config(), instance);
+  Sheet sheet = board.sheet(head);
+  add_promotion_scores(board, instance, sheet);
+  seats.restrict(sheet, promised);
+  return appraise(board, head, std::move(sheet), wanted);
+}
 
-  void run() && {
-    for (const Link* link : board_.links().dependents(collection_))
-      add_wishes(board_, collection_, *link, Force::kGentle, board_.sheet(collection_));
-    sort_by_claim();
-    const auto open_nodes =
-        std::ranges::count_if(board_.nodes_by_name(), [&](NodeId node) { return open(node); });
-    const int share = std::max(1, limits_.max / std::max(1, static_cast<int>(open_nodes)));
-    for (const ResourceId instance : instances_) try_to_stay(instance, share);
-    for (const ResourceId instance : instances_)
-      if (!board_.decided(instance)) settle(instance, appraise_head(instance, {}, {}));
-    // Those that follow the clone need not look at thousands of stopped instances.
-    std::size_t stopped = 0;
-    std::erase_if(instances_, [&](ResourceId id) {
-      return !board_[head_of(config_, id)].node && ++stopped > config_.nodes.size();
-    });
-    board_.set_ranking(collection_, std::move(instances_));
-  }
+// The node that an instance has a right to keep, if it has one.
+NodeId tenure(const Board& board, const Seats& seats, ResourceId instance) {
+  const Resource& resource = board.config()[instance];
+  const bool sound =
+      !resource.removed && !(resource.is_primitive() && board.cluster().observed[instance].failed);
+  const NodeId home = sound && seats.left() > 0 ? home_of(board.cluster(), instance) : NodeId();
+  return home && seats.below_even_share(home) ? home : NodeId();
+}
 
- private:
-  bool open(NodeId node) const { return board_.usable(node) && board_.sheet(collection_)[node] >= 0; }
-
-  bool failed(ResourceId instance) const {
-    return any_primitive(config_, instance,
-                         [&](ResourceId id) { return board_.cluster().observed[id].failed; });
-  }
-
-  // How much the clone's partners like the node.
-  int affinity(NodeId node) const {
-    NodeSet only;
-    only.insert(node);
-    Sheet sheet(config_.nodes.size(), only, false);
-    add_outlook(board_, collection_, sheet);
-    return sheet[node];
-  }
-
-  // The smaller goes first.
-  auto claim(ResourceId instance) const {
-    const NodeId home = home_of(board_.cluster(), instance);
-    const bool expelled =
-        home && any_primitive(config_, instance, [&](ResourceId id) { return board_.sheet(id)[home] < 0; });
-    const bool scattered = any_primitive(
-        config_, instance, [&](ResourceId id) { return board_.cluster().observed[id].active.size() > 1; });
-    const bool settled = home && !expelled && board_.usable(home);
-    return std::tuple(scattered, expelled, -best_promotion_score(board_, instance), !home, !settled,
-                      failed(instance), settled ? -affinity(home) : 0, instance);
-  }
-
-  void sort_by_claim() {
-    std::vector<decltype(claim(ResourceId()))> claims;
-    claims.reserve(instances_.size());
-    for (const ResourceId instance : instances_) claims.push_back(claim(instance));
-    std::ranges::sort(claims);
-    std::ranges::transform(claims, instances_.begin(),
-                           [](const auto& entry) { return std::get<ResourceId>(entry); });
-  }
-
-  // A healthy instance keeps its node if the other instances are enough to fill all places that are better.
-  void try_to_stay(ResourceId instance, int share) {
-    const NodeId home = home_of(board_.cluster(), instance);
-    if (!home || !open(home) || counts_[home] >= share || placed_ >= limits_.max) return;
-    if (config_[instance].removed || (config_[instance].is_primitive() && failed(instance))) return;
-    int others = limits_.max - placed_ - 1;
-    NodeSet left_to_others;
-    while (others >= 0) {
-      Verdict verdict = appraise_head(instance, left_to_others, home);
-      if (verdict.node == home) return settle(instance, std::move(verdict));
-      if (!verdict.node || left_to_others.contains(verdict.node)) return;
-      others -= limits_.node_max - counts_[verdict.node];
-      left_to_others.insert(verdict.node);
+// The verdict that leaves an instance on its node, if that node's seat is among those that will be filled.
+// All seats that score higher are counted first. A dependent's wish can ban the node only while another
+// one is left, so the node is looked at again without them.
+std::optional<Verdict> keep_seat(const Board& board, const Seats& seats, ResourceId instance, NodeId home) {
+  NodeSet better;
+  for (int position = 1; position <= seats.left();) {
+    Verdict verdict = apply_for_seat(board, seats, instance, better, home);
+    if (verdict.node == home) return verdict;
+    const int before = position;
+    for (const NodeId node : board.nodes_by_name()) {
+      const int score = verdict.sheet[node];
+      if (!verdict.node || !board.usable(node) || score < 0) continue;
+      if (score <= verdict.sheet[home] && node != verdict.node) continue;
+      better.insert(node);
+      position += seats.left_on(node);
     }
+    if (position == before) break;
   }
+  return std::nullopt;
+}
 
-  Verdict appraise_head(ResourceId instance, const NodeSet& left_to_others, NodeId wanted) const {
-    const ResourceId head = head_of(config_, instance);
-    Sheet sheet = board_.sheet(head);
-    add_promotion_scores(board_, instance, sheet);
-    const Term full{.kind = Term::Kind::kInstances, .other = collection_, .limit = limits_.node_max};
-    for (const NodeId node : board_.nodes_by_name()) {
-      if (counts_[node] >= limits_.node_max || left_to_others.contains(node))
-        sheet.ban(full, node);
-      else if (board_.sheet(collection_)[node] < 0 && sheet[node] > -kInfinity)
-        sheet.ban({.kind = Term::Kind::kInstances, .id = "clone", .other = collection_}, node);
-    }
-    if (placed_ >= limits_.max)
-      sheet.rule_out(
-          {.kind = Term::Kind::kInstances, .id = "clone-max", .other = collection_, .limit = limits_.max},
-          Obstacle::kNoNode);
-    return appraise(board_, head, std::move(sheet), wanted);
-  }
-
-  void settle(ResourceId instance, Verdict verdict) {
-    if (verdict.node) {
-      ++counts_[verdict.node];
-      ++placed_;
-    }
-    board_.accept(head_of(config_, instance), std::move(verdict));
-    place_rest(board_, instance);
-  }
-
-  Board& board_;
-  const Configuration& config_;
-  const ResourceId collection_;
-  const Arrangement& limits_;
-  std::vector<ResourceId> instances_;
-  Table<NodeId, int> counts_;
-  int placed_ = 0;
-};
+// First those that stay get their seats, and then all others.
+void seat_instances(Board& board, ResourceId collection, std::vector<ResourceId> instances) {
+  for (const Link* link : board.links().dependents(collection))
+    add_wishes(board, collection, *link, Force::kGentle, board.sheet(collection));
+  instances = rank_instances(board, collection, std::move(instances));
+  Seats seats(board, collection);
+  const auto seat = [&](ResourceId instance, Verdict verdict) {
+    if (verdict.node) seats.take(verdict.node);
+    board.accept(head_of(board.config(), instance), std::move(verdict));
+    place_rest(board, instance);
+  };
+  for (const ResourceId instance : instances)
+    if (const NodeId home = tenure(board, seats, instance))
+      if (auto verdict = keep_seat(board, seats, instance, home)) seat(instance, std::move(*verdict));
+  for (const ResourceId instance : instances)
+    if (!board.decided(instance)) seat(instance, apply_for_seat(board, seats, instance));
+  // Those that follow the clone need not look at thousands of stopped instances.
+  std::size_t stopped = 0;
+  std::erase_if(instances, [&](ResourceId id) {
+    return !board[head_of(board.config(), id)].node && ++stopped > board.config().nodes.size();
+  });
+  board.set_ranking(collection, std::move(instances));
+}
 
 // A container on a remote node is reached from the cluster node that connects to that one.
 void route_connection(Board& board, const Replica& replica) {
@@ -162,7 +109,7 @@ void route_connection(Board& board, const Replica& replica) {
 void spread_clone(Board& board, ResourceId clone) {
   std::vector<ResourceId> instances = board.config()[clone].children;
   std::erase_if(instances, [&](ResourceId id) { return board.decided(id); });  // Groups without members.
-  Spreader(board, clone, std::move(instances)).run();
+  seat_instances(board, clone, std::move(instances));
   if (board.config().arrangement(clone).promotable) promote(board, clone);
 }
 
@@ -174,7 +121,7 @@ void spread(Board& board, ResourceId collection) {
     std::vector<ResourceId> containers;
     containers.reserve(resource.replicas.size());
     for (const Replica& replica : resource.replicas) containers.push_back(replica.container);
-    Spreader(board, collection, std::move(containers)).run();
+    seat_instances(board, collection, std::move(containers));
     for (const Replica& replica : resource.replicas) route_connection(board, replica);
     for (const ResourceId child : resource.children)
       if (board.config()[child].is_primitive()) place_rest(board, child);

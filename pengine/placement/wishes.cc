@@ -155,4 +155,12 @@ void add_outlook(const Board& board, ResourceId subject, Sheet& sheet) {
     add_wishes(board, subject, *link, Force::kGentle, sheet);
 }
 
+int outlook_on(const Board& board, ResourceId subject, NodeId node) {
+  NodeSet only;
+  only.insert(node);
+  Sheet sheet(board.config().nodes.size(), only, false);
+  add_outlook(board, subject, sheet);
+  return sheet[node];
+}
+
 }  // namespace systole::pengine::engine::placing

@@ -19,5 +19,7 @@ void add_wishes(const Board& board, ResourceId subject, const Link& link, Force 
 // An estimate for putting resources in order: adds the scores of all of the subject's primaries in full, and
 // the wishes of its dependents gently.
 void add_outlook(const Board& board, ResourceId subject, Sheet& sheet);
+// The same for one node, as if there were no other: what would ban it does not count.
+int outlook_on(const Board& board, ResourceId subject, NodeId node);
 
 }  // namespace systole::pengine::engine::placing
