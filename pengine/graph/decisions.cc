@@ -150,9 +150,9 @@ class Verdict {
     // It stays, and only another node is cleaned up.
     if (!due(steps_.start) && !surplus) return tell_role_change();
     const NodeId from = due(steps_.start) ? source() : target();
-    Decision& decision = add(state_.failed || surplus ? "Recover"
-                             : from == target()       ? "Restart"
-                                                      : "Move",
+    Decision& decision = add(state_.failed      ? "Recover"
+                             : from == target() ? "Restart"
+                                                : "Move",
                              from, target());
     set_roles(decision, stages_.placement[resource_].role);
     set_reason(decision, stop);

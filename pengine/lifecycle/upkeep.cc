@@ -118,8 +118,16 @@ class UpkeepPlanner {
     } else if (running == nullptr || running->pending || (running->changed && !is_leaving(node_)) ||
                renewed) {
       // What is unmanaged goes on being watched, but not after a failure.
-      if (state_.managed || !state_.failed) begin(op, node_, role);
+      if (state_.managed || !state_.failed || is_found_running()) begin(op, node_, role);
     }
+  }
+
+  // Its only failure is that a monitor of the stopped role found it active.
+  bool is_found_running() const {
+    const Activity* at = state_.on(node_);
+    if (at == nullptr || !at->failure) return false;
+    const Failure& failure = cluster_.observed.failures[at->failure];
+    return failure.interval > Milliseconds(0) && failure.exit_code == 0;
   }
 
   void watch_stopped(const Operation& op) {
