@@ -6,9 +6,10 @@
 namespace systole::pengine {
 
 engine::Workings::Workings(const cib::Document& document, const Options& options, Plan& plan)
-    : cluster(read_cluster(document, planning_time(document, options))),
-      placement(place(cluster, {.scores = options.scores, .reasons = options.reasons})) {
-  VerifiedPlan made = make_verified_plan(cluster, placement, options);
+    : cluster(read_cluster(document, planning_time(document, options))) {
+  VerifiedPlan made =
+      make_verified_plan(cluster, {.scores = options.scores, .reasons = options.reasons}, options);
+  placement = std::move(made.placement);
   transition = std::move(made.transition);
   plan = std::move(made.plan);
   if (options.reasons) plan.reasons = std::make_shared<Reasons>(gather_reasons(stages(), made.sources));

@@ -15,7 +15,7 @@ struct Workings {
   Stages stages() const { return {cluster, placement, transition}; }
 
   const Cluster cluster;
-  const Placement placement;
+  Placement placement;
   Transition transition;
 };
 

@@ -424,6 +424,15 @@ std::string reason_text(const Reason& r) {
       return fmt::format("the promotion score that its agent has set {}", what);
     case Cause::kNewcomer:
       return "the node has had no quorum since it started, so a quorate partition may assume that it is down";
+    case Cause::kHeld:
+      return fmt::format("it cannot be {} there before {}, which the cluster cannot stop",
+                         r.promotion ? "demoted" : "stopped", r.other);
+    case Cause::kCannotRise:
+      return fmt::format("it cannot be {} there, because it has to wait for {}",
+                         r.promotion ? "promoted" : "started", r.other);
+    case Cause::kNoGain:
+      return "moving it and the resources colocated with it would meet fewer of their preferences than "
+             "staying";
   }
   return "";
 }

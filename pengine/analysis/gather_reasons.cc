@@ -117,6 +117,12 @@ Cause cause_of(Term::Kind kind) {
       return Cause::kPromotion;
     case Term::Kind::kNewcomer:
       return Cause::kNewcomer;
+    case Term::Kind::kHeld:
+      return Cause::kHeld;
+    case Term::Kind::kCannotRise:
+      return Cause::kCannotRise;
+    case Term::Kind::kNoGain:
+      return Cause::kNoGain;
     default:
       return Cause::kLocation;
   }

@@ -5,11 +5,27 @@
 namespace systole::pengine {
 
 const char* cause_name(Cause cause) {
-  static constexpr const char* kNames[] = {
-      "location",   "stickiness",  "health",          "migration-threshold", "failure",
-      "colocation", "utilization", "ticket",          "shutdown-lock",       "stopped",
-      "removed",    "unmanaged",   "multiple-active", "exclusive-discovery", "clone-limits",
-      "node-kind",  "promotion",   "newcomer"};
+  static constexpr const char* kNames[] = {"location",
+                                           "stickiness",
+                                           "health",
+                                           "migration-threshold",
+                                           "failure",
+                                           "colocation",
+                                           "utilization",
+                                           "ticket",
+                                           "shutdown-lock",
+                                           "stopped",
+                                           "removed",
+                                           "unmanaged",
+                                           "multiple-active",
+                                           "exclusive-discovery",
+                                           "clone-limits",
+                                           "node-kind",
+                                           "promotion",
+                                           "newcomer",
+                                           "held",
+                                           "blocked",
+                                           "no-gain"};
   return kNames[static_cast<std::size_t>(cause)];
 }
 

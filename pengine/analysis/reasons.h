@@ -30,6 +30,9 @@ enum class Cause : std::uint8_t {
   kPromotion,  // The agent's promotion score for this instance, or (other: the clone) what the clone is worth
                // there.
   kNewcomer,   // no-quorum-policy=freeze, and the node has had no quorum since it started.
+  kHeld,       // It cannot be stopped or demoted there: the blocked resource `other` relies on it.
+  kCannotRise,  // Its start or promotion would be blocked there, because of `other`.
+  kNoGain,      // Moving it and its partners would meet fewer of their preferences than staying.
 };
 const char* cause_name(Cause cause);  // "location", "stickiness"…
 

@@ -20,7 +20,7 @@ Plan planned(const std::string& xml, const Options& options = {}) {
   const auto document = cib::Document::parse(xml);
   EXPECT_TRUE(document) << xml;
   const engine::Cluster cluster = engine::read_cluster(*document, engine::planning_time(*document, options));
-  const engine::Placement placement = engine::place(cluster);
+  const engine::Placement placement = {};
   const engine::Transition transition = engine::plan_transition(cluster, placement);
   return engine::make_plan({cluster, placement, transition}, options);
 }

@@ -6,11 +6,9 @@
 namespace systole::pengine::engine {
 namespace {
 
-VerifiedPlan draft(const Cluster& cluster, const Placement& placement, const Options& options,
-                   std::span<const StepId> withheld) {
-  VerifiedPlan out{plan_transition(cluster, placement, withheld), {}, {}};
-  out.plan = make_plan({cluster, placement, out.transition}, options, &out.sources);
-  return out;
+void draw_graph(const Cluster& cluster, const Options& options, VerifiedPlan& made) {
+  made.sources.clear();
+  made.plan = make_plan({cluster, made.placement, made.transition}, options, &made.sources);
 }
 
 // A migration is withheld with its stop, or it would become a stop and a start.
@@ -25,20 +23,22 @@ void withhold(const Transition& transition, StepId id, std::vector<StepId>& with
 
 }  // namespace
 
-VerifiedPlan make_verified_plan(const Cluster& cluster, const Placement& placement, const Options& options) {
+VerifiedPlan make_verified_plan(const Cluster& cluster, PlacementOptions placing, const Options& options) {
   std::vector<StepId> withheld;
   std::vector<Violation> violations;
-  VerifiedPlan made = draft(cluster, placement, options, withheld);
+  VerifiedPlan made{plan_course(cluster, std::move(placing)), {}, {}};
+  draw_graph(cluster, options, made);
   // A step that is withheld is in no later graph, so this ends.
   for (;;) {
     const std::vector<verifier::Offence> offences = verifier::check_safety(cluster, made.plan.graph);
     if (offences.empty()) break;
     for (const verifier::Offence& offence : offences)
       withhold(made.transition, made.sources[offence.action.index()].step, withheld);
-    VerifiedPlan rest = draft(cluster, placement, options, withheld);
-    for (Violation& violation : verifier::as_withheld(offences, made.plan.graph, rest.plan.graph))
+    const Graph unsafe = std::move(made.plan.graph);
+    made.transition = plan_transition(cluster, made.placement, withheld);
+    draw_graph(cluster, options, made);
+    for (Violation& violation : verifier::as_withheld(offences, unsafe, made.plan.graph))
       violations.push_back(std::move(violation));
-    made = std::move(rest);
   }
   made.plan.violations = violations;
   if (options.verify_constraints || verifier::witness != nullptr)

@@ -6,6 +6,16 @@
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine::placing {
+namespace {
+
+void subtract(std::vector<std::int64_t>& from, const std::vector<Amount>& amounts) {
+  for (const Amount& amount : amounts) {
+    std::int64_t& left = from[amount.name];
+    if (__builtin_sub_overflow(left, amount.value, &left)) left = amount.value > 0 ? INT64_MIN : INT64_MAX;
+  }
+}
+
+}  // namespace
 
 Board::Board(const Cluster& cluster, const PlacementOptions& options)
     : cluster_(cluster),
@@ -14,6 +24,9 @@ Board::Board(const Cluster& cluster, const PlacementOptions& options)
       sheets_(standing_scores(cluster, options.reasons)),
       promotion_locations_(cluster.config.resources.size()),
       load_(cluster.config.nodes.size()),
+      anchors_(cluster.config.resources.size()),
+      idle_(cluster.config.resources.size()),
+      kept_(cluster.config.resources.size()),
       undecided_(cluster.config.resources.size()),
       rankings_(cluster.config.resources.size()) {
   for (const NodeId node : config().nodes.ids()) {
@@ -32,6 +45,23 @@ Board::Board(const Cluster& cluster, const PlacementOptions& options)
       promotion_locations_[config()[location.resource].top].push_back(&location);
   result_.resources.resize(config().resources.size());
   if (options.reasons) result_.accounts.resize(config().resources.size());
+  for (const Correction& correction : options.corrections)
+    if (!correction.promotion) correct(correction);
+  for (const ResourceId id : options.idle) idle_[id] = 1;
+  vacant_ = room_;
+  for (const ResourceId id : config().resources.ids()) {
+    if (config()[id].is_primitive() && !cluster.observed[id].managed) anchors_[id] = home_of(cluster, id);
+    if (anchors_[id]) subtract(vacant_[anchors_[id]], config().definition(id).utilization);
+  }
+}
+
+void Board::correct(const Correction& correction) {
+  const Term& term = correction.term;
+  each_primitive(config(), correction.resource, [&](ResourceId id) {
+    sheets_[id].add(term, term.node, term.score);
+    if (term.score > 0) kept_[id] = 1;
+    if (term.kind == Term::Kind::kHeld) anchors_[id] = term.node;
+  });
 }
 
 NodeId Board::host(NodeId node) const {
@@ -77,16 +107,18 @@ void Board::accept(ResourceId primitive, Verdict verdict) {
   result_.sequence.push_back(primitive);
   if (!verdict.rivals.empty()) result_.ties.push_back({primitive, verdict.node, std::move(verdict.rivals)});
   for (ResourceId at = primitive; at; at = config()[at].parent) --undecided_[at];
-  if (verdict.node) occupy(primitive, verdict.node);
+  occupy(primitive, verdict.node);
   if (const NodeId remote = config()[primitive].connects) open_remote_node(remote, bool(verdict.node));
 }
 
+// What cannot move takes capacity where it is, wherever it is wanted.
 void Board::occupy(ResourceId primitive, NodeId node) {
-  ++load_[node];
-  for (const Amount& amount : config().definition(primitive).utilization) {
-    std::int64_t& left = room_[node][amount.name];
-    if (__builtin_sub_overflow(left, amount.value, &left)) left = amount.value > 0 ? INT64_MIN : INT64_MAX;
-  }
+  const std::vector<Amount>& needs = config().definition(primitive).utilization;
+  if (node) ++load_[node];
+  if (anchors_[primitive]) return subtract(room_[anchors_[primitive]], needs);
+  if (!node || idle(primitive)) return;
+  subtract(room_[node], needs);
+  subtract(vacant_[node], needs);
 }
 
 // A remote or guest node can take resources if it is going to be connected. A failed guest comes back with

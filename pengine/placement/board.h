@@ -36,6 +36,13 @@ class Board {
   int load(NodeId node) const { return load_[node]; }
   // What is left of each capacity, by the index of its name.
   std::span<const std::int64_t> room(NodeId node) const { return room_[node]; }
+  // The same, less what is used by resources that cannot leave the node and have not had their turn.
+  std::span<const std::int64_t> vacant(NodeId node) const { return vacant_[node]; }
+  // The node that a primitive cannot leave, because it is unmanaged, blocked or held.
+  NodeId anchor(ResourceId primitive) const { return anchors_[primitive]; }
+  bool idle(ResourceId primitive) const { return idle_[primitive] != 0; }
+  // A correction keeps it on its node, so its dependents have no say.
+  bool kept(ResourceId primitive) const { return kept_[primitive] != 0; }
   // Of a bundle's node, where its container is to be; of any other, itself.
   NodeId host(NodeId node) const;
   // Whether two nodes count as one place for a colocation with this node-attribute.
@@ -60,10 +67,12 @@ class Board {
   void end_turn();
   void accept(ResourceId primitive, Verdict verdict);
   void set_role(ResourceId primitive, Role role, int promotion_score, std::span<const Term> terms);
+  void offer(Alternative alternative) { result_.alternatives.push_back(std::move(alternative)); }
   void report_promotion(ResourceId instance, NodeId node, int score);
   Placement finish() &&;
 
  private:
+  void correct(const Correction& correction);
   void occupy(ResourceId primitive, NodeId node);
   void open_remote_node(NodeId node, bool connected);
   void report(ResourceId primitive);
@@ -76,7 +85,9 @@ class Board {
   std::vector<NodeId> nodes_by_name_;
   Table<NodeId, std::uint8_t> usable_;
   Table<NodeId, int> load_;
-  Table<NodeId, std::vector<std::int64_t>> room_;
+  Table<NodeId, std::vector<std::int64_t>> room_, vacant_;
+  Table<ResourceId, NodeId> anchors_;
+  Table<ResourceId, std::uint8_t> idle_, kept_;
   Table<ResourceId, int> undecided_;  // How many primitives in it.
   Table<ResourceId, std::vector<ResourceId>> rankings_;
   Placement result_;

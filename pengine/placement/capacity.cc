@@ -31,6 +31,8 @@ class Company {
  public:
   Company(const Board& board, ResourceId primitive)
       : board_(board), config_(board.config()), own_top_(config_[primitive].top) {
+    replica_home_ = config_[primitive].clone ? home_of(board.cluster(), primitive) : NodeId();
+    promoted_ = board.cluster().observed[primitive].role == Role::kPromoted;
     meet(primitive);
     for (std::size_t next = 0; next < members_.size(); ++next) {
       const ResourceId id = members_[next];
@@ -38,18 +40,29 @@ class Company {
         if (link->binds()) meet_all(link->primary);
       if (const ResourceId top = config_[id].top; top != own_top_ && has_instances(config_[top])) continue;
       for (const Link* link : board.links().dependents(id))
-        if (link->binds() && !is_for_one_role(*link)) meet_all(link->dependent);
+        if (link->binds() && !is_for_one_role(*link) && !has_other_instance(*link)) meet_all(link->dependent);
     }
   }
 
-  Demand demand() const {
+  // Without `anchored`, those are left out whose capacity is reserved on their nodes.
+  Demand demand(bool anchored) const {
     Demand total(config_.utilization_names.size());
     for (const ResourceId id : members_)
-      if (!board_.decided(id)) add_demand(board_, id, total);
+      if (!board_.decided(id) && !board_.idle(id) && (anchored || !board_.anchor(id)))
+        add_demand(board_, id, total);
     return total;
   }
 
  private:
+  // An active instance need not make room for a dependent that another instance serves.
+  bool has_other_instance(const Link& link) const {
+    if (!replica_home_ || link.in_group || config_[link.primary].top != own_top_) return false;
+    if (link.primary_role == Role::kPromoted) return !promoted_;
+    if (has_instances(config_[config_[link.dependent].top])) return false;
+    const NodeId home = home_of(board_.cluster(), link.dependent);
+    return home && home != replica_home_ && board_.usable(home);
+  }
+
   void meet(ResourceId primitive) {
     // In a loop, a later member of the group may be placed already. Those behind it are not.
     const bool passable = !board_.decided(primitive) || is_early_member(primitive);
@@ -72,37 +85,45 @@ class Company {
   const Board& board_;
   const Configuration& config_;
   const ResourceId own_top_;
+  NodeId replica_home_;  // If the primitive is an active instance of a clone.
+  bool promoted_ = false;
   std::vector<ResourceId> members_;
   std::unordered_set<std::size_t> seen_;
 };
 
 // The name of the first capacity of which the node has too little.
-const std::string* shortage(const Board& board, NodeId node, const Demand& demand) {
+const std::string* shortage(const Board& board, std::span<const std::int64_t> room, const Demand& demand) {
   for (std::size_t name = 0; name < demand.size(); ++name)
-    if (demand[name] && *demand[name] > board.room(node)[name])
-      return &board.config().utilization_names[name];
+    if (demand[name] && *demand[name] > room[name]) return &board.config().utilization_names[name];
   return nullptr;
 }
 
 }  // namespace
 
 NodeId require_room(const Board& board, ResourceId primitive, Sheet& sheet) {
-  if (board.config().utilization_names.empty()) return {};
-  Demand demand = Company(board, primitive).demand();
+  if (board.config().utilization_names.empty() || board.anchor(primitive) || board.idle(primitive)) return {};
+  const Company company(board, primitive);
+  Demand demand = company.demand(true), arriving = company.demand(false);
+  // What is reserved keeps newcomers out, and drives nothing away.
+  const auto lack = [&](NodeId node) {
+    const std::string* name = shortage(board, board.room(node), demand);
+    if (name != nullptr || board.cluster().observed[primitive].on(node) != nullptr) return name;
+    return shortage(board, board.vacant(node), arriving);
+  };
   NodeId roomiest;
   bool all_fit = false;
   for (const NodeId node : board.nodes_by_name()) {
     if (!board.usable(node) || sheet[node] < 0) continue;
-    all_fit = all_fit || shortage(board, node, demand) == nullptr;
+    all_fit = all_fit || lack(node) == nullptr;
     if (!roomiest || compare_room(board, node, roomiest) > 0) roomiest = node;
   }
   if (!all_fit) {
     demand.assign(demand.size(), std::nullopt);
     add_demand(board, primitive, demand);
+    arriving = demand;
   }
   for (const NodeId node : board.nodes_by_name())
-    if (const std::string* name =
-            board.usable(node) && sheet[node] >= 0 ? shortage(board, node, demand) : nullptr)
+    if (const std::string* name = board.usable(node) && sheet[node] >= 0 ? lack(node) : nullptr)
       sheet.ban({.kind = Term::Kind::kUtilization, .id = *name}, node);
   return all_fit ? NodeId() : roomiest;
 }

@@ -16,6 +16,11 @@ void add_stop_orders(const Cluster& cluster, ResourceId id, Sheet& sheet) {
     sheet.rule_out({.kind = Term::Kind::kStopped, .id = "target-role"}, Obstacle::kTargetRole);
   if (cluster.config.policy.stop_all)
     sheet.rule_out({.kind = Term::Kind::kStopped, .id = "stop-all-resources"}, Obstacle::kTargetRole);
+  else if (const NodeId remote = cluster.config[id].connects;
+           remote && settings.target_role != Role::kStopped &&
+           cluster.config[remote].kind == Node::Kind::kRemote && cluster.observed[remote].shutting_down)
+    sheet.rule_out({.kind = Term::Kind::kStopped, .id = "its remote node is shutting down"},
+                   Obstacle::kNoNode);
   if (state.ceiling == Role::kStopped)
     sheet.rule_out({.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = state.failure},
                    Obstacle::kFailure);

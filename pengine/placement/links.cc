@@ -5,12 +5,6 @@
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine::placing {
-namespace {
-
-// A bundle's connection prefers its container's host, but can be elsewhere: the host may be a remote node.
-constexpr int kConnectionWithContainer = 10'000;
-
-}  // namespace
 
 Links::Links(const Cluster& cluster)
     : config_(cluster.config), observed_(cluster.observed), lists_(config_.resources.size()) {

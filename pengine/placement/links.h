@@ -11,6 +11,9 @@
 
 namespace systole::pengine::engine::placing {
 
+// A bundle's connection prefers its container's host, but can be elsewhere: the host may be a remote node.
+constexpr int kConnectionWithContainer = 10'000;
+
 struct Link {
   std::string_view id;  // Of the constraint, or of what implies it.
   ResourceId dependent, primary;

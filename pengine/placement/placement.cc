@@ -4,6 +4,7 @@
 
 #include "pengine/placement/agenda.h"
 #include "pengine/placement/choice.h"
+#include "pengine/placement/loops.h"
 #include "pengine/placement/primaries.h"
 #include "pengine/placement/spread.h"
 #include "pengine/placement/tree.h"
@@ -65,29 +66,6 @@ void take(Board& board, const Step& step) {
       return board.accept(id, choose(board, id, std::move(board.sheet(id))));
     case Step::Kind::kSpread:
       return spread(board, id);
-  }
-}
-
-// The colocation that closes a loop was skipped. If it is mandatory and its primary has turned out to be
-// stopped, its dependent is not started, nor what follows that. What is active stays.
-void close_loops(const Cluster& cluster, const Links& links, Placement& placement) {
-  const Configuration& config = cluster.config;
-  for (const ResourceId id : placement.sequence) {
-    if (!placement[id].node || !cluster.observed[id].active.empty()) continue;
-    for (const Link* link : links.primaries(id)) {
-      const bool whole = config[link->primary].is_primitive() || config.arrangement(link->primary).colocated;
-      if (!link->binds() || !whole || link->dependent_role != Role::kUnknown ||
-          link->primary_role != Role::kUnknown)
-        continue;
-      each_primitive(config, link->primary, [&](ResourceId primary) {
-        if (placement[primary].node) return;
-        Assignment& assignment = placement.resources[id];
-        assignment.node = {};
-        assignment.role = Role::kStopped;
-        assignment.obstacle = Obstacle::kPrimary;
-        assignment.blocker = placement[primary].blocker ? placement[primary].blocker : primary;
-      });
-    }
   }
 }
 

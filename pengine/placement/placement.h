@@ -34,6 +34,9 @@ struct Term {
     kPromotion,     // The promotion score that the agent has set.
     kNewcomer,      // no-quorum-policy=freeze, and the node has had no quorum since it started.
     kNotEnabled,    // symmetric-cluster=false, and no location constraint names the node.
+    kHeld,        // It cannot be stopped or demoted there, because the blocked resource `other` relies on it.
+    kCannotRise,  // Its start or promotion would be blocked there, because of `other`.
+    kNoGain,      // Moving it and its partners would meet fewer of their preferences than staying.
   };
   Kind kind = Kind::kLocation;
   NodeId node;  // None: a colocation that changes nothing as things are.
@@ -102,6 +105,17 @@ struct LoadTie {
   std::vector<NodeId> rivals;  // All that were equal but for their load, best first if loads are equal.
 };
 
+// A term that only a whole plan could show to be needed (dependencies/course.h).
+struct Correction {
+  ResourceId resource;  // A primitive; or a clone or bundle, and then it counts for all its instances.
+  Term term;
+  bool promotion = false;  // It counts for the choice of who is promoted, not for the place.
+};
+
+// The promoted role is given to a node from which something that must be with it is banned, although another
+// node could have both. The corrections would keep the role from all such nodes.
+using Alternative = std::vector<Correction>;
+
 struct Placement {
   Table<ResourceId, Assignment> resources;  // Of collections nothing is filled.
   NodeSet usable;  // Nodes that can take resources, with remote and guest nodes whose connection is placed.
@@ -111,6 +125,7 @@ struct Placement {
   std::vector<LoadTie> ties;            // With PlacementOptions::ties; in the order of `sequence`.
   Table<ResourceId, Account> accounts;  // With PlacementOptions::reasons.
   std::vector<Score> scores;            // With PlacementOptions::scores: final and promotion scores.
+  std::vector<Alternative> alternatives;
 
   const Assignment& operator[](ResourceId id) const { return resources[id]; }
 };
@@ -120,8 +135,18 @@ struct PlacementOptions {
   // For plans of a part of the resources. Called before the turn of each root, and at the end with no root:
   // it adds to the number of resources on each node those that were left out and come before this root.
   std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;
+  std::vector<Correction> corrections;
+  std::vector<ResourceId>
+      idle;  // Primitives that will not run wherever they are placed. They take no capacity.
 };
 
 Placement place(const Cluster& cluster, const PlacementOptions& options = {});
+
+// Corrections for mandatory colocations that were skipped to open a loop, and that the placement breaks. What
+// breaks one already and stays is left alone.
+std::vector<Correction> against_broken_colocations(const Cluster& cluster, const Placement& placement);
+
+// Corrections that keep resources where they are, if the placement moves them for a loss of preferences.
+std::vector<Correction> against_losing_moves(const Cluster& cluster, const Placement& placement);
 
 }  // namespace systole::pengine::engine

@@ -39,35 +39,66 @@ struct Candidate {
   int merit = 0;  // Its own claim. Negative: it cannot be promoted.
   int score = 0;  // With what the clone and its dependents make of the node.
   bool promoted_now = false, managed = true, able = true;
+  bool fixed = false;  // It is promoted, and cannot be demoted.
   std::vector<Term> terms;
 };
 
 class Election {
  public:
   Election(Board& board, ResourceId clone)
-      : board_(board), config_(board.config()), clone_(clone), top_(config_[clone].top) {}
+      : board_(board),
+        config_(board.config()),
+        clone_(clone),
+        top_(config_[clone].top),
+        stranded_(config_.nodes.size()) {}
 
   void run() {
+    each_primitive(config_, clone_, [&](ResourceId id) {
+      const ResourceState& state = board_.cluster().observed[id];
+      if (state.ceiling == Role::kStopped && config_.anonymous(id)) halted_by_ = state.failure;
+    });
     for (const ResourceId instance : board_.ranking(clone_))
       if (const NodeId node = board_[head_of(config_, instance)].node)
         candidates_.push_back(nominate(instance, node));
     rate_nodes();
     std::ranges::stable_sort(candidates_, {}, [](const Candidate& candidate) {
-      return std::tuple(-candidate.score, !candidate.promoted_now);
+      return std::tuple(!candidate.fixed, -candidate.score, !candidate.promoted_now);
     });
     const Arrangement& limits = config_.arrangement(clone_);
     Table<NodeId, int> on_node(config_.nodes.size());
-    int promoted = 0;
+    int promoted = 0, most_stranded = 0;
     for (const Candidate& candidate : candidates_) {
       const bool room = promoted < limits.promoted_max && on_node[candidate.node] < limits.promoted_node_max;
-      const bool elected = candidate.managed ? room && eligible(candidate) : candidate.promoted_now;
+      const bool elected = candidate.fixed || (candidate.managed && room && eligible(candidate));
+      if (elected && !candidate.fixed)
+        most_stranded = std::max(most_stranded, stranded_[candidate.node].count);
       promoted += elected ? 1 : 0;
       on_node[candidate.node] += elected ? 1 : 0;
       announce(candidate, elected);
     }
+    if (most_stranded > 0) offer_alternative(most_stranded);
   }
 
  private:
+  // Scores alone can leave a service down: an infinite preference of one dependent outweighs the ban of the
+  // next.
+  void offer_alternative(int most_stranded) {
+    int fewest = most_stranded;
+    for (const Candidate& candidate : candidates_)
+      if (candidate.managed && eligible(candidate))
+        fewest = std::min(fewest, stranded_[candidate.node].count);
+    if (fewest == most_stranded) return;
+    Alternative alternative;
+    for (const NodeId node : stranded_.ids()) {
+      if (stranded_[node].count <= fewest) continue;
+      Term term = stranded_[node].first;
+      term.node = node;
+      term.score = -kInfinity;
+      alternative.push_back({clone_, term, true});
+    }
+    board_.offer(std::move(alternative));
+  }
+
   // The constraints on a bundle count for the primitive in it.
   template <class Visit>
   void each_link(LinkList (Links::*list)(ResourceId) const, const Visit& visit) const {
@@ -93,10 +124,10 @@ class Election {
     candidate.promoted_now =
         any_primitive(config_, instance, [&](ResourceId id) { return observed[id].role == Role::kPromoted; });
     candidate.managed = observed[head_of(config_, instance)].managed;
-    if (!candidate.managed && candidate.promoted_now) {
-      credit(candidate, {.kind = Term::Kind::kUnmanaged}, kInfinity);
-      return candidate;
-    }
+    candidate.fixed = !candidate.managed && candidate.promoted_now;
+    if (candidate.fixed) credit(candidate, {.kind = Term::Kind::kUnmanaged}, kInfinity);
+    add_corrections(candidate);
+    if (candidate.fixed) return candidate;
     credit(candidate, {.kind = Term::Kind::kPromotion}, agent_score(board_, instance, node).value_or(-1));
     add_locations(candidate);
     add_limits(candidate);
@@ -109,6 +140,17 @@ class Election {
     return candidate;
   }
 
+  void add_corrections(Candidate& candidate) const {
+    for (const auto& [resource, term, promotion] : board_.options().corrections) {
+      if (!promotion || candidate.fixed || term.node != candidate.node) continue;
+      if (config_[resource].top != top_ ||
+          (resource != clone_ && !config_.contains(candidate.instance, resource)))
+        continue;
+      candidate.fixed = term.kind == Term::Kind::kHeld;
+      credit(candidate, term, term.score);
+    }
+  }
+
   void add_locations(Candidate& candidate) const {
     for (const Location* location : board_.promotion_locations(top_)) {
       if (!names(location->resource, candidate.instance)) continue;
@@ -118,6 +160,9 @@ class Election {
   }
 
   void add_limits(Candidate& candidate) const {
+    if (halted_by_ && !candidate.promoted_now)
+      credit(candidate, {.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = halted_by_},
+             -kInfinity);
     each_primitive(config_, candidate.instance, [&](ResourceId id) {
       const ResourceState& state = board_.cluster().observed[id];
       if (config_.settings(id).target_role == Role::kUnpromoted)
@@ -171,10 +216,10 @@ class Election {
         nodes.add({.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary}, rating_by(link));
     });
     each_link(&Links::dependents, [&](const Link& link) {
-      if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, Force::kGentle, nodes);
+      if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, nodes, stranded_);
     });
     for (Candidate& candidate : candidates_) {
-      const bool fixed = candidate.merit < 0 || (!candidate.managed && candidate.promoted_now);
+      const bool fixed = candidate.merit < 0 || candidate.fixed;
       candidate.score = fixed ? candidate.merit : nodes[candidate.node];
       if (fixed) continue;
       for (const Term& term : nodes.terms())
@@ -218,6 +263,8 @@ class Election {
   const Configuration& config_;
   const ResourceId clone_, top_;
   std::vector<Candidate> candidates_;
+  Table<NodeId, Stranded> stranded_;
+  FailureId halted_by_;  // With on-fail=stop: no other instance takes over.
 };
 
 }  // namespace

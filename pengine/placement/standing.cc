@@ -1,5 +1,8 @@
 #include "pengine/placement/standing.h"
 
+#include <map>
+
+#include "pengine/placement/links.h"
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine::placing {
@@ -41,6 +44,7 @@ class Standing {
       add_newcomers(id);
     }
     add_tickets();
+    add_halts();
     return std::move(sheets_);
   }
 
@@ -172,6 +176,13 @@ class Standing {
       for (const NodeId node : remote_nodes_)
         sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "cluster-node"}, node);
 
+    // A guest cannot hold the connection of a bundle, so the container goes there only if it is told to.
+    if (resource.hosts && config_[resource.hosts].bundle)
+      for (const NodeId node : remote_nodes_)
+        if (config_[node].kind == Node::Kind::kGuest)
+          sheets_[id].add({.kind = Term::Kind::kNodeKind, .id = "cluster-node"}, node,
+                          -kConnectionWithContainer);
+
     if (const NodeId inside = node_around(config_, id))
       for (const NodeId node : config_.nodes.ids())
         if (node != inside)
@@ -200,6 +211,22 @@ class Standing {
     for (const NodeId node : config_.nodes.ids())
       if ((newcomer(node) || only_there) && (!state.on(node) || state.failed))
         sheets_[id].ban({.kind = Term::Kind::kNewcomer}, node);
+  }
+
+  // After on-fail=stop, no other instance of an anonymous clone takes the place of the failed one.
+  void add_halts() {
+    std::map<DefinitionId, FailureId> halted;
+    for (const ResourceId id : config_.resources.ids())
+      if (const ResourceState& state = cluster_.observed[id];
+          state.ceiling == Role::kStopped && config_.anonymous(id))
+        halted.emplace(config_[id].definition, state.failure);
+    for (const auto& [definition, failure] : halted)
+      for (const ResourceId id : config_.resources.ids()) {
+        if (config_[id].definition != definition || cluster_.observed[id].ceiling == Role::kStopped) continue;
+        for (const NodeId node : config_.nodes.ids())
+          if (cluster_.observed[id].on(node) == nullptr)
+            sheets_[id].ban({.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = failure}, node);
+      }
   }
 
   void add_tickets() {

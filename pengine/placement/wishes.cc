@@ -61,7 +61,9 @@ class Hearing {
         sheet_(sheet),
         amounts_(sheet.scores().size()) {}
 
-  void run(const Link& first) {
+  void run(const Link& first, Table<NodeId, Stranded>* stranded = nullptr) {
+    if (side_ == Side::kDependents && board_.kept(subject_)) return;
+    stranded_ = stranded;
     hear(first, 1);
     while (!chain_.empty()) {
       Speaker& last = chain_.back();
@@ -81,6 +83,7 @@ class Hearing {
     ResourceId id;
     double weight = 1;
     LinkList behind;  // That are yet to be heard.
+    NodeSet banned;   // From these nodes it, or one before it in the chain, is banned.
   };
 
   void hear(const Link& link, double outer_weight) {
@@ -90,17 +93,39 @@ class Hearing {
       return;
     const double weight = outer_weight * weight_of(link);
     ++heard_;
-    weigh(link, named, weight);
+    const bool holds = holds_subject(id);
+    weigh(link, named, weight, holds);
     const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = named};
     if (side_ == Side::kDependents && !board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
+    NodeSet banned = stranded_ != nullptr && weight == 1 ? count_stranded(id, term) : NodeSet();
     const ResourceId group = group_of(board_.config(), subject_);
     if (force_ == Force::kGentle && (!group || group != board_.config()[named].parent)) soften();
     sheet_.add(term, amounts_);
     const LinkList behind =
         side_ == Side::kDependents ? board_.links().dependents(id) : board_.links().primaries(id);
-    if (behind.empty()) return;
+    if (behind.empty() || holds) return;
     silenced_.insert(id.index());
-    chain_.push_back({id, weight, behind});
+    chain_.push_back({id, weight, behind, std::move(banned)});
+  }
+
+  NodeSet count_stranded(ResourceId id, const Term& term) {
+    NodeSet banned = chain_.empty() ? NodeSet() : chain_.back().banned;
+    if (board_.config().settings(id).target_role == Role::kStopped) return banned;
+    for (const NodeId node : amounts_.ids()) {
+      if (amounts_[node] <= -kInfinity) banned.insert(node);
+      if (banned.contains(node) && (*stranded_)[node].count++ == 0) (*stranded_)[node].first = term;
+    }
+    return banned;
+  }
+
+  // A dependent that a failure has blocked cannot leave, although that failure bans it from its node. So it
+  // wants the subject to stay there.
+  bool holds_subject(ResourceId speaker) const {
+    const Cluster& cluster = board_.cluster();
+    if (side_ != Side::kDependents || cluster.observed[speaker].block != Block::kFailure) return false;
+    const NodeId node = board_.anchor(speaker);
+    return node && any_primitive(cluster.config, subject_,
+                                 [&](ResourceId id) { return cluster.observed[id].on(node) != nullptr; });
   }
 
   // What avoids the subject does not draw it to the nodes that it dislikes, unless it has only one other node
@@ -111,10 +136,11 @@ class Hearing {
            board_.config().settings(link.primary).stickiness < kInfinity;
   }
 
-  void weigh(const Link& link, ResourceId named, double weight) {
+  void weigh(const Link& link, ResourceId named, double weight, bool holds) {
     const ResourceId speaker = head_of(board_.config(), named);
     voice_ = speaker == subject_ ? own_scores_ : board_.sheet(speaker).scores();
     add_group_voice(board_, link, speaker, voice_);
+    if (holds) voice_[board_.anchor(speaker)] = kInfinity;
     const bool only_likes = weight < 0 && (side_ == Side::kPrimaries || !cornered(link, named));
     const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), named);
     for (const NodeId node : amounts_.ids()) {
@@ -137,6 +163,7 @@ class Hearing {
   const Force force_;
   Sheet& sheet_;
   Row voice_, amounts_;
+  Table<NodeId, Stranded>* stranded_ = nullptr;
   std::vector<Speaker> chain_;
   std::unordered_set<std::size_t> silenced_;  // Those in the chain, so that a loop ends.
   int heard_ = 0;
@@ -146,6 +173,11 @@ class Hearing {
 
 void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet) {
   Hearing(board, subject, Side::kDependents, force, sheet).run(link);
+}
+
+void add_wishes(const Board& board, ResourceId subject, const Link& link, Sheet& sheet,
+                Table<NodeId, Stranded>& stranded) {
+  Hearing(board, subject, Side::kDependents, Force::kGentle, sheet).run(link, &stranded);
 }
 
 void add_outlook(const Board& board, ResourceId subject, Sheet& sheet) {

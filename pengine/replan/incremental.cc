@@ -61,22 +61,14 @@ bool always_matters(const Cluster& cluster, ResourceId id) {
 }
 
 // One run of the stages after the first two.
-struct Attempt {
+struct Attempt : engine::VerifiedPlan {
   Attempt(const Cluster& cluster, const Options& options, const engine::PlacementOptions& placing)
-      : placement(place(cluster, placing)) {
-    engine::VerifiedPlan made = make_verified_plan(cluster, placement, options);
-    sources = std::move(made.sources);
-    plan = std::move(made.plan);
-  }
+      : VerifiedPlan(make_verified_plan(cluster, placing, options)) {}
 
-  // Pieces hold neither problems nor violations of their own.
+  // Pieces hold neither problems nor violations of their own, and turns are those of a single placement.
   bool is_plain(const Cluster& cluster) const {
-    return plan.problems.size() == cluster.config.problems.size() && plan.violations.empty();
+    return plan.problems.size() == cluster.config.problems.size() && plan.violations.empty() && !reconsidered;
   }
-
-  engine::Placement placement;
-  std::vector<engine::Source> sources;
-  Plan plan;
 };
 
 }  // namespace
