@@ -144,7 +144,8 @@ def on_fail(cib, resource, entry):
         return None
     configured = operation(cib, resource, task, int(entry.get("interval")))
     policy = None if configured is None else configured.get("on-fail")
-    if task == "stop" and policy in (None, "standby"):  # A node cannot be emptied of what does not stop.
+    # A node cannot be emptied of what does not stop, and nothing here has a container.
+    if task == "stop" and policy in (None, "standby", "restart-container"):
         return "fence" if has_fencing(cib) else "block"
     return "stop" if policy == "fence" and not has_fencing(cib) else policy or "restart"
 

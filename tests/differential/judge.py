@@ -49,7 +49,7 @@ class Outcome:
         def own(roles):
             return {key: role for key, role in roles.items() if key[0] in members}
 
-        self.changes = {change for change in course.changes if change.resource in members}
+        self.changes = {change for change in course.changes if change.resource in members or change.task == "fence"}
         self.breaches = {breach for breach in breaches if breach.member in members}
         self.roles = own(history.roles(course.cibs[-1]))
         self.services, self.services_at_once = services(self.roles), services(own(history.roles(course.cibs[0])))

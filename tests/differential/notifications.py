@@ -38,10 +38,10 @@ def lists_by_manual(configuration, clone, before, plan):
 
 
 def is_owed(by_manual, notification):
-    """Only what happens is announced, and an instance that has stopped hears nothing."""
-    when, task = notification.task.split("-")
-    has_stopped = (when, task) == ("post", "stop") and f"{notification.resource}@{notification.node}" in by_manual["stop"]
-    return bool(by_manual[task]) and not has_stopped
+    """Only what happens is announced, and only to instances that are active."""
+    (when, task), instance = notification.task.split("-"), f"{notification.resource}@{notification.node}"
+    has_stopped = (when, task) == ("post", "stop") and instance in by_manual["stop"]
+    return bool(by_manual[task]) and instance in by_manual["active"] + by_manual["start"] and not has_stopped
 
 
 def wrong_lists(by_manual, actions, ours, theirs):

@@ -36,7 +36,8 @@ def broken_constraints(configuration, roles):
     for colocation in configuration.colocations:
         dependent = where(colocation.dependent, colocation.dependent_role)
         primary = where(colocation.primary, colocation.primary_role)
-        if colocation.score == MANDATORY and dependent - primary:
+        whole_primary = primary & where(colocation.primary, colocation.primary_role, -1)  # A group runs when all of it does.
+        if colocation.score == MANDATORY and dependent - whole_primary:
             yield breach(colocation.dependent, f"is not with {colocation.primary}")
         if colocation.score == -MANDATORY and dependent & primary:
             yield breach(colocation.dependent, f"is with {colocation.primary}")
@@ -175,7 +176,7 @@ def is_restarted_by_order(configuration, member, changes, before):
         if not (order.mandatory and order.symmetrical and order.then == configuration.owner[member].id):
             continue
         first = configuration.resources[order.first]
-        stays = any(name == first.members[0] and ("stop", name, node) not in changes for name, node in before)
+        stays = any(name == first.members[0] and not {("stop", name, node), ("fence", "", node)} & changes for name, node in before)
         if first.cloned and order.first_task == "start" and stays:
             continue
         if any(change.task == order.first_task and change.resource in first.members for change in changes):
