@@ -73,6 +73,7 @@ class Verdict {
         out_(out) {}
 
   void tell() {
+    if (withheld(steps_.migrate_from)) return set_reason(add("Migrate", source(), target()), steps_.start);
     if (taken(steps_.migrate_from)) {
       const Step& arrival = transition_.steps[steps_.migrate_from];
       add("Migrate", arrival.peer, arrival.node);
@@ -85,10 +86,14 @@ class Verdict {
     } else {
       tell_role_change();
     }
+    tell_withheld();
   }
 
  private:
-  bool due(StepId step) const { return transition_.fate(step) != Fate::kUnneeded; }
+  bool withheld(StepId step) const {
+    return step && transition_.outcomes[step].obstacle.kind == Motive::Kind::kWithheld;
+  }
+  bool due(StepId step) const { return transition_.fate(step) != Fate::kUnneeded && !withheld(step); }
   bool taken(StepId step) const { return transition_.in_graph(step); }
   StepId first_due(const std::vector<StepId>& steps) const {
     const auto found = std::ranges::find_if(steps, [&](StepId step) { return due(step); });
@@ -119,6 +124,16 @@ class Verdict {
     decision.blocked = outcome.fate == Fate::kBlocked;
     if (decision.blocked) decision.reason = motive_words(stages_, outcome.obstacle);
     if (decision.reason.empty()) decision.reason = motive_words(stages_, outcome.due);
+  }
+
+  // What the verifier has withheld has a line of its own, after what is still done.
+  void tell_withheld() {
+    if (withheld(steps_.start)) return set_reason(add("Start", {}, target()), steps_.start);
+    if (!withheld(steps_.promote)) return;
+    Decision& decision = add("Promote", target(), target());
+    decision.role = role_name(Role::kUnpromoted);
+    decision.next_role = role_name(Role::kPromoted);
+    set_reason(decision, steps_.promote);
   }
 
   void tell_start() {
@@ -154,7 +169,7 @@ class Verdict {
                              : from == target() ? "Restart"
                                                 : "Move",
                              from, target());
-    set_roles(decision, stages_.placement[resource_].role);
+    set_roles(decision, withheld(steps_.promote) ? Role::kUnpromoted : stages_.placement[resource_].role);
     set_reason(decision, stop);
     const Motive& start = transition_.outcomes[steps_.start].due;
     if (decision.action == "Move")

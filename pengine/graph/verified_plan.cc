@@ -11,22 +11,27 @@ void draw_graph(const Cluster& cluster, const Options& options, VerifiedPlan& ma
   made.plan = make_plan({cluster, made.placement, made.transition}, options, &made.sources);
 }
 
-// A migration is withheld with its stop, or it would become a stop and a start.
+// A migration is withheld with its stop, or it would become a stop and a start. What it relies on stays too.
 void withhold(const Transition& transition, StepId id, std::vector<StepId>& withheld) {
   const Step& step = transition.steps[id];
   withheld.push_back(id);
   if (step.verb != Verb::kMigrateTo && step.verb != Verb::kMigrateFrom) return;
   const RoleSteps& own = transition.of[step.resource];
   withheld.insert(withheld.end(), own.stops.begin(), own.stops.end());
+  withheld.push_back(own.migrate_from);
   withheld.push_back(own.start);
 }
 
 }  // namespace
 
 VerifiedPlan make_verified_plan(const Cluster& cluster, PlacementOptions placing, const Options& options) {
+  return verify_course(cluster, plan_course(cluster, std::move(placing)), options);
+}
+
+VerifiedPlan verify_course(const Cluster& cluster, Course course, const Options& options) {
   std::vector<StepId> withheld;
   std::vector<Violation> violations;
-  VerifiedPlan made{plan_course(cluster, std::move(placing)), {}, {}};
+  VerifiedPlan made{std::move(course), {}, {}};
   draw_graph(cluster, options, made);
   // A step that is withheld is in no later graph, so this ends.
   for (;;) {

@@ -17,5 +17,7 @@ struct VerifiedPlan : Course {
 // planned again with that step blocked, so that the summary, the notifications and the reasons agree with
 // what is left.
 VerifiedPlan make_verified_plan(const Cluster& cluster, PlacementOptions placing, const Options& options);
+// The same for a course that is given.
+VerifiedPlan verify_course(const Cluster& cluster, Course course, const Options& options);
 
 }  // namespace systole::pengine::engine
