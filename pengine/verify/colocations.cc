@@ -15,7 +15,10 @@ using Whereabouts = std::map<std::string, std::vector<Tenure>>;
 class ColocationCheck {
  public:
   ColocationCheck(Timeline& timeline, std::vector<Offence>& out)
-      : timeline_(timeline), config_(timeline.config), out_(out) {}
+      : timeline_(timeline),
+        config_(timeline.config),
+        held_(held_in_place(config_, timeline.observed)),
+        out_(out) {}
 
   void run() {
     for (const Colocation& colocation : config_.colocations) check(colocation, "colocation");
@@ -36,6 +39,9 @@ class ColocationCheck {
  private:
   void check(const Colocation& colocation, const char* kind) {
     if (colocation.score > -kInfinity && colocation.score < kInfinity) return;
+    if (!can_have(colocation.dependent, colocation.dependent_role) ||
+        !can_have(colocation.primary, colocation.primary_role))
+      return;
     const Whereabouts dependents =
         locate(colocation.dependent, colocation.dependent_role, colocation.attribute);
     Whereabouts primaries = locate(colocation.primary, colocation.primary_role, colocation.attribute);
@@ -53,6 +59,11 @@ class ColocationCheck {
       out_[i].harm += source;
       out_[i].violation.text += source;
     }
+  }
+
+  // What a role means for a resource that has no roles is not defined.
+  bool can_have(ResourceId id, Role role) const {
+    return role == Role::kUnknown || config_.arrangement(id).promotable || config_.promotable(id);
   }
 
   Whereabouts locate(ResourceId resource, Role role, std::string_view attribute) {
@@ -87,7 +98,8 @@ class ColocationCheck {
     if (dependent.begin)
       return report(dependent.begin, {primary, {}, Level::kActive, {}, {}},
                     fmt::format("{} will not be there", config_[primary].id));
-    if (!is_within_reach(timeline_, dependent)) return;
+    // A colocation does not keep the primary for a dependent that cannot be stopped.
+    if (!is_within_reach(timeline_, dependent) || held_[dependent.resource]) return;
     for (const Tenure& left : there)
       if (const ActionId exit = timeline_.find(
               left.resource, left.level == Level::kPromoted ? Task::kDemote : Task::kStop, left.node))
@@ -116,6 +128,7 @@ class ColocationCheck {
 
   Timeline& timeline_;
   const Configuration& config_;
+  const Table<ResourceId, bool> held_;
   std::vector<Offence>& out_;
 };
 

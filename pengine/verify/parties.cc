@@ -33,4 +33,33 @@ bool is_within_reach(const Timeline& timeline, const Tenure& tenure) {
   return timeline.observed[tenure.resource].managed && node.online && !node.unclean;
 }
 
+Table<ResourceId, bool> held_in_place(const Configuration& config, const Observed& observed) {
+  Table<ResourceId, std::vector<ResourceId>> follows(config.resources.size());
+  for (const Order& order : config.orders)
+    if (order.kind == OrderKind::kMandatory && order.symmetrical) follows[order.then].push_back(order.first);
+  std::vector<ResourceId> open;
+  for (const ResourceId id : config.resources.ids()) {
+    const Resource& resource = config[id];
+    if (resource.container) follows[id].push_back(resource.container);
+    if (observed[id].block != Block::kNone) open.push_back(id);
+    if (resource.kind != Resource::Kind::kGroup || !config.arrangement(id).ordered) continue;
+    for (std::size_t i = 1; i < resource.children.size(); ++i) {
+      const ResourceId before = resource.children[i - 1], member = resource.children[i];
+      follows[member].push_back(before);
+      if (!observed[member].managed && !observed[member].active.empty()) open.push_back(before);
+    }
+  }
+  Table<ResourceId, bool> held(config.resources.size());
+  while (!open.empty()) {
+    const ResourceId id = open.back();
+    open.pop_back();
+    if (held[id]) continue;
+    held[id] = true;
+    for (ResourceId at = id; at; at = config[at].parent)
+      for (const ResourceId first : std::exchange(follows[at], {}))
+        for (const ResourceId member : config.primitives(first)) open.push_back(member);
+  }
+  return held;
+}
+
 }  // namespace systole::pengine::engine::verifier

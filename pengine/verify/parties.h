@@ -23,6 +23,10 @@ NodeId host_of(const Timeline& timeline, NodeId node, bool later);
 // Whether the cluster can stop it: it is managed, and its node can be reached.
 bool is_within_reach(const Timeline& timeline, const Tenure& tenure);
 
+// The primitives that cannot be stopped because something that follows them, directly or not, is blocked, or
+// is an unmanaged member of their group.
+Table<ResourceId, bool> held_in_place(const Configuration& config, const Observed& observed);
+
 // The ids of the orders that no plan can keep, because they form a loop.
 std::set<std::string_view> circular_orders(const Configuration& config);
 
