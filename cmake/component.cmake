@@ -25,6 +25,9 @@ if(BUILD_TESTING)
   target_link_libraries(pch_test PRIVATE options fmt::fmt tl::expected GTest::gtest)
   target_precompile_headers(pch_test PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <string>
                             <variant> <vector> <fmt/format.h> <tl/expected.hpp> <gtest/gtest.h> <gmock/gmock.h>)
+  # In every test program: whatever makes a plan, the verifier runs both checks, and a violation fails the test.
+  add_library(failing_witness OBJECT ${PROJECT_SOURCE_DIR}/pengine/testing/failing_witness.cc)
+  target_link_libraries(failing_witness PRIVATE options fmt::fmt tl::expected GTest::gtest PkgConfig::PUGIXML)
 endif()
 
 # In a header and not in the flags, so that the compiler's cache serves all checkouts but for the few that include it.
@@ -111,7 +114,7 @@ function(component name)
   endif()
   if(arg_TESTS AND BUILD_TESTING AND NOT SYSTOLE_FUZZ)
     add_executable(${name}_test ${arg_TESTS})
-    target_link_libraries(${name}_test PRIVATE ${name} options GTest::gmock GTest::gtest_main)
+    target_link_libraries(${name}_test PRIVATE ${name} options failing_witness GTest::gmock GTest::gtest_main)
     target_precompile_headers(${name}_test REUSE_FROM pch_test)
     compile_together(${name}_test)
     # Assertions expand __FILE__; without the checkout's path the compiler cache serves all checkouts.

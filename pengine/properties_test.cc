@@ -20,6 +20,7 @@ std::string text_of(const Plan& plan) {
   std::string text = plan.graph.to_xml(0);
   for (const auto& d : plan.decisions) text += d.text + "\n";
   for (const auto& p : plan.problems) text += p.message + "\n";
+  for (const auto& v : plan.violations) text += v.text + "\n";
   for (const auto& f : plan.fence) text += f + "\n";
   return text + (plan.quorate ? "quorate" : "");
 }

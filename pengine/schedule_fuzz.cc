@@ -1,6 +1,7 @@
 // Any document that parses must be scheduled, explained, verified, executed on paper, shown, asked "what if",
-// and planned again after a change, whatever it says.
+// and planned again after a change, whatever it says. The verifier must pass every plan that this takes.
 #include <cstdint>
+#include <cstdio>
 #include <string>
 #include <string_view>
 
@@ -8,6 +9,7 @@
 #include "pengine/analysis/simulate.h"
 #include "pengine/analysis/verify.h"
 #include "pengine/replan/incremental.h"
+#include "pengine/verify/witness.h"
 #include "report/explain_text.h"
 #include "report/status_text.h"
 #include "report/whatif_text.h"
@@ -15,6 +17,11 @@
 namespace {
 
 using namespace systole;
+
+void trap(const pengine::Violation& violation) {
+  std::fprintf(stderr, "%s\n", violation.text.c_str());
+  __builtin_trap();
+}
 
 void explain(const cib::Document& document, const pengine::Plan& plan) {
   (void)report::actions_text(pengine::explain_actions(document, plan));
@@ -62,6 +69,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (size > 200'000) return 0;
   auto document = cib::Document::parse({reinterpret_cast<const char*>(data), size});
   if (!document) return 0;
+  pengine::engine::verifier::witness = trap;
   pengine::Options options;
   options.scores = options.reasons = true;
   const pengine::Plan plan = pengine::schedule(*document, options);

@@ -64,6 +64,7 @@ SHARED = {
 }
 # Subdirectories that must not use a lower one either: the verifier shares no code with what it judges.
 APART = {f"pengine/{stage}": "verify" for stage in ("placement", "lifecycle", "dependencies")}
+FIXTURES = {"pengine/dependencies/scenario.h"}  # Only tests include them, so they may use everything.
 MOST_FILES = 48  # In one source directory.
 
 WORLD = [
@@ -122,6 +123,8 @@ def check_layers(problems):
         for path, name in sources(module):
             own, _, below = name[len(module) + 1:].partition("/")
             if not below or own == "testing" or name.endswith(("_test.cc", "_fuzz.cc", "_bench.cc", "_main.cc")):
+                continue
+            if name in FIXTURES:
                 continue
             if own not in rank:
                 problems.append(f"{name}: {module}/{own} is not in LAYERS")

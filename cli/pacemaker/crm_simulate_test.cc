@@ -94,6 +94,12 @@ TEST_F(CrmSimulate, DecidesOnlyWhenAsked) {
             fmt::format("{}\nPerforming Requested Modifications:\n  * Bringing node n2 online\n", kStatus));
 }
 
+TEST_F(CrmSimulate, VerifiesAPlan) {
+  const Outcome verified = run({"-L", "--verify"});
+  EXPECT_EQ(verified.code, 0);
+  EXPECT_EQ(verified.out, run({"-LR"}).out + "\nPlan Verification:\n  * No violations\n");
+}
+
 TEST_F(CrmSimulate, ShowsWhatCapacityIsTaken) {
   EXPECT_EQ(run({"-LQU"}).out, R"(Original: n1 capacity: cpu=4
 Original: n2 capacity: cpu=2

@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "pengine/graph/outline.h"
-#include "pengine/graph/plan.h"
+#include "pengine/graph/verified_plan.h"
 #include "pengine/plan_fixtures.h"
 
 namespace systole::pengine {
@@ -20,9 +20,7 @@ Plan planned(const std::string& xml, const Options& options = {}) {
   const auto document = cib::Document::parse(xml);
   EXPECT_TRUE(document) << xml;
   const engine::Cluster cluster = engine::read_cluster(*document, engine::planning_time(*document, options));
-  const engine::Placement placement = {};
-  const engine::Transition transition = engine::plan_transition(cluster, placement);
-  return engine::make_plan({cluster, placement, transition}, options);
+  return engine::make_verified_plan(cluster, {}, options).plan;
 }
 
 std::string with_meta(const std::string& id, const std::string& pairs, const std::string& more = "") {
