@@ -44,7 +44,7 @@ def read_accepted():
     entry = re.compile(r"^(\d+) (\S+) (\S+)\n(?: +\S.*\n)+", re.M)
     if rest := entry.sub("", text).strip():
         sys.exit(f"accepted.txt: this is not an entry with a reason: {rest.splitlines()[0]}")
-    return {(int(seed), situation, kind) for seed, situation, kind in entry.findall(text)}
+    return {(int(seed), situation, kind) for seed, names, kind in entry.findall(text) for situation in names.split(",")}
 
 
 @dataclasses.dataclass
