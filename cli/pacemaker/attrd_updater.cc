@@ -138,8 +138,9 @@ std::string fail_count(const std::vector<AttributeValue>& all, const std::string
   const std::string name = "fail-count-" + resource, of_operations = fmt::format("{}#{}", name, operation);
   std::string sum = "0";
   for (const AttributeValue& a : all) {
-    const bool whole = a.name == name && operation.empty();
-    if (whole || a.name.starts_with(of_operations)) sum = counted_value(sum, "+=" + a.value);
+    const bool counts =
+        operation.empty() ? a.name == name || a.name.starts_with(of_operations) : a.name == of_operations;
+    if (counts) sum = counted_value(sum, "+=" + a.value);
   }
   return sum;
 }

@@ -114,7 +114,7 @@ void remove_pending(pugi::xml_node resource) {
 
 void record(cib::Document& document, const Record& r, WallTime now, bool keep_pending) {
   pugi::xml_node resource = history_of(node_state(document, r.node, r.node_id), r);
-  if (!keep_pending) remove_pending(resource);
+  if (!keep_pending || r.task == "stop") remove_pending(resource);
   const int call = next_call_id(resource);
   const std::string name = resource.attribute("id").value();
   // What was reloaded is as if it had been started so.
@@ -256,10 +256,9 @@ class Runner {
       for (pugi::xml_node pair = set_of.child("nvpair"); pair;) {
         const pugi::xml_node next = pair.next_sibling("nvpair");
         const std::string_view name = pair.attribute("name").value();
-        if (name.starts_with("fail-count-" + action.resource) ||
-            name.starts_with("last-failure-" + action.resource)) {
+        const std::string_view counter = name.substr(0, name.rfind('#'));
+        if (counter == "fail-count-" + action.resource || counter == "last-failure-" + action.resource)
           set_of.remove_child(pair);
-        }
         pair = next;
       }
     }

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "pengine/analysis/survey.h"
+#include "pengine/plan_fixtures.h"
 #include "pengine/random_cluster.h"
 #include "report/whatif_text.h"
 
@@ -50,6 +51,26 @@ TEST(WhatIf, AFencedNodesServicesMove) {
   EXPECT_EQ(fate(w, "r0"), Fate::kMoves);
   EXPECT_TRUE(w.dead_ends.empty()) << report::what_if_text(w);
   EXPECT_TRUE(w.settled);
+}
+
+TEST(WhatIf, AnExpiredFailureIsNotThatOfAResourceWithALongerName) {
+  const std::string counts =
+      R"(<transient_attributes id="1"><instance_attributes id="t">)" +
+      nv("fail-count-web#monitor_10000", "1") + nv("last-failure-web#monitor_10000", "1000") +
+      nv("fail-count-web2#monitor_10000", "1") + "</instance_attributes></transient_attributes>";
+  const auto with = [](const std::string& id, const std::string& option) {
+    return fmt::format(R"(<primitive id="{0}" class="ocf" provider="pacemaker" type="Dummy">)"
+                       R"(<meta_attributes id="{0}-m">{1}</meta_attributes></primitive>)",
+                       id, option);
+  };
+  std::string n1 = online("1", started("web") + stopped("web2"));
+  n1.insert(n1.find("<lrm "), counts);
+  const cib::Document document =
+      parse(cib(nv("stonith-enabled", "false") + nv("no-quorum-policy", "ignore"),
+                with("web", nv("failure-timeout", "60s")) + with("web2", nv("migration-threshold", "1")),
+                R"(<rsc_location id="l" rsc="web2" node="n1" score="100"/>)",
+                n1 + online("2", stopped("web") + started("web2"))));
+  EXPECT_EQ(fate(what(document, {"n2 dies"}), "web2"), Fate::kStops);
 }
 
 TEST(WhatIf, WithoutItsOnlyDeviceANodesServicesAreLost) {
