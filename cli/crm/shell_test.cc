@@ -224,7 +224,7 @@ TEST_F(ShellTest, EditSaysWhatGoesAndDeletesNothingThatRuns) {
   live_ = true;
   run_on_node1("a");
   EXPECT_EQ(edit({"a"}, rename), 1);
-  EXPECT_NE(console_.all.find("resource a is running, can't delete it"), std::string::npos) << console_.all;
+  EXPECT_NE(console_.all.find("a is still active: to delete it"), std::string::npos) << console_.all;
   run_ok("configure show a o");
   document_->section("status").remove_children();
   EXPECT_EQ(edit({"a"}, rename), 0);

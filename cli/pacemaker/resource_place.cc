@@ -84,11 +84,10 @@ int ban(const ResourceCall& call, const std::string& resource, const std::string
   if (!id) return report(call.context, id.error());
   if (!call.quiet) {
     call.err(fmt::format(
-        "WARNING: the constraint {0} keeps {1} from {2} on {3}\n"
-        "\tuntil it is taken back with 'crm_resource --clear -r {1}'{4}.\n"
-        "\tThis holds even if {3} is the last node that is left.\n",
+        "WARNING: {1} is now barred from {2} on {3}, even when no other node can take it.\n"
+        "\tThe ban is the constraint {0}. It lasts until you run 'crm_resource --clear -r {1}'{4}.\n",
         printable(*id), printable(resource), call.parsed.has("promoted") ? "being promoted" : "running",
-        printable(node), call.parsed.has("lifetime") ? " or expires" : ""));
+        printable(node), call.parsed.has("lifetime") ? " or its lifetime ends" : ""));
   }
   return 0;
 }

@@ -169,7 +169,7 @@ TEST_F(ApiTest, EachActionHasItsCommandAndEffect) {
   EXPECT_EQ(get("overview")["nodes"][1]["state"], "maintenance");
   check(R"({"action": "maintenance", "node": "node2", "on": false})", "crm node ready node2", {});
   EXPECT_THAT(refusal({{"action", "delete"}, {"resource", "web"}}, 422),
-              AllOf(HasSubstr("is running"), Not(HasSubstr("force"))));
+              AllOf(HasSubstr("is still active"), Not(HasSubstr("force"))));
   check(R"({"action": "stop", "resource": "web"})", "crm resource stop web", {"Stop web node1>"});
   check(R"({"action": "delete", "resource": "web"})", "crm configure delete web", {});
   check(R"({"action": "maintenance", "on": true})", "crm configure property maintenance-mode=true", {});

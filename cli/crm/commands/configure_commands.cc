@@ -31,9 +31,9 @@ std::optional<Configuration> edited(Shell& shell) {
 bool none_running(Shell& shell, const std::vector<std::string>& resources, bool force) {
   const auto running = find_running(shell, resources);
   return !running ||
-         shell.overrides(fmt::format("resource {} is running", *running),
-                         fmt::format(", can't delete it: `resource stop {}` first, or --force", *running),
-                         force);
+         shell.overrides(
+             fmt::format("{} is still active", *running),
+             fmt::format(": to delete it, use `resource stop {}` beforehand, or --force", *running), force);
 }
 
 bool tell_side_effects(Shell& shell, const std::vector<std::string>& notes) {

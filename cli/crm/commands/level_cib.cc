@@ -48,8 +48,10 @@ bool write_shadow(Shell& shell, const std::string& name, const cib::Document& do
 
 // Changes not committed yet were made to what is left now.
 bool may_leave(Shell& shell) {
-  return !shell.changed() || shell.ask("There are changes pending. Do you want to drop them") ||
-         shell.error("there are changes pending: `configure commit` or `configure refresh` first");
+  return !shell.changed() || shell.ask("Your edits have not been committed. Discard them") ||
+         shell.error(
+             "your edits have not been committed: keep them with `configure commit`, or discard them with "
+             "`configure refresh`");
 }
 
 bool run_new(Shell& shell, const Invocation& call) {
@@ -182,7 +184,7 @@ bool run_reset(Shell& shell, const Invocation& call) {
   if (!document) return shell.error(document.error());
   if (!write_shadow(shell, *name, *document, From::kCluster, true)) return false;
   shell.forget_working();
-  shell.info(fmt::format("cib.reset: copied live CIB to {}", *name));
+  shell.info(fmt::format("the shadow {} now has the same content as the cluster", *name));
   return true;
 }
 

@@ -165,7 +165,7 @@ TEST_F(Inputs, WhatForceOverridesIsAWarning) {
   document_->section("nodes").first_child().attribute("uname") = "node1";
   run_on_node1("shop");
   EXPECT_THAT(run_ok("-F configure delete shop"),
-              testing::AllOf(has("WARNING: resource shop is running"), testing::Not(has("ERROR"))));
+              testing::AllOf(has("WARNING: shop is still active"), testing::Not(has("ERROR"))));
 }
 
 }  // namespace
