@@ -1,15 +1,17 @@
 #include "pengine/observed/membership.h"
 
+#include <array>
+
 #include "cib/document/values.h"
 #include "pengine/observed/changes.h"
 
 namespace systole::pengine::engine {
 namespace {
 
-// The layers of a node's membership. Newer releases write times where older ones wrote words.
-struct Membership {
-  explicit Membership(pugi::xml_node xml)
-      : reported(xml.attribute("in_ccm")),
+// What the DC has written about a cluster node. Newer releases write times where older ones wrote words.
+struct Report {
+  explicit Report(pugi::xml_node xml)
+      : seen(xml.attribute("in_ccm")),
         join(xml.attribute("join").value()),
         expected(std::string_view(xml.attribute("expected").value()) == "member") {
     const std::string_view ring = xml.attribute("in_ccm").value(), daemon = xml.attribute("crmd").value();
@@ -19,54 +21,100 @@ struct Membership {
     running = daemon == "online" || parse_int(daemon).value_or(0) > 0;
   }
 
-  bool reported;
+  bool seen;
   std::string_view join;
   bool expected;
   bool in_ring = false, running = false;
-  std::int64_t since = 0;
+  std::int64_t since = 0;  // When it entered the ring; 0: not told.
 };
 
 bool is_nonzero(std::string_view value) { return cib::is_true(value) || parse_int(value).value_or(0) != 0; }
 
-// Without fencing, whoever is not a full member counts as running nothing.
-void judge_without_fencing(const Membership& m, NodeState& state) {
-  state.online = m.in_ring && m.running && m.join == "member";
-  if (m.in_ring && !m.running && m.expected && !state.shutting_down)
-    mark_unclean(state, FenceCause::kLost, "its cluster daemon ended unexpectedly");
-}
+// The rows of the table "Nodes" in docs/design/scheduler.md. A node is in the first state that fits it.
+enum class Membership : std::uint8_t {
+  kLeaving,
+  kTerminated,
+  kCondemned,
+  kUnseen,
+  kRefused,
+  kLost,
+  kCrashed,
+  kMember,
+  kUnclear,
+  kAway,
+  kOverdue,
+  kJoining,
+};
 
-// Why a node that has not asked to leave has to be fenced; empty if it need not.
-std::string_view fault_of(const Membership& m) {
-  if (!m.reported) return "it has not been seen since the cluster started";
-  if (m.join == "banned") return "it was refused when it tried to join";
-  if (!m.expected) return {};
-  if (!m.in_ring) return "it left the cluster unexpectedly";
-  if (!m.running) return "its cluster daemon ended unexpectedly";
-  return m.join == "member" || m.join == "pending" || m.join == "down"
-             ? ""
-             : "it is unknown whether it has joined";
-}
+struct Verdict {
+  FenceCause cause = FenceCause::kNone;  // kNone: it is clean.
+  const char* reason = "";
+  bool pending = false;
+  bool without_fencing_too = false;
+};
 
-void judge_with_fencing(const Configuration& config, const Node& node, const Membership& m, NodeState& state,
-                        std::optional<WallTime>& recheck_by) {
-  state.online = state.shutting_down ? m.running : m.in_ring;
-  if (state.shutting_down) return;
-  const bool down = m.reported && !m.in_ring && !m.running;
-  if (is_nonzero(node.attributes.get("terminate"))) {
-    if (!down || m.join != "down")
-      mark_unclean(state, FenceCause::kRequested, "its attribute terminate is set");
-    if (m.reported && m.join != "banned") return;
-  }
-  if (const std::string_view fault = fault_of(m); !fault.empty())
-    return mark_unclean(state, FenceCause::kLost, std::string(fault));
-  if (down || (m.expected && m.join == "member")) return;
+constexpr auto kVerdicts = std::to_array<std::pair<Membership, Verdict>>({
+    {Membership::kLeaving, {}},
+    {Membership::kTerminated, {}},
+    {Membership::kCondemned, {FenceCause::kRequested, "its attribute terminate is set"}},
+    {Membership::kUnseen, {FenceCause::kLost, "it has not been seen since the cluster started"}},
+    {Membership::kRefused, {FenceCause::kLost, "it was refused when it tried to join"}},
+    {Membership::kLost, {FenceCause::kLost, "it left the cluster unexpectedly"}},
+    {Membership::kCrashed,
+     {.cause = FenceCause::kLost,
+      .reason = "its cluster daemon ended unexpectedly",
+      .without_fencing_too = true}},
+    {Membership::kMember, {}},
+    {Membership::kUnclear, {FenceCause::kLost, "it is unknown whether it has joined"}},
+    {Membership::kAway, {}},
+    {Membership::kOverdue, {FenceCause::kLost, "it did not join within node-pending-timeout"}},
+    {Membership::kJoining, {.pending = true}},
+});
+
+// When node-pending-timeout ends for a node that is in the ring without its daemon, in Unix seconds.
+std::optional<std::int64_t> join_deadline(const Configuration& config, const Report& report) {
   const std::int64_t patience = config.policy.fencing.pending_timeout.count() / 1000;
-  if (patience > 0 && m.since > 0 && !m.running) {
-    if (epoch_seconds(config.now) >= m.since + patience)
-      return mark_unclean(state, FenceCause::kLost, "it did not join within node-pending-timeout");
-    recheck_at(config, m.since + patience, recheck_by);
-  }
-  state.pending = true;
+  if (patience <= 0 || report.since == 0 || report.running) return {};
+  return report.since + patience;
+}
+
+Membership membership_of(const Configuration& config, const Node& node, const Report& report) {
+  const bool fencing = config.policy.fencing.enabled;
+  const bool terminate = fencing && is_nonzero(node.attributes.get("terminate"));
+  const bool silent = report.seen && !report.in_ring && !report.running;
+  const bool joins = report.join == "pending" || report.join == "down";
+  const std::optional<std::int64_t> deadline = join_deadline(config, report);
+  const std::initializer_list<std::pair<Membership, bool>> fits{
+      {Membership::kLeaving, is_nonzero(node.attributes.get("shutdown"))},
+      {Membership::kTerminated, terminate && silent && report.join == "down"},
+      {Membership::kCondemned, terminate},
+      {Membership::kUnseen, !report.seen},
+      {Membership::kRefused, fencing && report.join == "banned"},
+      {Membership::kLost, report.expected && !report.in_ring},
+      {Membership::kCrashed, report.expected && !report.running},
+      {Membership::kMember, report.expected && report.join == "member"},
+      {Membership::kUnclear, report.expected && !joins},
+      {Membership::kAway, silent},
+      {Membership::kOverdue, deadline && epoch_seconds(config.now) >= *deadline},
+      {Membership::kJoining, true}};
+  return std::ranges::find(fits, true, &std::pair<Membership, bool>::second)->first;
+}
+
+void judge_cluster_node(const Configuration& config, const Node& node, const Report& report, NodeState& state,
+                        std::optional<WallTime>& recheck_by) {
+  const bool fencing = config.policy.fencing.enabled;
+  const Membership membership = membership_of(config, node, report);
+  if (fencing)
+    state.online = membership == Membership::kLeaving ? report.running : report.in_ring;
+  else
+    state.online = report.in_ring && report.running && report.join == "member";
+  const Verdict& verdict =
+      std::ranges::find(kVerdicts, membership, &std::pair<Membership, Verdict>::first)->second;
+  if (!fencing && !verdict.without_fencing_too) return;
+  if (verdict.cause != FenceCause::kNone) mark_unclean(state, verdict.cause, verdict.reason);
+  state.pending = verdict.pending;
+  if (const auto deadline = join_deadline(config, report); deadline && state.pending)
+    recheck_at(config, *deadline, recheck_by);
 }
 
 }  // namespace
@@ -100,15 +148,12 @@ NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node
     state.told_maintenance = is_nonzero(xml.attribute("node_in_maintenance").value());
     return state;
   }
-  const Membership membership(xml);
-  state.expected_up = membership.expected && !state.shutting_down;
+  const Report report(xml);
+  state.expected_up = report.expected && !state.shutting_down;
   state.is_dc = node.attributes.get("#is_dc") == "true";
   state.had_quorum = !cib::is_false(xml.attribute("had-quorum").value());
   if (node.votes_only) return state;
-  if (!fencing.enabled)
-    judge_without_fencing(membership, state);
-  else if (xml || fencing.at_startup)
-    judge_with_fencing(config, node, membership, state, recheck_by);
+  if (xml || fencing.at_startup) judge_cluster_node(config, node, report, state, recheck_by);
   if (state.online && !config.policy.quorate && config.policy.no_quorum == NoQuorum::kFence)
     mark_unclean(state, FenceCause::kNoQuorum, "the partition has lost quorum and no-quorum-policy is fence");
   return state;
