@@ -214,10 +214,12 @@ void Node::State::on_change(const cib::Change& change) {
   if (!attributes_known && change.status && change.op != nullptr && change.op->client != clients::kJoin)
     (void)cib::apply(saved, *change.op);  // What is about others may find nothing there.
   if (change.op != nullptr && change.op->client == clients::kCleanup) {
+    std::vector<std::string> forgotten;
     for (const auto& [resource, whole] : erased_histories(change.patch, parts.self.node)) {
-      if (whole) runner.cleanup(resource);
+      if (whole) forgotten.push_back(resource);
       runner.failures_erased(resource);
     }
+    runner.cleanup(forgotten, parts.local_now());
   }
   if (change.op != nullptr && change.op->when != WallTime{} && change.op->origin != name &&
       parts.config.find(change.op->origin) != nullptr)

@@ -52,6 +52,25 @@ TEST(Migration, WhatFollowsARestartDoesNotMigrateLive) {
   }
 }
 
+// It came from n2 and is on its way back there. n2 still has the migrate_to of the first journey.
+TEST(Migration, OneBackToAnEarlierHostGoesOn) {
+  const auto reversed = [](std::string entry) {
+    const std::string_view forth = R"(migrate_source="n1" migrate_target="n2")";
+    return entry.replace(entry.find(forth), forth.size(), R"(migrate_source="n2" migrate_target="n1")");
+  };
+  const Ended first{.call = 5, .when = 800, .transition = "2:0:x"};
+  const std::string n1 = online("1", history(reversed(op("migrate_from", first)) + op("migrate_to")));
+  const std::string n2 = online("2", history(reversed(op("migrate_to", first)) +
+                                             op("stop", {.call = 6, .when = 801, .transition = "2:0:x"})));
+  for (const std::string& status : {n1 + n2, n2 + n1}) {
+    const Plan plan = plan_of(cib(nv("stonith-enabled", "false"), mobile("vm"),
+                                  R"(<rsc_location id="l" rsc="vm" node="n2" score="INFINITY"/>)", status));
+    EXPECT_TRUE(waits(plan, "vm_stop_0", "vm_migrate_from_0", "n2"));
+    EXPECT_TRUE(has_action(plan, "vm_stop_0", "n1"));
+    EXPECT_FALSE(has_action(plan, "vm_stop_0", "n2"));
+  }
+}
+
 // It has left n1, and n2 was lost before it had said whether it has arrived.
 TEST(Migration, WhatMigratedToALostNodeIsStartedOnlyOnceThatIsFenced) {
   for (const int status : {-1, 0}) {

@@ -16,6 +16,7 @@ namespace {
 
 using pengine::FailedStop;
 using pengine::StopFailureRecord;
+using Stage = StopFailureRecord::Stage;
 
 pugi::xml_node history_on(pugi::xml_node state, const std::string& resource) {
   return state.child("lrm")
@@ -62,6 +63,22 @@ bool runs_on_a_member(const cib::Document& document, const std::string& resource
                        last_success(history_on(state, resource)) == LastSuccess::kStart;
               })
               .empty();
+}
+
+bool fails_to_stop_elsewhere(const cib::Document& document, const FailedStop& failure) {
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    for (const FailedStop& other : pengine::failed_stops(state))
+      if (other.node != failure.node &&
+          without_instance(other.resource) == without_instance(failure.resource))
+        return true;
+  return false;
+}
+
+// What a failed stop shows about its cause. `earlier` is the node's record of the resource, or null.
+Stage stage_of(const cib::Document& document, const FailedStop& failure, const StopFailureRecord* earlier) {
+  const bool runs = runs_on_a_member(document, failure.resource);
+  if (earlier == nullptr) return runs ? Stage::kRecovered : Stage::kFenced;
+  return runs || !fails_to_stop_elsewhere(document, failure) ? Stage::kExcluded : Stage::kFenced;
 }
 
 bool is_obsolete(const cib::Document& document, const ConfiguredResources& configured,
@@ -136,10 +153,13 @@ std::optional<cib::Op> record_failed_stops(const cib::Document& document,
   for (const std::string& target : targets) {
     if (node_entry(document, target).empty()) continue;
     for (const FailedStop& failure : pengine::failed_stops(node_state(document, target))) {
-      if (std::ranges::count(all, failure, &StopFailureRecord::failure) > 0 ||
-          pengine::forbidding_record(all, failure))
+      const StopFailureRecord* earlier = pengine::own_record(all, failure.node, failure.resource);
+      if ((earlier != nullptr && earlier->failure == failure) || pengine::forbidding_record(all, failure))
         continue;
-      added.push_back({failure, runs_on_a_member(document, failure.resource)});
+      const Stage stage = stage_of(document, failure, earlier);
+      // That an exclusion is older than the failure is what has the node switched off.
+      if (earlier != nullptr && earlier->stage == Stage::kExcluded && stage == Stage::kExcluded) continue;
+      added.push_back({failure, stage});
       all.push_back(added.back());
     }
   }
@@ -155,8 +175,9 @@ std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document
   for (const StopFailureRecord& record : records) {
     if (is_obsolete(document, configured, record.failure, between_transitions))
       obsolete.push_back(record);
-    else if (between_transitions && !record.recovered && runs_on_a_member(document, record.failure.resource))
-      recovered.push_back({record.failure, true});
+    else if (between_transitions && record.stage == Stage::kFenced &&
+             runs_on_a_member(document, record.failure.resource))
+      recovered.push_back({record.failure, Stage::kRecovered});
   }
   if (!obsolete.empty()) return delete_records(document, obsolete);
   return write_records(document, recovered);

@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "controller/records/digest.h"
 #include "controller/records/results.h"
 #include "pengine/analysis/stop_failures.h"
 #include "pengine/scheduler.h"
@@ -58,6 +59,8 @@ class StopFailures : public testing::Test {
     op.rc = rc;
     op.status = 0;
     op.changed = 1000;
+    op.digest = operation_digest({});
+    op.idle_since_boot = task == "monitor" && idle_since_boot_;
     append_history(state(node), std::to_string(node), resource, op.kind, history_entries(op));
   }
   void apply(const std::optional<cib::Op>& op) {
@@ -87,9 +90,30 @@ class StopFailures : public testing::Test {
     return std::ranges::count(plan().graph.actions, "web_start_0", &pengine::Action::key) > 0;
   }
 
+  // "start@n1", and "reboot@n2" for fencing; without probes.
+  std::vector<std::string> actions() const {
+    std::vector<std::string> all;
+    for (const pengine::Action& a : plan().graph.actions) {
+      if (a.kind == pengine::Action::Kind::kResource && a.resource == "web" && a.task != "monitor")
+        all.push_back(a.task + "@" + a.node);
+      if (a.task == "stonith") all.push_back(a.key.substr(a.key.rfind('-') + 1) + "@" + a.node);
+    }
+    return all;
+  }
+  void prefer_n2() {
+    const std::string_view xml = R"(<rsc_location id="l" rsc="web" node="n2" score="100"/>)";
+    document_.section("constraints").append_buffer(xml.data(), xml.size());
+  }
+  void recover_from_n2_on_n1() {
+    fence_for_failed_stop(2);
+    ran(1, "start", 0);
+    revise();
+  }
+
   static constexpr WallTime kNow{Seconds(5000)};
   cib::Document document_ = cib::Document::empty();
   int counter_ = 0;
+  bool idle_since_boot_ = false;  // What the nodes say with their probes.
 };
 
 TEST_F(StopFailures, TheSecondFailureOnANodeBlocksAndDoesNotExpire) {
@@ -140,7 +164,7 @@ TEST_F(StopFailures, InstancesOfAUniqueCloneShareTheLimit) {
   EXPECT_EQ(blocked().size(), 2U);
 }
 
-TEST_F(StopFailures, ACloneThatRunsElsewhereHasEachFailedNodeFencedOnce) {
+TEST_F(StopFailures, ACloneThatRunsElsewhereHasEachFailedNodeFenced) {
   configure(R"(<clone id="c">)" + web() + "</clone>");
   ran(1, "start", 0);
   for (const int node : {2, 3}) ran(node, "stop", 1);
@@ -148,17 +172,85 @@ TEST_F(StopFailures, ACloneThatRunsElsewhereHasEachFailedNodeFencedOnce) {
   boot(2);
   boot(3);
   ran(2, "stop", 1);
-  EXPECT_THAT(fenced(), IsEmpty());
-  EXPECT_EQ(blocked().size(), 1U);
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  boot(2);
+  EXPECT_THAT(actions(), ElementsAre("start@n3"));
 }
 
-TEST_F(StopFailures, AfterARecoveryElsewhereTheNextNodeIsFencedAndTheFirstIsNot) {
+TEST_F(StopFailures, AProbeThatFailsOnTheFencedNodeLeavesTheHealthyCopyAlone) {
+  prefer_n2();
+  recover_from_n2_on_n1();
+  idle_since_boot_ = true;
+  for (const int rc : {1, 4, 6}) {
+    ran(2, "monitor", rc);
+    EXPECT_THAT(actions(), IsEmpty()) << rc;
+  }
+  ASSERT_EQ(blocked().size(), 1U);
+  EXPECT_THAT(blocked()[0].cause, HasSubstr("web is kept off n2"));
+  EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
+}
+
+TEST_F(StopFailures, NorDoesItHoldUpARecoveryThatHasNotBegun) {
+  prefer_n2();
   fence_for_failed_stop(2);
-  ran(3, "start", 0);
-  revise();
-  fence_for_failed_stop(3);
+  idle_since_boot_ = true;
+  ran(2, "monitor", 1);
+  EXPECT_THAT(actions(), ElementsAre(testing::AnyOf("start@n1", "start@n3")));
+}
+
+TEST_F(StopFailures, AFailedProbeMayHideAnActiveResourceUnlessTheNodeWasFencedAndVouchesForIt) {
+  idle_since_boot_ = true;
+  ran(3, "monitor", 1);
+  EXPECT_THAT(actions(), testing::Contains("stop@n3"));
+  boot(3);
+  recover_from_n2_on_n1();
+  idle_since_boot_ = false;
+  ran(2, "monitor", 1);
+  EXPECT_THAT(actions(), testing::Contains("stop@n2"));
+}
+
+TEST_F(StopFailures, ANodeWhoseFaultOutlastsARebootIsExcludedAndThenSwitchedOff) {
+  prefer_n2();
+  recover_from_n2_on_n1();
+  ran(1, "stop", 0);
   ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  EXPECT_THAT(actions(), testing::UnorderedElementsAre("reboot@n2", testing::StartsWith("start@")));
+  boot(2);
+  ran(1, "start", 0);
+  ran(2, "monitor", 7);
+  revise();
+  EXPECT_THAT(actions(), IsEmpty());
+  ASSERT_EQ(blocked().size(), 1U);
+  EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm node attribute n2 delete stop-failure-web"));
+  ran(2, "stop", 1);
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  EXPECT_THAT(actions(), testing::Contains("off@n2"));
+}
+
+TEST_F(StopFailures, AnOldRecoveryDoesNotLiftTheLimitOnAFaultThatIsEverywhere) {
+  recover_from_n2_on_n1();
+  for (const int node : {1, 2, 3}) ran(node, "stop", 1);
+  EXPECT_EQ(fenced().size(), 1U);
+  boot(1);
+  boot(2);
+  boot(3);
+  for (const int node : {1, 2, 3}) ran(node, "stop", 1);
   EXPECT_THAT(fenced(), IsEmpty());
+}
+
+TEST_F(StopFailures, ANodeThatShutsDownWithABlockedResourceIsFencedAtOnce) {
+  fence_for_failed_stop(2);
+  ran(2, "stop", 1);
+  ASSERT_THAT(fenced(), IsEmpty());
+  append_attribute(state(2), "2", "shutdown", "4000");
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  EXPECT_TRUE(starts_web());
+  state(2).attribute("in_ccm") = "false";
+  state(2).attribute("crmd") = "offline";
+  state(2).attribute("expected") = "down";
+  EXPECT_THAT(fenced(), ElementsAre("n2"));
+  EXPECT_TRUE(starts_web());
 }
 
 TEST_F(StopFailures, ASuccessfulStopDeletesTheRecordAtOnceAndAStartAfterItsTransition) {

@@ -6,6 +6,7 @@
 #include "controller/records/configured.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "pengine/analysis/left_alone.h"
 
 namespace systole::controller {
 namespace {
@@ -19,6 +20,20 @@ bool is_device(const wire::Action& a) { return a.agent_class() == "stonith"; }
 bool changes_state(const std::string& task) {
   return task == "start" || task == "stop" || task == "promote" || task == "demote" || task == "migrate_to" ||
          task == "migrate_from";
+}
+
+bool is_probe(const wire::Action& a) { return a.task() == "monitor" && a.interval_ms() == 0; }
+
+bool finds_running(int rc, lrmd::OpStatus status) {
+  return status == lrmd::OpStatus::kDone &&
+         (effective_rc(rc) == lrmd::ocf::kOk || effective_rc(rc) == lrmd::ocf::kRunningPromoted);
+}
+
+// A monitor's result that says nothing about whether the resource is active.
+bool is_inconclusive(const Recorded& op) {
+  const int rc = effective_rc(op.rc);
+  return rc != lrmd::ocf::kOk && rc != lrmd::ocf::kNotRunning && rc != lrmd::ocf::kRunningPromoted &&
+         rc != lrmd::ocf::kFailedPromoted;
 }
 
 Milliseconds later(unsigned refusals) {
@@ -114,7 +129,9 @@ void Runner::run(const wire::Action& action, const std::string& key) {
   in_flight_[id_of(action)] = job;
   if (is_device(action)) return run_device(job);
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
-  job->call_id = executor_.execute(to_operation(started_.fitted(action), key),
+  if (is_probe(action) || changes_state(action.task()))
+    job->accepts = refreshed_.erase(action.resource()) > 0 && is_probe(action) && started_.differs(action);
+  job->call_id = executor_.execute(to_operation(job->accepts ? action : started_.fitted(action), key),
                                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
   if (ReloadRules::concerns(action)) reload_rules_.learn(action);
 }
@@ -265,7 +282,15 @@ void Runner::erase(const std::string& resource) {
   doubtful_.erase(resource);
 }
 
-void Runner::cleanup(const std::string& resource) { history_.erase(resource); }
+void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
+  std::vector<std::string> running;
+  for (const std::string& resource : resources) {
+    history_.erase(resource);
+    refreshed_.erase(resource);
+    if (started_.contains(resource)) running.push_back(resource);
+  }
+  refreshed_.merge(pengine::left_alone(replica_.document(), now, name_, running));
+}
 
 void Runner::failures_erased(const std::string& resource) {
   executor_.report_failures_again(resource);
@@ -280,6 +305,12 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != lrmd::ocf::kOk)
     return run(job->action, job->key);
+  if (job->accepts) {
+    // If it does not run as configured, it may still run as it was started, and then needs its restart.
+    if (!finds_running(result.rc, result.status)) return run(job->action, job->key);
+    log_.notice("{} runs with its changed parameters and needs no restart", job->action.resource());
+    started_.remember(job->action);
+  }
   // It does not run as it was started; perhaps as the configuration has it now.
   if (job->action.task() == "monitor" && result.rc == lrmd::ocf::kNotRunning &&
       started_.differs(job->action)) {
@@ -346,6 +377,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   const bool bad = has_failed(op);
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   if (executed) note_activity(action, op);
+  op.idle_since_boot = op.task == "monitor" && is_inconclusive(op) && !started_.contains(op.resource);
   const bool active = op.rc == lrmd::ocf::kOk || op.rc == lrmd::ocf::kRunningPromoted;
   std::optional<wire::Action> needs_rules;
   if (active && ReloadRules::concerns(action)) {
@@ -383,16 +415,17 @@ void Runner::note_activity(const wire::Action& action, const Recorded& op) {
   // A start that failed may have left something behind: it counts until a stop succeeded.
   const bool starts = task == "start" || task == "migrate_from";
   const bool runs = starts || task == "promote" ||
-                    (task == "monitor" && (ok || (done && op.rc == lrmd::ocf::kRunningPromoted)));
+                    (task == "monitor" && finds_running(op.rc, static_cast<lrmd::OpStatus>(op.status)));
   const bool reloaded = ok && (task == "reload" || task == "reload-agent");
   const bool gone = (ok && (task == "stop" || task == "migrate_to")) ||
                     (done && op.rc == lrmd::ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
-  if (reloaded || (runs && !started_.contains(op.resource))) started_.remember(action);
-  if (gone) started_.forget(op.resource);
+  if (reloaded || (runs && !started_.has_parameters(op.resource))) started_.remember(action);
+  if (task == "stop" && !ok) started_.remember_failed_stop(action);
   // The scheduler takes a probe with one of these codes to mean that the resource is inactive.
   const bool absent = done && task == "monitor" &&
                       (op.rc == lrmd::ocf::kNotRunning || op.rc == lrmd::ocf::kNotInstalled ||
                        op.rc == lrmd::ocf::kInvalidArgs);
+  if (gone || (absent && !started_.has_parameters(op.resource))) started_.forget(op.resource);
   if (gone || absent) {
     doubtful_.erase(op.resource);
   } else {
@@ -538,7 +571,7 @@ cib::Op Runner::to_change(const std::deque<Finished>& results) const {
     const pugi::xml_node resource = append_history(state, id_, f.op.resource, f.op.kind, entries);
     const pugi::xml_node present =
         histories.find_child_by_attribute("lrm_resource", "id", f.op.resource.c_str());
-    blank_stale_restart_digests(resource, present);
+    blank_stale_attributes(resource, present);
     const std::int64_t lock = std::max(lock_of(resource), lock_of(present));
     // One without entries is out of date.
     const std::int64_t after = entries.empty() ? lock : lock_after(f.op, lock);

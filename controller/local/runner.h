@@ -14,6 +14,7 @@
 #include <set>
 #include <string>
 
+#include "base/local_time.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
@@ -55,8 +56,9 @@ class Runner {
   // The resource is forgotten here: history, recurring operations, what is queued. Not if the DC asks for it
   // without what this node has just found out, or is finding out.
   void erase(const std::string& resource);
-  // Its failures are forgotten, for `cleanup`: the whole history, so that it is probed anew.
-  void cleanup(const std::string& resource);
+  // A cleanup has erased the histories of these resources, so that they are probed anew. Of one that the
+  // cluster leaves alone, that probe accepts the configured parameters if it finds it running with them.
+  void cleanup(const std::vector<std::string>& resources, LocalTime now);
   // Its failures have been erased from the document: what fails still says so again.
   void failures_erased(const std::string& resource);
 
@@ -83,6 +85,7 @@ class Runner {
     std::uint64_t number = 0;  // In their order.
     int call_id = 0;           // The executor's; 0: it is a device's.
     bool was_active = false;   // The resource may have been active here when this was asked for.
+    bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
   // A device's recurring monitor.
@@ -145,7 +148,8 @@ class Runner {
   std::map<OpId, Watched> watched_;
   Started started_;
   ReloadRules reload_rules_;
-  std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
+  std::set<std::string> doubtful_;   // An agent ran, and did not say that the resource is inactive.
+  std::set<std::string> refreshed_;  // Cleaned up while left alone, and not acted on since.
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;
   unsigned refusals_ = 0;

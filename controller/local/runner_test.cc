@@ -65,6 +65,25 @@ TEST_F(ClusterTest, ResultsAroundAMigrationAreStampedInTheirOrderAndOtherFailure
   }
 }
 
+TEST_F(ClusterTest, ANodeVouchesForAFailedProbeOnlyIfTheResourceCannotBeActive) {
+  const std::tuple<std::string, int, std::string> cases[] = {
+      {"stop", 0, "true"}, {"monitor", 1, "true"}, {"stop", 1, ""}, {"start", 1, ""}, {"monitor", 8, ""}};
+  for (const auto& [before, rc, vouched] : cases) {
+    start();
+    for (const auto& [task, code] : {std::pair(before, rc), std::pair(std::string("monitor"), 4)}) {
+      cluster->fails_next("n2", "r", task, code);
+      wire::Action action;
+      action.set_task(task);
+      order(2, std::move(action));
+      const std::string result = fmt::format("//lrm_rsc_op[@id='r_last_0'][@rc-code='{}']/@id", code);
+      for (int ms = 0; ms < 1000 && cluster->query("n2", result).empty(); ++ms)
+        cluster->run_for(Milliseconds(1));
+      ASSERT_NE(cluster->query("n2", result), "") << task;
+    }
+    EXPECT_EQ(cluster->query("n2", "//lrm_rsc_op[@id='r_last_0']/@idle-since-boot"), vouched) << before << rc;
+  }
+}
+
 // n2 starts it for as long as that takes; n1, where it belongs, comes back meanwhile and is DC again.
 class LongStartTest : public ClusterTest {
  protected:

@@ -78,6 +78,15 @@ void Started::remember(const wire::Action& action) {
   if (is_kept(action)) store(entry);
 }
 
+void Started::remember_failed_stop(const wire::Action& stop) {
+  if (is_kept(stop) && !contains(stop.resource())) remember(stop);
+}
+
+bool Started::has_parameters(const std::string& resource) const {
+  const wire::Action* started = find(resource);
+  return started != nullptr && started->task() != "stop";
+}
+
 void Started::forget(const std::string& resource) {
   unseen_.erase(resource);
   const auto found = entries_.find(resource);
@@ -105,7 +114,7 @@ const wire::Action* Started::find(const std::string& resource) const {
 
 bool Started::differs(const wire::Action& action) const {
   const wire::Action* started = find(action.resource());
-  return started != nullptr &&
+  return has_parameters(action.resource()) &&
          (started->agent_class() != action.agent_class() || started->provider() != action.provider() ||
           started->type() != action.type() || parameters(*started) != parameters(action));
 }

@@ -23,6 +23,10 @@ class Started {
   Started(Files& files, std::string folder, Logger log);
 
   void remember(const wire::Action& action);  // In place of what was known of the resource.
+  // A resource that has failed to stop may be active until the next boot, even if nothing had started it.
+  // Then it is not known with which parameters, so it never differs().
+  void remember_failed_stop(const wire::Action& stop);
+  bool has_parameters(const std::string& resource) const;  // Whether a start or a probe has told them.
   void forget(const std::string& resource);
   bool contains(const std::string& resource) const { return entries_.contains(resource); }
   bool empty() const { return entries_.empty(); }

@@ -43,6 +43,17 @@ TEST_F(StartedTest, WhatRunsIsStoppedAsItWasStarted) {
   EXPECT_EQ(address(started.fitted(action("other", "stop", "10.0.0.2"))), "10.0.0.2");
 }
 
+TEST_F(StartedTest, AFailedStopIsRememberedButDoesNotFixTheParameters) {
+  Started started = life();
+  started.remember(action("known", "start", "10.0.0.1"));
+  for (const char* resource : {"known", "vip"})
+    started.remember_failed_stop(action(resource, "stop", "10.0.0.2"));
+  const Started later = life();
+  EXPECT_TRUE(later.contains("vip"));
+  EXPECT_EQ(address(later.fitted(action("vip", "stop", "10.0.0.3"))), "10.0.0.3");
+  EXPECT_EQ(address(later.fitted(action("known", "stop", "10.0.0.3"))), "10.0.0.1");
+}
+
 TEST_F(StartedTest, ALaterLifeKnowsItAndTheOrder) {
   {
     Started started = life();

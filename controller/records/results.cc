@@ -5,6 +5,7 @@
 
 #include "cib/document.h"
 #include "controller/records/properties.h"
+#include "pengine/observed/stop_records.h"
 
 namespace systole::controller {
 namespace {
@@ -53,6 +54,7 @@ Entry entry(const Recorded& op, std::string id) {
     e.emplace_back("op-force-restart", op.restart->parameters);
     e.emplace_back(kRestartDigest, op.restart->digest);
   }
+  if (op.idle_since_boot) e.emplace_back(pengine::kIdleSinceBoot, "true");
   // By these the scheduler knows of migrations that were not finished.
   if (!op.migrate_source.empty()) e.emplace_back("migrate_source", op.migrate_source);
   if (!op.migrate_target.empty()) e.emplace_back("migrate_target", op.migrate_target);
@@ -227,11 +229,12 @@ std::string LocalHistory::to_lrm(const std::string& node_id, pugi::xml_node know
   return cib::to_xml(lrm);
 }
 
-void blank_stale_restart_digests(pugi::xml_node update, pugi::xml_node present) {
+void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
   for (pugi::xml_node op : update.children("lrm_rsc_op")) {
     const pugi::xml_node old =
         present.find_child_by_attribute("lrm_rsc_op", "id", op.attribute("id").value());
-    if (!op.attribute(kRestartDigest) && old.attribute(kRestartDigest)) op.append_attribute(kRestartDigest);
+    for (const char* name : {kRestartDigest, pengine::kIdleSinceBoot})
+      if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }
 

@@ -59,6 +59,8 @@ struct Recorded {
   std::int64_t changed = 0;  // Unix seconds: last-rc-change
   std::int64_t exec_ms = 0, queue_ms = 0;
   std::int64_t shutdown_lock = 0;  // Unix seconds, of a stop: since when the resource waits for its node.
+  // Of a monitor that could not tell: see pengine::is_idle_since_boot().
+  bool idle_since_boot = false;
 
   bool pending() const { return status == static_cast<int>(lrmd::OpStatus::kPending); }
 };
@@ -122,9 +124,9 @@ class LocalHistory {
 pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node_id,
                               const std::string& resource, const ResourceKind& kind,
                               const std::vector<Entry>& entries);
-// Updates are merged into the CIB, so an entry of `update` without a restart digest must blank the one that
-// `present`, the same <lrm_resource> in the CIB, has.
-void blank_stale_restart_digests(pugi::xml_node update, pugi::xml_node present);
+// Updates are merged into the CIB, so an entry of `update` without a restart digest or idle-since-boot must
+// blank the one that `present`, the same <lrm_resource> in the CIB, has.
+void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present);
 void set_lock(pugi::xml_node lrm_resource, std::int64_t since);
 std::int64_t lock_of(pugi::xml_node lrm_resource);
 // Likewise <transient_attributes id><instance_attributes id="status-ID"><nvpair …>, or cib::kPrivateSet.

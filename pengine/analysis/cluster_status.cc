@@ -64,7 +64,7 @@ class StatusReader {
       if (!connection) count(id, status);
     }
     for (const engine::Failure& failure : observed_.failures)
-      if (!failure.not_installed)
+      if (!failure.not_installed && !failure.entry.empty())
         status.failures.push_back({config_[failure.node].name, failure.history_id, failure.entry});
     return status;
   }

@@ -24,12 +24,38 @@ BlockedStop explain_block(const FailedStop& failure, const FailedStop& earlier) 
           ? fmt::format("it failed to stop again after {} was fenced for that", failure.node)
           : fmt::format("it failed to stop, and {} was already chosen for fencing for the same failure",
                         earlier.node);
-  return {failure.node, failure.resource,
-          fmt::format("Resource {0} is blocked on {1}: {2}. It may still be active, so it is not started "
-                      "elsewhere; {1} is not fenced for it",
-                      failure.resource, failure.node, event),
-          fmt::format("Fix the cause or delete the resource, then run: crm resource cleanup {}",
-                      engine::without_instance(failure.resource))};
+  return {
+      failure.node, failure.resource,
+      fmt::format("Resource {0} is blocked on {1}: {2}. It may still be active, so it is not started "
+                  "elsewhere; {1} is not fenced for it",
+                  failure.resource, failure.node, event),
+      fmt::format("Fix the cause or delete the resource, then run: crm resource cleanup {}. If the fault is "
+                  "the node's, run: crm node fence {}",
+                  engine::without_instance(failure.resource), failure.node)};
+}
+
+bool probe_fails(const cib::Document& document, const FailedStop& earlier) {
+  const pugi::xml_node state =
+      document.section("status").find_child_by_attribute("node_state", "uname", earlier.node.c_str());
+  const pugi::xml_node history = state.child("lrm")
+                                     .child("lrm_resources")
+                                     .find_child_by_attribute("lrm_resource", "id", earlier.resource.c_str());
+  return state.attribute("incarnation").value() != earlier.incarnation &&
+         !history.find_child(is_idle_since_boot).empty();
+}
+
+std::optional<BlockedStop> explain_ban(const cib::Document& document, const StopFailureRecord& record) {
+  const auto& [node, resource, incarnation] = record.failure;
+  const bool excluded = record.stage == StopFailureRecord::Stage::kExcluded;
+  if (!excluded && !probe_fails(document, record.failure)) return {};
+  BlockedStop ban{
+      node, resource,
+      fmt::format("Resource {0} is kept off {1}: {1} was fenced because {0} failed to stop, and then {2}",
+                  resource, node, excluded ? "it failed to stop there again" : "its probe failed there"),
+      fmt::format("Repair {}, then run: crm resource cleanup {}", node, engine::without_instance(resource)),
+      excluded ? BlockedStop::Kind::kExcluded : BlockedStop::Kind::kProbeFails};
+  if (excluded) ban.remedy += fmt::format("; crm node attribute {} delete {}", node, record.attribute_name());
+  return ban;
 }
 
 }  // namespace
@@ -49,6 +75,8 @@ std::vector<BlockedStop> blocked_stops(const cib::Document& document, LocalTime 
         blocked.push_back(explain_block(failure, record->failure));
     }
   }
+  for (const StopFailureRecord& record : records)
+    if (auto ban = explain_ban(document, record)) blocked.push_back(std::move(*ban));
   return blocked;
 }
 

@@ -1,6 +1,7 @@
-// Resources that are blocked because of a stop failure record, for the status displays. Pure.
+// Resources that a stop failure record blocks or keeps off a node, for the status displays. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -9,10 +10,15 @@
 
 namespace systole::pengine {
 
-// A resource that the scheduler blocks because of a record.
 struct BlockedStop {
+  enum class Kind : std::uint8_t {
+    kBlocked,     // It may be active on the node, and is left alone until a cleanup.
+    kProbeFails,  // It is kept off the node until a cleanup, and runs elsewhere.
+    kExcluded,    // It is kept off the node until the record is deleted, and runs elsewhere.
+  };
   std::string node, resource;
   std::string cause, remedy;  // For people; they contain names from the CIB unescaped.
+  Kind kind = Kind::kBlocked;
 };
 // Cheap unless the CIB has both a failed stop and a record that applies to it.
 std::vector<BlockedStop> blocked_stops(const cib::Document& document, LocalTime now);

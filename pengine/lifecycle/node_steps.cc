@@ -42,6 +42,7 @@ void add_fencing(const Cluster& cluster, const Placement& placement, NodeId id, 
   const Node& node = cluster.config[id];
   const bool unclean = cluster.observed[id].unclean;
   Step step{.verb = Verb::kFence, .node = id, .name = cluster.config.policy.fencing.action};
+  if (cluster.observed[id].switch_off) step.name = "off";
   if (node.kind == Node::Kind::kGuest) {
     if (!unclean || cluster.config.policy.maintenance || !can_fence_guest(cluster, id)) return;
     step.name = node.container && !placement[node.container].node ? "off" : "reboot";

@@ -1,5 +1,7 @@
 #include "pengine/observed/changes.h"
 
+#include "pengine/observed/presence.h"
+
 namespace systole::pengine::engine {
 namespace {
 
@@ -27,19 +29,19 @@ const std::string& ChangeDetector::digest_of(const AttributeMap& parameters) {
   return known;
 }
 
-// Saved configurations have their passwords masked; op-secure-digest is over the other parameters.
+// Pacemaker's reports have their passwords masked. Its op-secure-digest covers the other parameters, except
+// the timeout and those that only the fencer reads. Few failures have one, so it is used for none.
 bool ChangeDetector::only_masked_differ(ResourceId resource, const Entry& entry, AttributeMap parameters) {
   const std::string_view secret = entry.text("op-secure-params"), recorded = entry.text("op-secure-digest");
   const auto masked = [&](const auto& each) {
     return is_masked(each.second) && has_word(secret, each.first);
   };
-  if (recorded.empty() || std::ranges::none_of(parameters, masked)) return false;
-  parameters.erase_if([&](const auto& each) { return has_word(secret, each.first); });
-  if (digest_of(parameters) == recorded) return true;
-  if (config_.definition(resource).fence_device)
-    parameters.erase_if([](const auto& each) { return each.first.starts_with("pcmk_"); });
-  if (digest_of(parameters) == recorded) return true;
-  parameters.erase("CRM_meta_timeout");
+  if (recorded.empty() || is_failure(entry, true) || std::ranges::none_of(parameters, masked)) return false;
+  const bool device = config_.definition(resource).fence_device;
+  parameters.erase_if([&](const auto& each) {
+    return has_word(secret, each.first) || each.first == "CRM_meta_timeout" ||
+           (device && each.first.starts_with("pcmk_"));
+  });
   return digest_of(parameters) == recorded;
 }
 

@@ -122,7 +122,10 @@ void judge_absence(const Configuration& config, NodeId id, Observed& observed) {
   NodeState& state = observed.nodes[id];
   if (state.online || state.maintenance) return;
   for (const ResourceId resource : state.active) {
-    if (!observed[resource].managed) continue;
+    // A block waits for the administrator only as long as the node is there to be repaired.
+    const bool left_blocked = node.kind == Node::Kind::kCluster && config.settings(resource).managed &&
+                              observed[resource].block == Block::kFailure;
+    if (!observed[resource].managed && !left_blocked) continue;
     const std::string reason = fmt::format("{} may still be active there", config[resource].id);
     if (node.container) {
       observed.resources[resource].failed = observed.resources[node.container].failed = true;

@@ -69,7 +69,7 @@ void put_in_order(std::vector<Entry>& entries) {
   std::stable_sort(entries.begin(), unnumbered, completed_before);
   for (auto at = unnumbered; at != entries.end(); ++at) {
     auto place = at;
-    while (place != entries.begin() && is_later(*(place - 1), *at) && at->time > 0) --place;
+    while (place != entries.begin() && is_later(*(place - 1), *at)) --place;
     std::rotate(place, at, at + 1);
   }
 }

@@ -12,9 +12,9 @@ namespace systole::pengine::engine {
 
 // Exit codes of OCF agents, and the executor's own verdicts (op-status).
 namespace ocf {
-constexpr int kOk = 0, kBadArguments = 2, kUnimplemented = 3, kNoPermission = 4, kNotInstalled = 5,
-              kNotConfigured = 6, kNotRunning = 7, kPromoted = 8, kFailedPromoted = 9, kDegraded = 190,
-              kDegradedPromoted = 191;
+constexpr int kOk = 0, kGenericError = 1, kBadArguments = 2, kUnimplemented = 3, kNoPermission = 4,
+              kNotInstalled = 5, kNotConfigured = 6, kNotRunning = 7, kPromoted = 8, kFailedPromoted = 9,
+              kDegraded = 190, kDegradedPromoted = 191;
 }
 namespace op_status {
 constexpr int kPending = -1, kDone = 0, kCancelled = 1, kNotSupported = 3, kError = 4, kErrorHard = 5,

@@ -8,19 +8,20 @@ namespace {
 // Whether it says, once it has succeeded, that the resource is or is not on its node.
 bool settles(const Entry& entry) {
   return entry.task == Task::kStart || entry.task == Task::kStop || entry.task == Task::kMigrateFrom ||
-         entry.probe();
+         entry.task == Task::kPromote || entry.task == Task::kDemote || entry.probe();
 }
 
-// The target may have it although its own history does not say so.
-void presume_active(ResourceState& state, NodeId target) {
-  if (!state.on(target)) state.active.insert(state.active.begin(), {.node = target});
-}
-
-void demand_restart(ResourceState& state) { state.recovery = Recovery::kRestart; }
+// What one departure adds to the histories of its two nodes.
+struct Correction {
+  NodeId vacated;   // It is not active there, but a stop is due.
+  NodeId presumed;  // It may be active there although that node's history does not say so.
+  bool restart = false, failed = false;
+  std::optional<PartialMigration> under_way;
+};
 
 // What each side did after the source's migrate_to.
 struct Sequel {
-  bool source_stopped = false, source_stopping = false, source_restarted = false;
+  bool source_stopping = false, source_restarted = false;
   const Entry* arrival = nullptr;  // The target's migrate_from.
   bool target_settled = false;     // The target has a later word on the resource than the migration.
 };
@@ -31,7 +32,6 @@ Sequel sequel_of(std::span<const Entry> after, const Entry& departure, const std
     if (!settles(entry) || is_failure(entry, true) || (entry.probe() && entry.pending())) continue;
     const bool down = entry.task == Task::kStop || (entry.probe() && entry.exit_code == ocf::kNotRunning);
     sequel.source_stopping = down && entry.pending();
-    sequel.source_stopped = down && !entry.pending();
     sequel.source_restarted |= !down;
   }
   for (const Entry& entry : at_target) {
@@ -45,49 +45,63 @@ Sequel sequel_of(std::span<const Entry> after, const Entry& departure, const std
   return sequel;
 }
 
-}  // namespace
-
-void account_for_migration(const Configuration& config, NodeId source, bool source_online,
-                           const HistoryOn& history, ResourceState& state) {
+Correction correction_for(const Configuration& config, const Table<NodeId, NodeState>& nodes, NodeId source,
+                          const HistoryOn& history, const ResourceState& state) {
   const std::vector<Entry> at_source = history(source);
   const auto last = std::find_if(at_source.rbegin(), at_source.rend(),
                                  [](const Entry& e) { return e.task == Task::kMigrateTo; });
-  if (last == at_source.rend()) return;
+  if (last == at_source.rend()) return {};
   const Entry& departure = *last;
   const NodeId target = config.find_node(departure.text("migrate_target"));
-  if (!target || target == source) return;
+  if (!target || target == source) return {};
   const std::vector<Entry> at_target = history(target);
   const Sequel sequel = sequel_of({last.base(), at_source.end()}, departure, at_target);
-  if (sequel.source_restarted) return;
+  if (sequel.source_restarted) return {};
   const bool failed = is_failure(departure, true);
+  const Activity* on_source = state.on(source);
+  const bool on_target = state.on(target) != nullptr;
   if (sequel.arrival && !sequel.arrival->pending()) {
-    if (failed || is_failure(*sequel.arrival, true) || !state.on(source)) return;
-    if (state.on(source)->failure) return;  // Its stop has failed.
-    std::erase_if(state.active, [&](const Activity& a) { return a.node == source; });
-    state.left_behind.push_back(source);
-    return;
+    // A failure on the source is that of its stop.
+    if (failed || is_failure(*sequel.arrival, true) || !on_source || on_source->failure) return {};
+    // A stop hides the start before it. But if the target is done with the resource, this one ends a later
+    // stay.
+    if (sequel.source_stopping && sequel.target_settled && !on_target) return {};
+    return {.vacated = source};
   }
-  // A target without any history is probed before anything relies on it.
-  if (at_target.empty()) return;
+  // A target that has told nothing yet is probed before anything relies on it. One that is gone runs nothing.
+  const bool silent = std::ranges::all_of(at_target, [](const Entry& e) { return e.probe() && e.pending(); });
+  if (silent && (nodes[target].online || departure.pending())) return {};
   if (departure.pending()) {
     // Nobody will tell how it ended, and some agents bring it up on the target with this half already.
-    if (!source_online && !state.on(target) && !sequel.target_settled) state.left_behind.push_back(target);
-    return;
+    return {.vacated = !nodes[source].online && !on_target && !sequel.target_settled ? target : NodeId()};
   }
-  if (sequel.target_settled && !state.on(target)) {
-    // It has left the source, and is not on the target either.
-    if (state.on(source)) {
-      state.failed = true;
-      demand_restart(state);
-    }
-    return;
+  const bool remains = on_source != nullptr && !sequel.source_stopping;
+  // It has left the source, and is not on the target either.
+  if ((silent || sequel.target_settled) && !on_target) return {.restart = remains, .failed = remains};
+  if (!failed && remains) return {.presumed = target, .under_way = PartialMigration{source, target}};
+  return {.presumed = target, .restart = !on_target};
+}
+
+}  // namespace
+
+void account_for_migrations(const Configuration& config, const Table<NodeId, NodeState>& nodes,
+                            std::span<const NodeId> sources, const HistoryOn& history, ResourceState& state) {
+  std::vector<Correction> corrections;
+  corrections.reserve(sources.size());
+  for (const NodeId source : sources)
+    corrections.push_back(correction_for(config, nodes, source, history, state));
+  for (const Correction& correction : corrections) {
+    if (!correction.vacated) continue;
+    std::erase_if(state.active, [&](const Activity& at) { return at.node == correction.vacated; });
+    state.left_behind.push_back(correction.vacated);
   }
-  const bool runs_there = state.on(target) != nullptr;
-  presume_active(state, target);
-  if (!failed && state.on(source) && !sequel.source_stopping)
-    state.migration = {source, target};
-  else if (!runs_there)
-    demand_restart(state);
+  for (const Correction& correction : corrections) {
+    if (correction.presumed && !state.on(correction.presumed))
+      state.active.insert(state.active.begin(), {.node = correction.presumed});
+    if (correction.under_way) state.migration = correction.under_way;
+    if (correction.restart) state.recovery = Recovery::kRestart;
+    state.failed |= correction.failed;
+  }
 }
 
 }  // namespace systole::pengine::engine

@@ -14,8 +14,11 @@ namespace systole::pengine::engine {
 // The history of the resource on a node; empty if there is none.
 using HistoryOn = std::function<std::vector<Entry>(NodeId)>;
 
-// `source` has a migrate_to in its history.
-void account_for_migration(const Configuration& config, NodeId source, bool source_online,
-                           const HistoryOn& history, ResourceState& state);
+// `sources` have a migrate_to in their histories.
+//
+// Histories keep the entries of migrations long past. So each departure is judged by what the nodes say about
+// themselves, never by what another departure has concluded, and the order of `sources` does not matter.
+void account_for_migrations(const Configuration& config, const Table<NodeId, NodeState>& nodes,
+                            std::span<const NodeId> sources, const HistoryOn& history, ResourceState& state);
 
 }  // namespace systole::pengine::engine

@@ -44,6 +44,7 @@ class Observer {
     Recorder recorder(config_, document_, observed_);
     record_all(recorder);
     recorder.count_failures();
+    recorder.enter_exclusions();
     if (config_.policy.shutdown_lock)
       for (const NodeId node : sequence_)
         for (const History& history : histories_[node]) recorder.record_lock(node, history);

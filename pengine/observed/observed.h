@@ -30,6 +30,7 @@ struct NodeState {
   FenceCause cause = FenceCause::kNone;
   std::string fence_reason;  // For people: "it left the cluster unexpectedly".
   FailureId failure;         // That has it fenced or put in standby.
+  bool switch_off = false;   // Rebooting has not helped, so fencing leaves it off.
   bool unseen = false;       // The status section has nothing about it.
   // A remote node that is not connected while resources may be active there. It is not unclean as long as its
   // connection can be started: that will tell their state.
@@ -62,7 +63,7 @@ struct Failure {
   std::int64_t time = 0;          // Unix seconds; 0: unknown.
   OnFail policy = OnFail::kRestart;
   bool not_installed = false;     // A probe found that it cannot run there; it counts as stopped, not failed.
-  std::string history_id, entry;  // Ids of lrm_resource and lrm_rsc_op.
+  std::string history_id, entry;  // Ids of lrm_resource and lrm_rsc_op. No entry: a stop failure record.
 };
 
 // What a changed definition demands of an active resource, if it stays where it is.

@@ -44,6 +44,56 @@ TEST_F(Observing, WhoIsExpectedAndMissingIsUnclean) {
   }
 }
 
+TEST_F(Observing, TheFirstStateThatFitsANodeGivesItsVerdict) {
+  const struct {
+    const char *membership, *attribute, *with_fencing, *without_fencing;
+  } rows[] = {
+      {kLost, "shutdown", "unclean: it was lost while it shut down, and a may be active there", "offline"},
+      {kGone, "shutdown", "offline", "offline"},
+      {kUp, "shutdown", "online", "online"},
+      {kGone, "terminate", "offline", "offline"},
+      {kUp, "terminate", "unclean: its attribute terminate is set", "online"},
+      {R"(in_ccm="true" crmd="online" join="banned" expected="member")", "",
+       "unclean: it was refused when it tried to join", "offline"},
+      {kLost, "", "unclean: it left the cluster unexpectedly", "offline"},
+      {R"(in_ccm="true" crmd="offline" join="down" expected="member")", "",
+       "unclean: its cluster daemon ended unexpectedly", "unclean: its cluster daemon ended unexpectedly"},
+      {R"(in_ccm="true" crmd="online" expected="member")", "", "unclean: it is unknown whether it has joined",
+       "offline"},
+      {R"(in_ccm="true" crmd="online" join="pending" expected="member")", "", "pending", "offline"},
+      {R"(in_ccm="true" crmd="online" join="member" expected="down")", "", "pending", "online"}};
+  const auto verdict = [this](const char* fencing) -> std::string {
+    properties_ = {{"stonith-enabled", fencing}};
+    read();
+    const NodeState& n2 = node_state("n2");
+    if (n2.unclean) return "unclean: " + n2.fence_reason;
+    if (n2.pending) return "pending";
+    return n2.online ? "online" : "offline";
+  };
+  for (const auto& row : rows) {
+    SCOPED_TRACE(fmt::format("{} {}", row.membership, row.attribute));
+    membership_["n2"] = row.membership;
+    attributes_["n2"] = {{row.attribute, "1"}};
+    EXPECT_EQ(verdict("true"), row.with_fencing);
+    EXPECT_EQ(verdict("false"), row.without_fencing);
+  }
+}
+
+TEST_F(Observing, ANodeThatHasLeftWithABlockedResourceIsUnclean) {
+  attributes_["n1"] = {{"shutdown", "950"}};
+  for (const std::string task : {"stop", "monitor"}) {
+    resources_ = primitive("a", op(fmt::format(R"(name="{}" interval="0" on-fail="block")", task)));
+    history_.clear();
+    ran("a", "n1", task.c_str(), {.rc = 1});
+    membership_["n1"] = kUp;
+    read();
+    EXPECT_FALSE(node_state("n1").unclean) << task;
+    membership_["n1"] = kGone;
+    read();
+    EXPECT_EQ(node_state("n1").fence_reason, "a may still be active there") << task;
+  }
+}
+
 TEST_F(Observing, WhatIsActiveOnAnOfflineNodeHasItFencedOrIsForgotten) {
   membership_["n2"] = kGone;
   ran("a", "n2", "start");
@@ -64,6 +114,13 @@ TEST_F(Observing, WhatIsUnderWayCountsAsActive) {
     EXPECT_EQ(state("a").active[0].pending, task_from(task));
     EXPECT_FALSE(state("a").known.contains(node("n2")));
   }
+}
+
+TEST_F(Observing, WhatWasUnderWayInAnEarlierTransitionIsOver) {
+  ran("a", "n1", "start", {.rc = 193, .status = -1, .time = 0, .transition = 1});
+  ran("a", "n1", "stop", {.time = 0, .transition = 2});
+  read();
+  EXPECT_EQ(active("a"), "");
 }
 
 TEST_F(Observing, TheExitCodeSaysHowFarAFailureReaches) {
@@ -97,6 +154,16 @@ TEST_F(Observing, ARestartEndsAFailureUnlessThePolicyIsGraver) {
     EXPECT_EQ(node_state("n1").standby_on_fail, policy == "standby");
     EXPECT_EQ(node_state("n1").unclean, policy == "fence");
   }
+}
+
+TEST_F(Observing, OnFailStopHoldsForAllInstancesOfAnAnonymousClone) {
+  resources_ = clone(primitive("a", monitor(R"(on-fail="stop")")), {{"clone-max", "2"}});
+  fail_monitor();
+  ran("a", "n1", "stop");
+  ran("a", "n2", "start");
+  read();
+  EXPECT_EQ(state("a:0").ceiling, Role::kStopped);
+  EXPECT_EQ(state("a:1").ceiling, Role::kStopped);
 }
 
 TEST_F(Observing, OnlyTheSameMonitorEndsItsFailure) {
@@ -165,6 +232,66 @@ TEST_F(Observing, FailuresExpireUnlessTheyBlock) {
   }
 }
 
+TEST_F(Observing, TheCountOfAFailureThatBlocksOutlastsALaterStop) {
+  resources_ = primitive("a", meta({{"failure-timeout", "50"}}) + monitor(R"(on-fail="block")"));
+  fail_monitor();
+  ran("a", "n1", "stop");
+  count_failure();
+  read();
+  EXPECT_EQ(state("a").fail_count(node("n1")), 2);
+  EXPECT_TRUE(cluster_.observed.cleanups.empty());
+}
+
+TEST_F(Observing, NewParametersClearOnlyWhatCountsAgainstANodeThatStays) {
+  resources_ = primitive("a", set("instance_attributes", {{"x", "1"}}) + monitor());
+  const struct {
+    int rc, interval;
+    const char* attribute;
+    bool cleared;
+  } rows[] = {{1, 10'000, "fail-count-a#monitor_10000", true},
+              {1, 10'000, "other", false},
+              {6, 0, "other", true},
+              {0, 0, "other", false},
+              {6, 0, "shutdown", false}};
+  for (const auto& row : rows) {
+    history_.clear();
+    ran("a", "n1", "monitor", {.rc = row.rc, .interval = row.interval, .expected = row.interval > 0 ? 0 : 7});
+    std::string& entry = history_["n1"]["a"];
+    entry.insert(entry.find(R"(" operation)"), "_last_failure_0");
+    attributes_["n1"] = {{row.attribute, "1"}};
+    read();
+    EXPECT_EQ(cluster_.observed.cleanups.size(), row.cleared ? 1U : 0U) << row.rc << " " << row.attribute;
+  }
+}
+
+TEST_F(Observing, AnAnonymousCloneIsCleanedUpAlsoWhereItHasNoInstance) {
+  resources_ = clone(primitive("a", meta({{"failure-timeout", "50"}})), {{"clone-max", "1"}});
+  ran("a", "n1", "start");
+  ran("a", "n2", "stop");
+  attributes_["n2"] = {{"fail-count-a#start_0", "1"}, {"last-failure-a#start_0", "900"}};
+  read();
+  ASSERT_EQ(cluster_.observed.cleanups.size(), 1U);
+  EXPECT_EQ(cluster_.observed.cleanups[0].node, node("n2"));
+}
+
+TEST_F(Observing, AMaskedPasswordIsNoChangeIfTheOtherParametersAreTheSame) {
+  const std::string secure =
+      fmt::format(R"(op-secure-params=" passwd " op-secure-digest="{}")", digest({{"ip", "a"}}));
+  ran("a", "n1", "start", {.more = secure});
+  ran("a", "n1", "monitor", {.interval = 10'000, .more = secure});
+  const struct {
+    const char *ip, *password;
+    bool changed;
+  } rows[] = {{"a", "****", false}, {"b", "****", true}, {"a", "real", true}};
+  for (const auto& row : rows) {
+    resources_ =
+        primitive("a", set("instance_attributes", {{"ip", row.ip}, {"passwd", row.password}}) + monitor());
+    read();
+    EXPECT_EQ(state("a").active.at(0).change != Change::kNone, row.changed) << row.ip << row.password;
+    EXPECT_EQ(state("a").recurring.at(0).changed, row.changed) << row.ip << row.password;
+  }
+}
+
 TEST_F(Observing, NewParametersRestartOrReloadAndClearFailures) {
   resources_ = primitive("a", set("instance_attributes", {{"x", "1"}}));
   count_failure();
@@ -202,6 +329,15 @@ TEST_F(Observing, AMigrationIsOnBothNodesUntilItArrives) {
   read();
   EXPECT_EQ(active("a"), "n2");
   EXPECT_EQ(state("a").left_behind, std::vector{node("n1")});
+}
+
+TEST_F(Observing, WhatHasLeftForANodeThatIsGoneIsRecovered) {
+  ran("a", "n1", "start");
+  migrate("migrate_to", {.transition = 2});
+  membership_["n2"] = kGone;
+  read();
+  EXPECT_EQ(active("a"), "n1");
+  EXPECT_EQ(state("a").recovery, Recovery::kRestart);
 }
 
 TEST_F(Observing, AFailedMigrationMayHaveArrivedUnlessTheTargetWasStoppedSince) {

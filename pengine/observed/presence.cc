@@ -1,5 +1,7 @@
 #include "pengine/observed/presence.h"
 
+#include "pengine/observed/stop_records.h"
+
 namespace systole::pengine::engine {
 namespace {
 
@@ -43,8 +45,8 @@ class Fold {
       return change_life(std::max(state_.role, Role::kStarted));
     }
     if (expired(entry, policy)) return forget(entry);
-    if (finds_nothing_installed(entry)) {
-      state_.incidents.push_back({&entry, policy, Reach::kNode, true});
+    if (const bool missing = finds_nothing_installed(entry); missing || is_still_broken(entry)) {
+      state_.incidents.push_back({&entry, policy, Reach::kNode, missing});
       return succeed(entry, ocf::kNotRunning);
     }
     if (policy != OnFail::kIgnore) return fail(entry, policy);
@@ -57,6 +59,11 @@ class Fold {
 
  private:
   const Incident* unhealed() const { return state_.unhealed ? &state_.incidents[*state_.unhealed] : nullptr; }
+
+  // Fencing has ended the resource on this node, and the fault that made it necessary is still there.
+  bool is_still_broken(const Entry& entry) const {
+    return setting_.suspect && !state_.active() && is_idle_since_boot(entry.xml);
+  }
 
   OnFail configured_policy(const Entry& entry) const {
     return on_fail(setting_.config, {setting_.resource, setting_.node, entry.operation, entry.interval});

@@ -5,7 +5,6 @@
 #include "pengine/observed/consequences.h"
 #include "pengine/observed/membership.h"
 #include "pengine/observed/migrations.h"
-#include "pengine/observed/stop_records.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -26,6 +25,17 @@ Failure failure_from(const Incident& incident, ResourceId resource, NodeId node)
           .entry = std::string(entry.text("id"))};
 }
 
+// The instances of an anonymous clone are interchangeable: another one would take the place of the stopped
+// one.
+void stop_all_instances(const Configuration& config, ResourceId like, FailureId failure, Observed& observed) {
+  for (const ResourceId id : config.primitives(config[like].clone)) {
+    if (config[id].definition != config[like].definition) continue;
+    ResourceState& state = observed.resources[id];
+    state.ceiling = Role::kStopped;
+    if (!state.failure) state.failure = failure;
+  }
+}
+
 // Nearly all histories are this: a probe that found nothing.
 bool is_idle(const std::vector<Entry>& entries) {
   return entries.size() == 1 && entries[0].probe() && entries[0].status == op_status::kDone &&
@@ -35,7 +45,7 @@ bool is_idle(const std::vector<Entry>& entries) {
 }  // namespace
 
 Recorder::Recorder(Configuration& config, const cib::Document& document, Observed& observed)
-    : config_(config), document_(document), observed_(observed), changes_(config) {
+    : config_(config), observed_(observed), stop_records_(stop_failure_records(document)), changes_(config) {
   for (const NodeId node : config.nodes.ids()) tallies_.push_back(read_tallies(config, node));
 }
 
@@ -52,18 +62,44 @@ bool Recorder::may_expire(ResourceId resource) const {
          !config_.policy.fencing.enabled || observed_[remote].was_fenced;
 }
 
+FailedStop Recorder::as_failed_stop(NodeId node, const History& history) const {
+  const pugi::xml_node node_state = history.xml.parent().parent().parent();
+  return {config_[node].name, history.xml.attribute("id").value(),
+          node_state.attribute("incarnation").value()};
+}
+
+// Whether an earlier incarnation of the node was to be fenced because this resource failed to stop.
+std::optional<StopFailureRecord::Stage> Recorder::earlier_fencing(NodeId node, const History& history) const {
+  if (stop_records_.empty()) return {};
+  const FailedStop now = as_failed_stop(node, history);
+  const StopFailureRecord* record = own_record(stop_records_, now.node, now.resource);
+  if (record == nullptr || record->failure == now) return {};
+  return record->stage;
+}
+
+// A node that has left is fenced if a managed resource may still be active there.
+bool Recorder::is_doomed(NodeId node, ResourceId resource) const {
+  const NodeState& state = observed_[node];
+  if (config_[node].kind != Node::Kind::kCluster) return false;
+  if (state.unclean) return state.cause != FenceCause::kNoQuorum;
+  const bool can_fence = config_.policy.quorate || config_.policy.no_quorum == NoQuorum::kIgnore;
+  return !state.online && can_fence && !state.maintenance && config_.settings(resource).managed;
+}
+
 Setting Recorder::setting(NodeId node, const History& history) const {
   const bool stop_failed = std::ranges::any_of(
       entries_, [](const Entry& e) { return e.task == Task::kStop && is_failure(e, true); });
-  return {
-      config_,
-      history.owner,
-      node,
-      tally(node, history.owner),
-      may_expire(history.owner),
-      stop_failed && stop_failure_blocks(document_, config_[node].name, history.xml.attribute("id").value()),
-      observed_[node].unclean && observed_[node].cause != FenceCause::kNoQuorum &&
-          config_[node].kind == Node::Kind::kCluster};
+  // A node that wants to leave cannot be fenced in a loop, and a block would only hold up the recovery.
+  const bool limited = stop_failed && !observed_[node].shutting_down &&
+                       forbidding_record(stop_records_, as_failed_stop(node, history));
+  return {.config = config_,
+          .resource = history.owner,
+          .node = node,
+          .tally = tally(node, history.owner),
+          .may_expire = may_expire(history.owner),
+          .stop_blocks = limited,
+          .doomed = is_doomed(node, history.owner),
+          .suspect = earlier_fencing(node, history).has_value()};
 }
 
 void Recorder::record(NodeId node, const History& history) {
@@ -85,9 +121,12 @@ void Recorder::record(NodeId node, const History& history) {
   if (presence.probing) observed_.resources[owner].probing.insert(node);
   enter_failures(visit);
   if (visit.unhealed) enter_policy(visit);
-  if (!visit.resource) return;
-  enter_activity(visit);
-  enter_recurring(visit);
+  if (visit.resource) {
+    enter_activity(visit);
+    enter_recurring(visit);
+  } else {
+    visit.resource = owner;  // What is left of an anonymous clone is erased in the name of any instance.
+  }
   enter_cleanups(visit);
 }
 
@@ -118,8 +157,7 @@ void Recorder::enter_failures(Visit& visit) {
     if (visit.presence.unhealed == i) visit.unhealed = id;
     if (incident.reach != Reach::kNowhere)
       observed_.resources[owner].bans.push_back({incident.reach == Reach::kNode ? visit.node : NodeId(), id});
-    if (incident.policy == OnFail::kBlock && visit.presence.unhealed == i)
-      kept_counts_.emplace(owner, visit.node);
+    if (incident.policy == OnFail::kBlock) kept_counts_.emplace(owner, visit.node);
   }
 }
 
@@ -131,12 +169,16 @@ void Recorder::enter_policy(const Visit& visit) {
   if (failure.policy == OnFail::kFence)
     mark_unclean(node, FenceCause::kFailure,
                  fmt::format("the {} of {} failed there", failure.operation, failure.history_id));
+  if (failure.policy == OnFail::kFence && failure.operation == "stop")
+    node.switch_off |= earlier_fencing(visit.node, visit.history) == StopFailureRecord::Stage::kExcluded;
   if (const ResourceId guest = config_[visit.node].container; guest && failure.policy == OnFail::kFence) {
     ResourceState& container = observed_.resources[guest];
     container.failed = true;
     container.recovery = Recovery::kRestart;
     container.failure = visit.unhealed;
   }
+  if (failure.policy == OnFail::kStop && config_.anonymous(visit.history.owner))
+    stop_all_instances(config_, visit.history.owner, visit.unhealed, observed_);
   if (!visit.resource) return;
   ResourceState& state = observed_.resources[visit.resource];
   const Role ceiling = visit.presence.ceiling;
@@ -182,7 +224,7 @@ void Recorder::enter_activity(const Visit& visit) {
   state.failure_ignored |= presence.ignored_failure;
   if (state.active.empty()) state.history_id = name == config_[visit.resource].id ? "" : name;
   const bool departed = std::ranges::count(entries_, Task::kMigrateTo, &Entry::task) > 0;
-  if (departed) departures_.emplace_back(visit.resource, visit.node);
+  if (departed) departures_[visit.resource].push_back(visit.node);
   if (departed || config_.settings(visit.resource).allow_migrate ||
       entries_.back().task == Task::kMigrateFrom)
     for (const Entry& entry : entries_)
@@ -218,11 +260,14 @@ bool Recorder::has_outdated_failures(const Visit& visit) {
   const auto differs = [&](const Entry& entry) {
     return *entry.digest != '\0' && change(visit, entry) != Change::kNone;
   };
+  const bool counted = tally(visit.node, visit.resource).count > 0;
+  // A recurring monitor's failure holds nothing against the node once its count is gone.
   const auto failed_otherwise = [&](const Entry& e) {
-    return e.last_failure && (e.task == Task::kStart || e.task == Task::kMonitor) && differs(e);
+    return e.last_failure && (e.task == Task::kStart || e.task == Task::kMonitor) && is_failure(e, true) &&
+           (counted || !e.recurring()) && differs(e);
   };
   if (std::ranges::any_of(entries_, failed_otherwise)) return true;
-  if (tally(visit.node, visit.resource).count == 0) return false;
+  if (!counted) return false;
   const auto replaced = [&](const Recurring& r) { return r.node == visit.node && (r.changed || r.removed); };
   return std::ranges::any_of(visit.presence.definitive, [&](const Entry* e) { return differs(*e); }) ||
          std::ranges::any_of(observed_[visit.resource].recurring, replaced);
@@ -236,7 +281,8 @@ void Recorder::enter_cleanups(const Visit& visit) {
   if ((removed || visit.history.other_agent) && !node.shutting_down && !node.standby)
     observed_.cleanups.push_back({Cleanup::Kind::kHistory, visit.resource, visit.node,
                                   removed ? "it is no longer configured" : "its agent has changed"});
-  if (has_outdated_failures(visit)) {
+  // The failures of a node that leaves end with its membership.
+  if (!node.shutting_down && has_outdated_failures(visit)) {
     if (outdated_.emplace(visit.history.owner, visit.node).second)
       observed_.cleanups.push_back(
           {Cleanup::Kind::kFailures, visit.resource, visit.node, "its parameters have changed"});
@@ -292,8 +338,8 @@ void Recorder::account_for_migrations(const Table<NodeId, std::vector<History>>&
         read_entries(found->xml, entries);
       return entries;
     };
-    account_for_migration(config_, departure.second, observed_[departure.second].online, history,
-                          observed_.resources[resource]);
+    engine::account_for_migrations(config_, observed_.nodes, departure.second, history,
+                                   observed_.resources[resource]);
   }
   departures_.clear();
 }
@@ -303,6 +349,25 @@ void Recorder::count_failures() {
     for (const auto& [name, tally] : tallies_[node])
       if (const ResourceId owner = configured_owner(config_, name); owner && tally.count > 0)
         count_failures(node, owner, tally);
+}
+
+void Recorder::enter_exclusions() {
+  for (const StopFailureRecord& record : stop_records_) {
+    const NodeId node = config_.find_node(record.failure.node);
+    ResourceId owner = configured_owner(config_, record.failure.resource);
+    if (record.stage != StopFailureRecord::Stage::kExcluded || !node || !owner || config_[owner].removed)
+      continue;
+    if (config_.anonymous(owner)) owner = config_.find_resource(config_.definition(owner).id);
+    const FailureId failure = observed_.failures.add(
+        {.resource = owner,
+         .node = node,
+         .operation = "stop",
+         .exit_code = ocf::kGenericError,
+         .exit_reason = fmt::format("recorded in the node attribute {}", record.attribute_name()),
+         .policy = OnFail::kFence,
+         .history_id = record.failure.resource});
+    observed_.resources[owner].bans.push_back({node, failure});
+  }
 }
 
 ResourceState initial_state(const Configuration& config, ResourceId id) {

@@ -8,6 +8,7 @@
 #include "pengine/observed/attribution.h"
 #include "pengine/observed/changes.h"
 #include "pengine/observed/presence.h"
+#include "pengine/observed/stop_records.h"
 
 namespace systole::pengine::engine {
 
@@ -30,7 +31,8 @@ class Recorder {
   void record_lock(NodeId node, const History& history);
   // Corrects what has been recorded so far by the other side of each migration.
   void account_for_migrations(const Table<NodeId, std::vector<History>>& histories);
-  void count_failures();  // After all histories.
+  void count_failures();    // After all histories.
+  void enter_exclusions();  // Keeps resources off the nodes that their stop failure records exclude.
 
  private:
   // One history while it is entered.
@@ -44,6 +46,9 @@ class Recorder {
 
   Tally tally(NodeId node, ResourceId resource) const;
   Setting setting(NodeId node, const History& history) const;
+  FailedStop as_failed_stop(NodeId node, const History& history) const;
+  std::optional<StopFailureRecord::Stage> earlier_fencing(NodeId node, const History& history) const;
+  bool is_doomed(NodeId node, ResourceId resource) const;
   ResourceId instance_for(ResourceId owner, NodeId node, bool active);
   void enter_failures(Visit& visit);
   void enter_policy(const Visit& visit);
@@ -56,13 +61,13 @@ class Recorder {
   bool may_expire(ResourceId resource) const;
 
   Configuration& config_;
-  const cib::Document& document_;
   Observed& observed_;
   Table<NodeId, Tallies> tallies_;
+  std::vector<StopFailureRecord> stop_records_;
   Numbering numbering_;
   ChangeDetector changes_;
   std::vector<Entry> entries_;
-  std::vector<std::pair<ResourceId, NodeId>> departures_;           // Histories with a migrate_to.
+  std::map<ResourceId, std::vector<NodeId>> departures_;            // Histories with a migrate_to.
   std::set<std::pair<ResourceId, NodeId>> outdated_, kept_counts_;  // Fail counts, by owner.
   std::map<std::pair<ResourceId, NodeId>, ResourceId> bearers_;  // Of a fail count: the instance, by owner.
 };

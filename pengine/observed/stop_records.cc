@@ -1,6 +1,7 @@
 #include "pengine/observed/stop_records.h"
 
 #include <algorithm>
+#include <array>
 
 #include "base/mutation.h"
 
@@ -8,8 +9,8 @@ namespace systole::pengine {
 namespace {
 
 constexpr std::string_view kRecordPrefix = "stop-failure-";
-constexpr std::string_view kRecordFenced = "fenced:";
-constexpr std::string_view kRecordRecovered = "recovered:";
+constexpr std::array<std::string_view, 3> kStageNames{"fenced", "recovered", "excluded"};
+using Stage = StopFailureRecord::Stage;
 
 std::string_view configured_name(std::string_view resource) {
   return resource.substr(0, resource.rfind(':'));
@@ -18,11 +19,13 @@ std::string_view configured_name(std::string_view resource) {
 std::optional<StopFailureRecord> parse_record(pugi::xml_node node, pugi::xml_node pair) {
   const std::string_view name = pair.attribute("name").value();
   const std::string_view value = pair.attribute("value").value();
-  const bool recovered = value.starts_with(kRecordRecovered);
-  if (!name.starts_with(kRecordPrefix) || (!recovered && !value.starts_with(kRecordFenced))) return {};
+  const std::size_t colon = value.find(':');
+  if (!name.starts_with(kRecordPrefix) || colon == std::string_view::npos) return {};
+  const auto* const stage = std::ranges::find(kStageNames, value.substr(0, colon));
+  if (stage == kStageNames.end()) return {};
   return StopFailureRecord{{node.attribute("uname").value(), std::string(name.substr(kRecordPrefix.size())),
-                            std::string(value.substr(value.find(':') + 1))},
-                           recovered};
+                            std::string(value.substr(colon + 1))},
+                           static_cast<Stage>(stage - kStageNames.begin())};
 }
 
 bool is_failed_stop(pugi::xml_node op) {
@@ -39,7 +42,7 @@ std::string StopFailureRecord::attribute_name() const {
 }
 
 std::string StopFailureRecord::attribute_value() const {
-  return std::string(recovered ? kRecordRecovered : kRecordFenced) + failure.incarnation;
+  return std::string(kStageNames.at(static_cast<std::size_t>(stage))) + ":" + failure.incarnation;
 }
 
 std::vector<StopFailureRecord> stop_failure_records(const cib::Document& document) {
@@ -64,20 +67,36 @@ std::vector<FailedStop> failed_stops(pugi::xml_node node_state) {
   return failures;
 }
 
+const StopFailureRecord* own_record(const std::vector<StopFailureRecord>& records, std::string_view node,
+                                    std::string_view resource) {
+  const auto found = std::ranges::find_if(records, [&](const StopFailureRecord& record) {
+    return record.failure.node == node && record.failure.resource == resource;
+  });
+  return found == records.end() ? nullptr : &*found;
+}
+
 std::optional<StopFailureRecord> forbidding_record(const std::vector<StopFailureRecord>& records,
                                                    const FailedStop& failure) {
   if (mutation("no-stop-failure-limit")) return {};
-  std::optional<StopFailureRecord> other;
+  if (const StopFailureRecord* own = own_record(records, failure.node, failure.resource)) {
+    if (own->failure == failure) return {};  // The fencing that it records is still to be done.
+    if (own->stage == Stage::kFenced || mutation("broken-node-blocks")) return *own;
+  }
   for (const StopFailureRecord& record : records) {
     const FailedStop& earlier = record.failure;
-    if (earlier == failure) return {};  // The fencing that it records is still to be done.
-    if (earlier.node == failure.node && earlier.resource == failure.resource) return record;
     const bool same_fencing = earlier.node == failure.node && earlier.incarnation == failure.incarnation;
-    if (!other && !record.recovered && !same_fencing &&
+    if (record.stage == Stage::kFenced && !same_fencing &&
         configured_name(earlier.resource) == configured_name(failure.resource))
-      other = record;
+      return record;
   }
-  return other;
+  return {};
+}
+
+bool is_idle_since_boot(pugi::xml_node entry) {
+  if (mutation("broken-node-blocks")) return false;
+  // Updates are merged into the CIB, so what the DC writes over the entry inherits the attribute.
+  return entry.attribute(kIdleSinceBoot).as_bool() &&
+         std::string_view(entry.attribute("operation").value()) == "monitor";
 }
 
 bool stop_failure_blocks(const cib::Document& document, std::string_view node, std::string_view resource) {

@@ -25,24 +25,40 @@ struct FailedStop {
 };
 
 struct StopFailureRecord {
+  // What is known about the cause.
+  enum class Stage : std::uint8_t {
+    kFenced,     // Nothing: it may be in the agent or the configuration.
+    kRecovered,  // The resource has run on another node since, so the fault is this node's.
+    kExcluded,   // The fault is this node's and has outlasted a reboot. The resource is kept off the node.
+  };
   FailedStop failure;
-  bool recovered = false;  // The resource has run since on another node, so the fault is local to this one.
+  Stage stage = Stage::kFenced;
 
   std::string attribute_name() const;   // "stop-failure-web"
-  std::string attribute_value() const;  // "fenced:INCARNATION" or "recovered:INCARNATION"
+  std::string attribute_value() const;  // "fenced:INCARNATION", "recovered:…" or "excluded:…"
 };
 
-// The records in the nodes section. An attribute whose value has neither of the two forms is not a record.
+// The records in the nodes section. An attribute whose value has none of these forms is not a record.
 std::vector<StopFailureRecord> stop_failure_records(const cib::Document& document);
 
 // The stops that the history in a <node_state> shows as failed, one for each resource.
 std::vector<FailedStop> failed_stops(pugi::xml_node node_state);
 
+// The record of this resource on this node, from whichever incarnation; or null.
+const StopFailureRecord* own_record(const std::vector<StopFailureRecord>& records, std::string_view node,
+                                    std::string_view resource);
+
 // The record that forbids fencing a node for `failure`; nothing if the node may be fenced. That is a record
-// of an earlier incarnation of the same node or, if the node has none, one of another node (or of another
-// instance of the clone) from which the resource has not recovered.
+// from which the resource has not recovered: of an earlier incarnation of the same node, or of another node
+// (or another instance of the clone).
 std::optional<StopFailureRecord> forbidding_record(const std::vector<StopFailureRecord>& records,
                                                    const FailedStop& failure);
+
+// Whether a history entry is a failed probe or monitor of a resource that cannot be active. The node vouches
+// for that: since it booted, the resource has not been started there, found running, or failed to stop. This
+// counts only on a node that has a record, because only there is it known why the probe fails.
+bool is_idle_since_boot(pugi::xml_node entry);
+inline constexpr const char* kIdleSinceBoot = "idle-since-boot";  // The attribute of the entry.
 
 // For the scheduler: whether a failed stop of `resource` on `node` blocks the resource instead of fencing.
 bool stop_failure_blocks(const cib::Document& document, std::string_view node, std::string_view resource);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Reload of changed parameters, ocf:pacemaker:ping, and an address that several nodes serve."""
+"""Changed parameters (reload, maintenance), ocf:pacemaker:ping, and an address that several nodes serve."""
 import collections
 
 from harness import Cluster, expect, main, wait_for
@@ -37,6 +37,32 @@ def reload_agent(suite, lab, cluster):
         wait_for(lambda: runs("start") == 2, 20, "a restart")
         cluster.idle("n1")
         expect((runs("start"), runs("stop"), runs("reload-agent")) == (2, 1, 1), "not exactly one restart")
+
+
+def parameters_in_maintenance(suite, lab, cluster):
+    def change(name, value, enter, leave, refresh=True):
+        """Returns how often the resource is restarted for it."""
+        stops = lab.log("n1").count("stop of app on n1")
+        for command in (enter, f"resource param app set {name} {value}", *["resource refresh app"] * refresh, leave):
+            cluster.crm("n1", "-F", *command.split())
+            cluster.idle("n1")
+        expect(cluster.view("n1").running_on("app") == ["n1"], cluster.text("n1"))
+        return lab.log("n1").count("stop of app on n1") - stops
+
+    ways = [("resource maintenance app on", "resource maintenance app off"), ("resource unmanage app", "resource manage app"),
+            ("configure property maintenance-mode=true", "configure property maintenance-mode=false"),
+            ("node maintenance n1", "node ready n1")]
+    cluster.load("n1", "primitive app ocf:pacemaker:Dummy params state=/run/app note=old op monitor interval=5s",
+                 "location app-here app inf: n1")
+    cluster.wait_running("app", "n1")
+    for number, (enter, leave) in enumerate(ways):
+        with suite.step(f"after '{enter}', a refresh accepts a changed parameter without a restart"):
+            expect(change("note", f"new{number}", enter, leave) == 0, "app was restarted")
+    with suite.step("without the refresh the resource is restarted"):
+        expect(change("note", "last", *ways[0], refresh=False) == 1, "not exactly one restart")
+    with suite.step("so it is if it does not run with the new parameter, and it is stopped with the old one"):
+        expect(change("state", "/run/app2", *ways[0]) == 1, "not exactly one restart")
+        expect(lab.exec("n1", "test", "-e", "/run/app").returncode != 0, "the old state file is left")
 
 
 def ping(suite, lab, cluster):
@@ -99,6 +125,7 @@ def service_agents(suite):
         cluster.wait_online("n1", "n2", seconds=90)
         cluster.crm("n1", "configure", "property", "stonith-enabled=false")
         reload_agent(suite, lab, cluster)
+        parameters_in_maintenance(suite, lab, cluster)
         if lab.loopback:
             return suite.skip("ping and a shared address", "this host permits no network namespaces")
         ping(suite, lab, cluster)

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""A resource that cannot be run gets nobody fenced; one that cannot be stopped gets one node fenced, once.
+"""A resource that cannot be run gets nobody fenced; one that cannot be stopped gets one node fenced, once; and a
+broken node does not disturb the service that has left it.
 
 Real daemons in network namespaces, with a fencing device that really cuts their power.
 """
@@ -15,6 +16,16 @@ case $1 in
 start) touch /run/stubborn ;;
 stop) rm -f /run/stubborn ;;
 status) [ -e /run/stubborn ] || exit 3 ;;
+esac
+"""
+DATABASE = """#!/bin/sh
+# An init script that fails on the node that /run/lab/broken names, also after a reboot.
+echo "$1 $(hostname)" >>/run/lab/calls
+grep -qx "$(hostname)" /run/lab/broken 2>/dev/null && exit 4
+case $1 in
+start) touch /run/db ;;
+stop) rm -f /run/db ;;
+status) [ -e /run/db ] || exit 3 ;;
 esac
 """
 
@@ -121,16 +132,16 @@ def resource_that_cannot_stop(suite):
                 lab.kill(node)
             for node in lab.names:
                 lab.start(node)
-            wait_blocked("n2")
+            wait_blocked("n1")
         with suite.step("status, health and the log say why, and how to go on"):
             health = cluster.crm("n2", "cluster", "health", check=False)
             expect(health.returncode != 0, health.stdout)
             for text in (cluster.crm("n2", "status").stdout, health.stdout, lab.log("n1")):
-                expect("failed to stop again after n2 was fenced" in text, text)
+                expect("n2 was already chosen for fencing" in text, text)
                 expect("crm resource cleanup stubborn" in text, text)
         with suite.step("a cleanup without a repair fences nobody"):
             cluster.crm("n2", "resource", "cleanup", "stubborn")
-            wait_blocked("n2")
+            wait_blocked("n1")
         with suite.step("after a repair and a cleanup the resource runs"):
             files.write(lab.shared("repaired"), "")
             cluster.crm("n2", "resource", "cleanup", "stubborn")
@@ -152,5 +163,48 @@ def resource_that_cannot_stop(suite):
             expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
 
 
+def broken_node(suite):
+    def calls():
+        return lab.exec("n1", "cat", "/run/lab/calls", check=True).stdout.splitlines()
+
+    def wait_kept_off():
+        wait_for(lambda: "Resource db is kept off n2" in cluster.text("n1"), PATIENCE, "db kept off n2",
+                 last=lambda: cluster.text("n1"))
+        cluster.idle("n1", PATIENCE)
+        expect(cluster.view("n1").running_on("db") == ["n1"], cluster.text("n1"))
+        expect("stop n1" not in calls(), "the healthy copy was stopped")
+        expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
+
+    with suite.laboratory(2, two_node=True) as lab:
+        for node in lab.names:
+            lab.write(node, "/etc/init.d/db", DATABASE, 0o755)
+        cluster = start_cluster(lab)
+        cluster.load("n1", "primitive db lsb:db op monitor interval=1s", "location db-on-n2 db 100: n2")
+        cluster.wait_running("db", "n2", seconds=PATIENCE)
+        with suite.step("a node whose fault outlasts its reboot is fenced once, and the service stays on the other"):
+            files.write(lab.shared("broken"), "n2\n")
+            wait_kept_off()
+        with suite.step("a cleanup without a repair changes nothing"):
+            cluster.crm("n1", "resource", "cleanup", "db")
+            wait_kept_off()
+        with suite.step("after a repair and a cleanup the service returns"):
+            os.unlink(lab.shared("broken"))
+            cluster.crm("n1", "resource", "cleanup", "db")
+            cluster.wait_running("db", "n2", seconds=PATIENCE)
+            cluster.idle("n1", PATIENCE)
+        with suite.step("a node that is shut down with a blocked resource is fenced, and the service recovers"):
+            cluster.crm("n1", "resource", "unmanage", "db")
+            files.write(lab.shared("broken"), "n2\n")
+            cluster.wait("n1", lambda _: "FAILED" in cluster.text("n1"), PATIENCE, "db failed")
+            # As if n2 had been fenced for db, and db had run nowhere else since.
+            cluster.crm("n1", "node", "attribute", "n2", "set", "stop-failure-db", "fenced:earlier")
+            cluster.crm("n1", "resource", "manage", "db")
+            wait_for(lambda: "Resource db is blocked on n2" in cluster.text("n1"), PATIENCE, "db blocked on n2",
+                     last=lambda: cluster.text("n1"))
+            lab.exec("n2", "sh", "-c", "kill $(cat /run/systole/systoled.pid)", check=True)
+            cluster.wait_running("db", "n1", seconds=PATIENCE, asking="n1")
+            expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
+
+
 if __name__ == "__main__":
-    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop)
+    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop, broken_node)
