@@ -101,7 +101,8 @@ class StopFailures : public testing::Test {
     return all;
   }
   void prefer_n2() {
-    const std::string_view xml = R"(<rsc_location id="l" rsc="web" node="n2" score="100"/>)";
+    const std::string_view xml = R"(<rsc_location id="l" rsc="web" node="n2" score="100"/>)"
+                                 R"(<rsc_location id="m" rsc="web" node="n1" score="50"/>)";
     document_.section("constraints").append_buffer(xml.data(), xml.size());
   }
   void recover_from_n2_on_n1() {
@@ -174,6 +175,7 @@ TEST_F(StopFailures, ACloneThatRunsElsewhereHasEachFailedNodeFenced) {
   ran(2, "stop", 1);
   EXPECT_THAT(fenced(), ElementsAre("n2"));
   boot(2);
+  for (const int node : {2, 3}) ran(node, "monitor", 7);
   EXPECT_THAT(actions(), ElementsAre("start@n3"));
 }
 
@@ -190,7 +192,15 @@ TEST_F(StopFailures, AProbeThatFailsOnTheFencedNodeLeavesTheHealthyCopyAlone) {
   EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
 }
 
-TEST_F(StopFailures, NorDoesItHoldUpARecoveryThatHasNotBegun) {
+TEST_F(StopFailures, TheResourceReturnsOnlyOnceItsProbeHasSucceeded) {
+  prefer_n2();
+  recover_from_n2_on_n1();
+  EXPECT_THAT(actions(), IsEmpty());
+  ran(2, "monitor", 7);
+  EXPECT_THAT(actions(), ElementsAre("stop@n1", "start@n2"));
+}
+
+TEST_F(StopFailures, AFailedProbeOnTheFencedNodeDoesNotHoldUpARecoveryThatHasNotBegun) {
   prefer_n2();
   fence_for_failed_stop(2);
   idle_since_boot_ = true;

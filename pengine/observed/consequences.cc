@@ -23,17 +23,6 @@ void block_resource(ResourceState& state, Block why) {
   if (state.block == Block::kNone) state.block = why;
 }
 
-// Whether the cluster ever looks for the resource on this node.
-std::vector<bool> never_sought(const Configuration& config, NodeId node) {
-  std::vector<bool> hidden(config.resources.size());
-  for (const Location& location : config.locations) {
-    const bool names_node = std::ranges::count(location.scores, node, &NodeScore::node) > 0;
-    if (location.discovery == (names_node ? Discovery::kNever : Discovery::kExclusive))
-      for (const ResourceId id : config.primitives(location.resource)) hidden[id.index()] = true;
-  }
-  return hidden;
-}
-
 // What does not need fencing is taken for stopped on a node that is lost.
 std::size_t sure_activities(const Configuration& config, const Observed& observed, ResourceId id) {
   const bool needs_fencing = config.settings(id).needs >= Requires::kFencing;
@@ -186,6 +175,16 @@ void share_among_instances(const Configuration& config, Observed& observed) {
     state.fail_counts = observed[model].fail_counts;
     state.bans = observed[model].bans;
   }
+}
+
+std::vector<bool> never_sought(const Configuration& config, NodeId node) {
+  std::vector<bool> hidden(config.resources.size());
+  for (const Location& location : config.locations) {
+    const bool names_node = std::ranges::count(location.scores, node, &NodeScore::node) > 0;
+    if (location.discovery == (names_node ? Discovery::kNever : Discovery::kExclusive))
+      for (const ResourceId id : config.primitives(location.resource)) hidden[id.index()] = true;
+  }
+  return hidden;
 }
 
 bool is_lockable(const Configuration& config, ResourceId id) {

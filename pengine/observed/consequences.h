@@ -19,6 +19,9 @@ void apply_holds(const Configuration& config, Observed& observed);
 // Gives each instance of an anonymous clone what is known of any.
 void share_among_instances(const Configuration& config, Observed& observed);
 
+// By the index of each resource: whether resource-discovery keeps it from being probed on this node.
+std::vector<bool> never_sought(const Configuration& config, NodeId node);
+
 // Whether a shutdown lock can keep this resource.
 bool is_lockable(const Configuration& config, ResourceId resource);
 

@@ -351,19 +351,30 @@ void Recorder::count_failures() {
         count_failures(node, owner, tally);
 }
 
+// The stop on a healthy node would not wait for the probe that may find this one still broken.
+bool Recorder::awaits_probe(NodeId node, ResourceId owner) const {
+  const ResourceState& state = observed_[owner];
+  const bool probed_there = config_.policy.probes && config_[node].kind == Node::Kind::kCluster &&
+                            !config_[owner].container && !never_sought(config_, node)[owner.index()];
+  return probed_there && observed_[node].online && !state.known.contains(node) &&
+         (!state.active.empty() || config_.anonymous(owner));
+}
+
 void Recorder::enter_exclusions() {
   for (const StopFailureRecord& record : stop_records_) {
     const NodeId node = config_.find_node(record.failure.node);
     ResourceId owner = configured_owner(config_, record.failure.resource);
-    if (record.stage != StopFailureRecord::Stage::kExcluded || !node || !owner || config_[owner].removed)
-      continue;
+    if (!node || !owner || config_[owner].removed) continue;
     if (config_.anonymous(owner)) owner = config_.find_resource(config_.definition(owner).id);
+    const bool excluded = record.stage == StopFailureRecord::Stage::kExcluded;
+    if (!excluded && !awaits_probe(node, owner)) continue;
     const FailureId failure = observed_.failures.add(
         {.resource = owner,
          .node = node,
          .operation = "stop",
          .exit_code = ocf::kGenericError,
-         .exit_reason = fmt::format("recorded in the node attribute {}", record.attribute_name()),
+         .exit_reason = fmt::format("recorded in the node attribute {}{}", record.attribute_name(),
+                                    excluded ? "" : "; the node has not been probed since"),
          .policy = OnFail::kFence,
          .history_id = record.failure.resource});
     observed_.resources[owner].bans.push_back({node, failure});

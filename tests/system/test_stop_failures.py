@@ -152,12 +152,11 @@ def resource_that_cannot_stop(suite):
         with suite.step("a new stop failure after that success fences again"):
             os.unlink(lab.shared("repaired"))
             cluster.crm("n1", "resource", "stop", "stubborn")
-            wait_for(lambda: "again after n2 was fenced" in cluster.text("n1"), PATIENCE, "stubborn blocked on n2",
+            wait_for(lambda: "stubborn is kept off n2" in cluster.text("n1"), PATIENCE, "stubborn kept off n2",
                      last=lambda: cluster.text("n1"))
             expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
-        with suite.step("deleting the resource and a cleanup leave nothing of it behind"):
+        with suite.step("deleting the resource leaves nothing of it behind"):
             cluster.crm("n1", "-F", "configure", "delete", "stubborn")
-            cluster.crm("n1", "resource", "cleanup", "stubborn")
             wait_for(lambda: "stubborn" not in lab.exec("n1", "cibadmin", "-Q").stdout, PATIENCE, "stubborn gone from the CIB",
                      last=lambda: cluster.text("n1"))
             expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
