@@ -78,8 +78,12 @@ Correction correction_for(const Configuration& config, const Table<NodeId, NodeS
   const bool remains = on_source != nullptr && !sequel.source_stopping;
   // It has left the source, and is not on the target either.
   if ((silent || sequel.target_settled) && !on_target) return {.restart = remains, .failed = remains};
-  if (!failed && remains) return {.presumed = target, .under_way = PartialMigration{source, target}};
-  return {.presumed = target, .restart = !on_target};
+  Correction correction{.presumed = on_target ? NodeId() : target};
+  if (!failed && remains)
+    correction.under_way = PartialMigration{source, target};
+  else
+    correction.restart = !on_target;
+  return correction;
 }
 
 }  // namespace
