@@ -169,7 +169,8 @@ class Verdict {
                              : from == target() ? "Restart"
                                                 : "Move",
                              from, target());
-    set_roles(decision, withheld(steps_.promote) ? Role::kUnpromoted : stages_.placement[resource_].role);
+    const bool stays_unpromoted = transition_.fate(steps_.promote) == Fate::kBlocked;
+    set_roles(decision, stays_unpromoted ? Role::kUnpromoted : stages_.placement[resource_].role);
     set_reason(decision, stop);
     const Motive& start = transition_.outcomes[steps_.start].due;
     if (decision.action == "Move")

@@ -104,6 +104,8 @@ class InstancePlanner {
     if (!wanted_.node) return why_lowered();
     if (state_.block != Block::kNone) return Why::kUnmanaged;
     if (state_.managed && !is_reachable(cluster_, placement_, out_, wanted_.node)) return Why::kUnreachable;
+    // What is unmanaged ends with the fencing of its node, and nobody starts it again.
+    if (!state_.managed && out_.nodes[wanted_.node].fence) return Why::kUnmanaged;
     return std::nullopt;
   }
 

@@ -59,7 +59,7 @@ void Board::correct(const Correction& correction) {
   const Term& term = correction.term;
   each_primitive(config(), correction.resource, [&](ResourceId id) {
     sheets_[id].add(term, term.node, term.score);
-    if (term.score > 0) kept_[id] = 1;
+    if (term.score > 0 && id == correction.resource) kept_[id] = 1;
     if (term.kind == Term::Kind::kHeld) anchors_[id] = term.node;
   });
 }
@@ -69,10 +69,10 @@ NodeId Board::host(NodeId node) const {
   return result_[config()[node].container].node;
 }
 
-bool Board::same_place(NodeId a, NodeId b, std::string_view attribute) const {
+bool same_place(const Configuration& config, NodeId a, NodeId b, std::string_view attribute) {
   if (!a || !b) return false;
   if (attribute.empty()) return a == b;
-  const AttributeMap &of_a = config()[a].attributes, &of_b = config()[b].attributes;
+  const AttributeMap &of_a = config[a].attributes, &of_b = config[b].attributes;
   const auto value_a = of_a.find(attribute), value_b = of_b.find(attribute);
   if (value_a == of_a.end() || value_b == of_b.end()) return value_a == of_a.end() && value_b == of_b.end();
   return strcasecmp(value_a->second.c_str(), value_b->second.c_str()) == 0;

@@ -17,6 +17,9 @@ struct Verdict {
   std::vector<NodeId> rivals;  // LoadTie::rivals; empty if the load had no say.
 };
 
+// Whether two nodes count as one place for a colocation with this node-attribute.
+bool same_place(const Configuration& config, NodeId a, NodeId b, std::string_view attribute);
+
 class Board {
  public:
   Board(const Cluster& cluster, const PlacementOptions& options);
@@ -45,8 +48,7 @@ class Board {
   bool kept(ResourceId primitive) const { return kept_[primitive] != 0; }
   // Of a bundle's node, where its container is to be; of any other, itself.
   NodeId host(NodeId node) const;
-  // Whether two nodes count as one place for a colocation with this node-attribute.
-  bool same_place(NodeId a, NodeId b, std::string_view attribute) const;
+  bool same_place(NodeId a, NodeId b, std::string_view attribute) const { return placing::same_place(config(), a, b, attribute); }
   // Whether a usable node would still have a score of 0 or more.
   bool leaves_a_node(const Sheet& sheet, const Row& amounts) const;
 
@@ -67,7 +69,6 @@ class Board {
   void end_turn();
   void accept(ResourceId primitive, Verdict verdict);
   void set_role(ResourceId primitive, Role role, int promotion_score, std::span<const Term> terms);
-  void offer(Alternative alternative) { result_.alternatives.push_back(std::move(alternative)); }
   void report_promotion(ResourceId instance, NodeId node, int score);
   Placement finish() &&;
 

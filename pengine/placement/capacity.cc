@@ -128,6 +128,12 @@ NodeId require_room(const Board& board, ResourceId primitive, Sheet& sheet) {
   return all_fit ? NodeId() : roomiest;
 }
 
+bool fits_alone(const Board& board, ResourceId primitive, NodeId node) {
+  if (board.config().policy.strategy == Strategy::kDefault || board.idle(primitive)) return true;
+  return std::ranges::all_of(board.config().definition(primitive).utilization,
+                             [&](const Amount& need) { return need.value <= board.room(node)[need.name]; });
+}
+
 int compare_room(const Board& board, NodeId a, NodeId b) {
   int lead = 0;
   for (std::size_t name = 0; name < board.room(a).size(); ++name) {

@@ -10,6 +10,9 @@ namespace systole::pengine::engine::placing {
 // with the most room.
 NodeId require_room(const Board& board, ResourceId primitive, Sheet& sheet);
 
+// Whether the node has room for the primitive alone, or that does not matter.
+bool fits_alone(const Board& board, ResourceId primitive, NodeId node);
+
 // Above 0 if `a` has more left than `b` of most capacities, below 0 if less.
 int compare_room(const Board& board, NodeId a, NodeId b);
 

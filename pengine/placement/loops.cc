@@ -1,5 +1,6 @@
 #include "pengine/placement/loops.h"
 
+#include "pengine/placement/corrections.h"
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine {

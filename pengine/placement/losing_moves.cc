@@ -1,8 +1,10 @@
 // Resources with optional colocations are placed one at a time, each with a guess at what the later ones will
 // do. So they can end up changing places for a result that is worse by their own scores.
 #include <map>
+#include <set>
 
 #include "pengine/placement/board.h"
+#include "pengine/placement/corrections.h"
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine {
@@ -11,7 +13,7 @@ namespace {
 
 bool is_optional(const Colocation& colocation) { return std::abs(colocation.score) < kInfinity; }
 
-// For each top-level resource, one that stands for all that colocations tie it to.
+// For each resource, one that stands for all that colocations tie it to.
 Table<ResourceId, ResourceId> circles_of(const Configuration& config) {
   Table<ResourceId, ResourceId> leader;
   for (const ResourceId id : config.resources.ids()) leader.add(config[id].top);
@@ -27,95 +29,83 @@ Table<ResourceId, ResourceId> circles_of(const Configuration& config) {
   return leader;
 }
 
-// What the placement changes for the resources of one circle.
-struct Balance {
-  std::vector<Correction> stays;  // One for each primitive that runs.
-  std::int64_t gain = 0;
-  bool has_optional = false, moves = false;
-  bool may_stay = true;  // All are healthy, are allowed where they are, and keep their roles.
-};
+// The nodes that count for one end of a colocation: one for each copy that is placed in the role.
+std::vector<NodeId> places(const Configuration& config, const Placement& placement, ResourceId resource, Role role) {
+  std::vector<NodeId> nodes;
+  each_primitive(config, resource, [&](ResourceId id) {
+    if (!placement[id].node || (id != resource && follows_in_group(config, id))) return;
+    if (role == Role::kUnknown || !config.promotable(id) || placement[id].role == role) nodes.push_back(placement[id].node);
+  });
+  return nodes;
+}
 
-class Auditor {
- public:
-  Auditor(const Cluster& cluster, const Placement& placement)
-      : cluster_(cluster), config_(cluster.config), placement_(placement), board_(cluster, options_) {}
+// How many copies of the dependent are with the primary.
+std::int64_t meetings(const Configuration& config, const Placement& placement, const Colocation& colocation) {
+  const std::vector<NodeId> primaries = places(config, placement, colocation.primary, colocation.primary_role);
+  return std::ranges::count_if(places(config, placement, colocation.dependent, colocation.dependent_role), [&](NodeId node) {
+    return std::ranges::any_of(primaries, [&](NodeId other) { return same_place(config, node, other, colocation.attribute); });
+  });
+}
 
-  void add(ResourceId id, Balance& balance) const {
-    const ResourceState& state = cluster_.observed[id];
-    const NodeId from = home_of(cluster_, id), to = placement_[id].node;
-    if (!from && !to) return;
-    const bool in_clone = has_instances(config_[config_[id].top]);
-    if (!from || !to || state.failed || state.active.size() > 1 || state.role != placement_[id].role ||
-        !board_.usable(from) || board_.sheet(id)[from] < 0 || (in_clone && from != to)) {
-      balance.may_stay = false;
-      return;
-    }
-    balance.gain += board_.sheet(id)[to] - board_.sheet(id)[from];
-    balance.moves |= from != to;
-    if (!in_clone)
-      balance.stays.push_back({id, {.kind = Term::Kind::kNoGain, .node = from, .score = kInfinity}});
+// For each circle, the sum of the standing scores, promotion scores and optional colocations that are met.
+std::map<ResourceId, std::int64_t> satisfaction(const Board& standing, const Placement& placement,
+                                                const Table<ResourceId, ResourceId>& circles) {
+  const Configuration& config = standing.config();
+  std::map<ResourceId, std::int64_t> sums;
+  for (const ResourceId id : placement.sequence) {
+    const NodeId node = placement[id].node;
+    if (!node) continue;
+    std::int64_t& total = sums[circles[id]];
+    total += standing.sheet(id)[node];
+    if (placement[id].role != Role::kPromoted) continue;
+    total += promotion_attribute(standing.cluster(), id, node).value_or(0);
+    if (follows_in_group(config, id)) continue;
+    for (const Location* location : standing.promotion_locations(config[id].top))
+      for (const NodeScore& entry : location->scores) total += entry.node == node ? entry.score : 0;
   }
-
-  void add(const Colocation& colocation, Balance& balance) const {
-    balance.has_optional |= is_optional(colocation);
-    const int before = meetings(colocation, [&](ResourceId id) { return home_of(cluster_, id); });
-    const int after = meetings(colocation, [&](ResourceId id) { return placement_[id].node; });
-    if (before != after && !is_optional(colocation)) balance.may_stay = false;
-    balance.gain += std::int64_t{colocation.score} * (after - before);
-  }
-
- private:
-  // The primitives whose nodes count for a colocation.
-  std::vector<ResourceId> heads(ResourceId resource, Role role) const {
-    std::vector<ResourceId> ids = config_.primitives(resource);
-    std::erase_if(ids, [&](ResourceId id) {
-      return (id != resource && follows_in_group(config_, id)) ||
-             (role != Role::kUnknown && config_.promotable(id) && placement_[id].role != role);
-    });
-    return ids;
-  }
-
-  template <class Where>
-  int meetings(const Colocation& colocation, const Where& where) const {
-    const std::vector<ResourceId> primaries = heads(colocation.primary, colocation.primary_role);
-    return static_cast<int>(std::ranges::count_if(
-        heads(colocation.dependent, colocation.dependent_role), [&](ResourceId dependent) {
-          return std::ranges::any_of(primaries, [&](ResourceId primary) {
-            return board_.same_place(where(dependent), where(primary), colocation.attribute);
-          });
-        }));
-  }
-
-  const Cluster& cluster_;
-  const Configuration& config_;
-  const Placement& placement_;
-  const PlacementOptions options_;
-  const Board board_;  // Before anything is placed: it has the standing scores.
-};
+  for (const Colocation& colocation : config.colocations)
+    if (is_optional(colocation))
+      sums[circles[colocation.primary]] += colocation.score * meetings(config, placement, colocation);
+  return sums;
+}
 
 }  // namespace
 }  // namespace placing
 
-std::vector<Correction> against_losing_moves(const Cluster& cluster, const Placement& placement) {
+std::vector<Correction> against_moves(const Cluster& cluster, const Placement& placement) {
   const Configuration& config = cluster.config;
-  const auto moves = [&](ResourceId id) {
-    const NodeId node = placement[id].node;
-    return node && !cluster.observed[id].active.empty() && cluster.observed[id].on(node) == nullptr;
-  };
-  if (std::ranges::none_of(config.colocations, placing::is_optional) ||
-      std::ranges::none_of(placement.sequence, moves))
-    return {};
-  const placing::Auditor auditor(cluster, placement);
-  const Table<ResourceId, ResourceId> circles = placing::circles_of(config);
-  std::map<ResourceId, placing::Balance> balances;
-  for (const ResourceId id : placement.sequence) auditor.add(id, balances[circles[id]]);
-  for (const Colocation& colocation : config.colocations)
-    if (placing::Balance& balance = balances[circles[colocation.primary]]; balance.may_stay && balance.moves)
-      auditor.add(colocation, balance);
   std::vector<Correction> corrections;
-  for (const auto& [circle, balance] : balances)
-    if (balance.has_optional && balance.may_stay && balance.gain < 0)
-      corrections.insert(corrections.end(), balance.stays.begin(), balance.stays.end());
+  for (const ResourceId id : placement.sequence) {
+    const ResourceState& state = cluster.observed[id];
+    const Assignment& wanted = placement[id];
+    if (!wanted.node || state.failed || state.active.size() != 1 || config[id].replica >= 0) continue;
+    const Term stay{.kind = Term::Kind::kNoGain, .node = state.active.front().node, .score = kInfinity};
+    if (!config[id].clone && wanted.node != stay.node && placement.usable.contains(stay.node))
+      corrections.push_back({id, stay});
+    if (state.role == Role::kPromoted && wanted.role == Role::kUnpromoted && wanted.promotion_score >= 0)
+      corrections.push_back({id, stay, true});
+  }
+  if (corrections.empty()) return {};
+  const Table<ResourceId, ResourceId> circles = placing::circles_of(config);
+  std::set<ResourceId> unhappy;
+  for (const Colocation& colocation : config.colocations)
+    if (placing::is_optional(colocation) && (placing::meetings(config, placement, colocation) > 0) != (colocation.score > 0))
+      unhappy.insert(circles[colocation.primary]);
+  std::erase_if(corrections, [&](const Correction& each) { return !unhappy.contains(circles[each.resource]); });
+  return corrections;
+}
+
+std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving, const Placement& staying,
+                                      std::vector<Correction> corrections) {
+  const PlacementOptions options;
+  const placing::Board standing(cluster, options);
+  const Table<ResourceId, ResourceId> circles = placing::circles_of(cluster.config);
+  auto moved = placing::satisfaction(standing, moving, circles), stayed = placing::satisfaction(standing, staying, circles);
+  // A tie is no reason for a switchover.
+  for (const Correction& correction : corrections)
+    if (const ResourceId circle = circles[correction.resource]; correction.promotion && stayed[circle] == moved[circle])
+      ++stayed[circle];
+  std::erase_if(corrections, [&](const Correction& each) { return stayed[circles[each.resource]] <= moved[circles[each.resource]]; });
   return corrections;
 }
 

@@ -44,6 +44,7 @@ std::vector<ResourceId> order_of_turns(const Board& board) {
     const std::vector<NodeId> nodes = nodes_by_preference(board);
     for (const ResourceId root : roots) urgencies[root] = urgency(board, root, nodes);
     std::ranges::stable_sort(roots, [&](ResourceId a, ResourceId b) { return urgencies[a] > urgencies[b]; });
+    std::ranges::stable_partition(roots, [&](ResourceId root) { return std::ranges::count(board.options().first, root) > 0; });
   }
   std::stable_partition(roots.begin(), roots.end(),
                         [&](ResourceId root) { return bool(config[root].connects); });

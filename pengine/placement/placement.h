@@ -112,10 +112,6 @@ struct Correction {
   bool promotion = false;  // It counts for the choice of who is promoted, not for the place.
 };
 
-// The promoted role is given to a node from which something that must be with it is banned, although another
-// node could have both. The corrections would keep the role from all such nodes.
-using Alternative = std::vector<Correction>;
-
 struct Placement {
   Table<ResourceId, Assignment> resources;  // Of collections nothing is filled.
   NodeSet usable;  // Nodes that can take resources, with remote and guest nodes whose connection is placed.
@@ -125,7 +121,6 @@ struct Placement {
   std::vector<LoadTie> ties;            // With PlacementOptions::ties; in the order of `sequence`.
   Table<ResourceId, Account> accounts;  // With PlacementOptions::reasons.
   std::vector<Score> scores;            // With PlacementOptions::scores: final and promotion scores.
-  std::vector<Alternative> alternatives;
 
   const Assignment& operator[](ResourceId id) const { return resources[id]; }
 };
@@ -136,17 +131,11 @@ struct PlacementOptions {
   // it adds to the number of resources on each node those that were left out and come before this root.
   std::function<void(ResourceId root, Table<NodeId, int>& load)> before_turn;
   std::vector<Correction> corrections;
+  std::vector<ResourceId> first;  // Top-level resources that get their capacity before all others.
   std::vector<ResourceId>
       idle;  // Primitives that will not run wherever they are placed. They take no capacity.
 };
 
 Placement place(const Cluster& cluster, const PlacementOptions& options = {});
-
-// Corrections for mandatory colocations that were skipped to open a loop, and that the placement breaks. What
-// breaks one already and stays is left alone.
-std::vector<Correction> against_broken_colocations(const Cluster& cluster, const Placement& placement);
-
-// Corrections that keep resources where they are, if the placement moves them for a loss of preferences.
-std::vector<Correction> against_losing_moves(const Cluster& cluster, const Placement& placement);
 
 }  // namespace systole::pengine::engine

@@ -133,6 +133,16 @@ class Follower {
     for (const Position& position : positions_)
       for (const NodeId node : amounts.ids())
         if (position.node && at(node, position)) amounts[node] = -kInfinity;
+    // What is unmanaged stays on every node where it is active, though it is placed on only one.
+    each_primitive(config_, link_.primary, [&](ResourceId id) {
+      const ResourceState& state = board_.cluster().observed[id];
+      if (state.managed || state.active.size() < 2) return;
+      for (const Activity& stays : state.active)
+        for (const NodeId node : amounts.ids())
+          if ((link_.primary_role == Role::kUnknown || link_.primary_role == stays.role) && at(node, {stays.node}) &&
+              board_.cluster().observed[subject_].on(node) == nullptr)
+            amounts[node] = -kInfinity;
+    });
     sheet_.add(term_, amounts);
     if (std::ranges::count(amounts, -kInfinity) == 0) sheet_.mention(term_);
   }

@@ -11,12 +11,14 @@ namespace systole::pengine::engine::placing {
 namespace {
 
 // What the agents of an instance have set for a node. The members of a group add up. A score counts only
-// where the instance has a history, unless it has none at all.
-std::optional<int> agent_score(const Board& board, ResourceId instance, NodeId node) {
+// where the instance has a history, unless it has none at all. Once an anonymous instance is `placed`, the
+// history of any instance will do.
+std::optional<int> agent_score(const Board& board, ResourceId instance, NodeId node, bool placed = false) {
   std::optional<int> total;
   each_primitive(board.config(), instance, [&](ResourceId id) {
     const ResourceState& state = board.cluster().observed[id];
-    if (!state.recorded.empty() && !state.recorded.contains(node) && !state.on(node)) return;
+    const NodeSet& nodes = placed && board.config().anonymous(id) ? state.known : state.recorded;
+    if (!state.recorded.empty() && !nodes.contains(node) && !state.recorded.contains(node) && !state.on(node)) return;
     const NodeId holder = board.config().settings(id).attributes_of_host ? board.host(node) : node;
     if (const auto score = holder ? promotion_attribute(board.cluster(), id, holder) : std::nullopt)
       total = sum(total.value_or(0), *score);
@@ -49,8 +51,7 @@ class Election {
       : board_(board),
         config_(board.config()),
         clone_(clone),
-        top_(config_[clone].top),
-        stranded_(config_.nodes.size()) {}
+        top_(config_[clone].top) {}
 
   void run() {
     each_primitive(config_, clone_, [&](ResourceId id) {
@@ -66,39 +67,17 @@ class Election {
     });
     const Arrangement& limits = config_.arrangement(clone_);
     Table<NodeId, int> on_node(config_.nodes.size());
-    int promoted = 0, most_stranded = 0;
+    int promoted = 0;
     for (const Candidate& candidate : candidates_) {
       const bool room = promoted < limits.promoted_max && on_node[candidate.node] < limits.promoted_node_max;
       const bool elected = candidate.fixed || (candidate.managed && room && eligible(candidate));
-      if (elected && !candidate.fixed)
-        most_stranded = std::max(most_stranded, stranded_[candidate.node].count);
       promoted += elected ? 1 : 0;
       on_node[candidate.node] += elected ? 1 : 0;
       announce(candidate, elected);
     }
-    if (most_stranded > 0) offer_alternative(most_stranded);
   }
 
  private:
-  // Scores alone can leave a service down: an infinite preference of one dependent outweighs the ban of the
-  // next.
-  void offer_alternative(int most_stranded) {
-    int fewest = most_stranded;
-    for (const Candidate& candidate : candidates_)
-      if (candidate.managed && eligible(candidate))
-        fewest = std::min(fewest, stranded_[candidate.node].count);
-    if (fewest == most_stranded) return;
-    Alternative alternative;
-    for (const NodeId node : stranded_.ids()) {
-      if (stranded_[node].count <= fewest) continue;
-      Term term = stranded_[node].first;
-      term.node = node;
-      term.score = -kInfinity;
-      alternative.push_back({clone_, term, true});
-    }
-    board_.offer(std::move(alternative));
-  }
-
   // The constraints on a bundle count for the primitive in it.
   template <class Visit>
   void each_link(LinkList (Links::*list)(ResourceId) const, const Visit& visit) const {
@@ -126,9 +105,9 @@ class Election {
     candidate.managed = observed[head_of(config_, instance)].managed;
     candidate.fixed = !candidate.managed && candidate.promoted_now;
     if (candidate.fixed) credit(candidate, {.kind = Term::Kind::kUnmanaged}, kInfinity);
-    add_corrections(candidate);
+    add_corrections(candidate, [](const Term& term) { return term.kind == Term::Kind::kHeld; });
     if (candidate.fixed) return candidate;
-    credit(candidate, {.kind = Term::Kind::kPromotion}, agent_score(board_, instance, node).value_or(-1));
+    credit(candidate, {.kind = Term::Kind::kPromotion}, agent_score(board_, instance, node, true).value_or(-1));
     add_locations(candidate);
     add_limits(candidate);
     const int own_merit = candidate.merit;
@@ -137,12 +116,15 @@ class Election {
     if (is_group(config_[instance]))
       candidate.able = candidate.merit >= own_merit &&
                        !any_primitive(config_, instance, [&](ResourceId id) { return !board_[id].node; });
+    // What keeps the role in place does not give it to an instance that may not have it.
+    add_corrections(candidate, [&](const Term& term) { return term.score < 0 || candidate.merit >= 0; });
     return candidate;
   }
 
-  void add_corrections(Candidate& candidate) const {
+  template <class Test>
+  void add_corrections(Candidate& candidate, const Test& applies) const {
     for (const auto& [resource, term, promotion] : board_.options().corrections) {
-      if (!promotion || candidate.fixed || term.node != candidate.node) continue;
+      if (!promotion || candidate.fixed || term.node != candidate.node || !applies(term)) continue;
       if (config_[resource].top != top_ ||
           (resource != clone_ && !config_.contains(candidate.instance, resource)))
         continue;
@@ -216,7 +198,7 @@ class Election {
         nodes.add({.kind = Term::Kind::kPrimary, .id = link.id, .other = link.primary}, rating_by(link));
     });
     each_link(&Links::dependents, [&](const Link& link) {
-      if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, nodes, stranded_);
+      if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, Force::kGentle, nodes);
     });
     for (Candidate& candidate : candidates_) {
       const bool fixed = candidate.merit < 0 || candidate.fixed;
@@ -263,7 +245,6 @@ class Election {
   const Configuration& config_;
   const ResourceId clone_, top_;
   std::vector<Candidate> candidates_;
-  Table<NodeId, Stranded> stranded_;
   FailureId halted_by_;  // With on-fail=stop: no other instance takes over.
 };
 

@@ -3,6 +3,7 @@
 #include <cmath>
 #include <unordered_set>
 
+#include "pengine/placement/capacity.h"
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine::placing {
@@ -61,9 +62,8 @@ class Hearing {
         sheet_(sheet),
         amounts_(sheet.scores().size()) {}
 
-  void run(const Link& first, Table<NodeId, Stranded>* stranded = nullptr) {
+  void run(const Link& first) {
     if (side_ == Side::kDependents && board_.kept(subject_)) return;
-    stranded_ = stranded;
     hear(first, 1);
     while (!chain_.empty()) {
       Speaker& last = chain_.back();
@@ -83,7 +83,6 @@ class Hearing {
     ResourceId id;
     double weight = 1;
     LinkList behind;  // That are yet to be heard.
-    NodeSet banned;   // From these nodes it, or one before it in the chain, is banned.
   };
 
   void hear(const Link& link, double outer_weight) {
@@ -95,9 +94,10 @@ class Hearing {
     ++heard_;
     const bool holds = holds_subject(id);
     weigh(link, named, weight, holds);
+    if (speaks_in_vain(id)) return;
     const Term term{.kind = Term::Kind::kDependent, .id = link.id, .other = named};
-    if (side_ == Side::kDependents && !board_.leaves_a_node(sheet_, amounts_)) return sheet_.mention(term);
-    NodeSet banned = stranded_ != nullptr && weight == 1 ? count_stranded(id, term) : NodeSet();
+    if (side_ == Side::kDependents && (!board_.leaves_a_node(sheet_, amounts_) || drives_into_shortage()))
+      return sheet_.mention(term);
     const ResourceId group = group_of(board_.config(), subject_);
     if (force_ == Force::kGentle && (!group || group != board_.config()[named].parent)) soften();
     sheet_.add(term, amounts_);
@@ -105,17 +105,26 @@ class Hearing {
         side_ == Side::kDependents ? board_.links().dependents(id) : board_.links().primaries(id);
     if (behind.empty() || holds) return;
     silenced_.insert(id.index());
-    chain_.push_back({id, weight, behind, std::move(banned)});
+    chain_.push_back({id, weight, behind});
   }
 
-  NodeSet count_stranded(ResourceId id, const Term& term) {
-    NodeSet banned = chain_.empty() ? NodeSet() : chain_.back().banned;
-    if (board_.config().settings(id).target_role == Role::kStopped) return banned;
-    for (const NodeId node : amounts_.ids()) {
-      if (amounts_[node] <= -kInfinity) banned.insert(node);
-      if (banned.contains(node) && (*stranded_)[node].count++ == 0) (*stranded_)[node].first = term;
-    }
-    return banned;
+  // The subject is active where it fits, and the wish would leave it only nodes where it does not.
+  bool drives_into_shortage() const {
+    if (force_ != Force::kFull || board_.config().policy.strategy == Strategy::kDefault) return false;
+    const NodeId home = home_of(board_.cluster(), subject_);
+    const auto open = [&](NodeId node, int score) {
+      return board_.usable(node) && score >= 0 && fits_alone(board_, subject_, node);
+    };
+    return home && open(home, sheet_[home]) && std::ranges::none_of(board_.nodes_by_name(), [&](NodeId node) {
+             return open(node, sum(sheet_[node], amounts_[node]));
+           });
+  }
+
+  // What a failure keeps stopped everywhere moves nothing. It is heard only if it likes the subject's node best.
+  bool speaks_in_vain(ResourceId speaker) const {
+    if (side_ != Side::kDependents || board_.cluster().observed[speaker].ceiling != Role::kStopped) return false;
+    const NodeId home = home_of(board_.cluster(), subject_);
+    return !home || amounts_[home] < std::ranges::max(amounts_);
   }
 
   // A dependent that a failure has blocked cannot leave, although that failure bans it from its node. So it
@@ -163,7 +172,6 @@ class Hearing {
   const Force force_;
   Sheet& sheet_;
   Row voice_, amounts_;
-  Table<NodeId, Stranded>* stranded_ = nullptr;
   std::vector<Speaker> chain_;
   std::unordered_set<std::size_t> silenced_;  // Those in the chain, so that a loop ends.
   int heard_ = 0;
@@ -173,11 +181,6 @@ class Hearing {
 
 void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet) {
   Hearing(board, subject, Side::kDependents, force, sheet).run(link);
-}
-
-void add_wishes(const Board& board, ResourceId subject, const Link& link, Sheet& sheet,
-                Table<NodeId, Stranded>& stranded) {
-  Hearing(board, subject, Side::kDependents, Force::kGentle, sheet).run(link, &stranded);
 }
 
 void add_outlook(const Board& board, ResourceId subject, Sheet& sheet) {

@@ -16,15 +16,6 @@ enum class Force : std::uint8_t {
 // no node is passed over, with those behind it.
 void add_wishes(const Board& board, ResourceId subject, const Link& link, Force force, Sheet& sheet);
 
-// For each node, how many of those that must be with the subject could not run there, and the first of them.
-struct Stranded {
-  int count = 0;
-  Term first;
-};
-// As add_wishes() with Force::kGentle, and adds to `stranded`. What is meant to be stopped is not counted.
-void add_wishes(const Board& board, ResourceId subject, const Link& link, Sheet& sheet,
-                Table<NodeId, Stranded>& stranded);
-
 // An estimate for putting resources in order: adds the scores of all of the subject's primaries in full, and
 // the wishes of its dependents gently.
 void add_outlook(const Board& board, ResourceId subject, Sheet& sheet);

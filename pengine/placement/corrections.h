@@ -1,0 +1,31 @@
+// What a finished placement shows to be worth another one (dependencies/course.h).
+#pragma once
+
+#include <vector>
+
+#include "pengine/placement/placement.h"
+
+namespace systole::pengine::engine {
+
+// For mandatory colocations that were skipped to open a loop, and that the placement breaks. What breaks one
+// already and stays is left alone.
+std::vector<Correction> against_broken_colocations(const Cluster& cluster, const Placement& placement);
+
+// A way to run a resource that is placed nowhere, or to promote a clone of which no instance is: all that it
+// must be with is sent to one node.
+struct Rescue {
+  ResourceId resource;
+  NodeId node;
+  std::vector<Correction> corrections;
+};
+// At most `most` that are worth a try. For each resource, the best node is first.
+std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement, std::size_t most);
+
+// Corrections that would keep healthy resources and promoted roles where they are, in each circle of colocated
+// resources in which the placement moves some and still fails an optional colocation.
+std::vector<Correction> against_moves(const Cluster& cluster, const Placement& placement);
+// Those of the corrections in whose circles `staying`, which was made with them, meets more preferences.
+std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving, const Placement& staying,
+                                      std::vector<Correction> corrections);
+
+}  // namespace systole::pengine::engine

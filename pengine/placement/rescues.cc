@@ -1,0 +1,162 @@
+// Scores alone can leave a resource down beside a node on which it could run with all that it must be with:
+// an infinite preference outweighs a ban, two of its primaries choose different nodes, or the capacity that it
+// needs goes to something that had a choice.
+#include <set>
+#include <tuple>
+
+#include "pengine/placement/board.h"
+#include "pengine/placement/corrections.h"
+#include "pengine/placement/tree.h"
+
+namespace systole::pengine::engine {
+namespace placing {
+namespace {
+
+// Something that has to be on the node, with the colocation that says so.
+struct Requirement {
+  ResourceId resource;  // A primitive, or a clone.
+  bool promoted = false;
+  const Link* link = nullptr;
+};
+
+class Rescuer {
+ public:
+  Rescuer(const Cluster& cluster, const Placement& placement)
+      : cluster_(cluster), config_(cluster.config), placement_(placement), board_(cluster, options_) {}
+
+  void add_rescues(ResourceId id, bool promoted, std::size_t most, std::vector<Rescue>& rescues) const {
+    const std::vector<Requirement> stack = stack_of({promoted ? config_[id].clone : id, promoted});
+    if (stack.size() < 2 || !is_due(id, stack)) return;
+    std::vector<NodeId> nodes;
+    for (const NodeId node : board_.nodes_by_name())
+      if (placement_.usable.contains(node) &&
+          std::ranges::all_of(stack, [&](const Requirement& part) { return admits(part, node); }))
+        nodes.push_back(node);
+    std::ranges::stable_sort(nodes, std::greater(), [&](NodeId node) { return appeal(stack, node); });
+    for (const NodeId node : nodes)
+      if (rescues.size() < most) rescues.push_back(rescue_on(node, id, stack));
+  }
+
+ private:
+  // The resource and all that it must be with. Empty if one of them is not the cluster's to move for it.
+  std::vector<Requirement> stack_of(const Requirement& subject) const {
+    std::vector<Requirement> stack{subject};
+    std::set<std::pair<ResourceId, Role>> seen{{subject.resource, subject.promoted ? Role::kPromoted : Role::kUnknown}};
+    for (std::size_t next = 0; next < stack.size(); ++next) {
+      const Requirement part = stack[next];
+      for (const Link* link : board_.links().primaries(part.resource)) {
+        if (!link->binds() || (link->dependent_role == Role::kPromoted && !part.promoted)) continue;
+        const Resource& top = config_[config_[link->primary].top];
+        if (is_bundle(top) || !link->attribute.empty() || (!link->influence && home_of(cluster_, link->primary)))
+          return {};
+        const auto parts = has_instances(top) ? std::vector{top.top} : config_.primitives(link->primary);
+        for (const ResourceId primary : parts)
+          if (seen.emplace(primary, link->primary_role).second) stack.push_back({primary, link->primary_role == Role::kPromoted, link});
+      }
+    }
+    return stack;
+  }
+
+  // A cluster at rest is disturbed only if the resource is banned from the node of the promoted role.
+  bool is_due(ResourceId id, const std::vector<Requirement>& stack) const {
+    return std::ranges::any_of(stack, [&](const Requirement& part) {
+      return any_primitive(config_, part.resource, [&](ResourceId each) {
+        const Assignment& wanted = placement_[each];
+        const ResourceState& state = cluster_.observed[each];
+        if (wanted.role != state.role || wanted.node != home_of(cluster_, each)) return true;
+        return part.promoted && wanted.role == Role::kPromoted && board_.sheet(id)[wanted.node] <= -kInfinity;
+      });
+    });
+  }
+
+  bool admits(const Requirement& part, NodeId node) const {
+    if (board_.sheet(part.resource)[node] <= -kInfinity) return false;
+    const Assignment* there = placed_on(part.resource, node);
+    // The subject's own promotion score is negative for want of its primaries.
+    if (there != nullptr) return !part.promoted || part.link == nullptr || there->promotion_score >= 0;
+    return any_primitive(config_, part.resource, [&](ResourceId id) {
+      return cluster_.observed[id].managed && !is_meant_to_stop(placement_[id]);
+    });
+  }
+
+  const Assignment* placed_on(ResourceId resource, NodeId node) const {
+    const Assignment* found = nullptr;
+    any_primitive(config_, resource, [&](ResourceId id) {
+      if (placement_[id].node == node) found = &placement_[id];
+      return found != nullptr;
+    });
+    return found;
+  }
+
+  // Where the role is now, then the best replica, then the node that has the most of the stack already.
+  std::tuple<int, int, int, int> appeal(const std::vector<Requirement>& stack, NodeId node) const {
+    int promoted = 0, promotion = 0, active = 0, placed = 0;
+    for (const Requirement& part : stack) {
+      each_primitive(config_, part.resource, [&](ResourceId id) {
+        const Activity* at = cluster_.observed[id].on(node);
+        active += at != nullptr ? 1 : 0;
+        promoted += at != nullptr && part.promoted && at->role == Role::kPromoted ? 1 : 0;
+      });
+      const Assignment* there = placed_on(part.resource, node);
+      if (there == nullptr) continue;
+      ++placed;
+      if (part.promoted && part.link != nullptr) promotion = sum(promotion, there->promotion_score);
+    }
+    return {promoted, promotion, active, placed};
+  }
+
+  // The role is only kept from the other nodes. No score is added that its agent has not given.
+  Rescue rescue_on(NodeId node, ResourceId id, const std::vector<Requirement>& stack) const {
+    Rescue rescue{.resource = id, .node = node};
+    for (const Requirement& part : stack) {
+      if (part.link == nullptr && !part.promoted) continue;
+      const auto term = [&](NodeId where, int score) {
+        if (part.link == nullptr) return Term{Term::Kind::kPrimary, where, score, stack[1].link->id, stack[1].resource};
+        return Term{Term::Kind::kDependent, where, score, part.link->id, id};
+      };
+      const bool single = config_[part.resource].is_primitive();
+      if (!single && placed_on(part.resource, node) == nullptr)
+        rescue.corrections.push_back({part.resource, term(node, kInfinity)});
+      for (const NodeId other : config_.nodes.ids())
+        if (other != node && part.link != nullptr && (single || part.promoted))
+          rescue.corrections.push_back({part.resource, term(other, -kInfinity), !single});
+    }
+    return rescue;
+  }
+
+  static bool is_meant_to_stop(const Assignment& wanted) {
+    return !wanted.node && wanted.obstacle != Obstacle::kNoNode && wanted.obstacle != Obstacle::kPrimary;
+  }
+
+  const Cluster& cluster_;
+  const Configuration& config_;
+  const Placement& placement_;
+  const PlacementOptions options_;
+  const Board board_;  // Before anything is placed: it has the standing scores.
+};
+
+}  // namespace
+}  // namespace placing
+
+std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement, std::size_t most) {
+  const Configuration& config = cluster.config;
+  // Of a clone, one instance is enough.
+  Table<DefinitionId, Role> reached(config.definitions.size(), Role::kStopped);
+  for (const ResourceId id : placement.sequence)
+    reached[config[id].definition] = std::max(reached[config[id].definition], placement[id].role);
+  std::vector<Rescue> rescues;
+  std::optional<placing::Rescuer> rescuer;
+  for (const ResourceId id : placement.sequence) {
+    const Assignment& wanted = placement[id];
+    Role& role = reached[config[id].definition];
+    const bool down = role == Role::kStopped && wanted.obstacle == Obstacle::kNoNode;
+    if ((!down && role != Role::kUnpromoted) || wanted.lacks_quorum || !cluster.observed[id].managed || config[id].replica >= 0)
+      continue;
+    role = Role::kUnknown;
+    if (!rescuer) rescuer.emplace(cluster, placement);
+    rescuer->add_rescues(id, !down, most, rescues);
+  }
+  return rescues;
+}
+
+}  // namespace systole::pengine::engine
