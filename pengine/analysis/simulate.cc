@@ -114,7 +114,7 @@ void remove_pending(pugi::xml_node resource) {
 
 void record(cib::Document& document, const Record& r, WallTime now, bool keep_pending) {
   pugi::xml_node resource = history_of(node_state(document, r.node, r.node_id), r);
-  if (!keep_pending || r.task == "stop") remove_pending(resource);
+  if (!keep_pending) remove_pending(resource);
   const int call = next_call_id(resource);
   const std::string name = resource.attribute("id").value();
   // What was reloaded is as if it had been started so.

@@ -263,7 +263,9 @@ bool Recorder::has_outdated_failures(const Visit& visit) {
   const bool counted = tally(visit.node, visit.resource).count > 0;
   // A recurring monitor's failure holds nothing against the node once its count is gone.
   const auto failed_otherwise = [&](const Entry& e) {
-    return e.last_failure && (e.task == Task::kStart || e.task == Task::kMonitor) && is_failure(e, true) &&
+    // A probe that finds the resource running is kept as the last failure too.
+    const bool found = e.probe() && e.exit_code != ocf::kNotRunning && !is_failure(e, true);
+    return e.last_failure && (e.task == Task::kStart || e.task == Task::kMonitor) && !found &&
            (counted || !e.recurring()) && differs(e);
   };
   if (std::ranges::any_of(entries_, failed_otherwise)) return true;
