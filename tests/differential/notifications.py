@@ -4,6 +4,7 @@ import collections
 import rules
 
 PREFIX = "CRM_meta_notify_"
+ROUNDS = [f"{when}-{task}" for task in ("demote", "stop", "start", "promote") for when in ("pre", "post")]
 # Lists of instances that have a list of their nodes, in the same order.
 PLACED = ("active", "promoted", "master", "unpromoted", "slave", "start", "stop", "promote", "demote")
 
@@ -39,9 +40,11 @@ def lists_by_manual(configuration, clone, before, plan):
 
 def is_owed(by_manual, notification):
     """Only what happens is announced, and only to instances that are active."""
-    (when, task), instance = notification.task.split("-"), f"{notification.resource}@{notification.node}"
-    has_stopped = (when, task) == ("post", "stop") and instance in by_manual["stop"]
-    return bool(by_manual[task]) and instance in by_manual["active"] + by_manual["start"] and not has_stopped
+    moment, instance = ROUNDS.index(notification.task), f"{notification.resource}@{notification.node}"
+    has_stopped = instance in by_manual["stop"] and moment >= ROUNDS.index("post-stop")
+    has_started = instance in by_manual["start"] and moment >= ROUNDS.index("post-start")
+    is_active = has_started or (instance in by_manual["active"] and not has_stopped)
+    return is_active and bool(by_manual[notification.task.split("-")[1]])
 
 
 def wrong_lists(by_manual, actions, ours, theirs):
