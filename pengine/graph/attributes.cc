@@ -72,8 +72,8 @@ std::string_view configured_name(const Configuration& config, const Step& step) 
                                                                                             : name;
 }
 
-void add_lists(const NotifyVariables& variables, ResourceId clone, AttributeMap& out) {
-  const auto lists = variables.find(clone);
+void add_lists(const NotifyVariables& variables, ResourceId clone, bool late, AttributeMap& out) {
+  const auto lists = variables.find({clone, late});
   if (lists == variables.end()) return;
   for (const auto& [name, value] : lists->second) out[name] = value;
 }
@@ -115,7 +115,7 @@ AttributeMap resource_attributes(const Stages& stages, const Step& step, const N
     case Verb::kStop:
     case Verb::kPromote:
     case Verb::kDemote:
-      add_lists(variables, config[step.resource].clone, out);
+      add_lists(variables, config[step.resource].clone, false, out);
       break;
     case Verb::kMigrateTo:
     case Verb::kMigrateFrom:
@@ -137,7 +137,8 @@ AttributeMap resource_attributes(const Stages& stages, const Step& step, const N
 AttributeMap notice_attributes(const Stages& stages, ResourceId instance, const Notice& notice,
                                const NotifyVariables& variables) {
   AttributeMap out = call_attributes(stages, {instance, notice.node, "notify", {}}, is_downward(notice.task));
-  add_lists(variables, stages.cluster.config[instance].clone, out);
+  add_lists(variables, stages.cluster.config[instance].clone, notice.late, out);
+  if (notice.late) out["CRM_meta_notify_late"] = "true";
   out["CRM_meta_notify_type"] = notice.post ? "post" : "pre";
   out["CRM_meta_notify_operation"] = task_name(notice.task);
   out["CRM_meta_notify_key_type"] = notice.post ? "post" : "pre";

@@ -124,9 +124,9 @@ Action name_step(const Cluster& cluster, const Step& step, Fate fate) {
 
 Action name_notice(const Cluster& cluster, ResourceId resource, const Notice& notice) {
   const bool call = notice.part == Notice::Part::kCall, close = notice.part == Notice::Part::kClose;
-  const std::string operation =
-      fmt::format("{}{}_notify_{}", close ? "confirmed-" : "", notice.post ? "post" : "pre",
-                  notice.post && !call ? state_after(notice.task) : task_name(notice.task));
+  const std::string operation = fmt::format(
+      "{}{}{}_notify_{}", close ? "confirmed-" : "", notice.late ? "late-" : "", notice.post ? "post" : "pre",
+      notice.post && !call ? state_after(notice.task) : task_name(notice.task));
   Action action;
   action.task = close ? "notified" : "notify";
   set_keys(cluster, resource, operation, {}, action);

@@ -1,7 +1,10 @@
 #include "pengine/graph/notifications.h"
 
+#include <algorithm>
 #include <array>
+#include <optional>
 
+#include "pengine/dependencies/relations.h"
 #include "pengine/graph/routes.h"
 
 namespace systole::pengine::engine {
@@ -9,11 +12,8 @@ namespace {
 
 constexpr std::array kRoundTasks{Task::kDemote, Task::kStop, Task::kStart, Task::kPromote};
 
-std::vector<StepId> steps_for(const RoleSteps& steps, Task task) {
-  if (task == Task::kDemote) return steps.demotes;
-  if (task == Task::kStop) return steps.stops;
-  const StepId one = task == Task::kStart ? steps.start : steps.promote;
-  return one ? std::vector{one} : std::vector<StepId>{};
+bool has_task(const std::vector<RoleChange>& changes, Task task) {
+  return std::ranges::find(changes, task, &RoleChange::task) != changes.end();
 }
 
 class Notifier {
@@ -32,11 +32,16 @@ class Notifier {
       if (config_[clone].kind != Resource::Kind::kClone || !config_.arrangement(clone).notify) continue;
       const std::vector<ResourceId> instances = config_.primitives(clone);
       const std::vector<RoleChange> changes = changes_of(instances);
-      if (changes.empty()) continue;
-      announce(clone, instances, changes);
-      if (options_.attributes) variables.emplace(clone, notify_variables(stages_, clone, changes));
+      const Backlog backlog = backlog_of(stages_.cluster, clone);
+      const std::vector<VertexId> late = announce_late(clone, instances, backlog.done);
+      if (!changes.empty()) announce(clone, instances, changes, backlog.under_way, late);
+      if (!options_.attributes) continue;
+      std::vector<RoleChange> undone = backlog.under_way;
+      if (!changes.empty()) variables[{clone, false}] = notify_variables(stages_, clone, changes, undone);
+      undone.insert(undone.end(), backlog.done.begin(), backlog.done.end());
+      if (!late.empty()) variables[{clone, true}] = notify_variables(stages_, clone, backlog.done, undone);
     }
-    if (!closes_.empty()) wait_for_rounds();
+    if (!closes_.empty() || !heard_.empty()) wait_for_rounds();
     add_unless_looping(outline_, edges_);
     return variables;
   }
@@ -49,18 +54,19 @@ class Notifier {
     for (const ResourceId instance : instances)
       for (const Task task : kRoundTasks)
         for (const StepId step : steps_for(transition_.of[instance], task))
-          if (in_graph(step)) changes.push_back({instance, transition_.steps[step].node, task});
+          if (in_graph(step)) changes.push_back({config_[instance].id, transition_.steps[step].node, task});
     return changes;
   }
 
+  // `earlier`: the ends of the tasks and rounds so far.
   void announce(ResourceId clone, const std::vector<ResourceId>& instances,
-                const std::vector<RoleChange>& changes) {
-    std::vector<VertexId> earlier;  // The ends of the tasks and rounds so far.
+                const std::vector<RoleChange>& changes, const std::vector<RoleChange>& under_way,
+                std::vector<VertexId> earlier) {
     for (const Task task : kRoundTasks) {
-      const std::vector<StepId> begins = steps_for(transition_.of[clone], task);
+      const std::span<const StepId> begins = steps_for(transition_.of[clone], task);
       if (begins.empty() || !in_graph(begins.front())) continue;
       const StepId begin = begins.front(), end = end_of(begin);
-      if (std::ranges::find(changes, task, &RoleChange::task) == changes.end()) {
+      if (!has_task(changes, task)) {
         if (in_graph(end)) earlier.push_back(outline_.of_step[end]);
         continue;
       }
@@ -68,39 +74,107 @@ class Notifier {
       if (task == Task::kPromote && config_[clone].top != clone)
         for (const StepId stop : transition_.of[config_[clone].top].stops)
           if (in_graph(end_of(stop))) earlier.push_back(outline_.of_step[end_of(stop)]);
-      const Round pre = add_round(clone, instances, task, false);
+      const Round pre = add_round(clone, {.task = task}, yet_to_hear(instances, task, changes, under_way));
       outline_.vertices[outline_.of_step[begin]].inputs.push_back(pre.close);
       for (const VertexId first : earlier) edges_.push_back({first, pre.open});
       earlier = {pre.close};
       if (!in_graph(end)) continue;
-      const Round post = add_round(clone, instances, task, true);
+      const Round post = add_round(clone, {.task = task, .post = true}, instances);
       outline_.vertices[post.open].inputs = {outline_.of_step[end], pre.close};
       closes_.emplace(outline_.of_step[end], post.close);
       earlier = {post.close};
     }
   }
 
+  // What is under way was announced before it began. Its own instance would hear of it only after its end.
+  std::vector<ResourceId> yet_to_hear(std::vector<ResourceId> instances, Task task,
+                                      const std::vector<RoleChange>& changes,
+                                      const std::vector<RoleChange>& under_way) const {
+    const auto is_news = [&](const RoleChange& change) {
+      return change.task == task && std::ranges::find(under_way, change) == under_way.end();
+    };
+    if (std::ranges::none_of(changes, is_news)) return {};
+    for (const RoleChange& change : under_way)
+      if (change.task == task)
+        std::erase_if(instances, [&](ResourceId id) { return config_[id].id == change.instance; });
+    return instances;
+  }
+
+  // The rounds that earlier transitions owe. They wait for nothing but one another. Returns the end of the
+  // last one, if there is any.
+  std::vector<VertexId> announce_late(ResourceId clone, const std::vector<ResourceId>& instances,
+                                      const std::vector<RoleChange>& done) {
+    std::vector<VertexId> earlier;
+    if (done.empty() ||
+        std::ranges::none_of(instances, [&](ResourceId id) { return bool(late_listener(id)); }))
+      return earlier;
+    for (const Task task : kRoundTasks) {
+      if (!has_task(done, task)) continue;
+      const Round round = add_round(clone, {.task = task, .post = true, .late = true}, instances);
+      outline_.vertices[round.open].inputs = std::exchange(earlier, {round.close});
+      for (const Side& follower : followers_of(config_[clone].top, task))
+        for (const StepId step : steps_for(transition_.of[follower.resource], follower.task))
+          if (in_graph(step)) edges_.push_back({round.close, outline_.of_step[step]});
+    }
+    return earlier;
+  }
+
+  // The tasks of other resources that are ordered after a task of `top` or of anything in it.
+  std::vector<Side> followers_of(ResourceId top, Task task) {
+    if (!relations_) relations_ = find_relations(stages_.cluster, stages_.placement);
+    std::vector<Side> followers;
+    const auto consider = [&](Side first, Side then) {
+      if (first.task == task && config_[first.resource].top == top && config_[then.resource].top != top)
+        followers.push_back(then);
+    };
+    for (const Relation& pair : relations_->pairs) {
+      if (!pair.first.resource) continue;
+      if (pair.forward) consider(pair.first, pair.then);
+      if (pair.backward)
+        consider({pair.then.resource, opposite(pair.then.task)},
+                 {pair.first.resource, opposite(pair.first.task)});
+    }
+    for (const Threshold& threshold : relations_->thresholds)
+      for (const Side& first : threshold.first)
+        for (const Side& then : threshold.then) consider(first, then);
+    return followers;
+  }
+
   struct Round {
     VertexId open, close;
   };
-  Round add_round(ResourceId clone, const std::vector<ResourceId>& instances, Task task, bool post) {
+  Round add_round(ResourceId clone, const Notice& round, const std::vector<ResourceId>& instances) {
     const auto add = [&](ResourceId resource, Notice::Part part, NodeId node, std::vector<VertexId> inputs) {
-      return outline_.vertices.add({{{}, resource}, {part, task, post, node}, std::move(inputs)});
+      return outline_.vertices.add(
+          {{{}, resource}, {part, round.task, round.post, node, round.late}, std::move(inputs)});
     };
     const VertexId open = add(clone, Notice::Part::kOpen, {}, {});
     std::vector<VertexId> calls{open};
     std::vector<ResourceId> called;
     for (const ResourceId instance : instances) {
-      const NodeId node = listener(instance, task, post);
+      const NodeId node = round.late ? late_listener(instance) : listener(instance, round.task, round.post);
       if (!node) continue;
       calls.push_back(add(instance, Notice::Part::kCall, node, {open}));
       called.push_back(instance);
-      order_with_connection(calls.back(), node, task);
+      order_with_connection(calls.back(), node, round.task);
     }
     const VertexId close = add(clone, Notice::Part::kClose, {}, std::move(calls));
-    if (post)
+    if (round.post)
       for (const ResourceId instance : called) heard_[instance].push_back(close);
     return {open, close};
+  }
+
+  NodeId if_reachable(NodeId node) const {
+    const NodeState& there = stages_.cluster.observed[node];
+    return there.online && !there.unclean ? node : NodeId();
+  }
+
+  // The node on which an instance is active before the transition, if it can be called there.
+  NodeId late_listener(ResourceId instance) const {
+    const ResourceState& state = stages_.cluster.observed[instance];
+    if (!state.managed || state.active.empty()) return {};
+    const Activity& at = state.active.front();
+    return at.pending == Task::kStart || at.pending == Task::kStop ? NodeId() : if_reachable(at.node);
   }
 
   // The node on which an instance is active at the time of a round, if it can be called there.
@@ -117,8 +191,7 @@ class Notifier {
       if (transition_.steps[stop].node != node || transition_.fate(stop) == Fate::kUnneeded) continue;
       if (after_stop || transition_.fate(stop) != Fate::kHappens) return {};
     }
-    const NodeState& there = stages_.cluster.observed[node];
-    return there.online && !there.unclean ? node : NodeId();
+    return if_reachable(node);
   }
 
   // A call to a remote node needs the connection that it is routed through.
@@ -156,6 +229,7 @@ class Notifier {
   std::map<VertexId, VertexId> closes_;                // From a clone's end milestone to its round's close.
   std::map<ResourceId, std::vector<VertexId>> heard_;  // The closes of the post rounds that call an instance.
   std::vector<Edge> edges_;                            // Those that could close a loop.
+  std::optional<Relations> relations_;                 // Found when a late round needs them.
 };
 
 }  // namespace

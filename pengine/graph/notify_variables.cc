@@ -28,18 +28,37 @@ void put_list(AttributeMap& variables, std::string_view name, InstanceList list)
     variables.emplace(fmt::format("CRM_meta_notify_{}_uname", name), blank_separated(nodes));
 }
 
-void put_states(const Cluster& cluster, ResourceId clone, AttributeMap& variables) {
-  InstanceList active, inactive, promoted, unpromoted;
-  for (const ResourceId instance : cluster.config.primitives(clone)) {
+struct InstanceState {
+  std::string_view node;
+  Role role = Role::kStopped;
+};
+
+std::map<std::string_view, InstanceState> states_before(const Cluster& cluster, ResourceId clone,
+                                                        const std::vector<RoleChange>& undone) {
+  const Configuration& config = cluster.config;
+  std::map<std::string_view, InstanceState> states;
+  for (const ResourceId instance : config.primitives(clone)) {
     const ResourceState& state = cluster.observed[instance];
-    const std::string& id = cluster.config[instance].id;
-    if (state.active.empty()) {
-      inactive.emplace_back(id, "");
-      continue;
-    }
-    active.emplace_back(id, cluster.config[state.active.front().node].name);
-    if (state.role == Role::kPromoted) promoted.push_back(active.back());
-    if (state.role == Role::kUnpromoted) unpromoted.push_back(active.back());
+    InstanceState& entry = states[config[instance].id];
+    if (!state.active.empty()) entry = {config[state.active.front().node].name, state.role};
+  }
+  const Role started = config.arrangement(clone).promotable ? Role::kUnpromoted : Role::kStarted;
+  for (const auto& [task, role] :
+       {std::pair(Task::kPromote, started), std::pair(Task::kStart, Role::kStopped),
+        std::pair(Task::kStop, started), std::pair(Task::kDemote, Role::kPromoted)})
+    for (const RoleChange& change : undone)
+      if (change.task == task)
+        states[change.instance] = {role == Role::kStopped ? std::string_view() : config[change.node].name,
+                                   role};
+  return states;
+}
+
+void put_states(const std::map<std::string_view, InstanceState>& states, AttributeMap& variables) {
+  InstanceList active, inactive, promoted, unpromoted;
+  for (const auto& [id, state] : states) {
+    (state.node.empty() ? inactive : active).emplace_back(id, state.node);
+    if (state.role == Role::kPromoted) promoted.emplace_back(id, state.node);
+    if (state.role == Role::kUnpromoted) unpromoted.emplace_back(id, state.node);
   }
   put_list(variables, "active", active);
   put_list(variables, "inactive", inactive);
@@ -83,16 +102,16 @@ void put_nodes(const Stages& stages, ResourceId clone, AttributeMap& variables) 
 
 }  // namespace
 
-AttributeMap notify_variables(const Stages& stages, ResourceId clone,
-                              const std::vector<RoleChange>& changes) {
+AttributeMap notify_variables(const Stages& stages, ResourceId clone, const std::vector<RoleChange>& changes,
+                              const std::vector<RoleChange>& undone) {
   const Configuration& config = stages.cluster.config;
   AttributeMap variables;
-  put_states(stages.cluster, clone, variables);
+  put_states(states_before(stages.cluster, clone, undone), variables);
   put_nodes(stages, clone, variables);
   for (const Task task : {Task::kDemote, Task::kStop, Task::kStart, Task::kPromote}) {
     InstanceList list;
     for (const RoleChange& change : changes)
-      if (change.task == task) list.emplace_back(config[change.instance].id, config[change.node].name);
+      if (change.task == task) list.emplace_back(change.instance, config[change.node].name);
     put_list(variables, task_name(task), std::move(list));
   }
   return variables;

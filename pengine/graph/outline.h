@@ -15,7 +15,8 @@ struct Notice {
   Part part = Part::kOpen;
   Task task = Task::kOther;
   bool post = false;
-  NodeId node;  // Of a call.
+  NodeId node;        // Of a call.
+  bool late = false;  // The round after a task that an earlier transition has done.
 };
 
 struct Vertex {

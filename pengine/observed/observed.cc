@@ -187,6 +187,7 @@ int ResourceState::fail_count(NodeId node) const {
 
 Cluster observe(Configuration config, const cib::Document& document, const LeftOut& left_out) {
   Observed observed = Observer(config, document, left_out).observe();
+  observed.announcements = read_announcements(document);
   return {std::move(config), std::move(observed)};
 }
 

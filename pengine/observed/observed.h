@@ -8,6 +8,7 @@
 
 #include "pengine/config/configuration.h"
 #include "pengine/config/operations.h"
+#include "pengine/observed/announcements.h"
 
 namespace systole::pengine::engine {
 
@@ -172,6 +173,7 @@ struct Observed {
   Table<ResourceId, ResourceState> resources;
   Table<FailureId, Failure> failures;
   std::vector<Cleanup> cleanups;
+  std::vector<Announcement> announcements;
   std::vector<Problem> problems;
   std::optional<WallTime> recheck_by;  // When a failure, a lock or the wait for a joining node expires.
 
