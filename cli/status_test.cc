@@ -212,6 +212,26 @@ TEST_F(Status, XmlHasTheShapeThatClientsRead) {
   EXPECT_TRUE(has(bench.run({"crm_mon", "-X"}).out, "<crm_mon version=\"2.1.5\">"));
 }
 
+TEST_F(Status, ShowsWorkThatTheDcHasLeftUndone) {
+  const auto reported_by = [](const std::string& dc) {
+    std::string xml = cib(kDummy, history("d1", "start", 0, 3), "");
+    return xml.insert(xml.find("</status>"),
+                      fmt::format(R"(<holdups dc="{}" input="/pe-error-3.bz2">)"
+                                  R"(<holdup id="1" kind="unsafe-action" detail="d1 &lt;twice&gt;"/>)"
+                                  R"(<holdup id="2" kind="of-a-later-release" detail="d2"/></holdups>)",
+                                  dc));
+  };
+  Bench bench(reported_by("node1"));
+  const std::string text = bench.run({"crm_mon", "-1"}).out;
+  EXPECT_TRUE(has(text, "Work Left Undone:\n  * The plan failed the safety check: d1 <twice>\n")) << text;
+  EXPECT_TRUE(has(text, "saved as /pe-error-3.bz2 on node1\n  * The DC has left work undone: d2\n")) << text;
+  pugi::xml_document xml;
+  ASSERT_TRUE(xml.load_string(bench.run({"crm_mon", "--output-as=xml"}).out.c_str()));
+  EXPECT_EQ(xml.select_nodes("/pacemaker-result/status[@code='0']/errors/error").size(), 2U);
+  Bench stale(reported_by("node2"));
+  EXPECT_FALSE(has(stale.run({"crm_mon", "-1"}).out, "Undone"));
+}
+
 TEST_F(Status, WithoutAClusterSaysSoInEachFormat) {
   Bench bench(cib("", "", ""));
   bench.down = true;

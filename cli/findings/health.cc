@@ -9,6 +9,7 @@
 #include "cli/findings/blocked_resources.h"
 #include "cli/findings/dropped_changes.h"
 #include "cli/findings/failed_resources.h"
+#include "cli/findings/holdups.h"
 #include "cli/findings/options.h"
 #include "cli/findings/unfenceable_nodes.h"
 #include "cli/session/output.h"
@@ -42,8 +43,10 @@ class Checks {
     check_disk();
     check_files();
     check_fencing();
-    if (in_.document != nullptr)
+    if (in_.document != nullptr) {
+      for (Finding& each : holdup_findings(*in_.document)) findings_.push_back(std::move(each));
       for (Finding& each : option_findings(*in_.document)) findings_.push_back(std::move(each));
+    }
     for (Finding& each : dropped_change_findings(in_.dropped)) findings_.push_back(std::move(each));
     return std::move(findings_);
   }

@@ -6,6 +6,7 @@
 #include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
+#include "cli/session/rest.h"
 #include "cli/tools.h"
 #include "report/status/cluster_view.h"
 
@@ -174,7 +175,7 @@ std::string state_of(Session& session, const ClusterInfo& info, const std::strin
   const ClusterInfo::Node* known = info.find(node);
   if (known == nullptr || !known->member) return "S_OFFLINE";
   if (node != info.dc) return "S_NOT_DC";
-  return session.wait_idle(Milliseconds(200)) ? "S_IDLE" : "S_TRANSITION_ENGINE";
+  return wait_for_rest(session, Milliseconds(200)) ? "S_IDLE" : "S_TRANSITION_ENGINE";
 }
 
 int print_state(Context& context, Session& session, const ClusterInfo& info, std::string node, bool xml) {

@@ -5,6 +5,7 @@
 #include "cli/session/document_session.h"
 #include "cli/session/nvpairs.h"
 #include "cli/session/output.h"
+#include "cli/session/rest.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::cli {
@@ -136,7 +137,7 @@ int restart(const ResourceCall& call) {
   if (!runs(call, *document)) return failed("is not running and so cannot be restarted");
   const auto held = hold(call, *document, resource);
   if (!held) return report(call.context, held.error(), call.xml);
-  const auto idle = call.session.wait_idle(limit(call));
+  const auto idle = wait_for_rest(call.session, limit(call));
   const auto stopped = call.session.document();
   if (const auto released = held->take_back(); !released) {
     call.err(fmt::format("crm_resource: {} is still held back by {}: remove that once the cluster answers\n",
@@ -146,7 +147,8 @@ int restart(const ResourceCall& call) {
   if (!idle) return report(call.context, idle.error(), call.xml);
   if (!stopped) return report(call.context, stopped.error(), call.xml);
   if (runs(call, *stopped)) return failed("did not stop, so it was not restarted: see crm_resource --why");
-  if (const int waited = wait(call); waited != 0) return waited;
+  if (const auto rested = wait_for_rest(call.session, limit(call)); !rested)
+    return report(call.context, rested.error(), call.xml);
   const auto now = call.session.document();
   if (!now) return report(call.context, now.error(), call.xml);
   return runs(call, *now) ? 0 : failed("was stopped and has not started again: see crm_resource --why");

@@ -1,4 +1,5 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
+#include "pengine/analysis/holdups.h"
 #include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
@@ -34,6 +35,7 @@ class Text {
       fail_counts();
     if (o_.failures) failures();
     if (o_.failures) blocked();
+    if (o_.failures) holdups();
     fencing();
     if (o_.tickets) tickets();
     if (o_.bans) bans();
@@ -282,6 +284,15 @@ class Text {
     }
   }
 
+  void holdups() {
+    const pengine::HoldupReport report = pengine::read_holdups(document_);
+    if (!report.holdups.empty()) heading("Work Left Undone");
+    for (const pengine::Holdup& holdup : report.holdups) {
+      item(coloured(printable(pengine::holdup_cause(holdup)), kRed));
+      item(printable(pengine::holdup_remedy(holdup, report)), 2);
+    }
+  }
+
   static std::string failure_in_detail(const OperationView& f) {
     std::string what = fmt::format("{} on {} '{}' ({}): call={}, status='{}'", printable(f.key),
                                    printable(f.node), ocf_text(f.rc), f.rc, f.call, f.status);
@@ -382,6 +393,8 @@ std::string status_simple(const StatusData& data) {
   std::vector<std::string> problems;
   int online = 0;
   if (data.view.dc.empty()) problems.emplace_back("No DC");
+  if (!pengine::read_holdups(*data.input->document).holdups.empty())
+    problems.emplace_back("work left undone");
   for (const NodeView& node : data.view.nodes) {
     if (node.online)
       ++online;

@@ -1,5 +1,6 @@
 // Status as a tree: the two XML forms of Pacemaker 2.1, and JSON with the same names.
 #include "cib/document/values.h"
+#include "pengine/analysis/holdups.h"
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
 #include "report/status/resource_tree.h"
@@ -333,6 +334,13 @@ class Tree {
     xml_node n = add(root_, "status");
     set(n, "code", 0);
     set(n, "message", "OK");
+    // Pacemaker's schema has no other place for them.
+    const pengine::HoldupReport report = pengine::read_holdups(document_);
+    if (report.holdups.empty()) return;
+    xml_node errors = add(n, "errors");
+    for (const pengine::Holdup& holdup : report.holdups)
+      set_text(add(errors, "error"),
+               pengine::holdup_cause(holdup) + ". " + pengine::holdup_remedy(holdup, report));
   }
 
   const StatusData& data_;

@@ -6,6 +6,7 @@
 #include "cli/crm/lvs/lvs_status.h"
 #include "cli/crm/running.h"
 #include "cli/findings/daemon_warnings.h"
+#include "cli/findings/holdups.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
 #include "web/api/mask.h"
@@ -174,6 +175,8 @@ Json warnings_json(const OverviewInput& input, const pengine::ClusterStatus& sta
   if (status.properties.fencing && !status.properties.can_fence && crm::has_status(input.document))
     warnings.push_back(
         "Fencing is enabled but no fencing device is configured, so resources are not started");
+  for (const cli::Finding& holdup : cli::holdup_findings(input.document))
+    warnings.push_back(mask.text(holdup.text + ". " + holdup.remedy));
   for (const std::string& warning : input.warnings) warnings.push_back(mask.text(warning));
   return warnings;
 }
