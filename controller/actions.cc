@@ -8,6 +8,7 @@ namespace systole::controller {
 namespace {
 
 constexpr std::string_view kMeta = "CRM_meta_";
+constexpr Milliseconds kLongestAwaitedDelay = Seconds(10);
 
 std::uint32_t milliseconds(std::int64_t value) {
   return static_cast<std::uint32_t>(std::clamp<std::int64_t>(value, 0, UINT32_MAX));
@@ -74,9 +75,19 @@ Duration patience(const pengine::Action& action, const pengine::Graph& graph) {
 }
 
 bool starts_late(const wire::Action& action) {
-  constexpr Milliseconds kLongestAwaitedDelay = Seconds(10);
   return action.kind() == wire::Action::RUN && action.interval_ms() > 0 &&
          Milliseconds(action.start_delay_ms()) > kLongestAwaitedDelay;
+}
+
+bool starts_late(const pengine::Action& action) {
+  return action.kind == pengine::Action::Kind::kResource && action.task != "cancel" &&
+         action_number(action, "CRM_meta_interval", 0) > 0 &&
+         Milliseconds(action_number(action, "CRM_meta_start_delay", 0)) > kLongestAwaitedDelay;
+}
+
+bool is_notification(const pengine::Action& action, std::string_view type) {
+  return action.kind == pengine::Action::Kind::kResource && action.task == "notify" &&
+         action_attribute(action, "CRM_meta_notify_type") == type;
 }
 
 stonith::Request fencing_request(const pengine::Action& action, const NodeLife& life,

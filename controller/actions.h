@@ -40,5 +40,9 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result);
 // A recurring operation with a long start delay, as interval-origin gives it. It counts as successful until
 // its first run: a transition that waited for that would keep the DC from reacting to anything else.
 bool starts_late(const wire::Action& action);
+bool starts_late(const pengine::Action& action);
+
+// Whether it calls an agent with a notification of this type, "pre" or "post".
+bool is_notification(const pengine::Action& action, std::string_view type);
 
 }  // namespace systole::controller

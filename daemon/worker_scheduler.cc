@@ -36,7 +36,7 @@ struct WorkerScheduler::Shared {
   void save_last_input(std::unique_lock<std::mutex>& lock) {
     controller::InputNote taken = *std::exchange(note, std::nullopt);
     const cib::Version version = follower.document().version();
-    if (taken.transition == 0 &&
+    if (taken.transition == 0 && !taken.saved &&
         (version == saved || changed.wait_for(lock, Seconds(1), [this] { return ended || next; })))
       return;
     saved = version;

@@ -22,7 +22,8 @@ class WorkerScheduler : public controller::SchedulerPort {
   bool schedule_after(const std::vector<std::string>& patches, WallTime now,
                       const std::function<void(pengine::Plan)>& done,
                       const std::function<void()>& refused) override;
-  // An input without actions is saved only if it is new and no other run follows within a second.
+  // An input without actions is saved only if its name is waited for, or if it is new and no other run
+  // follows within a second.
   void save_input(const controller::InputNote& note) override;
 
  private:

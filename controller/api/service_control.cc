@@ -1,8 +1,19 @@
 // The local API's requests that change the daemon or the ring, or forget what is known of resources.
 #include "controller/api/service_state.h"
 #include "controller/records/properties.h"
+#include "pengine/analysis/holdups.h"
 
 namespace systole::controller {
+namespace {
+
+// The message names no resource, because any user may wait.
+Result<void> settled(const cib::Document& document) {
+  if (pengine::read_holdups(document).holdups.empty()) return {};
+  return fail(Errc::kConflict,
+              "the cluster is idle, but the DC has left work undone: see crm cluster health");
+}
+
+}  // namespace
 
 void Service::State::control(const ipc::ControlRequest& body, const std::string& user, const Reply& reply) {
   switch (body.kind()) {
@@ -10,7 +21,7 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
       return shutdown(body.node().empty() ? node.name() : body.node(), reply);
     case ipc::ControlRequest::WAIT_IDLE:
       reply.arm();
-      return node.when_idle([reply] { reply(Result<void>()); });
+      return node.when_idle([&idle = node, reply] { reply(settled(idle.cib().document())); });
     case ipc::ControlRequest::RECHECK:
       node.recheck();
       return reply(Result<void>());

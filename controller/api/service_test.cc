@@ -249,6 +249,19 @@ TEST_F(ServiceTest, WhatTakesTooLongIsATimeout) {
   EXPECT_EQ(ask(wait).error(), code(Errc::kTimeout));
 }
 
+TEST_F(ServiceTest, WaitingFailsWhileAPlanHasAViolation) {
+  Request wait;
+  wait.mutable_control()->set_kind(ipc::ControlRequest::WAIT_IDLE);
+  cluster.planner = [](const cib::Document&, WallTime) {
+    return pengine::Plan{.violations = {{.withheld = true, .text = "r would be active twice"}}};
+  };
+  cluster.primitive("r");
+  EXPECT_EQ(ask(wait).error(), code(Errc::kConflict));
+  cluster.planner = nullptr;
+  cluster.primitive("s");
+  EXPECT_EQ(ask(wait).error(), 0);
+}
+
 TEST_F(ServiceTest, SubscribersHearOfChangesUntilTheyClose) {
   Request r;
   r.mutable_subscribe()->set_cib(true);

@@ -5,7 +5,7 @@
 #include "base/mutation.h"
 #include "controller/actions.h"
 #include "controller/dc/cluster_properties.h"
-#include "controller/inputs/input_note.h"
+#include "controller/dc/plan_settings.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
@@ -14,7 +14,6 @@ namespace systole::controller {
 namespace {
 
 constexpr const char* kNodeStates = "node states";
-constexpr const char* kFollowUp = "the previous transition changed the use of capacity";
 
 constexpr Duration kJoinLook = Seconds(1);  // Between looks whether all members have said what runs there.
 
@@ -50,6 +49,9 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
               {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
                effects_.send, effects_.fence, effects_.local_now, [this] { return next_activation(); },
                [this] { poke(); }, [this] { recheck("a node has yet to be fenced"); }}),
+      reporter_(log_, self, replica, scheduler,
+                {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
+                 [this] { return acting_; }, effects_.local_now}),
       alive_(std::make_shared<bool>(true)) {
   seen_.started = ports_.clock->now();
 }
@@ -242,6 +244,8 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
   const NodeId id = node != nullptr ? node->id : known_life(replica_.document(), target).node;
   if (raw(id) == 0 || !needs_confirmation(replica_.document(), life, target)) return;
   log_.notice("{} is confirmed down", target);
+  for (cib::Op& mark : NotificationLedger::fenced(target, replica_.document()))
+    submit(std::move(mark), "the notifications that are owed");
   submit(confirmed_down(replica_.document(), target, id), "a node's fencing", true);
 }
 
@@ -269,25 +273,29 @@ void Engine::on_change(const cib::Change& change) {
   // An old file, or a person, may have said otherwise of quorum and members, and of what runs there.
   if (change.status && !is_reserved_client(client))
     write_view(rewrites_history(change.patch) ? members() : std::vector<NodeId>());
-  if (!change.status || client == clients::kPending) return;
+  if (!change.status || client == clients::kPending || client == clients::kNotes) return;
   if (client == clients::kResult) return on_results(*change.op);
   if (client == clients::kFencing && runner_.fences(change.op->xml))
     return;  // Planned: the transition goes on.
   // Agents change them within their notifications: a promotion that waits for these would never begin.
   if (client != clients::kAttributes) return due(true, "the status changed");
-  if (!changes_only_private(change.patch)) due(false, "a node attribute changed");
+  if (changes_only_private(change.patch)) return;
+  due(false, "a node attribute changed",
+      runner_.runs_agent_at(change.patch) ? PlanCause::kAgent : PlanCause::kOutside);
 }
 
 void Engine::recheck(const char* why) {
   if (acting_) due(true, why);
 }
 
-void Engine::due(bool status, std::string why) {
-  if (!due_) {
+void Engine::due(bool status, std::string why, PlanCause cause) {
+  if (!due_ || settling_.following_up()) {
     why_ = why;
-    const Milliseconds delay = duration_property("transition-delay");
-    delayed_until_ = delay > Milliseconds::zero() ? ports_.clock->now() + delay : Time{};
+    const Duration delay = cause == PlanCause::kFollowUp ? settling_.follow_up_delay()
+                                                         : Duration(duration_property("transition-delay"));
+    delayed_until_ = delay > Duration::zero() ? ports_.clock->now() + delay : Time{};
   }
+  settling_.note(cause);
   due_ = true;
   due_by_status_ = due_by_status_ || status;
   runner_.abort(std::move(why));
@@ -432,27 +440,17 @@ void Engine::planned(std::uint64_t generation, pengine::Plan plan) {
 }
 
 void Engine::begin(pengine::Plan plan) {
-  for (const pengine::Problem& problem : plan.problems) {
-    if (problem.severity == pengine::Problem::Severity::kError) {
-      log_.error("{}", problem.message);
-    } else {
-      log_.info("{}", problem.message);
-    }
-  }
-  for (const pengine::Decision& decision : plan.decisions) log_.notice("{}", decision.text);
-  scheduler_.save_input(note_of(plan, plan.graph.actions.empty() ? 0 : runner_.next_id(), why_,
-                                replica_.document(), effects_.local_now()));
+  const bool runs = settling_.admit(plan, replica_.document(), effects_.local_now());
+  reporter_.report(plan, {runs ? runner_.next_id() : 0, why_, settling_.following_up(), settling_.holdup()});
   set_recheck(plan.graph);
-  follow_up_ =
-      why_ != kFollowUp && !plan.decisions.empty() &&
-      property(replica_.document(), "placement-strategy", effects_.local_now()).value_or("default") !=
-          "default";
-  if (plan.graph.actions.empty()) {
-    idle_plan_at_ = ports_.clock->now();
+  if (!runs) {
+    runner_.rest();
+    if (!settling_.following_up()) idle_plan_at_ = ports_.clock->now();
     return poke();
   }
-  const TransitionLimits bounds = limits(plan.graph);
-  runner_.begin(std::move(plan.graph), bounds, why_);
+  const TransitionLimits limits =
+      transition_limits(plan.graph, replica_.document(), effects_.local_now(), cores_);
+  runner_.begin(std::move(plan.graph), limits, why_);
   if (due_) runner_.abort("the cluster changed while it was planned");
 }
 
@@ -461,11 +459,13 @@ void Engine::complete() {
   // One that fails at once would do so for ever: ever longer pauses keep it from eating the machine.
   futile_ = ending.futile && !due_ ? std::min(futile_ + 1, 9U) : 0;
   if (futile_ > 3) not_before_ = ports_.clock->now() + kFutilePause * (1U << futile_);
-  // After a failed fencing alone the retry's timer comes.
-  if (ending.aborted) return due(true, "the previous transition did not complete");
-  // Capacity is assigned in an order that depends on where resources run, so the next plan may find room for
-  // what this one left stopped. Only once: two resources could otherwise displace each other for ever.
-  if (follow_up_ && !runner_.awaits_fencing_retry()) due(true, kFollowUp);
+  if (ending.aborted)
+    return due(true, "the previous transition did not complete",
+               ending.failed ? PlanCause::kOutside : PlanCause::kResumed);
+  if (!ending.failed) return due(true, "the previous transition left work", PlanCause::kFollowUp);
+  // Only fencing has failed. A plan would try it again at once.
+  settling_.note(PlanCause::kOutside);
+  if (!runner_.awaits_fencing_retry()) reporter_.fencing_abandoned(ending.unfenced);
 }
 
 void Engine::on_results(const cib::Op& op) {
@@ -491,41 +491,20 @@ void Engine::on_result(const wire::ActionResult& result) {
   runner_.on_result(result.transition_key(), result.rc(), result.status());
 }
 
-TransitionLimits Engine::limits(const pengine::Graph& graph) const {
-  TransitionLimits bounds;
-  bounds.batch = graph.batch_limit;
-  bounds.migrations = graph.migration_limit;
-  bounds.per_node = static_cast<int>(2 * cores_);
-  if (const auto set = property(replica_.document(), "node-action-limit", effects_.local_now())) {
-    const auto number = parse_number(*set);
-    if (number && *number > 0 && *number < 100'000) bounds.per_node = static_cast<int>(*number);
-  }
-  return bounds;
-}
-
 void Engine::set_recheck(const pengine::Graph& graph) {
   ports_.timers->cancel(recheck_);
   recheck_ = 0;
-  std::optional<Duration> wait;
-  const pengine::ClusterProperties properties(replica_.document().root(), effects_.local_now());
-  const Milliseconds interval = properties.duration("cluster-recheck-interval");
-  if (interval > Milliseconds::zero()) wait = interval;
-  if (graph.recheck_by) {
-    // A second's fraction later: what expires is judged in whole seconds.
-    const Duration until =
-        std::max<Duration>(*graph.recheck_by - ports_.clock->wall(), Duration::zero()) + Seconds(1);
-    wait = wait ? std::min(*wait, until) : until;
-  }
+  const auto wait = recheck_after(graph, replica_.document(), effects_.local_now(), settling_.retry_after());
   if (!wait || mutation("recheck-forgotten")) return;
   recheck_ = ports_.timers->after(*wait, [this] {
     recheck_ = 0;
-    recheck("time has passed");
+    due(true, "time has passed", PlanCause::kTime);
   });
 }
 
 bool Engine::idle() const {
   return acting_ && !due_ && !scheduling_ && !runner_.active() && !runner_.awaits_fencing_retry() &&
-         !stop_failures_.writing();
+         !stop_failures_.writing() && *writes_ == 0;
 }
 
 const char* Engine::state() const {
@@ -533,7 +512,7 @@ const char* Engine::state() const {
   if (dc_of(view_) != self_.node) return "S_NOT_DC";
   if (!acting_ || holding_) return "S_INTEGRATION";
   if (runner_.active()) return "S_TRANSITION_ENGINE";
-  if (scheduling_ || due_) return "S_POLICY_ENGINE";
+  if (scheduling_ || due_ || *writes_ > 0) return "S_POLICY_ENGINE";
   return "S_IDLE";
 }
 

@@ -2,7 +2,7 @@
 // nodes, from results to the next action, until the cluster is as it should be.
 //
 //   changed, view, recheck ──▶ due ──▶ scheduling ──▶ transition ──▶ idle
-//                               ▲__________│______________│  (something changed meanwhile, or failed)
+//                               ▲__________│______________│  (until a plan has no work: settling.h)
 //
 // Every member has an Engine; it acts only where this node is DC and may act (dc.h). It keeps nothing that a
 // new DC would need: that is in the document. Runs on the main loop.
@@ -18,6 +18,8 @@
 #include "base/ports.h"
 #include "cib/replica/replica.h"
 #include "controller/dc/dc.h"
+#include "controller/dc/plan_reporter.h"
+#include "controller/dc/settling.h"
 #include "controller/dc/stop_failure_recorder.h"
 #include "controller/dc/transition_runner.h"
 #include "controller/messages.pb.h"
@@ -76,7 +78,7 @@ class Engine {
               bool wait = false);  // wait: nothing is planned before it is applied.
 
   // `status`: no plan that was made before may be used.
-  void due(bool status, std::string why);
+  void due(bool status, std::string why, PlanCause cause = PlanCause::kOutside);
   Milliseconds duration_property(std::string_view name) const;
   void poke();
   void evaluate();
@@ -88,7 +90,6 @@ class Engine {
   void replan(std::uint64_t generation);
   void begin(pengine::Plan plan);
   void set_recheck(const pengine::Graph& graph);
-  TransitionLimits limits(const pengine::Graph& graph) const;
 
   void note_quorum(const membership::Quorum& quorum);
   std::uint64_t next_activation();
@@ -117,10 +118,11 @@ class Engine {
   FencingRecords fencing_;
   ActivationTokens tokens_;
   TransitionRunner runner_;
+  Settling settling_;
+  PlanReporter reporter_;
 
   bool due_ = false, due_by_status_ = false, poked_ = false, scheduling_ = false, holding_ = false;
   bool reconfigured_ = false;  // Since the plan was begun: it may be to leave things alone.
-  bool follow_up_ = false;     // The running transition is followed by another plan.
   std::string why_;
   std::uint64_t generation_ = 0;  // Of the scheduler run that counts.
   // What has changed since the scheduler was given the document; null: it has none that could be used.

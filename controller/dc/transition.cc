@@ -154,6 +154,14 @@ bool Transition::finished() const {
   return ready_.empty() || priority_of(*ready_.begin()) < abort_priority_;
 }
 
+std::vector<std::string> Transition::unfenced() const {
+  std::vector<std::string> nodes;
+  for (std::size_t i = 0; i < state_.size(); ++i)
+    if (state_[i] == Progress::kFailed && graph_.actions[i].task == "stonith")
+      nodes.push_back(graph_.actions[i].node);
+  return nodes;
+}
+
 std::size_t Transition::incomplete() const {
   return static_cast<std::size_t>(std::count_if(state_.begin(), state_.end(), [](Progress p) {
     return p == Progress::kWaiting || p == Progress::kReady;

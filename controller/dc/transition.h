@@ -46,7 +46,8 @@ class Transition {
   bool aborted() const { return abort_priority_ > 0; }
   const std::string& abort_reason() const { return abort_reason_; }
   bool failed() const { return failed_; }
-  std::size_t incomplete() const;  // Actions never started.
+  std::size_t incomplete() const;             // Actions never started.
+  std::vector<std::string> unfenced() const;  // The nodes whose fencing has failed.
 
  private:
   enum class Progress { kWaiting, kReady, kInFlight, kSucceeded, kFailed };

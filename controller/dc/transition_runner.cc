@@ -78,7 +78,17 @@ void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limit
   transition_.emplace(++transition_id_, std::move(graph), limits);
   log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
               why);
+  note_owed(notifications_.begin(transition_->graph(), replica_.document()));
   run();
+}
+
+void TransitionRunner::rest() {
+  check(!transition_, "the DC rests only between transitions");
+  note_owed(notifications_.begin({}, replica_.document()));
+}
+
+void TransitionRunner::note_owed(std::optional<cib::Op> change) {
+  if (change) effects_.submit(std::move(*change), "the notifications that are owed", true);
 }
 
 void TransitionRunner::abort(std::string why) {
@@ -274,7 +284,7 @@ void TransitionRunner::clear_failcount(const pengine::Action& action) {
       state, quoted(resource + "_last_0"));
   op.user = "hacluster";
   op.client = clients::kCleanup;
-  effects_.submit(std::move(op), "a cleared fail count", false);
+  effects_.submit(std::move(op), "a cleared fail count", true);
 }
 
 // The resource has waited for the node as long as it may (shutdown-lock-limit). What else is known of it
@@ -287,7 +297,7 @@ void TransitionRunner::end_lock(const pengine::Action& action) {
   op.xml = R"(<lrm_resource shutdown-lock="0"/>)";
   op.user = "hacluster";
   op.client = clients::kController;
-  effects_.submit(std::move(op), "the end of a shutdown lock", false);
+  effects_.submit(std::move(op), "the end of a shutdown lock", true);
 }
 
 void TransitionRunner::confirm(int index, bool succeeded) {
@@ -296,6 +306,7 @@ void TransitionRunner::confirm(int index, bool succeeded) {
     ports_.timers->cancel(timer->second);
     patience_.erase(timer);
   }
+  note_owed(notifications_.ended(index));
   if (!succeeded && transition_->aborted()) {
     const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
     log_.warning("transition {}: {} on {} failed", transition_->id(), action.key, action.node);
@@ -346,8 +357,10 @@ TransitionRunner::Ending TransitionRunner::complete() {
               aborted  ? " (" + transition_->abort_reason() + ")"
               : failed ? " (a fencing failed)"
                        : "");
+  Ending ending{aborted, failed, aborted && failed && ports_.clock->now() - begun_ < kAtOnce,
+                transition_->unfenced()};
   drop();
-  return {aborted, aborted && failed && ports_.clock->now() - begun_ < kAtOnce};
+  return ending;
 }
 
 bool TransitionRunner::fences(const std::string& xml) const {
@@ -355,6 +368,13 @@ bool TransitionRunner::fences(const std::string& xml) const {
   const auto& actions = transition_->graph().actions;
   return std::any_of(actions.begin(), actions.end(), [&](const pengine::Action& a) {
     return a.task == "stonith" && xml.find("uname=\"" + a.node + "\"") != std::string::npos;
+  });
+}
+
+bool TransitionRunner::runs_agent_at(std::string_view patch) const {
+  return std::ranges::any_of(patience_, [&](const auto& awaited) {
+    const auto node = member(transition_->graph().actions[static_cast<std::size_t>(awaited.first)].node);
+    return node && patch.find(fmt::format("/node_state[@id='{}']", raw(*node))) != std::string_view::npos;
   });
 }
 
@@ -370,7 +390,13 @@ bool TransitionRunner::on_result(const std::string& text, int rc, int status) {
   const auto key = parse_transition_key(text);
   const int index = key ? in_flight(*key) : -1;
   if (index < 0) return false;
-  confirm(index, status == static_cast<int>(lrmd::OpStatus::kDone) && rc == key->expected_rc);
+  const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
+  const bool succeeded = status == static_cast<int>(lrmd::OpStatus::kDone) && rc == key->expected_rc;
+  // The history has no place for a failed notification, so every later plan would stop at the same one.
+  const bool ignored = !succeeded && action.task == "notify";
+  if (ignored)
+    log_.warning("{} on {} failed with exit code {}; the transition goes on", action.key, action.node, rc);
+  confirm(index, succeeded || ignored);
   return true;
 }
 

@@ -12,6 +12,7 @@
 #include "base/ports.h"
 #include "cib/replica/replica.h"
 #include "controller/dc/fencing_records.h"
+#include "controller/dc/notification_ledger.h"
 #include "controller/dc/transition.h"
 #include "controller/messages.pb.h"
 #include "controller/node.h"
@@ -36,7 +37,9 @@ class TransitionRunner {
   };
   struct Ending {
     bool aborted;
-    bool futile;  // It failed as soon as it began.
+    bool failed;
+    bool futile;                        // It failed as soon as it began.
+    std::vector<std::string> unfenced;  // Nodes whose fencing failed.
   };
 
   TransitionRunner(Ports ports, Logger log, NodeId self, const membership::ClusterConfig& config,
@@ -52,8 +55,11 @@ class TransitionRunner {
   int next_id() const { return transition_id_ + 1; }
   // Whether the transition asked for the fencing that `xml`, a node_state, reports.
   bool fences(const std::string& xml) const;
+  // Whether an agent of the transition is running on a node whose status `patch` changes.
+  bool runs_agent_at(std::string_view patch) const;
 
   void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why);
+  void rest();                  // Instead, for a plan that is not carried out.
   void abort(std::string why);  // Starts no further action.
   Ending complete();            // Once finished().
   void drop();                  // Forgets the transition; what is in flight goes on.
@@ -63,6 +69,7 @@ class TransitionRunner {
   void on_delivered(const wire::ActionBatch& batch);
 
  private:
+  void note_owed(std::optional<cib::Op> change);
   void run();
   void send(wire::ActionBatch batch);
   void dispatch(int index, wire::ActionBatch& batch);
@@ -91,6 +98,7 @@ class TransitionRunner {
   std::string uuid_;
   int transition_id_ = 0;
   std::optional<Transition> transition_;
+  NotificationLedger notifications_;
   Time begun_{};
   std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
   bool fence_retry_ = false;

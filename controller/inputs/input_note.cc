@@ -14,7 +14,7 @@ std::size_t series_of(const pengine::Plan& plan) {
   const auto has = [&](pengine::Problem::Severity severity) {
     return std::ranges::count(plan.problems, severity, &pengine::Problem::severity) > 0;
   };
-  if (has(pengine::Problem::Severity::kError)) return 2;
+  if (has(pengine::Problem::Severity::kError)) return kErrorSeries;
   return has(pengine::Problem::Severity::kWarning) || !plan.fence.empty() ? 1 : 0;
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <array>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,6 +13,7 @@ namespace systole::controller {
 
 // Pacemaker's names, by what the scheduler had to say: nothing special, a warning or fencing, an error.
 inline constexpr std::array<std::string_view, 3> kInputSeries = {"pe-input", "pe-warn", "pe-error"};
+constexpr std::size_t kErrorSeries = 2;
 
 struct InputNote {
   struct Decision {
@@ -23,6 +25,8 @@ struct InputNote {
   int transition = 0;                    // 0: the plan has no actions.
   std::string cause;
   std::vector<Decision> decisions;
+  // If set, the input is saved even without actions, and this is called on the main loop once it is.
+  std::function<void(const std::string& path)> saved;
 };
 
 InputNote note_of(const pengine::Plan& plan, int transition, std::string cause, const cib::Document& document,

@@ -27,6 +27,7 @@ constexpr const char* kResult = "crmd-result";    // Results and fail counts.
 constexpr const char* kAttributes = "attrd";      // Transient attributes.
 constexpr const char* kCleanup = "crmd-cleanup";  // Erased history.
 constexpr const char* kFencing = "crmd-fencing";  // A node confirmed down.
+constexpr const char* kNotes = "crmd-notes";      // notes.h
 }  // namespace clients
 bool is_reserved_client(std::string_view client);
 

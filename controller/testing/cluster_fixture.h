@@ -32,6 +32,11 @@ class ClusterTest : public testing::Test {
         R"(<primitive id="fencing" class="stonith" type="fence_test"><instance_attributes id="fi">)"
         R"(<nvpair id="fc" name="command" value="/bin/fence %a %n"/></instance_attributes></primitive>)");
   }
+  void use_the_scheduler() {
+    cluster->planner = [](const cib::Document& document, WallTime now) {
+      return pengine::schedule(document, {.now = now});
+    };
+  }
   void TearDown() override {
     if (cluster) {
       EXPECT_FALSE(cluster->twice) << "a resource was active twice";

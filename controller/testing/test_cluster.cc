@@ -402,16 +402,23 @@ class Draft {
 
 class TestCluster::Planner : public SchedulerPort {
  public:
-  Planner(Timers& timers, const std::function<void()>& asked) : timers_(timers), asked_(asked) {}
-  void schedule(cib::Document snapshot, WallTime, std::function<void(pengine::Plan)> done) override {
-    if (asked_) asked_();
+  Planner(Timers& timers, TestCluster& cluster) : timers_(timers), cluster_(cluster) {}
+  void schedule(cib::Document snapshot, WallTime now, std::function<void(pengine::Plan)> done) override {
+    if (cluster_.planning) cluster_.planning();
     auto document = std::make_shared<cib::Document>(std::move(snapshot));
-    timers_.after(Milliseconds(2), [document, done = std::move(done)] { done(Draft(*document).make()); });
+    timers_.after(Milliseconds(2), [this, document, now, done = std::move(done)] {
+      done(cluster_.planner ? cluster_.planner(*document, now) : Draft(*document).make());
+    });
+  }
+  void save_input(const InputNote& note) override {
+    const std::string name = fmt::format("{}-{}.bz2", kInputSeries.at(note.series), cluster_.inputs.size());
+    cluster_.inputs.push_back(note);
+    if (note.saved) timers_.after(Milliseconds(5), std::bind_front(note.saved, name));
   }
 
  private:
   Timers& timers_;
-  const std::function<void()>& asked_;
+  TestCluster& cluster_;
 };
 
 // --- Agents: what really runs -----------------------------------------------------------------------------
@@ -422,7 +429,7 @@ struct TestCluster::Host {
   std::string name;
   NodeId id{};
   bool power = false;
-  std::set<std::string> active;
+  std::set<std::string> active, promoted;
   std::map<std::string, int> failures;  // "r start" -> code, once.
   std::vector<cib::JournalEntry> disk;
   TestFiles files;
@@ -473,10 +480,14 @@ class TestCluster::Agents : public Processes {
     }
     const std::string action = spec.argv.back();
     if (action != "monitor") cluster_.ran.push_back(host_.name + " " + resource + " " + action);
+    if (cluster_.called)
+      cluster_.called(host_.name, resource, action, {spec.environment.begin(), spec.environment.end()});
     // A start counts as active from its beginning, a stop until its end.
     if (action == "start") activate(resource);
     if (cluster_.hanging.contains(host_.name + " " + resource + " " + action)) return id;
-    host_.timers->after(cluster_.agent_takes, [this, id, resource, action] {
+    const auto special = cluster_.takes.find(resource + " " + action);
+    const Duration takes = special == cluster_.takes.end() ? cluster_.agent_takes : special->second;
+    host_.timers->after(takes, [this, id, resource, action] {
       if (running_.contains(id)) end(id, carry_out(resource, action));
     });
     return id;
@@ -494,8 +505,11 @@ class TestCluster::Agents : public Processes {
     if (const auto failure = host_.failures.extract(resource + " " + action); !failure.empty())
       return failure.mapped();
     if (action == "stop") host_.active.erase(resource);
-    if (action == "monitor") return host_.active.contains(resource) ? 0 : 7;
-    return 0;
+    if (action == "promote") host_.promoted.insert(resource);
+    if (action == "demote" || action == "stop") host_.promoted.erase(resource);
+    if (action != "monitor") return 0;
+    if (!host_.active.contains(resource)) return lrmd::ocf::kNotRunning;
+    return host_.promoted.contains(resource) ? lrmd::ocf::kRunningPromoted : 0;
   }
   void end(Id id, int code, ProcessResult::End how = ProcessResult::End::kExited) {
     const auto done = running_.extract(id);
@@ -539,7 +553,7 @@ void TestCluster::boot(const std::string& name) {
   h.timers = std::make_unique<LifeTimers>(loop);
   h.processes = std::make_unique<Agents>(*this, h);
   h.journal = std::make_unique<TestJournal>(h.disk, *h.timers);
-  h.planner = std::make_unique<Planner>(*h.timers, planning);
+  h.planner = std::make_unique<Planner>(*h.timers, *this);
   const NodeLife self{h.id, Incarnation{++h.incarnation}};
   h.random = std::make_unique<TestRandom>(self);
   h.member = std::make_unique<Member>(*ring_, self);
@@ -595,6 +609,7 @@ void TestCluster::crash(const std::string& name) {
   Host& h = *hosts_.at(name);
   h.power = false;
   h.active.clear();
+  h.promoted.clear();
   h.files.files.clear();
   crash_daemon(name);
 }
@@ -682,7 +697,9 @@ std::set<std::string> TestCluster::where(const std::string& resource) const {
   return names;
 }
 
-void TestCluster::note_start(const std::string& resource) { twice = twice || where(resource).size() > 1; }
+void TestCluster::note_start(const std::string& resource) {
+  twice = twice || (where(resource).size() > 1 && !cloned.contains(resource));
+}
 void TestCluster::fails_next(const std::string& node, const std::string& resource, const std::string& action,
                              int rc) {
   hosts_.at(node)->failures[resource + " " + action] = rc;

@@ -1,6 +1,7 @@
 // For tests: whole Nodes in one process, on a clock that the test moves, a ring that keeps a perfect order,
 // and a world of services that says what is true. The planner is a small one of the tests' own: probes, one
-// instance of each primitive on the lowest usable node, fencing before recovery, orderly stops.
+// instance of each primitive on the lowest usable node, fencing before recovery, orderly stops. A test may
+// give the DC another.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -12,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "controller/inputs/input_note.h"
 #include "controller/node.h"
 
 namespace systole::controller {
@@ -109,6 +111,15 @@ class TestCluster {
   std::set<std::string> hanging;    // "n1 r stop": never ends.
   std::function<void()> planning;   // Told when a plan is asked for, which takes 2 ms.
   bool twice = false;               // A resource was active on two hosts with power.
+  std::set<std::string> cloned;     // Resources that may be.
+  std::function<pengine::Plan(const cib::Document&, WallTime)> planner;  // Empty: the tests' own.
+  std::map<std::string, Duration> takes;  // "r promote": instead of agent_takes.
+  std::vector<InputNote> inputs;          // What the DCs wanted saved.
+  // Told when an agent is called, with its environment.
+  using Environment = std::map<std::string, std::string>;
+  std::function<void(const std::string& node, const std::string& resource, const std::string& action,
+                     Environment)>
+      called;
 
  private:
   friend struct Host;

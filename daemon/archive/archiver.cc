@@ -85,6 +85,7 @@ void Archiver::save(controller::PreparedInput input) {
     report(kInputSubject, inputs_.save(saved).map([&](const std::string& path) {
       if (!path.empty() && saved.note.transition != 0)
         log_.info("Saved the input of transition {} as {}", saved.note.transition, path);
+      if (!path.empty() && saved.note.saved) timers_.post(std::bind_front(saved.note.saved, path));
     }));
   };
   if (!enqueue({std::move(run), bytes})) report(kInputSubject, queue_full());

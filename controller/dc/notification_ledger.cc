@@ -1,0 +1,125 @@
+#include "controller/dc/notification_ledger.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <sstream>
+#include <tuple>
+
+#include "base/check.h"
+#include "controller/actions.h"
+#include "controller/records/notes.h"
+#include "pengine/observed/announcements.h"
+
+namespace systole::controller {
+namespace {
+
+using pengine::engine::Announcement;
+using pengine::engine::kAnnouncementEntry;
+using pengine::engine::kAnnouncementList;
+
+// What a post-notification says has happened. All calls of one round say the same.
+struct Claim {
+  std::string task, instances, nodes;
+  bool late = false;
+  auto operator<=>(const Claim&) const = default;
+};
+
+std::optional<Claim> claim_of(const pengine::Action& action) {
+  if (!is_notification(action, "post")) return {};
+  const std::string task = action_attribute(action, "CRM_meta_notify_operation");
+  return Claim{task, action_attribute(action, fmt::format("CRM_meta_notify_{}_resource", task)),
+               action_attribute(action, fmt::format("CRM_meta_notify_{}_uname", task)),
+               action_attribute(action, "CRM_meta_notify_late") == "true"};
+}
+
+// A late round announces entries that are listed already.
+std::vector<Announcement> entries_for(const Claim& claim, const std::vector<Announcement>& listed,
+                                      const cib::Document& document) {
+  const pengine::engine::Task task = pengine::engine::task_from(claim.task);
+  std::vector<Announcement> entries;
+  std::istringstream instances(claim.instances), nodes(claim.nodes);
+  for (std::string instance, node; instances >> instance && nodes >> node;) {
+    if (!claim.late) {
+      entries.push_back(pengine::engine::announcement_of(document, task, instance, node));
+      continue;
+    }
+    std::ranges::copy_if(listed, std::back_inserter(entries), [&](const Announcement& entry) {
+      return entry.progress == Announcement::Progress::kDone && entry.task == task && entry.node == node &&
+             pengine::engine::without_instance(entry.instance) == pengine::engine::without_instance(instance);
+    });
+  }
+  return entries;
+}
+
+// Returns its id.
+std::string add_entry(std::vector<Announcement>& list, Announcement entry) {
+  entry.id = fmt::format("owed-{}", list.size() + 1);
+  return list.emplace_back(std::move(entry)).id;
+}
+
+bool has_same_change(const std::vector<Announcement>& list, const Announcement& entry) {
+  return std::ranges::any_of(list, [&](const Announcement& other) {
+    return std::tie(other.task, other.instance, other.node) ==
+           std::tie(entry.task, entry.instance, entry.node);
+  });
+}
+
+std::string entry_path(const std::string& id) {
+  return fmt::format("/cib/status/{}/{}[@id='{}']", kAnnouncementList, kAnnouncementEntry, id);
+}
+
+}  // namespace
+
+std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, const cib::Document& document) {
+  rounds_.clear();
+  round_of_.clear();
+  const std::vector<Announcement> listed = pengine::engine::read_announcements(document);
+  std::vector<Announcement> owed;
+  std::map<Claim, std::size_t> rounds;
+  for (std::size_t i = 0; i < graph.actions.size(); ++i) {
+    const auto claim = claim_of(graph.actions[i]);
+    if (!claim) continue;
+    const auto [round, is_new] = rounds.try_emplace(*claim, rounds_.size());
+    if (is_new) {
+      rounds_.emplace_back();
+      for (Announcement& entry : entries_for(*claim, listed, document))
+        rounds_.back().entries.push_back(add_entry(owed, std::move(entry)));
+    }
+    ++rounds_[round->second].calls;
+    round_of_.emplace(static_cast<int>(i), round->second);
+  }
+  // The plan may not ask for it again, for example while a fencing fails. It ends all the same.
+  for (const Announcement& entry : listed)
+    if (entry.progress == Announcement::Progress::kUnderWay && !has_same_change(owed, entry))
+      add_entry(owed, entry);
+
+  const pugi::xml_node stored = document.section("status").child(kAnnouncementList);
+  if (owed.empty())
+    return stored ? std::optional(erase_notes(fmt::format("/cib/status/{}", kAnnouncementList)))
+                  : std::nullopt;
+  return write_note(pengine::engine::announcements_xml(owed));
+}
+
+std::optional<cib::Op> NotificationLedger::ended(int action) {
+  const auto call = round_of_.extract(action);
+  if (call.empty()) return {};
+  Round& round = rounds_[call.mapped()];
+  check(round.calls > 0, "a round has no more ends than calls");
+  if (--round.calls > 0 || round.entries.empty()) return {};
+  std::string paths;
+  for (const std::string& id : round.entries) paths += (paths.empty() ? "" : " | ") + entry_path(id);
+  return erase_notes(std::move(paths));
+}
+
+std::vector<cib::Op> NotificationLedger::fenced(const std::string& node, const cib::Document& document) {
+  std::vector<cib::Op> marks;
+  // The list may be replaced before a mark is applied, and the id may then be another node's.
+  for (const Announcement& entry : pengine::engine::read_announcements(document))
+    if (entry.node == node && !entry.fenced)
+      marks.push_back(amend_note(fmt::format("{}[@node='{}']", entry_path(entry.id), node),
+                                 fmt::format(R"(<{} fenced="true"/>)", kAnnouncementEntry)));
+  return marks;
+}
+
+}  // namespace systole::controller

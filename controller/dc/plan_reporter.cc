@@ -1,0 +1,109 @@
+#include "controller/dc/plan_reporter.h"
+
+#include <fmt/format.h>
+
+#include "base/check.h"
+#include "controller/inputs/input_note.h"
+#include "controller/records/notes.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr const char* kHoldupSubject = "what holds up its plans";
+
+std::vector<pengine::Holdup> holdups_of(const pengine::Plan& plan) {
+  constexpr std::size_t kMostListed = 10;
+  std::vector<pengine::Holdup> holdups;
+  for (const pengine::Violation& violation : plan.violations) {
+    const bool enough = holdups.size() == kMostListed;
+    holdups.push_back(
+        {pengine::Holdup::Kind::kUnsafeAction,
+         enough ? fmt::format("and {} more; crm_simulate lists them", plan.violations.size() - kMostListed)
+                : violation.text});
+    if (enough) break;
+  }
+  return holdups;
+}
+
+void log_problems(const Logger& log, const pengine::Plan& plan) {
+  for (const pengine::Problem& problem : plan.problems) {
+    if (problem.severity == pengine::Problem::Severity::kError) {
+      log.error("{}", problem.message);
+    } else {
+      log.info("{}", problem.message);
+    }
+  }
+}
+
+}  // namespace
+
+PlanReporter::PlanReporter(Logger log, NodeLife self, const cib::Replica& replica, SchedulerPort& scheduler,
+                           Effects effects)
+    : log_(std::move(log)),
+      self_(self),
+      replica_(replica),
+      scheduler_(scheduler),
+      effects_(std::move(effects)) {}
+
+void PlanReporter::report(const pengine::Plan& plan, const Use& use) {
+  check(use.transition == 0 || !use.holdup, "a plan that is held up is not carried out");
+  std::vector<pengine::Holdup> holdups = holdups_of(plan);
+  if (use.holdup) holdups.push_back(*use.holdup);
+  const bool news = take(std::move(holdups));
+  // Nearly every transition is followed by a plan without work, which has nothing new to say.
+  if (use.follow_up && use.transition == 0 && !news) return;
+  log_problems(log_, plan);
+  InputNote note = note_of(plan, use.transition, use.cause, replica_.document(), effects_.local_now());
+  if (use.holdup) note.decisions.clear();
+  for (const InputNote::Decision& decision : note.decisions) log_.notice("{}", decision.text);
+  if (news) {
+    note.series = kErrorSeries;
+    saving_ = std::make_shared<bool>();
+    note.saved = [this, awaited = std::weak_ptr(saving_)](const std::string& path) {
+      if (!awaited.expired()) saved(path);
+    };
+  }
+  scheduler_.save_input(note);
+}
+
+// Returns whether there are holdups, and other ones than before.
+bool PlanReporter::take(std::vector<pengine::Holdup> holdups) {
+  const bool changed = holdups != report_.holdups;
+  if (changed) {
+    if (holdups.empty()) log_.notice("The DC's plans are no longer held up");
+    saving_.reset();
+    report_ = {.holdups = std::move(holdups)};
+    for (const pengine::Holdup& holdup : report_.holdups)
+      log_.error("{}. {}", pengine::holdup_cause(holdup), pengine::holdup_remedy(holdup, report_));
+  }
+  const cib::Document& document = replica_.document();
+  if (report_.holdups.empty()) {
+    if (changed || document.section("status").child(pengine::kHoldupList))
+      effects_.submit(erase_notes(fmt::format("/cib/status/{}", pengine::kHoldupList)), kHoldupSubject, true);
+    return false;
+  }
+  if (pengine::read_holdups(document) != report_) publish();
+  return changed;
+}
+
+void PlanReporter::fencing_abandoned(const std::vector<std::string>& nodes) {
+  report_.holdups.push_back(
+      {pengine::Holdup::Kind::kFencingAbandoned, fmt::to_string(fmt::join(nodes, ", "))});
+  publish();
+}
+
+void PlanReporter::saved(const std::string& path) {
+  check(!report_.holdups.empty(), "an input is named only for holdups");
+  log_.error("The input of the plan that is held up is saved as {}", path);
+  report_.input = path;
+  if (effects_.acting()) publish();
+}
+
+void PlanReporter::publish() {
+  report_.dc = node_state(replica_.document(), self_.node).attribute("uname").value();
+  report_.incarnation = std::to_string(raw(self_.incarnation));
+  effects_.submit(write_note(pengine::holdups_xml(report_)), kHoldupSubject, true);
+}
+
+}  // namespace systole::controller
