@@ -255,10 +255,10 @@ TEST_F(ServiceTest, WaitingFailsWhileAPlanHasAViolation) {
   cluster.planner = [](const cib::Document&, WallTime) {
     return pengine::Plan{.violations = {{.withheld = true, .text = "r would be active twice"}}};
   };
-  cluster.primitive("r");
+  cluster.primitive("first");
   EXPECT_EQ(ask(wait).error(), code(Errc::kConflict));
   cluster.planner = nullptr;
-  cluster.primitive("s");
+  cluster.primitive("second");
   EXPECT_EQ(ask(wait).error(), 0);
 }
 

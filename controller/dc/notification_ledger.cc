@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <sstream>
-#include <tuple>
 
 #include "base/check.h"
 #include "controller/actions.h"
@@ -33,6 +32,11 @@ std::optional<Claim> claim_of(const pengine::Action& action) {
                action_attribute(action, "CRM_meta_notify_late") == "true"};
 }
 
+// Each plan numbers the instances of an anonymous clone anew.
+bool is_same_primitive(std::string_view instance, std::string_view other) {
+  return pengine::engine::without_instance(instance) == pengine::engine::without_instance(other);
+}
+
 // A late round announces entries that are listed already.
 std::vector<Announcement> entries_for(const Claim& claim, const std::vector<Announcement>& listed,
                                       const cib::Document& document) {
@@ -46,7 +50,7 @@ std::vector<Announcement> entries_for(const Claim& claim, const std::vector<Anno
     }
     std::ranges::copy_if(listed, std::back_inserter(entries), [&](const Announcement& entry) {
       return entry.progress == Announcement::Progress::kDone && entry.task == task && entry.node == node &&
-             pengine::engine::without_instance(entry.instance) == pengine::engine::without_instance(instance);
+             is_same_primitive(entry.instance, instance);
     });
   }
   return entries;
@@ -60,8 +64,8 @@ std::string add_entry(std::vector<Announcement>& list, Announcement entry) {
 
 bool has_same_change(const std::vector<Announcement>& list, const Announcement& entry) {
   return std::ranges::any_of(list, [&](const Announcement& other) {
-    return std::tie(other.task, other.instance, other.node) ==
-           std::tie(entry.task, entry.instance, entry.node);
+    return other.task == entry.task && other.node == entry.node &&
+           is_same_primitive(other.instance, entry.instance);
   });
 }
 

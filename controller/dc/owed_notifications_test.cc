@@ -168,6 +168,7 @@ TEST_F(OwedNotifications, AFencingThatFailsDoesNotHoldThemBack) {
   EXPECT_EQ(called("post-promote"), (Heard{"n1", "n2", "n3"}));
   EXPECT_EQ(first("post-promote").list("late"), "true");
   cluster->fence_exit = 0;
+  run_until("start ip");
   expect_promotion_announced({"n1", "n2", "n3"});
 }
 

@@ -15,7 +15,13 @@ class SettlingTest : public ClusterTest {
   void SetUp() override {
     start();
     use_the_scheduler();
-    for (const char* id : {"a", "b", "c"}) cluster->primitive(id, Seconds(10));
+    for (const char* id : {"a", "b", "c"})
+      cluster->configure("resources",
+                         fmt::format(R"(<primitive id="{0}" class="ocf" provider="pacemaker" type="Dummy">
+          <meta_attributes id="{0}-meta"><nvpair id="{0}-stay" name="resource-stickiness" value="100"/>
+          </meta_attributes><operations><op id="{0}-m" name="monitor" interval="10s"/></operations>
+        </primitive>)",
+                                     id));
     ASSERT_TRUE(cluster->settle());
     cluster->ran.clear();
     cluster->inputs.clear();
@@ -79,7 +85,7 @@ TEST_F(SettlingTest, PlansFollowUntilOneHasNoWork) {
 TEST_F(SettlingTest, TransitionDelayIsNotSpentOnAFollowUp) {
   cluster->configure("crm_config",
                      R"(<cluster_property_set id="cib-bootstrap-options">)"
-                     R"(<nvpair id="d" name="transition-delay" value="10s"/></cluster_property_set>)");
+                     R"(<nvpair id="delay" name="transition-delay" value="10s"/></cluster_property_set>)");
   cluster->primitive("d");
   EXPECT_TRUE(cluster->settle(Seconds(11)));
   EXPECT_TRUE(runs("d"));
@@ -109,12 +115,15 @@ TEST_F(SettlingTest, ACircleThatBeginsWithAStoppedResourceEndsWithItRunning) {
 
 TEST_F(SettlingTest, AFailureIsRecoveredAtOnceWhilePlansAreHeldUp) {
   stop_a_whenever_it_runs();
-  const std::string node = *cluster->where("b").begin();
-  ASSERT_NE(node, "n1");
-  cluster->crash(node);
+  ASSERT_TRUE(runs("b"));
+  const std::string lost = *cluster->where("b").begin();
+  ASSERT_NE(lost, "n1") << "the DC is to stay";
+  cluster->crash(lost);
   cluster->run_for(Milliseconds(300));
   EXPECT_TRUE(runs("b"));
   ASSERT_TRUE(cluster->settle());
+  ASSERT_THAT(kinds("n1"), testing::ElementsAre(HoldupKind::kCycle));
+  ASSERT_TRUE(runs("c"));
   cluster->dies(*cluster->where("c").begin(), "c");
   cluster->run_for(Milliseconds(10'300));
   EXPECT_TRUE(runs("c"));
@@ -124,7 +133,7 @@ TEST_F(SettlingTest, RepeatedFailuresAreNoCircle) {
   for (int i = 0; i < 5; ++i) {
     cluster->dies(*cluster->where("a").begin(), "a");
     cluster->run_for(Milliseconds(10'300));
-    EXPECT_TRUE(runs("a"));
+    ASSERT_TRUE(runs("a"));
     EXPECT_THAT(kinds(), testing::IsEmpty());
   }
 }

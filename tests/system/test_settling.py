@@ -10,32 +10,37 @@ import xml.etree.ElementTree as ET
 from harness import FENCING, Cluster, expect, main, wait_for
 
 PATIENCE = 60
-AGENTS = "/usr/lib/ocf/resource.d/pacemaker"
-# Its promotion lasts until /run/lab/go exists.
-SLOW = f"""#!/bin/sh
+# Its promotion lasts until /run/lab/go exists. /run/db holds the monitor's exit code.
+SLOW = """#!/bin/sh
 case $1 in
+start) echo 0 >/run/db; crm_attribute --promotion --update 10 ;;
+stop) rm -f /run/db ;;
+demote) echo 0 >/run/db ;;
+monitor) exit "$(cat /run/db 2>/dev/null || echo 7)" ;;
 notify)
     echo "$(hostname) $OCF_RESKEY_CRM_meta_notify_type-$OCF_RESKEY_CRM_meta_notify_operation" \\
-        "$OCF_RESKEY_CRM_meta_notify_promote_uname" >>/run/lab/calls
-    exit 0 ;;
+        "$OCF_RESKEY_CRM_meta_notify_promote_uname" >>/run/lab/calls ;;
 promote)
     echo "$(hostname) promote" >>/run/lab/calls
-    until [ -e /run/lab/go ]; do sleep 0.1; done ;;
+    until [ -e /run/lab/go ]; do sleep 0.1; done
+    echo 8 >/run/db ;;
+*) exit 3 ;;
 esac
-exec {AGENTS}/Stateful "$1"
 """
-RESTLESS = f"""#!/bin/sh
+RESTLESS = """#!/bin/sh
 case $1 in
-start) attrd_updater --name busy --update 1 ;;
-stop) attrd_updater --name busy --delete ;;
+start) touch /run/restless; attrd_updater --name busy --update 1 ;;
+stop) rm -f /run/restless; attrd_updater --name busy --delete ;;
+monitor) [ -e /run/restless ] || exit 7 ;;
+*) exit 3 ;;
 esac
-exec {AGENTS}/Dummy "$1"
 """
 
 
 def install(lab, node):
     for name, text in ("Slow", SLOW), ("Restless", RESTLESS):
-        lab.exec(node, "sh", "-ec", f"cat >{AGENTS}/{name}; chmod +x {AGENTS}/{name}", input=text, check=True)
+        lab.exec(node, "install", "-D", "/dev/stdin", f"/usr/lib/ocf/resource.d/test/{name}",
+                 input=text, check=True)
 
 
 def calls(lab, what):
@@ -54,7 +59,7 @@ def promotion_is_announced(suite, lab, cluster):
     with suite.step("a node joins and becomes DC during a promotion"):
         lab.stop("n1")
         cluster.load("n2", FENCING.format(nodes=" ".join(lab.names)),
-                     "primitive db ocf:pacemaker:Slow op promote timeout=120s",
+                     "primitive db ocf:test:Slow op promote timeout=120s",
                      "clone dbs db meta promotable=true notify=true",
                      "location db-off-n1 dbs resource-discovery=never -inf: n1")
         primary = wait_for(lambda: calls(lab, "promote"), PATIENCE, "the promotion")[0][0]
@@ -71,7 +76,7 @@ def promotion_is_announced(suite, lab, cluster):
 
 def circle_is_reported(suite, lab, cluster):
     with suite.step("plans that undo each other stop with the resource running, and waiting for them fails"):
-        cluster.load("n1", "primitive restless ocf:pacemaker:Restless",
+        cluster.load("n2", "primitive restless ocf:test:Restless",
                      "location on-n2 restless resource-discovery=exclusive 100: n2",
                      "location not-if-busy restless rule -inf: defined busy")
         waited = wait(lab, "n3")
@@ -94,6 +99,9 @@ def circle_is_reported(suite, lab, cluster):
 
 def settling(suite):
     with suite.laboratory(3, token=5000) as lab:
+        if lab.loopback:
+            suite.skip("settling", "each node needs its own /usr/lib/ocf/resource.d")
+            return
         cluster = Cluster(lab)
         cluster.wait_online(*lab.names, seconds=PATIENCE)
         for node in lab.names:
