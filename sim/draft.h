@@ -12,7 +12,9 @@ namespace systole::sim {
 struct Part {
   std::string id, xml;
   std::vector<Workload::Service> services;
-  bool plain = false;  // Single: its services can stand in constraints that the checkers judge.
+  bool plain = false;    // Single: its services can stand in constraints that the checkers judge.
+  bool stacked = false;  // Its stack says when it has to run.
+  std::map<std::string, AgentHabits> habits{};
 };
 // A constraint.
 struct Tie {
@@ -21,6 +23,10 @@ struct Tie {
   Workload::Rules rules{};
 };
 
+using MetaValues = std::vector<std::pair<std::string, std::string>>;
+std::string nvpair(const std::string& id, const std::string& name, const std::string& value);
+// The meta attributes of the resource `id`.
+std::string meta(const std::string& id, const MetaValues& values);
 // For each service of the part.
 void ban(Tie& tie, const Part& part, const Workload::Ban& like);
 // Primitives that are in nothing and are not migrated live.
@@ -29,5 +35,8 @@ std::vector<std::size_t> lone_primitives(const std::vector<Part>& parts);
 std::vector<Tie> draw_rare_ties(SeededRandom& random, const std::vector<Part>& parts, unsigned nodes);
 // In some configurations a bundle "b0", the last part.
 void draw_bundle(SeededRandom& random, std::vector<Part>& parts, std::vector<Tie>& ties, unsigned nodes);
+// Appends the resources of a shape, and one tie with all of its constraints.
+void draw_shape(SeededRandom& random, Shape shape, std::vector<Part>& parts, std::vector<Tie>& ties,
+                unsigned nodes);
 
 }  // namespace systole::sim

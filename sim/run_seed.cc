@@ -80,6 +80,7 @@ class Run {
     cluster->real().heuristics_take = workload_.heuristics_take;
     cluster->real().two_feeds = workload_.two_feeds;
     cluster->real().outlets = workload_.outlets;
+    cluster->real().habits = workload_.habits;
     return cluster;
   }
   void look_for_secrets(std::string_view line) {
@@ -129,6 +130,7 @@ bool Run::settle(Duration bound) {
 void Run::rest() {
   Duration bound = Bounds::kRest + Bounds::kEachNode * cluster_->machines().size();
   for (int plans = 0; settle(bound); ++plans) {
+    checkers_.idle();
     const LeftToDo left = checkers_.left_to_do();
     if (left.action.empty()) return checkers_.at_rest();
     if (plans == Bounds::kPlans) {

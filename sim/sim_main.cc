@@ -58,7 +58,7 @@ void list() {
       seconds(Bounds::kOneView), seconds(Bounds::kQuiet), seconds(Bounds::kRest), seconds(Bounds::kEachNode),
       seconds(Bounds::kEachPlan), Bounds::kPlans);
   std::printf("\nMutations (--mutate, in the build preset mutants only):\n");
-  for (const Mutation& mutation : mutations()) std::printf("  %-26s  %s\n", mutation.name, mutation.says);
+  for (const Mutation& mutation : mutations()) std::printf("  %-31s  %s\n", mutation.name, mutation.says);
 }
 
 // The story as a person reads it: what was done to the cluster, what happened in the world, and what daemons
@@ -163,8 +163,8 @@ void add_options(CLI::App& app, Arguments& a) {
   app.add_option(
          "--profile", a.profile,
          "mixed; dense: fault upon fault; long: hours with a fault every few minutes; device: mixed, with a "
-         "quorum device in every cluster")
-      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections"}))
+         "quorum device in every cluster; stacks: mixed, with a database, file server or virtual machines")
+      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections", "stacks"}))
       ->capture_default_str();
   std::vector<std::string> names;
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
@@ -199,6 +199,7 @@ int main(int argc, char** argv) {
                  : a.profile == "long"      ? Profile::kLong
                  : a.profile == "device"    ? Profile::kDevice
                  : a.profile == "elections" ? Profile::kElections
+                 : a.profile == "stacks"    ? Profile::kStacks
                                             : Profile::kMixed;
   if (a.ring) a.campaign.arena = Arena::kRing;
   if (a.nightly) a.campaign.count = kNightly;

@@ -8,15 +8,13 @@
 namespace systole::sim {
 namespace {
 
-std::string nvpair(const std::string& id, const std::string& name, const std::string& value) {
-  return fmt::format(R"(<nvpair id="{}-{}" name="{}" value="{}"/>)", id, name, name, value);
-}
+constexpr unsigned kMostShaped = 8;  // Nodes.
 
 Workload::Order in_order(const std::string& first, const std::string& then) { return {{{first}}, {then}}; }
 
 class Draft {
  public:
-  Draft(std::uint64_t seed, unsigned nodes)
+  Draft(std::uint64_t seed, unsigned nodes, Shaping shaping)
       : random_(seed ^ 0x776f726b6c6f6164ULL),
         shape_(seed ^ 0x7368617065ULL),
         rare_(seed ^ 0x72617265ULL),
@@ -34,6 +32,7 @@ class Draft {
     for (Tie& tie : draw_rare_ties(rare_, parts_, w_.nodes)) ties_.push_back(std::move(tie));
     SeededRandom bundles(seed ^ 0x62756e646c65ULL);
     draw_bundle(bundles, parts_, ties_, w_.nodes);
+    add_shape(seed, shaping);
   }
   Workload assemble(const Drop& drop);
 
@@ -48,7 +47,7 @@ class Draft {
   void draw_location(std::uint64_t i);
   void allow_promotion(std::size_t at);
   std::string primitive(const std::string& id, bool stateful, bool migrates);
-  std::string meta(const std::string& id, std::vector<std::pair<std::string, std::string>> values);
+  void add_shape(std::uint64_t seed, Shaping shaping);
   std::string document(const std::string& resources, const std::string& constraints);
   void note_owed(const Part& part);
 
@@ -78,11 +77,20 @@ void Draft::draw_nodes() {
   if (random_.chance(0.2)) w_.drift = random_.chance(0.2) ? 0.01 : 0.0005;
 }
 
-std::string Draft::meta(const std::string& id, std::vector<std::pair<std::string, std::string>> values) {
-  if (values.empty()) return {};
-  std::string xml = fmt::format(R"(<meta_attributes id="{}-meta">)", id);
-  for (const auto& [name, value] : values) xml += nvpair(id + "-meta", name, value);
-  return xml + "</meta_attributes>";
+void Draft::add_shape(std::uint64_t seed, Shaping shaping) {
+  if (shaping.shape == Shape::kNone || w_.nodes < 2 || w_.nodes > kMostShaped) return;
+  if (shaping.alone) {
+    parts_.clear();
+    ties_.clear();
+    tags_.clear();
+    w_.ticket.clear();
+    w_.ticketed.clear();
+    w_.ticket_loss = "stop";
+  }
+  SeededRandom random(seed ^ 0x737461636b73ULL);
+  draw_shape(random, shaping.shape, parts_, ties_, w_.nodes);
+  w_.shape = shaping.shape;
+  w_.recheck = std::chrono::minutes(15);  // The default: a plan that was left out does not come by itself.
 }
 
 std::string Draft::primitive(const std::string& id, bool stateful, bool migrates) {
@@ -148,7 +156,8 @@ void Draft::draw_part(std::uint64_t i) {
     if (unique) values.emplace_back("globally-unique", "true");
     if (unique) values.emplace_back("clone-node-max", std::to_string(on_node));
     if (random_.chance(0.3)) values.emplace_back("interleave", "true");
-    if (random_.chance(0.3)) values.emplace_back("notify", "true");
+    const bool notify = random_.chance(0.3);
+    if (notify) values.emplace_back("notify", "true");
     if (random_.chance(0.2)) values.emplace_back("ordered", "true");
     unsigned promoted = 0;
     if (promotable) {
@@ -162,7 +171,9 @@ void Draft::draw_part(std::uint64_t i) {
       // Of a globally unique clone each instance is a service of its own.
       for (unsigned n = 0; unique && n < most; ++n)
         part.services.push_back({fmt::format("{}:{}", member, n), part.id});
-      if (!unique) part.services.push_back({member, part.id, most, 1, promoted});
+      if (!unique)
+        part.services.push_back(
+            {.id = member, .top = part.id, .most = most, .promoted = promoted, .notified = notify});
     };
     add(group ? id + "a" : id);
     if (group) {
@@ -342,7 +353,7 @@ std::string Draft::document(const std::string& resources, const std::string& con
   const std::string set = "cib-bootstrap-options";
   std::string properties = nvpair(set, "stonith-enabled", "true") +
                            nvpair(set, "no-quorum-policy", w_.no_quorum_policy) +
-                           nvpair(set, "cluster-recheck-interval", "60s");
+                           nvpair(set, "cluster-recheck-interval", fmt::format("{}s", w_.recheck.count()));
   if (utilization_) properties += nvpair(set, "placement-strategy", "balanced");
   Wiring switches;
   switches.second_switch = random_.chance(0.4);
@@ -369,7 +380,7 @@ std::string Draft::document(const std::string& resources, const std::string& con
 // Each member of a group, some instance of a clone or bundle.
 void Draft::note_owed(const Part& part) {
   const std::string& first = part.services[0].id;
-  if (utilization_ || std::ranges::count(w_.ticketed, first) > 0) return;
+  if (part.stacked || utilization_ || std::ranges::count(w_.ticketed, first) > 0) return;
   std::vector<std::string> all;
   for (const auto& service : part.services) {
     if (part.plain) w_.owed.push_back({part.id, {service.id}});
@@ -389,6 +400,7 @@ Workload Draft::assemble(const Drop& drop) {
   for (std::size_t i = 0; i < parts_.size(); ++i) {
     if (drop.resources.contains(i)) continue;
     resources += parts_[i].xml;
+    w_.habits.insert(parts_[i].habits.begin(), parts_[i].habits.end());
     w_.has_bundle |= parts_[i].xml.starts_with("<bundle");
     w_.services.insert(w_.services.end(), parts_[i].services.begin(), parts_[i].services.end());
     for (std::size_t n = 0; parts_[i].plain && n + 1 < parts_[i].services.size(); ++n) {
@@ -416,6 +428,17 @@ Workload Draft::assemble(const Drop& drop) {
 
 }  // namespace
 
+std::string nvpair(const std::string& id, const std::string& name, const std::string& value) {
+  return fmt::format(R"(<nvpair id="{}-{}" name="{}" value="{}"/>)", id, name, name, value);
+}
+
+std::string meta(const std::string& id, const MetaValues& values) {
+  if (values.empty()) return {};
+  std::string xml = fmt::format(R"(<meta_attributes id="{}-meta">)", id);
+  for (const auto& [name, value] : values) xml += nvpair(id + "-meta", name, value);
+  return xml + "</meta_attributes>";
+}
+
 const Workload::Service* Workload::service(const std::string& id) const {
   const auto found =
       std::find_if(services.begin(), services.end(), [&](const Service& s) { return s.id == id; });
@@ -430,6 +453,7 @@ void Workload::Rules::add(const Rules& more) {
   append(apart_in_racks, more.apart_in_racks);
   append(with_in_racks, more.with_in_racks);
   append(bans, more.bans);
+  append(stacks, more.stacks);
 }
 
 std::string rack_of(const std::string& node) { return node.back() % 2 == 0 ? "east" : "west"; }
@@ -442,8 +466,8 @@ std::vector<std::size_t> lone_primitives(const std::vector<Part>& parts) {
   return lone;
 }
 
-Workload draw_cluster(std::uint64_t seed, unsigned nodes, const Drop& drop) {
-  return Draft(seed, nodes).assemble(drop);
+Workload draw_cluster(std::uint64_t seed, unsigned nodes, const Drop& drop, Shaping shaping) {
+  return Draft(seed, nodes, shaping).assemble(drop);
 }
 
 void draw_device(SeededRandom& random, Workload& w, Milliseconds timeout) {

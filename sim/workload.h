@@ -3,11 +3,13 @@
 // shrinks.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "membership/config/config.h"
+#include "sim/cluster/cluster_world.h"
 #include "sim/fencing/wiring.h"
 #include "sim/world/world.h"
 
@@ -21,6 +23,14 @@ enum class Profile {
   kDevice,     // As kMixed, and every cluster has a quorum device.
   kElections,  // As kMixed, and in every cluster of 3 to 8 nodes those that are there elect whose votes
                // decide.
+  kStacks,     // As kMixed, and every cluster of 2 to 8 nodes has one of the shapes below.
+};
+
+// Configurations that people run (stacks.cc).
+enum class Shape { kNone, kPostgres, kNfs, kMachines };
+struct Shaping {
+  Shape shape = Shape::kNone;
+  bool alone = false;  // Instead of the random resources, not beside them.
 };
 
 struct Fault {
@@ -63,7 +73,9 @@ struct Workload {
     unsigned promoted = 0;                // Promoted instances.
     bool migrates = false;
     bool comes_and_goes =
-        false;  // Not in the initial document: an administrator adds it, and deletes it again.
+        false;              // Not in the initial document: an administrator adds it, and deletes it again.
+    bool notified = false;  // Its instances are told of each other's actions.
+    bool blocks = false;    // A failed stop has on-fail=block.
     bool single() const { return most == 1; }
   };
   std::vector<Service> services;  // First those that are always there.
@@ -103,6 +115,8 @@ struct Workload {
     bool unseen = false;  // Nor may anybody look for it there.
     bool holds_on(const std::string& node) const { return nodes.contains(node) != others; }
   };
+  // Services that are of use only when all are up on one node, lowest first.
+  using Stack = std::vector<Up>;
   // What constraints mean, as far as it is judged.
   struct Rules {
     std::vector<Order> orders;
@@ -110,9 +124,14 @@ struct Workload {
     std::vector<Pair> with;   // Of INFINITY, of single services: `then` runs only where `first` does.
     std::vector<Pair> apart_in_racks, with_in_racks;  // The same by the nodes' racks (rack_of).
     std::vector<Ban> bans;
+    std::vector<Stack> stacks;
     void add(const Rules& more);
   };
   Rules rules;
+  Shape shape = Shape::kNone;                 // As drawn.
+  std::map<std::string, AgentHabits> habits;  // By service.
+  bool only_migrates = false;                 // Nothing happens for which a virtual machine has to be booted.
+  Seconds recheck{60};                        // cluster-recheck-interval
   std::string no_quorum_policy = "stop";
   std::string secret;                // A parameter's value that no log may show.
   std::string ticket;                // A ticket that something depends on: `ticketed`.
@@ -134,7 +153,7 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop = {
 // One of scenarios.h, with details drawn from the seed.
 Workload draw_scenario(const std::string& name, std::uint64_t seed, const Drop& drop = {});
 // Only the cluster of `seed`, with that many nodes (0: as drawn), without faults.
-Workload draw_cluster(std::uint64_t seed, unsigned nodes, const Drop& drop);
+Workload draw_cluster(std::uint64_t seed, unsigned nodes, const Drop& drop, Shaping shaping = {});
 // Puts a quorum device beside it, with details drawn.
 void draw_device(SeededRandom& random, Workload& workload, Milliseconds timeout);
 // Of such a device beside so many nodes. One node has none.

@@ -69,7 +69,9 @@ class Requests : public Checker {
   void look() {
     const Time now = bench_.world().now();
     bench_.world().after(Seconds(5), [this] { look(); });
+    bench_.await_fencing.clear();
     for (const auto& m : bench_.cluster.machines()) {
+      if (!open_[m->id].empty()) bench_.await_fencing.insert(m->id);
       for (auto& [target, open] : open_[m->id]) {
         const bool cut_off = m->host->paused() || m->disk.faults.full || !bench_.world().whole();
         if (!m->alive() || cut_off) {

@@ -21,6 +21,9 @@ class Plans : public Checker {
     if (!same_again)
       bench_.violated("S16 pure plans", m.name + " plans otherwise when it plans the same document again");
   }
+  void on_harm(Machine& m, const pengine::Violation& harm) override {
+    bench_.violated("S21 verified plans", fmt::format("in a plan of {}: {}", m.name, harm.text));
+  }
 };
 
 }  // namespace

@@ -56,6 +56,8 @@ constexpr CheckerName kNames[] = {
      "in maintenance mode nothing is started, stopped, promoted or demoted, nobody fenced"},
     {"S19 wrong node", "a fencing device cuts the power only of a node whose fencing was ordered"},
     {"S20 one survivor", "two nodes never switch each other off with devices that act within their timeout"},
+    {"S21 verified plans", "the verifier finds no harm in any plan, with orders and colocations too"},
+    {"S22 live migration", "a virtual machine that is only ever moved is booted once"},
     {"N no-quorum-policy", "nothing starts without quorum, and what runs stops where the policy says so"},
     {"S15 fencing storm",
      "a minority shoots no more nodes in 10 s than it has members, a majority none of its members but where "
@@ -84,7 +86,12 @@ constexpr CheckerName kNames[] = {
      "trouble, whoever stays dead; and its DC plans anew as often as cluster-recheck-interval says"},
     {"L13 no fencing loop",
      "no node is fenced three times for failed stops of a resource, with no successful action of it there in "
-     "between"},
+     "between; nor five times if the resource runs elsewhere"},
+    {"L14 stack runs",
+     "if a healthy node with quorum could hold a whole stack, it runs and is promoted within 90 s"},
+    {"L15 notifications",
+     "an instance that is active through another's start, stop, promotion or demotion is told afterwards, "
+     "within 90 s"},
     {"D determinism", "one seed gives one story (--twice)"},
 };
 
@@ -162,6 +169,8 @@ Checkers::Checkers(Cluster& cluster, const Workload& workload) : bench_{cluster,
   checkers_.push_back(check_places(bench_));
   checkers_.push_back(check_plans(bench_));
   checkers_.push_back(check_keys(bench_));
+  checkers_.push_back(check_stacks(bench_));
+  checkers_.push_back(check_notifications(bench_));
   checkers_.push_back(std::move(promises));
   checkers_.push_back(std::move(rest));
   for (auto& checker : checkers_) cluster.observe(checker.get());
@@ -192,6 +201,11 @@ void Checkers::story(const ClusterWorld::Event& event) {
     case Kind::kDemoted:
       verb = "is demoted";
       break;
+    case Kind::kAgentRuns:
+      if (event.notice.starts_with("post"))
+        bench_.world().trace(
+            fmt::format("WORLD {} is told {} on {}", event.resource, event.notice, event.node));
+      return;
     case Kind::kPowerOff:
       return bench_.world().trace(fmt::format("WORLD {} has no power, by {}", event.node, event.by));
     case Kind::kPowerOn:
@@ -213,6 +227,10 @@ void Checkers::answered(const std::string& what) { promises_->answered(what); }
 std::string Checkers::not_yet_stable() { return rest_->not_yet_stable(); }
 LeftToDo Checkers::left_to_do() { return rest_->left_to_do(); }
 void Checkers::calm() { rest_->calm(); }
+
+void Checkers::idle() {
+  for (auto& checker : checkers_) checker->idle();
+}
 
 void Checkers::at_rest() {
   for (auto& checker : checkers_) checker->at_rest();

@@ -29,6 +29,7 @@ struct Bench {
   std::string violation;  // The first: "S1 single activation: web is active on n1 and n3".
   // By node and resource: when a DC last told the node to stop or demote it, since it came up there.
   std::map<std::pair<std::string, std::string>, Time> told_to_stop;
+  std::set<NodeId> await_fencing;  // They have asked for one, and have not heard how it ended.
   void violated(const char* checker, const std::string& what);
   World& world() { return cluster.world(); }
   ClusterWorld& real() { return cluster.real(); }
@@ -51,6 +52,7 @@ class Checker : public Cluster::Observer {
  public:
   explicit Checker(Bench& bench) : bench_(bench) {}
   virtual void happened(const ClusterWorld::Event&) {}
+  virtual void idle() {}     // Faults have stopped, and the DC has had nothing to do for a while.
   virtual void at_rest() {}  // The cluster has come to rest: a last look.
 
  protected:
@@ -83,6 +85,7 @@ class Checkers {
   std::string not_yet_stable();
   LeftToDo left_to_do();
   void calm();     // From now on nothing fails.
+  void idle();     // It is stable, and nobody has asked the DC to plan anew yet.
   void at_rest();  // It has been stable for a while.
 
  private:
@@ -97,7 +100,7 @@ class Checkers {
 // check_services.cc: S1, S2, S10, S11, S12, S18, no-quorum-policy. check_ring.cc: S6, S7, L9.
 // check_device.cc: S6 of quorum devices, L10. check_elections.cc: S6 where nodes elect. check_cib.cc: S8, S9.
 // check_fencing.cc: S3, S4, S15. check_requests.cc: L4, S18. check_orders.cc: S5, S10, S18. check_places.cc:
-// S10 of locations. check_rest.cc: S16 and liveness. check_keys.cc: L11. check_failover.cc: L12.
+// S10 of locations. check_rest.cc: S16, S21 and liveness. check_keys.cc: L11. check_failover.cc: L12.
 std::unique_ptr<Checker> check_services(Bench&);
 std::unique_ptr<Checker> check_recovery(Bench&);
 std::unique_ptr<Checker> check_agents(Bench&);
@@ -116,6 +119,8 @@ std::unique_ptr<Checker> check_orders(Bench&);
 std::unique_ptr<Checker> check_places(Bench&);
 std::unique_ptr<Checker> check_plans(Bench&);
 std::unique_ptr<Checker> check_keys(Bench&);
+std::unique_ptr<Checker> check_stacks(Bench&);         // check_stacks.cc: L14, S22.
+std::unique_ptr<Checker> check_notifications(Bench&);  // check_notifications.cc: L15.
 
 // S8: what was acknowledged is there in the end; L7: every question gets an answer.
 class Promises : public Checker {

@@ -1,6 +1,7 @@
 // L13: a node is not fenced again and again for the same stop failure.
 #include <algorithm>
 
+#include "controller/records/attributes.h"
 #include "pengine/observed/stop_records.h"
 #include "sim/checks/checkers.h"
 
@@ -24,26 +25,39 @@ class FencingLoops : public Checker {
  private:
   // One more than the daemons aim at: their record can be lost with disks that fail.
   static constexpr unsigned kMostFencings = 2;
+  // Where the resource has run elsewhere, the node is rebooted once more, and at last switched off.
+  static constexpr unsigned kMostOfBrokenNode = kMostFencings + 2;
 
   struct NodeHistory {
     std::set<std::string> failed;              // Resources that failed to stop in this incarnation.
     bool counted = false;                      // This incarnation's fencing.
     std::map<std::string, unsigned> fencings;  // By resource, since its last successful action here.
+    std::set<std::string> ran_elsewhere;       // Of those.
   };
 
   void agent_ended(const ClusterWorld::Event& event) {
     NodeHistory& node = nodes_[event.node];
     if (event.action == "stop" && event.code != 0) node.failed.insert(event.resource);
-    if (event.code == 0 && event.action != "monitor" && event.action != "notify")
+    if (event.code == 0 && event.action != "monitor" && event.action != "notify") {
       node.fencings.erase(event.resource);
+      node.ran_elsewhere.erase(event.resource);
+    }
+    if ((event.code != 0 && event.code != 8) || (event.action != "start" && event.action != "monitor"))
+      return;
+    for (auto& [name, other] : nodes_)
+      if (name != event.node && other.fencings.contains(event.resource))
+        other.ran_elsewhere.insert(event.resource);
   }
 
-  // A node that is lost, or whose ticket is revoked, has another reason. What a partition without quorum has
-  // recorded may be dropped when it rejoins.
+  // A node that is lost, leaves, or whose ticket is revoked, has another reason. What a partition without
+  // quorum has recorded may be dropped when it rejoins.
   bool is_for_failed_stop(const ClusterWorld::Event& event) {
     const Cluster::Machine& by = bench_.cluster.machine(event.by);
     if (!by.member() || !by.quorum.quorate) return false;
     if (bench_.workload.ticket_loss == "fence" && !ticket_granted(by.node->cib().document())) return false;
+    if (controller::attribute_value(by.node->cib().document(), event.node, "shutdown", false).value_or("0") !=
+        "0")
+      return false;
     return std::ranges::count(by.view.members, bench_.cluster.machine(event.node).life) > 0;
   }
 
@@ -63,11 +77,14 @@ class FencingLoops : public Checker {
     node.counted = true;
     const std::set<std::string> resources = causes(event, node.failed);
     bool loop = true;
-    for (const std::string& resource : resources) loop = ++node.fencings[resource] > kMostFencings && loop;
+    for (const std::string& resource : resources) {
+      const unsigned most = node.ran_elsewhere.contains(resource) ? kMostOfBrokenNode : kMostFencings;
+      loop = ++node.fencings[resource] > most && loop;
+    }
     if (!loop) return;
     bench_.violated("L13 no fencing loop",
                     fmt::format("{} is fenced {} times in a row because {} fails to stop", event.node,
-                                kMostFencings + 1, fmt::join(resources, " and ")));
+                                node.fencings[*resources.begin()], fmt::join(resources, " and ")));
   }
 
   std::map<std::string, NodeHistory> nodes_;

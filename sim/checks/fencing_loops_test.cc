@@ -44,7 +44,7 @@ TEST_F(TwoNodesOneResource, AResourceThatNeverStopsCostsOneFencingEvenAcrossABla
   cluster_.real().broken_agents["web"] = 1;
   settle();
   EXPECT_EQ(fenced_, std::vector<std::string>{"n2"});
-  EXPECT_EQ(blocked(), 1U) << "blocked on n1, it is not stopped again on n2";
+  EXPECT_EQ(blocked(), 2U) << "blocked on n1, and kept off n2, where it is not stopped again";
   for (const auto& m : cluster_.machines()) {
     cluster_.crash_host(*m);
     cluster_.boot_after(*m, Seconds(2));

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "controller/bus.h"
 #include "controller/dc/follower.h"
+#include "controller/records/attributes.h"
 #include "membership/crypto/key.h"
 #include "sim/cluster/programs.h"
 
@@ -19,7 +20,7 @@ constexpr Duration kBootTime = Seconds(5);
 // Plans are made at once and come back after the time a worker thread might take.
 class SimScheduler : public controller::SchedulerPort {
  public:
-  using Seen = std::function<void(WallTime now, bool same_again)>;
+  using Seen = std::function<void(const pengine::Plan&, WallTime now, bool same_again)>;
   SimScheduler(Timers& timers, SeededRandom random, bool twice, Seen seen)
       : timers_(timers), random_(random), twice_(twice), seen_(std::move(seen)) {}
   void schedule(cib::Document snapshot, WallTime now, std::function<void(pengine::Plan)> done) override {
@@ -38,11 +39,12 @@ class SimScheduler : public controller::SchedulerPort {
   void answer(WallTime now, const std::function<void(pengine::Plan)>& done) {
     pengine::Options options;
     options.now = now;
+    options.verify_constraints = true;
     auto plan = std::make_shared<pengine::Plan>(follower_.plan(options));
     const bool same =
         !twice_ || pengine::schedule(follower_.document(), options).graph.to_xml(0) == plan->graph.to_xml(0);
     timers_.after(random_.between(Milliseconds(1), Milliseconds(30)), [this, plan, done, now, same] {
-      seen_(now, same);
+      seen_(*plan, now, same);
       done(std::move(*plan));
     });
   }
@@ -86,6 +88,7 @@ Cluster::Cluster(World& world, ClusterShape shape)
       shape_(std::move(shape)),
       real_(world, [this](const std::string& n, bool on, const std::string& by) { set_power(n, on, by); }),
       config_(make_config(shape_)) {
+  real_.set_attribute = std::bind_front(&Cluster::set_attribute, this);
   Bytes key(membership::kNewKey);
   world_.random().fill(key);
   auto document = cib::Document::parse(shape_.cib);
@@ -244,7 +247,10 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
   m.journal = std::make_unique<SimJournal>(m.disk, *ports.timers, *ports.random);
   m.scheduler = std::make_unique<SimScheduler>(
       *ports.timers, SeededRandom(world_.random().next()), shape_.double_checks,
-      [this, &m](WallTime now, bool same) { tell([&](Observer& o) { o.on_plan(m, now, same); }); });
+      [this, &m](const pengine::Plan& plan, WallTime now, bool same) {
+        tell([&](Observer& o) { o.on_plan(m, now, same); });
+        for (const pengine::Violation& harm : plan.violations) tell([&](Observer& o) { o.on_harm(m, harm); });
+      });
   const Logger log = world_.logger(m.name);
   membership::ClusterConfig config = m.ring_files->config();
   RingFiles::Keys keys = m.ring_files->keys();
@@ -326,6 +332,16 @@ void Cluster::set_power(const std::string& name, bool on, const std::string& by)
   }
   real_.set_power(name, on, by);
   if (on) boot_after(m, kBootTime);
+}
+
+// As agents do, only if it has another value; and they do not mind an error.
+void Cluster::set_attribute(const std::string& node, const std::string& name, const std::string& value) {
+  Machine& m = machine(node);
+  world_.after(Duration::zero(), [&m, life = m.life, name, value] {
+    if (!m.alive() || m.life != life) return;
+    if (controller::attribute_value(m.node->cib().document(), m.name, name, false).value_or("") != value)
+      m.node->set_attribute(m.name, name, value, false, [](const Result<void>&) {});
+  });
 }
 
 void Cluster::disturb() {

@@ -57,7 +57,7 @@ class Cluster {
     NodeLife life;          // Of the daemon: the present one, or the last.
     Time born{};            // When it began.
     membership::View view;  // Last installed in this life.
-    bool awaited = false;   // It is not in the cluster yet: boot() does nothing.
+    bool awaited = false;   // Not yet in the cluster, or kept down: boot() does nothing.
     bool seen_all = false;  // In this life it has been in a view of all nodes.
     membership::Quorum quorum;
     bool alive() const { return node != nullptr; }
@@ -80,6 +80,7 @@ class Cluster {
     virtual void on_change(Machine&, const cib::Change&) {}  // After the change.
     virtual void on_fencing(Machine&, const stonith::Outcome&) {}
     virtual void on_plan(Machine&, WallTime /*now*/, bool /*same_again*/) {}
+    virtual void on_harm(Machine&, const pengine::Violation&) {}  // The verifier found it in that plan.
   };
 
   Cluster(World& world, ClusterShape shape);
@@ -119,6 +120,7 @@ class Cluster {
   void make_device(Machine& m, const Logger& log);
   void make_watch(Machine& m, const Logger& log);
   WatchedRing::Observer watch(Machine& m);
+  void set_attribute(const std::string& node, const std::string& name, const std::string& value);
   void look_for_quiet();
   bool quiet() const;
   bool at_ease(const Machine& m) const;

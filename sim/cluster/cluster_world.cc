@@ -20,6 +20,10 @@ void ClusterWorld::set_power(const std::string& node, bool on, const std::string
 
 void ClusterWorld::host_lost(const std::string& node) {
   std::erase_if(active_, [&](const auto& entry) { return entry.first.first == node; });
+  std::erase_if(local_faults, [&](const auto& entry) {
+    return entry.first.first == node &&
+           (entry.second == LocalFault::kCannotStop || entry.second == LocalFault::kStuck);
+  });
   tell({Event::Kind::kHostLost, node, {}, {}, {}});
 }
 

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -20,6 +21,22 @@ struct AgentFaults {
   double monitor_lies = 0;  // Says that all is well with what has died.
   double service_dies = 0;  // A running service has died by itself when it is next monitored.
   Duration least{Milliseconds(2)}, most{Milliseconds(60)};
+};
+// What is wrong with one resource on one node.
+enum class LocalFault {
+  kCannotRun,   // It does not start there, and the monitor of what runs fails.
+  kCannotStop,  // Its stop fails, until the host boots.
+  kStuck,       // Its monitor and its stop fail, until the host boots.
+  kBroken,      // All that its agent is asked fails, probes too, also after a boot.
+};
+// What the agent of a service does beyond the common model.
+struct AgentHabits {
+  // The promotion score that it sets for its node, by the state of the service there. Empty: it has none.
+  struct Scores {
+    std::string stopped, unpromoted, promoted;
+  };
+  std::optional<Scores> scores;
+  Duration slow{};  // A promotion or a migrate_to takes so much longer.
 };
 // How badly a fencing device behaves.
 struct FenceFaults {
@@ -68,6 +85,7 @@ class ClusterWorld {
     std::uint64_t token = 0;  // kAgentRuns: the activation's.
     int code = 0;             // kAgentEnds, kFenceEnds: exit code, -1: killed.
     bool ran = false;         // kStopped: until now.
+    std::string notice{};     // Of the action notify: "post-promote".
   };
   using Listener = std::function<void(const Event&)>;
 
@@ -81,6 +99,11 @@ class ClusterWorld {
   AgentFaults agents;
   // By resource: the exit code of every monitor of an agent whose start and stop always fail.
   std::map<std::string, int> broken_agents;
+  std::map<std::pair<std::string, std::string>, LocalFault> local_faults;  // By node and resource.
+  std::map<std::string, AgentHabits> habits;                               // By resource.
+  // What crm_attribute does for an agent: a transient attribute of its node. An empty value deletes it.
+  std::function<void(const std::string& node, const std::string& name, const std::string& value)>
+      set_attribute;
   std::map<std::string, int> exec_errors;      // By resource: errno with which its agent cannot be executed.
   std::map<std::string, FenceFaults> devices;  // By program: fence_sim, fence_sim2. BMCs count as the first.
   Outlets outlets;

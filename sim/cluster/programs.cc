@@ -132,6 +132,9 @@ class SimProcesses : public Processes {
   void run_agent(Id id, const ProcessSpec& spec);
   void effect(const std::string& resource, const std::string& address, const std::string& action);
   int judge(const std::string& resource, const std::string& address);
+  bool fails_here(const std::string& resource, const std::string& action) const;
+  void set_score(const std::string& resource);
+  Duration takes(const std::string& resource, const std::string& action);
   std::string node_on(const std::string& device, const std::string& outlet) const;
   void run_fence(Id id, const std::string& program, std::map<std::string, std::string> options);
   void cut(Id id, const std::string& device, const std::string& action, const std::string& target);
@@ -159,6 +162,41 @@ void SimProcesses::effect(const std::string& resource, const std::string& addres
   if (action == "stop" || action == "migrate_to") world_.deactivate(node_, resource, address, action);
   if ((action == "promote" || action == "demote") && world_.active(node_, resource, address))
     world_.promote(node_, resource, action == "promote");
+  set_score(resource);
+}
+
+void SimProcesses::set_score(const std::string& resource) {
+  const auto habits = world_.habits.find(resource);
+  if (habits == world_.habits.end() || !habits->second.scores) return;
+  const AgentHabits::Scores& scores = *habits->second.scores;
+  world_.set_attribute(node_, "master-" + resource,
+                       world_.promoted(node_, resource) ? scores.promoted
+                       : world_.active(node_, resource) ? scores.unpromoted
+                                                        : scores.stopped);
+}
+
+bool SimProcesses::fails_here(const std::string& resource, const std::string& action) const {
+  const auto found = world_.local_faults.find({node_, resource});
+  if (found == world_.local_faults.end()) return false;
+  const bool active = world_.active(node_, resource);
+  switch (found->second) {
+    case LocalFault::kCannotRun:
+      return action == "start" || action == "migrate_from" || (active && action == "monitor");
+    case LocalFault::kCannotStop:
+      return active && action == "stop";
+    case LocalFault::kStuck:
+      return active && (action == "stop" || action == "monitor");
+    case LocalFault::kBroken:
+      break;
+  }
+  return true;
+}
+
+Duration SimProcesses::takes(const std::string& resource, const std::string& action) {
+  const Duration time = between(world_.agents.least, world_.agents.most);
+  const auto habits = world_.habits.find(resource);
+  const bool slow = habits != world_.habits.end() && (action == "promote" || action == "migrate_to");
+  return slow ? time + habits->second.slow : time;
 }
 
 int SimProcesses::judge(const std::string& resource, const std::string& address) {
@@ -168,6 +206,7 @@ int SimProcesses::judge(const std::string& resource, const std::string& address)
     if (chance(faults.monitor_lies)) return kOk;
   }
   if (chance(faults.monitor_fails)) return kFailed;
+  set_score(resource);
   if (!world_.active(node_, resource, address)) return kNotRunning;
   return world_.promoted(node_, resource) ? kPromoted : kOk;
 }
@@ -175,18 +214,21 @@ int SimProcesses::judge(const std::string& resource, const std::string& address)
 void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
   const AgentFaults& faults = world_.agents;
   const std::string action = spec.argv.size() > 1 ? spec.argv[1] : "";
-  std::string resource, address;
+  std::string resource, address, when, of;
   std::uint64_t token = 0;
   for (const auto& [name, value] : spec.environment) {
     if (name == "OCF_RESOURCE_INSTANCE") resource = value;
     if (name == "OCF_RESKEY_address") address = value;
     if (name == "OCF_RESKEY_CRM_meta_activation") token = std::stoull(value);
+    if (name == "OCF_RESKEY_CRM_meta_notify_type") when = value + "-";
+    if (name == "OCF_RESKEY_CRM_meta_notify_operation") of = value;
   }
-  const Duration time = between(faults.least, faults.most);
+  const Duration time = takes(resource, action);
   if (action == "meta-data") return exit_after(id, time, kOk, std::string(kAgentMetadata));
   if (const auto error = world_.exec_errors.find(resource); error != world_.exec_errors.end())
     return finish_after(id, time, {.end = ProcessResult::End::kFailedToStart, .code = error->second});
-  began(id, {Kind::kAgentRuns, node_, resource, action, node_, token});
+  began(id, {Kind::kAgentRuns, node_, resource, action, node_, token, 0, false, when + of});
+  if (fails_here(resource, action)) return exit_after(id, time, kFailed);
   if (const auto broken = world_.broken_agents.find(resource); broken != world_.broken_agents.end())
     return exit_after(id, time, action == "monitor" ? broken->second : kFailed);
   if (action == "notify") return exit_after(id, time, kOk);

@@ -52,6 +52,40 @@ void Injector::stops_fail(Cluster::Machine& /*unused*/, SeededRandom& /*unused*/
   faults.start_fails = faults.monitor_fails = 0.2;
 }
 
+// What is blocked, by a record of an earlier failure or by on-fail=block, and whose cause is gone.
+std::vector<std::string> Injector::to_clean_up(const Cluster::Machine& dc) const {
+  const cib::Document& document = dc.node->cib().document();
+  const ClusterWorld& real = cluster_.real();
+  std::vector<std::string> resources;
+  const auto add = [&](const std::string& node, const std::string& resource) {
+    if (!real.broken_agents.contains(resource) && !real.local_faults.contains({node, resource}))
+      resources.emplace_back(controller::without_instance(resource));
+  };
+  for (const pengine::BlockedStop& blocked : pengine::blocked_stops(document, world_.wall()))
+    add(blocked.node, blocked.resource);
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    for (const pengine::FailedStop& failed : pengine::failed_stops(state)) {
+      const Workload::Service* service = workload_.service(failed.resource);
+      if (service != nullptr && service->blocks) add(failed.node, failed.resource);
+    }
+  }
+  return resources;
+}
+
+// A node that a resource is kept off gets it again once its fault is repaired.
+void Injector::readmit(Cluster::Machine& dc) {
+  const ClusterWorld& real = cluster_.real();
+  for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(dc.node->cib().document())) {
+    const pengine::FailedStop& failed = record.failure;
+    if (record.stage != pengine::StopFailureRecord::Stage::kExcluded ||
+        real.broken_agents.contains(failed.resource) ||
+        real.local_faults.contains({failed.node, failed.resource}))
+      continue;
+    dc.node->set_attribute(failed.node, record.attribute_name(), "", true,
+                           told<Result<void>>(dc, "no " + record.attribute_name()));
+  }
+}
+
 // Does what the status advises, in every partition, once the cause is gone.
 void Injector::clean_up_blocked() {
   world_.after(kBlockedLook, [this] { clean_up_blocked(); });
@@ -59,10 +93,8 @@ void Injector::clean_up_blocked() {
   if (real.agents.stop_fails + real.agents.hangs > 0) return;
   for (const auto& m : cluster_.machines()) {
     if (!m->member() || m->left() || m->host->paused() || m->view.members.front().node != m->id) continue;
-    for (const pengine::BlockedStop& blocked :
-         pengine::blocked_stops(m->node->cib().document(), world_.wall())) {
-      if (real.broken_agents.contains(blocked.resource)) continue;
-      const std::string resource(controller::without_instance(blocked.resource));
+    readmit(*m);
+    for (const std::string& resource : to_clean_up(*m)) {
       real.tell({ClusterWorld::Event::Kind::kForgotten, m->name, {}, {}, {}});
       m->node->cleanup({resource, "", true, "", {}},
                        told<Result<void>>(*m, "cleanup of the blocked " + resource));

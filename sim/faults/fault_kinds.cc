@@ -74,6 +74,23 @@ constexpr FaultKind kKinds[] = {
     {"broken-stop", 0,
      "a resource is added whose start and stop, and perhaps its probe, fail for 2 to 3 minutes",
      &Injector::broken_stop},
+    {"member-fails", 0, "a service of a stack fails on its node, and does not start there for minutes",
+     &Injector::member_fails},
+    {"member-sticks", 0,
+     "a service of a stack fails to stop, after its own failure or when the stack is moved",
+     &Injector::member_sticks},
+    {"node-breaks", 0,
+     "on the node of a stack, agents fail all that they are asked for minutes, also after a reboot",
+     &Injector::node_breaks},
+    {"retire-broken", 0, "a node on which agents fail is shut down by force, and stays down for 3 minutes",
+     &Injector::retire_broken},
+    {"switchover", 0, "a stack, or its promoted role, is banned from its node for a while",
+     &Injector::switchover},
+    {"churn-in-switchover", 0,
+     "likewise, and during the promotion another node dies, leaves or joins, or the DC dies",
+     &Injector::churn_in_switchover},
+    {"migrate", 0, "a virtual machine is moved, and an attribute or option changes during its migration",
+     &Injector::migrate},
     {"clock-jump", 2, "a wall clock jumps by up to an hour", &Injector::clock_jumps},
     {"shutdown", 3, "a node is stopped in good order and started again", &Injector::shutdown},
     {"rolling-restart", 1, "all nodes are stopped and started in turn", &Injector::rolling_restart},
@@ -197,8 +214,30 @@ void draw_power_faults(SeededRandom& random, Workload& w) {
   std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
+// Likewise. After some, nothing else happens for so long that the stack has to be up again.
+void draw_stack_faults(SeededRandom& random, Workload& w) {
+  const char* const kinds[] = {"member-fails", "member-sticks", "node-breaks", "switchover",
+                               w.shape == Shape::kMachines ? "migrate" : "churn-in-switchover"};
+  const auto add = [&](const char* kind, Duration when) { w.faults.push_back({kind, when, random.next()}); };
+  const Duration first = Seconds(random.chance(0.5) ? 0 : 150);
+  for (Fault& fault : w.faults) fault.when += first;
+  w.faults_end += first;
+  if (first > Duration{}) add(kinds[random.below(std::size(kinds))], Seconds(20));
+  for (std::uint64_t i = random.below(4); i > 0; --i)
+    add(kinds[random.below(std::size(kinds))], random.between(first, w.faults_end));
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
+Shape draw_which_shape(SeededRandom& random, Profile profile) {
+  constexpr Shape kShapes[] = {Shape::kPostgres, Shape::kPostgres, Shape::kNfs, Shape::kMachines};
+  const bool shaped = random.chance(0.3) || profile == Profile::kStacks;
+  return shaped ? kShapes[random.below(std::size(kShapes))] : Shape::kNone;
+}
+
 Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
-  Workload w = draw_cluster(seed, 0, drop);
+  SeededRandom shapes(seed ^ 0x736861706573ULL);
+  const Shape shape = draw_which_shape(shapes, profile);
+  Workload w = draw_cluster(seed, 0, drop, {shape});
   // What happens to fewer nodes is what happened to all of them.
   const unsigned nodes = std::exchange(w.nodes, w.node_parts);
   SeededRandom outside(seed ^ 0x646576696365ULL);
@@ -220,6 +259,7 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   if (broken.chance(0.1)) draw_broken_resource(broken, w);
   SeededRandom power(seed ^ 0x706f776572ULL);
   draw_power_faults(power, w);
+  if (w.shape != Shape::kNone) draw_stack_faults(shapes, w);
   SeededRandom versions(seed ^ 0x76657273696f6eULL);
   if (versions.chance(0.25)) w.older = versions.next();
   w.nodes = nodes;

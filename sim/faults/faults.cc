@@ -28,6 +28,9 @@ Injector::Injector(Cluster& cluster, const Workload& workload, Administration ad
       conf_{cluster.config().totem.token, 1, cluster.machines().size() - (workload.newcomer ? 1 : 0)} {
   cluster_.observe(this);
   cluster_.real().listen([this](const ClusterWorld::Event& event) {
+    if (event.kind == ClusterWorld::Event::Kind::kAgentRuns && workload_.habits.contains(event.resource)) {
+      if (auto waiting = next_agent_.extract(event.action)) waiting.mapped()(event.node);
+    }
     if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
     if (event.action == "status" && next_reading_ && !cluster_.real().powered(event.node))
       std::exchange(next_reading_, nullptr)(event.node, event.by);
@@ -469,6 +472,8 @@ void Injector::calm() {
   next_actions_ = nullptr;
   next_fencing_ = nullptr;
   next_reading_ = nullptr;
+  next_agent_.clear();
+  cluster_.real().local_faults.clear();
   cluster_.real().agents = {};
   cluster_.real().broken_agents.clear();
   cluster_.real().devices.clear();
@@ -498,7 +503,7 @@ void Injector::switch_on() {
   put_right_ = false;
   property(*dc, "maintenance-mode", "false");
   // Where each plan moves something, that is not to come before all has been quiet (Run::rest()).
-  property(*dc, "cluster-recheck-interval", "60s");
+  property(*dc, "cluster-recheck-interval", fmt::format("{}s", workload_.recheck.count()));
   // Without its ticket, what the policy "freeze" keeps where it is also keeps its node from leaving.
   if (workload_.ticket_freezes()) grant_ticket(*dc, true);
 }

@@ -80,6 +80,13 @@ class Injector : public Cluster::Observer {
   void broken_class(Cluster::Machine&, SeededRandom&);
   void broken_exec(Cluster::Machine&, SeededRandom&);
   void broken_stop(Cluster::Machine&, SeededRandom&);
+  void member_fails(Cluster::Machine&, SeededRandom&);  // These seven: stack_faults.cc.
+  void member_sticks(Cluster::Machine&, SeededRandom&);
+  void node_breaks(Cluster::Machine&, SeededRandom&);
+  void retire_broken(Cluster::Machine&, SeededRandom&);
+  void switchover(Cluster::Machine&, SeededRandom&);
+  void churn_in_switchover(Cluster::Machine&, SeededRandom&);
+  void migrate(Cluster::Machine&, SeededRandom&);
   void service_dies(Cluster::Machine&, SeededRandom&);
   void fencing_bad(Cluster::Machine&, SeededRandom&);
   void fencing_lies(Cluster::Machine&, SeededRandom&);
@@ -152,6 +159,13 @@ class Injector : public Cluster::Observer {
   }
   std::string add_broken(Cluster::Machine& m, const std::string& agent);  // Returns the resource's id.
   void clean_up_blocked();
+  void readmit(Cluster::Machine& dc);
+  std::vector<std::string> to_clean_up(const Cluster::Machine& dc) const;
+  // One of the workload's stacks, and a node on which its top runs, or else `otherwise`. Null: there is none.
+  std::pair<const Workload::Stack*, std::string> some_stack(const Cluster::Machine& otherwise,
+                                                            SeededRandom& random);
+  void spoil(const std::string& node, const std::string& service, LocalFault fault, Duration lasts);
+  void move_away(const Workload::Stack& stack, const std::string& node, Duration lasts);
   void copy_keys();
   void copy_conf(const Cluster::Machine* forgotten);
   void finish_adding();
@@ -173,6 +187,8 @@ class Injector : public Cluster::Observer {
   bool put_right_ =
       false;  // Faults have stopped: the administrator still has to end maintenance and grant tickets.
   std::function<void()> next_actions_;  // Runs when a DC's next actions are delivered.
+  // By action: runs when an agent of a stack next begins that.
+  std::map<std::string, std::function<void(const std::string& node)>> next_agent_;
   std::function<void(const std::string& target)> next_fencing_;
   std::function<void(const std::string& target, const std::string& by)> next_reading_;  // That it is off.
   // Datagrams that arrived, for the attacker, with who received them in which life.

@@ -9,6 +9,7 @@ struct Scenario {
   ScenarioKind kind;
   unsigned least, most;  // Nodes.
   void (*faults)(SeededRandom&, Workload&);
+  Shape shape = Shape::kNone;  // Instead of random resources.
 };
 
 void add(Workload& w, SeededRandom& random, const char* kind, Duration when) {
@@ -24,6 +25,23 @@ void set_quorum_policy(Workload& w, const std::string& policy) {
 }
 
 constexpr Duration kUp = Seconds(15);  // Everything runs by then.
+
+constexpr Duration kJudged = Seconds(150);  // After a fault, until a stack is known to have missed its bound.
+
+// One fault, and time to judge what follows from it.
+void add_judged(Workload& w, SeededRandom& random, const char* kind) {
+  add(w, random, kind, std::max(kUp, w.faults_end) + random.between({}, Seconds(5)));
+  w.faults_end += kJudged;
+}
+
+// The faults of a stack in turn. The administrator cleans up in between.
+void fail_in_turn(SeededRandom& random, Workload& w) {
+  const char* kinds[] = {"member-fails", "member-sticks", "switchover", "crash-host", "shutdown"};
+  for (int i = 0; i < 3; ++i) {
+    add_judged(w, random, kinds[random.below(std::size(kinds))]);
+    add(w, random, "admin-cleanup", w.faults_end);
+  }
+}
 
 constexpr Scenario kScenarios[] = {
     {{"join-and-die",
@@ -232,6 +250,51 @@ constexpr Scenario kScenarios[] = {
          add(w, random, random.chance(0.5) ? "admin-standby" : "admin-move", kUp + Seconds(20 * i));
        add(w, random, "agents-good", kUp + Seconds(90));
      }},
+    {{"postgres",
+      "a database with addresses on its primary meets failures, stops that fail, and moves: it is served"},
+     2,
+     4,
+     fail_in_turn,
+     Shape::kPostgres},
+    {{"nfs", "likewise a file server on a replicated disk"}, 2, 4, fail_in_turn, Shape::kNfs},
+    {{"virtual-machines", "likewise virtual machines"}, 2, 4, fail_in_turn, Shape::kMachines},
+    {{"failed-address", "an address fails on the primary's node: the promoted role moves with the addresses"},
+     2,
+     3,
+     [](SeededRandom& random, Workload& w) { add_judged(w, random, "member-fails"); },
+     Shape::kPostgres},
+    {{"blocked-stop",
+      "an address fails to stop when the primary is to move: there is never a second primary"},
+     2,
+     3,
+     [](SeededRandom& random, Workload& w) { add_judged(w, random, "member-sticks"); },
+     Shape::kPostgres},
+    {{"broken-node",
+      "a node's fault outlasts its fencing, and perhaps it is shut down: a healthy node serves"},
+     2,
+     4,
+     [](SeededRandom& random, Workload& w) {
+       add_judged(w, random, "node-breaks");
+       if (random.chance(0.3)) add_judged(w, random, "retire-broken");
+     },
+     Shape::kNfs},
+    {{"churn-in-promotion",
+      "nodes come and go while a replica is promoted: every instance is notified of it"},
+     3,
+     5,
+     [](SeededRandom& random, Workload& w) {
+       for (int i = 0; i < 2; ++i) add_judged(w, random, "churn-in-switchover");
+     },
+     Shape::kPostgres},
+    {{"live-migration",
+      "virtual machines migrate back and forth while the CIB changes: none is booted again"},
+     2,
+     3,
+     [](SeededRandom& random, Workload& w) {
+       w.only_migrates = true;
+       for (int i = 1; i <= 8; ++i) add(w, random, "migrate", kUp + Seconds(40 * i));
+     },
+     Shape::kMachines},
     {{"cold-start", "all hosts lose power at once, several times, some while they still start"},
      2,
      8,
@@ -261,7 +324,7 @@ Workload draw_scenario(const std::string& name, std::uint64_t seed, const Drop& 
   if (found == std::end(kScenarios)) return {};
   SeededRandom random(seed ^ 0x7363656e6172696fULL);
   const auto nodes = static_cast<unsigned>(found->least + random.below(found->most - found->least + 1));
-  Workload w = draw_cluster(seed, nodes, drop);
+  Workload w = draw_cluster(seed, nodes, drop, {found->shape, true});
   w.scenario = name;
   found->faults(random, w);
   std::stable_sort(w.faults.begin(), w.faults.end(),

@@ -1,0 +1,91 @@
+#include "sim/checks/liveness.h"
+
+#include <algorithm>
+
+#include "controller/records/attributes.h"
+#include "controller/records/properties.h"
+#include "pengine/analysis/stop_failures.h"
+
+namespace systole::sim {
+
+Liveness::Liveness(Bench& bench) : Checker(bench) {
+  bench_.world().after(kLook, [this] { watch(); });
+}
+
+void Liveness::on_view(Cluster::Machine& /*m*/, const membership::View& /*view*/) {
+  troubled_ = bench_.world().now();
+}
+void Liveness::on_quorum(Cluster::Machine& /*m*/) { troubled_ = bench_.world().now(); }
+
+void Liveness::watch() {
+  bench_.world().after(kLook, [this] { watch(); });
+  const Time now = bench_.world().now();
+  const Cluster::Machine* dc = quorate_dc();
+  if (dc == nullptr || !is_well(*dc)) troubled_ = now;
+  if (!std::ranges::all_of(bench_.real().devices, [](const auto& device) {
+        return device.second.works() && device.second.lingers == Duration{};
+      }))
+    unfenced_ = now;
+  if (dc != nullptr) look(*dc);
+}
+
+bool Liveness::is_well_for(Duration time) const {
+  const Time now = bench_.world().now();
+  return now - troubled_ > time && now - unfenced_ > kFencing;
+}
+
+bool Liveness::in_maintenance(const Cluster::Machine& dc) {
+  return controller::property_is(dc.node->cib().document(), "maintenance-mode", false);
+}
+
+const Cluster::Machine* Liveness::quorate_dc() {
+  const auto found = std::ranges::find_if(bench_.cluster.machines(), [&](const auto& m) {
+    return m->member() && !m->left() && m->quorum.quorate && bench_.quorate(*m) &&
+           m->view.members.front().node == m->id && m->node->status().synced;
+  });
+  return found == bench_.cluster.machines().end() ? nullptr : found->get();
+}
+
+// Whether nothing ails the members of its view but that others are gone.
+bool Liveness::is_well(const Cluster::Machine& dc) {
+  const NetworkFaults& network = bench_.world().network;
+  const AgentFaults& agents = bench_.real().agents;
+  const double ails = network.loss + network.duplication + network.corruption + network.spike +
+                      agents.start_fails + agents.stop_fails + agents.promote_fails + agents.monitor_fails +
+                      agents.hangs + agents.start_lies + agents.monitor_lies + agents.service_dies;
+  if (ails > 0 || in_maintenance(dc)) return false;
+  return std::ranges::all_of(dc.view.members, [&](const NodeLife& life) {
+    const Cluster::Machine& m = *bench_.cluster.machine(life.node);
+    return m.alive() && m.life == life && m.view == dc.view && !m.host->paused() && !m.host->files().full &&
+           m.host->write_takes == Duration{} && m.disk.faults.fails + m.disk.faults.slow == 0 &&
+           !m.disk.faults.full;
+  });
+}
+
+bool Liveness::is_configured(const std::string& top, const Cluster::Machine& dc) {
+  const pugi::xml_node resource =
+      dc.node->cib().document().section("resources").find_child_by_attribute("id", top.c_str());
+  const pugi::xml_node role =
+      resource.child("meta_attributes").find_child_by_attribute("name", "target-role");
+  return resource && std::string_view(role.attribute("value").value()) != "Stopped";
+}
+
+bool Liveness::may_run_on(const std::string& service, const Cluster::Machine& m,
+                          const cib::Document& document) const {
+  const auto is_off = [&](const char* attribute, bool permanent) {
+    const auto value = controller::attribute_value(document, m.name, attribute, permanent);
+    return !value || *value == "off" || *value == "0";
+  };
+  const bool banned = std::ranges::any_of(bench_.workload.rules.bans, [&](const Workload::Ban& ban) {
+    return ban.service == service && ban.holds_on(m.name);
+  });
+  const auto keeps_off = [&](const pengine::BlockedStop& stop) {
+    const Workload::Service* other = bench_.workload.service(stop.resource);
+    return stop.kind != pengine::BlockedStop::Kind::kBlocked && stop.node == m.name && other != nullptr &&
+           other->top == bench_.workload.service(service)->top;
+  };
+  if (std::ranges::any_of(pengine::blocked_stops(document, bench_.world().wall()), keeps_off)) return false;
+  return !banned && is_off("standby", true) && is_off("shutdown", false);
+}
+
+}  // namespace systole::sim
