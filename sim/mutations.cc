@@ -2,16 +2,17 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <sstream>
 #include <vector>
 
 #include "base/mutation.h"
 
 namespace systole {
 namespace {
-std::string active;
+std::vector<std::string> active;
 }
 #ifdef SYSTOLE_MUTATIONS
-bool mutation(std::string_view name) { return active == name; }
+bool mutation(std::string_view name) { return std::ranges::find(active, name) != active.end(); }
 #endif
 }  // namespace systole
 
@@ -68,6 +69,16 @@ constexpr Mutation kMutations[] = {
     {"discovery-ignored", "resources are looked for also where resource-discovery is \"never\"",
      Arena::kCluster, ""},
     {"promoted-max-ignored", "more instances are promoted than may be", Arena::kCluster, ""},
+    {"demotion-overtaken", "an instance is promoted while the old primary cannot be demoted", Arena::kCluster,
+     "blocked-stop"},
+    {"demotion-overtaken+verifier-off", "likewise, and the verifier does not withhold the promotion",
+     Arena::kCluster, "blocked-stop"},
+    {"role-left-behind", "the promoted role stays where a service that needs it cannot run", Arena::kCluster,
+     "failed-address"},
+    {"broken-node-blocks", "a node whose fault outlasts its fencing blocks the service on the others",
+     Arena::kCluster, "broken-node"},
+    {"notifications-forgotten", "the notifications of an abandoned transition are dropped", Arena::kCluster,
+     "churn-in-promotion"},
     {"maintenance-ignored", "maintenance-mode changes nothing", Arena::kCluster, ""},
     {"timeout-without-kill", "an agent that timed out goes on beside the next one", Arena::kCluster, ""},
     {"leases-forgotten", "an arbitrator that has just started votes as if it had not voted before",
@@ -102,7 +113,7 @@ bool try_mutation(const Mutation& mutation, unsigned jobs) {
   std::string by;
   for (const auto& [checker, count] : result.by_checker())
     by += fmt::format("{}{} ({})", by.empty() ? "" : ", ", checker, count);
-  std::printf("%-6s %-26s in %zu of %llu seeds%s%s: %s\n", result.failures.empty() ? "MISSED" : "caught",
+  std::printf("%-6s %-31s in %zu of %llu seeds%s%s: %s\n", result.failures.empty() ? "MISSED" : "caught",
               mutation.name, result.failures.size(), static_cast<unsigned long long>(result.seeds),
               *mutation.scenario == 0 ? "" : " of ", mutation.scenario,
               by.empty() ? mutation.says : by.c_str());
@@ -122,7 +133,11 @@ bool mutations_built() {
 #endif
 }
 
-void set_mutation(const std::string& name) { active = name; }
+void set_mutation(const std::string& name) {
+  active.clear();
+  std::istringstream names(name);
+  for (std::string one; std::getline(names, one, '+');) active.push_back(one);
+}
 
 int run_mutations(unsigned jobs, const std::string& only) {
   int missed = 0, tried = 0;

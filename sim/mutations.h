@@ -10,7 +10,7 @@
 namespace systole::sim {
 
 struct Mutation {
-  const char* name;
+  const char* name;  // Of several at once: their names, joined by "+".
   const char* says;
   Arena arena;           // Where it is looked for.
   const char* scenario;  // And in which stories; empty: random ones.

@@ -88,7 +88,8 @@ void TransitionRunner::rest() {
 }
 
 void TransitionRunner::note_owed(std::optional<cib::Op> change) {
-  if (change) effects_.submit(std::move(*change), "the notifications that are owed", true);
+  if (change && !mutation("notifications-forgotten"))
+    effects_.submit(std::move(*change), "the notifications that are owed", true);
 }
 
 void TransitionRunner::abort(std::string why) {

@@ -1,5 +1,6 @@
 #include "pengine/graph/verified_plan.h"
 
+#include "base/mutation.h"
 #include "pengine/verify/verifier.h"
 #include "pengine/verify/witness.h"
 
@@ -33,6 +34,7 @@ VerifiedPlan verify_course(const Cluster& cluster, Course course, const Options&
   std::vector<Violation> violations;
   VerifiedPlan made{std::move(course), {}, {}};
   draw_graph(cluster, options, made);
+  if (mutation("verifier-off")) return made;
   // A step that is withheld is in no later graph, so this ends.
   for (;;) {
     const std::vector<verifier::Offence> offences = verifier::check_safety(cluster, made.plan.graph);

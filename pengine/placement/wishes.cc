@@ -3,6 +3,7 @@
 #include <cmath>
 #include <unordered_set>
 
+#include "base/mutation.h"
 #include "pengine/placement/capacity.h"
 #include "pengine/placement/tree.h"
 
@@ -132,6 +133,7 @@ class Hearing {
   bool holds_subject(ResourceId speaker) const {
     const Cluster& cluster = board_.cluster();
     if (side_ != Side::kDependents || cluster.observed[speaker].block != Block::kFailure) return false;
+    if (mutation("demotion-overtaken")) return false;
     const NodeId node = board_.anchor(speaker);
     return node && any_primitive(cluster.config, subject_,
                                  [&](ResourceId id) { return cluster.observed[id].on(node) != nullptr; });
