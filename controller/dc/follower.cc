@@ -65,7 +65,7 @@ void Follower::note(pugi::xml_node change) {
       changes_.resources.emplace(id);
       return;
     }
-  } else if (within(path, "/transient_attributes")) {
+  } else if (within(path, "/transient_attributes") && !within(path, "/utilization")) {
     // The patch names the attribute, but for one that goes.
     auto pair = operation == "create" ? change.first_child() : change.child("change-result").first_child();
     if (operation == "delete") pair = document_->root().select_node(std::string(path).c_str()).node();

@@ -112,10 +112,21 @@ void remove_pending(pugi::xml_node resource) {
   }
 }
 
+// Entries are ordered by their transitions, so a result needs a later one than what is still pending.
+std::int64_t next_transition(pugi::xml_node resource, std::int64_t least) {
+  for (const pugi::xml_node op : resource.children("lrm_rsc_op")) {
+    const std::string_view key = op.attribute("transition-key").value();
+    if (op.attribute("call-id").as_int() < 0 && key.ends_with(kUuid))
+      least = std::max(least, std::min<std::int64_t>(number(key.substr(key.find(':') + 1)), INT32_MAX) + 1);
+  }
+  return least;
+}
+
 void record(cib::Document& document, const Record& r, WallTime now, bool keep_pending) {
   pugi::xml_node resource = history_of(node_state(document, r.node, r.node_id), r);
   if (!keep_pending) remove_pending(resource);
   const int call = next_call_id(resource);
+  const std::int64_t turn = next_transition(resource, call);
   const std::string name = resource.attribute("id").value();
   // What was reloaded is as if it had been started so.
   const bool reload = r.task == "reload" || r.task == "reload-agent";
@@ -130,7 +141,7 @@ void record(cib::Document& document, const Record& r, WallTime now, bool keep_pe
     set(op, "operation_key", key);
     set(op, "operation", task);
     set(op, "crm_feature_set", document.root().attribute("crm_feature_set").as_string("3.20.0"));
-    const std::string transition = fmt::format("1:{}:{}:{}", call, r.target_rc, kUuid);
+    const std::string transition = fmt::format("1:{}:{}:{}", turn, r.target_rc, kUuid);
     set(op, "transition-key", transition);
     set(op, "transition-magic", fmt::format("0:{};{}", r.rc, transition));
     set(op, "on_node", r.node);

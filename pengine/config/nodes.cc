@@ -30,6 +30,12 @@ void add_transient_attributes(Reading& reading, pugi::xml_node state, Node& node
   std::vector<NvSet> sets = reading.sets(state.child("transient_attributes"), "instance_attributes");
   std::erase_if(sets, [](const NvSet& set) { return set.id.starts_with(cib::kPrivateSet); });
   evaluate_sets(sets, reading.rule_input(), node.attributes, true);
+  // A capacity that lasts until reboot replaces the configured one of the same name.
+  for (const Amount& amount :
+       reading.utilization(reading.values(state.child("transient_attributes"), "utilization"))) {
+    std::erase_if(node.capacity, [&](const Amount& configured) { return configured.name == amount.name; });
+    node.capacity.push_back(amount);
+  }
   if (const pugi::xml_attribute features = state.attribute("crm_feature_set"))
     node.attributes.emplace("#feature-set", features.value());
 }

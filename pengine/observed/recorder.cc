@@ -187,7 +187,11 @@ void Recorder::enter_policy(const Visit& visit) {
     state.failure = visit.unhealed;
   const bool beyond_fencing =
       !node.online && !config_.policy.quorate && config_.policy.no_quorum != NoQuorum::kIgnore;
-  if (failure.policy == OnFail::kBlock || (failure.operation == "stop" && beyond_fencing)) {
+  // Fencing a lost node ends what was blocked there.
+  const bool ends_by_fencing = !node.online && config_.policy.fencing.enabled && !beyond_fencing &&
+                               config_[visit.node].kind == Node::Kind::kCluster;
+  if ((failure.policy == OnFail::kBlock && !ends_by_fencing) ||
+      (failure.operation == "stop" && beyond_fencing)) {
     state.block = Block::kFailure;
     state.managed = false;
   }
