@@ -108,11 +108,8 @@ class UpkeepPlanner {
   void watch_active(const Operation& op, Role role, bool renewed) {
     const Recurring* running = find(op, node_);
     if (role == Role::kStopped) {
-      const ResourceId container = cluster_.config[node_].container;
-      const bool loses_role =
-          placement_[id_].role != Role::kPromoted || (container && !placement_[container].node);
-      if (running != nullptr && op.role == Role::kPromoted && loses_role && has(steps_.demotes, node_))
-        cancel(*running);
+      // It would fail between the demotion and the stop.
+      if (running != nullptr && op.role == Role::kPromoted && has(steps_.demotes, node_)) cancel(*running);
     } else if (!watches(op, role)) {
       if (running != nullptr) cancel(*running);
     } else if (running == nullptr || running->pending || (running->changed && !is_leaving(node_)) ||

@@ -48,7 +48,9 @@ class Board {
   bool kept(ResourceId primitive) const { return kept_[primitive] != 0; }
   // Of a bundle's node, where its container is to be; of any other, itself.
   NodeId host(NodeId node) const;
-  bool same_place(NodeId a, NodeId b, std::string_view attribute) const { return placing::same_place(config(), a, b, attribute); }
+  bool same_place(NodeId a, NodeId b, std::string_view attribute) const {
+    return placing::same_place(config(), a, b, attribute);
+  }
   // Whether a usable node would still have a score of 0 or more.
   bool leaves_a_node(const Sheet& sheet, const Row& amounts) const;
 

@@ -21,9 +21,14 @@ void add_stop_orders(const Cluster& cluster, ResourceId id, Sheet& sheet) {
            cluster.config[remote].kind == Node::Kind::kRemote && cluster.observed[remote].shutting_down)
     sheet.rule_out({.kind = Term::Kind::kStopped, .id = "its remote node is shutting down"},
                    Obstacle::kNoNode);
-  if (state.ceiling == Role::kStopped)
-    sheet.rule_out({.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = state.failure},
-                   Obstacle::kFailure);
+  if (state.ceiling == Role::kStopped) {
+    const Term term{.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = state.failure};
+    // The healthy instances of a clone go on where they are.
+    const NodeId spared = cluster.config.anonymous(id) && !state.failed ? home_of(cluster, id) : NodeId();
+    if (!spared) sheet.rule_out(term, Obstacle::kFailure);
+    for (const NodeId node : cluster.config.nodes.ids())
+      if (spared && node != spared) sheet.ban(term, node);
+  }
   if (state.active.size() > 1 && !state.migration && settings.multiple_active == MultipleActive::kStopOnly)
     sheet.rule_out({.kind = Term::Kind::kMultiple}, Obstacle::kNoNode);
 }

@@ -21,11 +21,11 @@ struct Rescue {
 // At most `most` that are worth a try. For each resource, the best node is first.
 std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement, std::size_t most);
 
-// Corrections that would keep healthy resources and promoted roles where they are, in each circle of colocated
-// resources in which the placement moves some and still fails an optional colocation.
+// Corrections that would keep healthy resources and promoted roles where they are, in each circle of
+// colocated resources in which the placement may have moved them in vain.
 std::vector<Correction> against_moves(const Cluster& cluster, const Placement& placement);
 // Those of the corrections in whose circles `staying`, which was made with them, meets more preferences.
-std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving, const Placement& staying,
-                                      std::vector<Correction> corrections);
+std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving,
+                                      const Placement& staying, std::vector<Correction> corrections);
 
 }  // namespace systole::pengine::engine

@@ -1,5 +1,6 @@
 #include "pengine/placement/loops.h"
 
+#include "pengine/placement/board.h"
 #include "pengine/placement/corrections.h"
 #include "pengine/placement/tree.h"
 
@@ -36,17 +37,25 @@ std::vector<Correction> against_broken_colocations(const Cluster& cluster, const
   };
   const auto stays = [&](ResourceId id) { return cluster.observed[id].on(placement[id].node) != nullptr; };
   std::vector<Correction> corrections;
+  const PlacementOptions options;
+  std::optional<placing::Board> standing;
   for (const Colocation& colocation : config.colocations) {
     const ResourceId dependent = placing::head_of(config, colocation.dependent);
     const ResourceId primary = placing::head_of(config, colocation.primary);
     if (std::abs(colocation.score) < kInfinity || !colocation.attribute.empty() || !is_plain(dependent) ||
         !is_plain(primary) || config[dependent].top == config[primary].top)
       continue;
-    const NodeId there = placement[primary].node;
+    NodeId there = placement[primary].node;
     const auto allows = [&](NodeId node) { return (node == there) == (colocation.score > 0); };
     if (allows(placement[dependent].node) || !cluster.observed[dependent].managed ||
         (stays(dependent) && stays(primary)))
       continue;
+    // The primary was placed against the dependent's guess, which is no reason for it to move.
+    if (!standing) standing.emplace(cluster, options);
+    if (const NodeId home = placing::home_of(cluster, primary); home && standing->usable(home) &&
+                                                                standing->sheet(primary)[home] >= 0 &&
+                                                                standing->sheet(dependent)[home] > -kInfinity)
+      there = home;
     corrections.push_back({primary, {Term::Kind::kDependent, there, kInfinity, colocation.id, dependent}});
     for (const NodeId node : config.nodes.ids())
       if (!allows(node))

@@ -1,10 +1,11 @@
-// Resources with optional colocations are placed one at a time, each with a guess at what the later ones will
-// do. So they can end up changing places for a result that is worse by their own scores.
+// Colocated resources are placed one at a time, each with a guess at what the later ones will do. So they can
+// end up changing places for a result that is worse by their own scores.
 #include <map>
 #include <set>
 
 #include "pengine/placement/board.h"
 #include "pengine/placement/corrections.h"
+#include "pengine/placement/promotion.h"
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine {
@@ -30,21 +31,51 @@ Table<ResourceId, ResourceId> circles_of(const Configuration& config) {
 }
 
 // The nodes that count for one end of a colocation: one for each copy that is placed in the role.
-std::vector<NodeId> places(const Configuration& config, const Placement& placement, ResourceId resource, Role role) {
+std::vector<NodeId> places(const Configuration& config, const Placement& placement, ResourceId resource,
+                           Role role) {
   std::vector<NodeId> nodes;
   each_primitive(config, resource, [&](ResourceId id) {
     if (!placement[id].node || (id != resource && follows_in_group(config, id))) return;
-    if (role == Role::kUnknown || !config.promotable(id) || placement[id].role == role) nodes.push_back(placement[id].node);
+    if (role == Role::kUnknown || !config.promotable(id) || placement[id].role == role)
+      nodes.push_back(placement[id].node);
   });
   return nodes;
 }
 
 // How many copies of the dependent are with the primary.
 std::int64_t meetings(const Configuration& config, const Placement& placement, const Colocation& colocation) {
-  const std::vector<NodeId> primaries = places(config, placement, colocation.primary, colocation.primary_role);
-  return std::ranges::count_if(places(config, placement, colocation.dependent, colocation.dependent_role), [&](NodeId node) {
-    return std::ranges::any_of(primaries, [&](NodeId other) { return same_place(config, node, other, colocation.attribute); });
-  });
+  const std::vector<NodeId> primaries =
+      places(config, placement, colocation.primary, colocation.primary_role);
+  return std::ranges::count_if(
+      places(config, placement, colocation.dependent, colocation.dependent_role), [&](NodeId node) {
+        return std::ranges::any_of(
+            primaries, [&](NodeId other) { return same_place(config, node, other, colocation.attribute); });
+      });
+}
+
+// The circles in which a guess may have gone wrong: an optional colocation is not met, or takes part in a
+// switchover; a dependent is placed nowhere; or an instance moves that has dependents.
+std::set<ResourceId> doubtful_circles(const Configuration& config, const Placement& placement,
+                                      const Table<ResourceId, ResourceId>& circles,
+                                      const std::vector<Correction>& moves) {
+  std::set<ResourceId> switching, moving_clones, doubtful;
+  for (const Correction& move : moves)
+    if (const ResourceId clone = config[move.resource].clone)
+      move.promotion ? switching.insert(circles[clone]) : moving_clones.insert(clone);
+  const auto has_no_node = [&](ResourceId id) {
+    return !config[id].clone &&
+           (placement[id].obstacle == Obstacle::kNoNode || placement[id].obstacle == Obstacle::kPrimary);
+  };
+  for (const Colocation& colocation : config.colocations) {
+    const ResourceId circle = circles[colocation.primary];
+    const bool unmet =
+        is_optional(colocation) && (switching.contains(circle) ||
+                                    (meetings(config, placement, colocation) > 0) != (colocation.score > 0));
+    if (unmet || moving_clones.contains(config[colocation.primary].top) ||
+        any_primitive(config, colocation.dependent, has_no_node))
+      doubtful.insert(circle);
+  }
+  return doubtful;
 }
 
 // For each circle, the sum of the standing scores, promotion scores and optional colocations that are met.
@@ -57,11 +88,10 @@ std::map<ResourceId, std::int64_t> satisfaction(const Board& standing, const Pla
     if (!node) continue;
     std::int64_t& total = sums[circles[id]];
     total += standing.sheet(id)[node];
-    if (placement[id].role != Role::kPromoted) continue;
-    total += promotion_attribute(standing.cluster(), id, node).value_or(0);
-    if (follows_in_group(config, id)) continue;
-    for (const Location* location : standing.promotion_locations(config[id].top))
-      for (const NodeScore& entry : location->scores) total += entry.node == node ? entry.score : 0;
+    // A promotion score draws the instance to the node, whether it is promoted there or not.
+    if (config.promotable(id))
+      total += std::max(0, promotion_attribute(standing.cluster(), id, node).value_or(0));
+    if (placement[id].role == Role::kPromoted) total += own_merit(standing, id, node);
   }
   for (const Colocation& colocation : config.colocations)
     if (is_optional(colocation))
@@ -80,32 +110,35 @@ std::vector<Correction> against_moves(const Cluster& cluster, const Placement& p
     const Assignment& wanted = placement[id];
     if (!wanted.node || state.failed || state.active.size() != 1 || config[id].replica >= 0) continue;
     const Term stay{.kind = Term::Kind::kNoGain, .node = state.active.front().node, .score = kInfinity};
-    if (!config[id].clone && wanted.node != stay.node && placement.usable.contains(stay.node))
+    if ((!config[id].clone || config.anonymous(id)) && wanted.node != stay.node &&
+        placement.usable.contains(stay.node))
       corrections.push_back({id, stay});
     if (state.role == Role::kPromoted && wanted.role == Role::kUnpromoted && wanted.promotion_score >= 0)
       corrections.push_back({id, stay, true});
   }
   if (corrections.empty()) return {};
   const Table<ResourceId, ResourceId> circles = placing::circles_of(config);
-  std::set<ResourceId> unhappy;
-  for (const Colocation& colocation : config.colocations)
-    if (placing::is_optional(colocation) && (placing::meetings(config, placement, colocation) > 0) != (colocation.score > 0))
-      unhappy.insert(circles[colocation.primary]);
-  std::erase_if(corrections, [&](const Correction& each) { return !unhappy.contains(circles[each.resource]); });
+  const std::set<ResourceId> doubtful = placing::doubtful_circles(config, placement, circles, corrections);
+  std::erase_if(corrections,
+                [&](const Correction& each) { return !doubtful.contains(circles[each.resource]); });
   return corrections;
 }
 
-std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving, const Placement& staying,
-                                      std::vector<Correction> corrections) {
+std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving,
+                                      const Placement& staying, std::vector<Correction> corrections) {
   const PlacementOptions options;
   const placing::Board standing(cluster, options);
   const Table<ResourceId, ResourceId> circles = placing::circles_of(cluster.config);
-  auto moved = placing::satisfaction(standing, moving, circles), stayed = placing::satisfaction(standing, staying, circles);
+  auto moved = placing::satisfaction(standing, moving, circles),
+       stayed = placing::satisfaction(standing, staying, circles);
   // A tie is no reason for a switchover.
   for (const Correction& correction : corrections)
-    if (const ResourceId circle = circles[correction.resource]; correction.promotion && stayed[circle] == moved[circle])
+    if (const ResourceId circle = circles[correction.resource];
+        correction.promotion && stayed[circle] == moved[circle])
       ++stayed[circle];
-  std::erase_if(corrections, [&](const Correction& each) { return stayed[circles[each.resource]] <= moved[circles[each.resource]]; });
+  std::erase_if(corrections, [&](const Correction& each) {
+    return stayed[circles[each.resource]] <= moved[circles[each.resource]];
+  });
   return corrections;
 }
 

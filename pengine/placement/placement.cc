@@ -24,10 +24,6 @@ auto urgency(const Board& board, ResourceId root, std::span<const NodeId> nodes)
   NodeId home = replicas.empty() ? home_of(board.cluster(), root) : NodeId();
   for (const Replica& replica : replicas)
     if (!home) home = home_of(board.cluster(), replica.container);
-  // Of a group whose members are on several nodes, the last one counts.
-  if (is_group(board.config()[root]))
-    for (const ResourceId member : board.config()[root].children)
-      if (const NodeId node = home_of(board.cluster(), member)) home = node;
   std::vector<int> scores;
   scores.reserve(nodes.size());
   for (const NodeId node : nodes) scores.push_back(sheet[node]);
@@ -44,7 +40,8 @@ std::vector<ResourceId> order_of_turns(const Board& board) {
     const std::vector<NodeId> nodes = nodes_by_preference(board);
     for (const ResourceId root : roots) urgencies[root] = urgency(board, root, nodes);
     std::ranges::stable_sort(roots, [&](ResourceId a, ResourceId b) { return urgencies[a] > urgencies[b]; });
-    std::ranges::stable_partition(roots, [&](ResourceId root) { return std::ranges::count(board.options().first, root) > 0; });
+    const std::vector<ResourceId>& first = board.options().first;
+    std::ranges::stable_sort(roots, {}, [&](ResourceId root) { return std::ranges::find(first, root); });
   }
   std::stable_partition(roots.begin(), roots.end(),
                         [&](ResourceId root) { return bool(config[root].connects); });

@@ -71,7 +71,9 @@ class Placing : public testing::Test {
           R"(<node_state id="{0}" uname="{0}" in_ccm="true" crmd="online" join="member" expected="member">)"
           R"(<transient_attributes id="{0}">{1}</transient_attributes>)"
           R"(<lrm id="{0}"><lrm_resources>{2}</lrm_resources></lrm></node_state>)",
-          node, set_of("instance_attributes", attributes_[node]), history_[node]);
+          node,
+          set_of("instance_attributes", attributes_[node]) + set_of("utilization", transient_capacity_[node]),
+          history_[node]);
     }
     return fmt::format(
         R"(<cib have-quorum="{}" dc-uuid="n1"><configuration><crm_config>{}</crm_config><nodes>{}</nodes>)"
@@ -112,7 +114,7 @@ class Placing : public testing::Test {
   }
 
   Pairs properties_{{"stonith-enabled", "false"}};
-  std::map<std::string, Pairs> attributes_, capacity_;
+  std::map<std::string, Pairs> attributes_, capacity_, transient_capacity_;
   bool quorate_ = true;
   Cluster cluster_;
   Placement placement_;
@@ -396,6 +398,67 @@ TEST_F(Placing, PromotionBesideACloneHonoursTheNodeAttribute) {
   colocate("db-clone", "d", "INFINITY", R"(rsc-role="Promoted" node-attribute="rack")");
   for (const char* node : {"n1", "n2"}) attributes_[node].emplace_back("rack", "1");
   EXPECT_EQ(placed(), "db:0=n1* db:1=n2 db:2=n3 y:0=n2");
+}
+
+TEST_F(Placing, OfTwoClonesThePromotableOneIsHeardFirst) {
+  add(primitive("p") + collection("clone", "a", primitive("x")) +
+      collection("clone", "z", primitive("y"), {{"promotable", "true"}}));
+  for (const char* node : {"n2", "n3"}) locate("a", node, "-INFINITY");
+  for (const char* node : {"n1", "n3"}) locate("z", node, "-INFINITY");
+  for (const char* clone : {"a", "z"}) colocate(clone, "p", "INFINITY");
+  EXPECT_EQ(placed(), "p=n2 x:0=- x:1=- x:2=- y:0=n2 y:1=- y:2=-");
+}
+
+TEST_F(Placing, AnInstanceThatIsActiveTwiceTakesNoSeatFromAHealthyOne) {
+  add(collection("clone", "c", primitive("x"), {{"globally-unique", "true"}, {"clone-max", "2"}}));
+  run_on("x:0", "n1");
+  run_on("x:0", "n2");
+  run_on("x:1", "n1");
+  EXPECT_EQ(placed(), "x:0=n2 x:1=n1");
+}
+
+TEST_F(Placing, OfSeveralPromotedInstancesTheBestAttractsAGroupOnce) {
+  add_database(5, 1, 9, {{"promoted-max", "2"}});
+  add(collection("group", "g", primitive("a") + primitive("b")));
+  colocate("b", "db-clone", "INFINITY", R"(with-rsc-role="Promoted")");
+  EXPECT_EQ(placed(), "db:0=n1* db:1=n2 db:2=n3* a=n3 b=n3");
+  EXPECT_EQ(score("a", "n3"), score("db:2", "n3"));
+  EXPECT_EQ(score("b", "n3"), 0);
+}
+
+TEST_F(Placing, AScoreThatOnlyPinsThePrimaryAttractsNothing) {
+  add_database(5, 1, 9, {{"is-managed", "false"}});
+  add(primitive("ip"));
+  colocate("ip", "db-clone", "INFINITY", R"(with-rsc-role="Promoted")");
+  placed();
+  EXPECT_EQ(score("ip", "n1"), 0);
+}
+
+TEST_F(Placing, PromotionBesideACloneTakesOverItsPreferences) {
+  add_database(10, 5, 5);
+  add(collection("clone", "d", primitive("y")));
+  locate("d", "n3", "100");
+  colocate("db-clone", "d", "INFINITY", R"(rsc-role="Promoted")");
+  placed();
+  EXPECT_EQ(of("db:2").role, Role::kPromoted);
+  EXPECT_EQ(of("db:2").promotion_score, 105);
+}
+
+TEST_F(Placing, WhatIsUnmanagedKeepsItsCapacityFromANewcomerOfHigherPriority) {
+  properties_.emplace_back("placement-strategy", "utilization");
+  capacity_ = {{"n1", {{"cpu", "2"}}}, {"n2", {{"cpu", "2"}}}};
+  add(primitive("a", {{"is-managed", "false"}}, {{"cpu", "1"}}) +
+      primitive("b", {{"priority", "9"}}, {{"cpu", "2"}}));
+  run_on("a", "n1");
+  EXPECT_EQ(placed(), "a=n1 b=n2");
+}
+
+TEST_F(Placing, ATransientCapacityReplacesTheConfiguredOne) {
+  properties_.emplace_back("placement-strategy", "utilization");
+  capacity_ = {{"n1", {{"cpu", "4"}}}, {"n2", {{"cpu", "1"}, {"memory", "1"}}}};
+  transient_capacity_ = {{"n1", {{"cpu", "1"}}}, {"n2", {{"cpu", "2"}}}};
+  add(primitive("a", {}, {{"cpu", "2"}, {"memory", "1"}}) + primitive("b", {}, {{"cpu", "2"}}));
+  EXPECT_EQ(placed(), "a=n2 b=-");
 }
 
 TEST_F(Placing, WhatMustBeTogetherGoesWhereAllOfItFits) {

@@ -80,8 +80,8 @@ class Follower {
     return is_bundle(primary) || config_.arrangement(link_.dependent).interleave;
   }
 
-  // Only complete instances of the primary count for an interleaved one. If there is one on its own node, the
-  // others do not.
+  // Only complete instances of the primary count for an interleaved one. If there is one on its own node, and
+  // it may stay there, the others do not.
   void keep_partner() {
     const ResourceId group = group_of(config_, subject_);
     const NodeId home = follows_in_group(config_, subject_)
@@ -89,7 +89,7 @@ class Follower {
                             : home_of(board_.cluster(), group ? group : subject_);
     std::erase_if(positions_, [](const Position& position) { return bool(position.missing); });
     const auto partner = std::ranges::find(positions_, home, &Position::node);
-    if (partner != positions_.end()) positions_ = {*partner};
+    if (partner != positions_.end() && (!home || sheet_[home] >= 0)) positions_ = {*partner};
   }
 
   bool at(NodeId node, const Position& position) const {
@@ -118,7 +118,7 @@ class Follower {
   // Of several instances in the role that is asked for, the one with the higher score is preferred.
   int attraction(const Position& position) const {
     const ResourceId instance = position.primitive;
-    if (link_.primary_role == Role::kUnknown || is_bundle(config_[config_[instance].top])) return 0;
+    if (link_.primary_role == Role::kUnknown) return 0;
     if (follows_in_group(config_, subject_) || !board_.cluster().observed[instance].managed) return 0;
     return std::max(0, board_.sheet(instance)[position.node]);
   }
@@ -139,8 +139,8 @@ class Follower {
       if (state.managed || state.active.size() < 2) return;
       for (const Activity& stays : state.active)
         for (const NodeId node : amounts.ids())
-          if ((link_.primary_role == Role::kUnknown || link_.primary_role == stays.role) && at(node, {stays.node}) &&
-              board_.cluster().observed[subject_].on(node) == nullptr)
+          if ((link_.primary_role == Role::kUnknown || link_.primary_role == stays.role) &&
+              at(node, {stays.node}) && board_.cluster().observed[subject_].on(node) == nullptr)
             amounts[node] = -kInfinity;
     });
     sheet_.add(term_, amounts);

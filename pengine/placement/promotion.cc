@@ -18,7 +18,8 @@ std::optional<int> agent_score(const Board& board, ResourceId instance, NodeId n
   each_primitive(board.config(), instance, [&](ResourceId id) {
     const ResourceState& state = board.cluster().observed[id];
     const NodeSet& nodes = placed && board.config().anonymous(id) ? state.known : state.recorded;
-    if (!state.recorded.empty() && !nodes.contains(node) && !state.recorded.contains(node) && !state.on(node)) return;
+    if (!state.recorded.empty() && !nodes.contains(node) && !state.recorded.contains(node) && !state.on(node))
+      return;
     const NodeId holder = board.config().settings(id).attributes_of_host ? board.host(node) : node;
     if (const auto score = holder ? promotion_attribute(board.cluster(), id, holder) : std::nullopt)
       total = sum(total.value_or(0), *score);
@@ -48,10 +49,7 @@ struct Candidate {
 class Election {
  public:
   Election(Board& board, ResourceId clone)
-      : board_(board),
-        config_(board.config()),
-        clone_(clone),
-        top_(config_[clone].top) {}
+      : board_(board), config_(board.config()), clone_(clone), top_(config_[clone].top) {}
 
   void run() {
     each_primitive(config_, clone_, [&](ResourceId id) {
@@ -107,7 +105,8 @@ class Election {
     if (candidate.fixed) credit(candidate, {.kind = Term::Kind::kUnmanaged}, kInfinity);
     add_corrections(candidate, [](const Term& term) { return term.kind == Term::Kind::kHeld; });
     if (candidate.fixed) return candidate;
-    credit(candidate, {.kind = Term::Kind::kPromotion}, agent_score(board_, instance, node, true).value_or(-1));
+    credit(candidate, {.kind = Term::Kind::kPromotion},
+           agent_score(board_, instance, node, true).value_or(-1));
     add_locations(candidate);
     add_limits(candidate);
     const int own_merit = candidate.merit;
@@ -260,6 +259,15 @@ int best_promotion_score(const Board& board, ResourceId instance) {
   int best = 0;
   each_attraction(board, instance, [&](NodeId, int score) { best = std::max(best, score); });
   return best;
+}
+
+int own_merit(const Board& board, ResourceId primitive, NodeId node) {
+  int merit = promotion_attribute(board.cluster(), primitive, node).value_or(0);
+  if (follows_in_group(board.config(), primitive)) return merit;
+  for (const Location* location : board.promotion_locations(board.config()[primitive].top))
+    for (const NodeScore& entry : location->scores)
+      if (entry.node == node) merit = sum(merit, entry.score);
+  return merit;
 }
 
 void promote(Board& board, ResourceId clone) { Election(board, clone).run(); }

@@ -10,6 +10,10 @@ void add_promotion_scores(const Board& board, ResourceId instance, Sheet& sheet)
 // The highest of these scores; 0 without any.
 int best_promotion_score(const Board& board, ResourceId instance);
 
+// An estimate for comparing nodes: the score that the primitive's agent has set there, if any, plus the
+// locations of the promoted role.
+int own_merit(const Board& board, ResourceId primitive, NodeId node);
+
 // Gives the placed instances their roles. Of equal candidates, the earlier one in the clone's ranking wins.
 void promote(Board& board, ResourceId clone);
 

@@ -1,11 +1,12 @@
 // Scores alone can leave a resource down beside a node on which it could run with all that it must be with:
-// an infinite preference outweighs a ban, two of its primaries choose different nodes, or the capacity that it
-// needs goes to something that had a choice.
+// an infinite preference outweighs a ban, two of its primaries choose different nodes, or the capacity that
+// it needs goes to something that had a choice.
 #include <set>
 #include <tuple>
 
 #include "pengine/placement/board.h"
 #include "pengine/placement/corrections.h"
+#include "pengine/placement/promotion.h"
 #include "pengine/placement/tree.h"
 
 namespace systole::pengine::engine {
@@ -41,17 +42,20 @@ class Rescuer {
   // The resource and all that it must be with. Empty if one of them is not the cluster's to move for it.
   std::vector<Requirement> stack_of(const Requirement& subject) const {
     std::vector<Requirement> stack{subject};
-    std::set<std::pair<ResourceId, Role>> seen{{subject.resource, subject.promoted ? Role::kPromoted : Role::kUnknown}};
+    std::set<std::pair<ResourceId, Role>> seen{
+        {subject.resource, subject.promoted ? Role::kPromoted : Role::kUnknown}};
     for (std::size_t next = 0; next < stack.size(); ++next) {
       const Requirement part = stack[next];
       for (const Link* link : board_.links().primaries(part.resource)) {
         if (!link->binds() || (link->dependent_role == Role::kPromoted && !part.promoted)) continue;
         const Resource& top = config_[config_[link->primary].top];
-        if (is_bundle(top) || !link->attribute.empty() || (!link->influence && home_of(cluster_, link->primary)))
+        if (is_bundle(top) || !link->attribute.empty() ||
+            (!link->influence && home_of(cluster_, link->primary)))
           return {};
         const auto parts = has_instances(top) ? std::vector{top.top} : config_.primitives(link->primary);
         for (const ResourceId primary : parts)
-          if (seen.emplace(primary, link->primary_role).second) stack.push_back({primary, link->primary_role == Role::kPromoted, link});
+          if (seen.emplace(primary, link->primary_role).second)
+            stack.push_back({primary, link->primary_role == Role::kPromoted, link});
       }
     }
     return stack;
@@ -59,33 +63,38 @@ class Rescuer {
 
   // A cluster at rest is disturbed only if the resource is banned from the node of the promoted role.
   bool is_due(ResourceId id, const std::vector<Requirement>& stack) const {
-    return std::ranges::any_of(stack, [&](const Requirement& part) {
-      return any_primitive(config_, part.resource, [&](ResourceId each) {
-        const Assignment& wanted = placement_[each];
-        const ResourceState& state = cluster_.observed[each];
-        if (wanted.role != state.role || wanted.node != home_of(cluster_, each)) return true;
-        return part.promoted && wanted.role == Role::kPromoted && board_.sheet(id)[wanted.node] <= -kInfinity;
-      });
-    });
+    const ResourceId whole = config_[id].clone ? config_[id].clone : id;
+    const auto changes = [&](ResourceId each) {
+      return placement_[each].role != cluster_.observed[each].role ||
+             placement_[each].node != home_of(cluster_, each);
+    };
+    const auto strands = [&](ResourceId each) {
+      const Assignment& wanted = placement_[each];
+      return wanted.role == Role::kPromoted &&
+             std::min(board_.sheet(id)[wanted.node], board_.sheet(whole)[wanted.node]) <= -kInfinity;
+    };
+    return any_primitive(config_, whole, changes) || std::ranges::any_of(stack, [&](const Requirement& part) {
+             return any_primitive(config_, part.resource, changes) ||
+                    (part.promoted && any_primitive(config_, part.resource, strands));
+           });
   }
 
   bool admits(const Requirement& part, NodeId node) const {
     if (board_.sheet(part.resource)[node] <= -kInfinity) return false;
-    const Assignment* there = placed_on(part.resource, node);
-    // The subject's own promotion score is negative for want of its primaries.
-    if (there != nullptr) return !part.promoted || part.link == nullptr || there->promotion_score >= 0;
+    if (part.promoted && merit(part, node) < 0) return false;
+    if (is_placed_on(part.resource, node)) return true;
     return any_primitive(config_, part.resource, [&](ResourceId id) {
       return cluster_.observed[id].managed && !is_meant_to_stop(placement_[id]);
     });
   }
 
-  const Assignment* placed_on(ResourceId resource, NodeId node) const {
-    const Assignment* found = nullptr;
-    any_primitive(config_, resource, [&](ResourceId id) {
-      if (placement_[id].node == node) found = &placement_[id];
-      return found != nullptr;
-    });
-    return found;
+  int merit(const Requirement& part, NodeId node) const {
+    const std::vector<ResourceId>& instances = config_[part.resource].children;
+    return instances.empty() ? 0 : own_merit(board_, head_of(config_, instances.front()), node);
+  }
+
+  bool is_placed_on(ResourceId resource, NodeId node) const {
+    return any_primitive(config_, resource, [&](ResourceId id) { return placement_[id].node == node; });
   }
 
   // Where the role is now, then the best replica, then the node that has the most of the stack already.
@@ -97,10 +106,8 @@ class Rescuer {
         active += at != nullptr ? 1 : 0;
         promoted += at != nullptr && part.promoted && at->role == Role::kPromoted ? 1 : 0;
       });
-      const Assignment* there = placed_on(part.resource, node);
-      if (there == nullptr) continue;
-      ++placed;
-      if (part.promoted && part.link != nullptr) promotion = sum(promotion, there->promotion_score);
+      placed += is_placed_on(part.resource, node) ? 1 : 0;
+      if (part.promoted) promotion = sum(promotion, merit(part, node));
     }
     return {promoted, promotion, active, placed};
   }
@@ -111,11 +118,12 @@ class Rescuer {
     for (const Requirement& part : stack) {
       if (part.link == nullptr && !part.promoted) continue;
       const auto term = [&](NodeId where, int score) {
-        if (part.link == nullptr) return Term{Term::Kind::kPrimary, where, score, stack[1].link->id, stack[1].resource};
+        if (part.link == nullptr)
+          return Term{Term::Kind::kPrimary, where, score, stack[1].link->id, stack[1].resource};
         return Term{Term::Kind::kDependent, where, score, part.link->id, id};
       };
       const bool single = config_[part.resource].is_primitive();
-      if (!single && placed_on(part.resource, node) == nullptr)
+      if (!single && !is_placed_on(part.resource, node))
         rescue.corrections.push_back({part.resource, term(node, kInfinity)});
       for (const NodeId other : config_.nodes.ids())
         if (other != node && part.link != nullptr && (single || part.promoted))
@@ -150,7 +158,8 @@ std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placem
     const Assignment& wanted = placement[id];
     Role& role = reached[config[id].definition];
     const bool down = role == Role::kStopped && wanted.obstacle == Obstacle::kNoNode;
-    if ((!down && role != Role::kUnpromoted) || wanted.lacks_quorum || !cluster.observed[id].managed || config[id].replica >= 0)
+    if ((!down && role != Role::kUnpromoted) || wanted.lacks_quorum || !cluster.observed[id].managed ||
+        config[id].replica >= 0)
       continue;
     role = Role::kUnknown;
     if (!rescuer) rescuer.emplace(cluster, placement);

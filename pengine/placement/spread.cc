@@ -72,7 +72,7 @@ std::optional<Verdict> keep_seat(const Board& board, const Seats& seats, Resourc
   return std::nullopt;
 }
 
-// First those that stay get their seats, and then all others.
+// First those that stay get their seats, then those that cannot leave, and then all others.
 void seat_instances(Board& board, ResourceId collection, std::vector<ResourceId> instances) {
   for (const Link* link : board.links().dependents(collection))
     add_wishes(board, collection, *link, Force::kGentle, board.sheet(collection));
@@ -86,8 +86,10 @@ void seat_instances(Board& board, ResourceId collection, std::vector<ResourceId>
   for (const ResourceId instance : instances)
     if (const NodeId home = tenure(board, seats, instance))
       if (auto verdict = keep_seat(board, seats, instance, home)) seat(instance, std::move(*verdict));
-  for (const ResourceId instance : instances)
-    if (!board.decided(instance)) seat(instance, apply_for_seat(board, seats, instance));
+  for (const bool managed : {false, true})
+    for (const ResourceId instance : instances)
+      if (!board.decided(instance) && (managed || board.anchor(head_of(board.config(), instance))))
+        seat(instance, apply_for_seat(board, seats, instance));
   // Those that follow the clone need not look at thousands of stopped instances.
   std::size_t stopped = 0;
   std::erase_if(instances, [&](ResourceId id) {

@@ -1,7 +1,5 @@
 #include "pengine/placement/standing.h"
 
-#include <map>
-
 #include "pengine/placement/links.h"
 #include "pengine/placement/tree.h"
 
@@ -44,7 +42,6 @@ class Standing {
       add_newcomers(id);
     }
     add_tickets();
-    add_halts();
     return std::move(sheets_);
   }
 
@@ -211,22 +208,6 @@ class Standing {
     for (const NodeId node : config_.nodes.ids())
       if ((newcomer(node) || only_there) && (!state.on(node) || state.failed))
         sheets_[id].ban({.kind = Term::Kind::kNewcomer}, node);
-  }
-
-  // After on-fail=stop, no other instance of an anonymous clone takes the place of the failed one.
-  void add_halts() {
-    std::map<DefinitionId, FailureId> halted;
-    for (const ResourceId id : config_.resources.ids())
-      if (const ResourceState& state = cluster_.observed[id];
-          state.ceiling == Role::kStopped && config_.anonymous(id))
-        halted.emplace(config_[id].definition, state.failure);
-    for (const auto& [definition, failure] : halted)
-      for (const ResourceId id : config_.resources.ids()) {
-        if (config_[id].definition != definition || cluster_.observed[id].ceiling == Role::kStopped) continue;
-        for (const NodeId node : config_.nodes.ids())
-          if (cluster_.observed[id].on(node) == nullptr)
-            sheets_[id].ban({.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = failure}, node);
-      }
   }
 
   void add_tickets() {

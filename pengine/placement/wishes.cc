@@ -121,11 +121,17 @@ class Hearing {
            });
   }
 
-  // What a failure keeps stopped everywhere moves nothing. It is heard only if it likes the subject's node best.
+  // What a failure keeps stopped everywhere moves nothing. It is heard only if it likes the subject's node
+  // best.
   bool speaks_in_vain(ResourceId speaker) const {
-    if (side_ != Side::kDependents || board_.cluster().observed[speaker].ceiling != Role::kStopped) return false;
-    const NodeId home = home_of(board_.cluster(), subject_);
-    return !home || amounts_[home] < std::ranges::max(amounts_);
+    if (side_ != Side::kDependents || board_.cluster().observed[speaker].ceiling != Role::kStopped)
+      return false;
+    const int best = std::ranges::max(amounts_);
+    return !home_of(board_.cluster(), subject_) ||
+           any_primitive(board_.config(), subject_, [&](ResourceId id) {
+             const NodeId home = home_of(board_.cluster(), id);
+             return home && amounts_[home] < best;
+           });
   }
 
   // A dependent that a failure has blocked cannot leave, although that failure bans it from its node. So it
@@ -137,6 +143,14 @@ class Hearing {
     const NodeId node = board_.anchor(speaker);
     return node && any_primitive(cluster.config, subject_,
                                  [&](ResourceId id) { return cluster.observed[id].on(node) != nullptr; });
+  }
+
+  bool would_draw_promotion(NodeId node) const {
+    return board_.config().arrangement(subject_).promotable &&
+           !any_primitive(board_.config(), subject_, [&](ResourceId id) {
+             const Activity* at = board_.cluster().observed[id].on(node);
+             return at != nullptr && at->role == Role::kPromoted;
+           });
   }
 
   // What avoids the subject does not draw it to the nodes that it dislikes, unless it has only one other node
@@ -151,7 +165,7 @@ class Hearing {
     const ResourceId speaker = head_of(board_.config(), named);
     voice_ = speaker == subject_ ? own_scores_ : board_.sheet(speaker).scores();
     add_group_voice(board_, link, speaker, voice_);
-    if (holds) voice_[board_.anchor(speaker)] = kInfinity;
+    if (holds) voice_[board_.anchor(speaker)] = would_draw_promotion(board_.anchor(speaker)) ? 0 : kInfinity;
     const bool only_likes = weight < 0 && (side_ == Side::kPrimaries || !cornered(link, named));
     const bool by_host = in_bundle_ && !runs_in_bundle(board_.config(), named);
     for (const NodeId node : amounts_.ids()) {

@@ -42,6 +42,8 @@ class ColocationCheck {
     if (!can_have(colocation.dependent, colocation.dependent_role) ||
         !can_have(colocation.primary, colocation.primary_role))
       return;
+    // This only decides which instance is promoted.
+    if (colocation.score > 0 && colocation.dependent_role == Role::kUnpromoted) return;
     const Whereabouts dependents =
         locate(colocation.dependent, colocation.dependent_role, colocation.attribute);
     Whereabouts primaries = locate(colocation.primary, colocation.primary_role, colocation.attribute);
@@ -98,6 +100,10 @@ class ColocationCheck {
     if (dependent.begin)
       return report(dependent.begin, {primary, {}, Level::kActive, {}, {}},
                     fmt::format("{} will not be there", config_[primary].id));
+    // With no-quorum-policy=demote a promotable clone keeps running, whatever else is stopped.
+    if (!config_.policy.quorate && config_.policy.no_quorum == NoQuorum::kDemote &&
+        config_.promotable(dependent.resource) && dependent.level == Level::kActive)
+      return;
     // A colocation does not keep the primary for a dependent that cannot be stopped.
     if (!is_within_reach(timeline_, dependent) || held_[dependent.resource]) return;
     for (const Tenure& left : there)

@@ -252,24 +252,30 @@ TEST(Constraints, NothingUnmanagedIsTouched) {
   EXPECT_EQ(broken(right(resting).add("start", "a", "n2")), Names{"unmanaged: start a n2"});
 }
 
-// A cluster whose placement a test spoils before the rest is planned.
+// A cluster whose placement a test spoils before the rest is planned. The dependency stage would notice, so
+// it is told of wider limits.
 struct Misplaced {
   explicit Misplaced(Scenario s)
       : cluster(read_cluster(*cib::Document::parse(s.xml()), {})),
-        placement(place(cluster, {.reasons = true})) {}
+        placement(place(cluster, {.reasons = true})),
+        lenient(cluster) {
+    for (Definition& definition : lenient.config.definitions) {
+      Arrangement& limits = definition.arrangement;
+      limits.max = limits.node_max = limits.promoted_max = limits.promoted_node_max = 9;
+    }
+  }
 
   Assignment& operator[](const char* id) { return placement.resources[cluster.config.find_resource(id)]; }
 
   Course course() const {
     Course out;
     out.placement = placement;
-    out.transition = plan_transition(cluster, placement);
+    out.transition = plan_transition(lenient, placement);
     return out;
   }
-  void plan() { plan(course()); }
-  void plan(Course spoilt) {
+  void plan() {
     const Witness usual = std::exchange(witness, nullptr);
-    made = verify_course(cluster, std::move(spoilt), {.verify_constraints = true});
+    made = verify_course(cluster, course(), {.verify_constraints = true});
     witness = usual;
   }
   Names actions() const {
@@ -288,6 +294,7 @@ struct Misplaced {
 
   Cluster cluster;
   Placement placement;
+  Cluster lenient;
   VerifiedPlan made;
 };
 
@@ -295,10 +302,7 @@ TEST(Withholding, StopsAPromotionThatOverlooksABlockedDemotion) {
   Misplaced wrong(stuck_primary());
   wrong["db:0"].role = Role::kUnpromoted;
   wrong["db:1"].role = Role::kPromoted;
-  Course course = wrong.course();
-  const StepId promotion = course.transition.of[wrong.cluster.config.find_resource("db:1")].promote;
-  course.transition.outcomes[promotion] = {Fate::kHappens};
-  wrong.plan(std::move(course));
+  wrong.plan();
   EXPECT_EQ(wrong.actions(), Names{"monitor db n1"});
   EXPECT_THAT(wrong.summary(), Contains("Promote db:1 Promoted: plan verification"));
   ASSERT_EQ(wrong.made.plan.violations.size(), 1U);
