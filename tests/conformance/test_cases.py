@@ -10,6 +10,7 @@ import pathlib
 import subprocess
 import sys
 import tempfile
+from typing import Any, Iterable
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -19,14 +20,28 @@ def floors() -> dict[str, float]:
     return {level: float(percent) for level, percent in lines}
 
 
-def checks(suite: pathlib.Path, program: pathlib.Path) -> list[tuple[bool, str]]:
+def compare(suite: pathlib.Path, command: str, levels: str) -> Any:
     with tempfile.NamedTemporaryFile(suffix=".json") as file:
-        status = subprocess.run([sys.executable, str(suite / "compare.py"), "--cmd", str(program), "--levels", ",".join(floors()),
+        status = subprocess.run([sys.executable, str(suite / "compare.py"), "--cmd", command, "--levels", levels,
                                  "--report", file.name], check=False).returncode
         if status not in (0, 1):
-            return [(False, f"compare.py ended with status {status}")]
-        report = json.loads(pathlib.Path(file.name).read_text())
-    results = [(not report["not_finished"], f"cases that crash or do not end: {' '.join(report['not_finished']) or 'none'}")]
+            sys.exit(f"compare.py ended with status {status}")
+        return json.loads(pathlib.Path(file.name).read_text())
+
+
+def none_of(what: str, names: Iterable[str]) -> tuple[bool, str]:
+    listed = " ".join(names)
+    return not listed, f"{what}: {listed or 'none'}"
+
+
+def checks(suite: pathlib.Path, program: pathlib.Path) -> list[tuple[bool, str]]:
+    report = compare(suite, str(program), ",".join(floors()))
+    verified = compare(suite, f"{program} --verify", "L1")  # The verdict is printed where L2 expects only decisions.
+    results = [none_of("cases that crash or do not end", report["not_finished"]),
+               none_of("cases whose plan the verifier refuses", verified["not_finished"]),
+               none_of("cases in which an order is missing",
+                       (name for name, case in report["cases"].items()
+                        if case["levels"]["L4"].get("relation") not in ("equal", "over")))]
     for level, floor in floors().items():
         reached = report["levels"][level]["percent"]
         results.append((reached >= floor, f"{level}: {reached} % of the cases hold, and {floor} % must"))

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Checks that an upgrade moves nothing.
 
-Wherever the old crm_simulate plans no start, stop, move or change of role, the new one must plan none either, with and
-without --strict. The states are made by the old program: it carries out its own plans until nothing is left to do.
+Wherever the old crm_simulate plans no start, stop, move or change of role, the new one must plan none either. The old one
+plans with --strict, as its cluster does. The states are made by the old program: it carries out its own plans until nothing is left to do.
 They come from seeded random clusters, and from Pacemaker's scheduler cases if --suite or SYSTOLE_SUITE names them.
 
 Exit status: 0 if nothing moves, 1 if something does, 2 if no state could be compared.
@@ -62,27 +62,23 @@ class Check:
             events = []
 
     def compare(self, name: str, document: pathlib.Path, options: list[str]) -> Outcome:
-        compared, faults = False, []
-        for mode in ([], ["--strict"]):
-            if moves(self.old, document, "--run", *options, *mode):
-                continue
-            compared = True
-            try:
-                planned = moves(self.new, document, "--run", *options, *mode)
-            except Refused as error:
-                planned = [str(error)]
-            faults += [" ".join([*mode, line]) for line in planned]
+        if moves(self.old, document, "--run", "--strict", *options):
+            return Outcome(name, False)
+        try:
+            faults = moves(self.new, document, "--run", *options)
+        except Refused as error:
+            faults = [str(error)]
         if faults and self.keep:
             self.keep.mkdir(parents=True, exist_ok=True)
             (self.keep / f"{name}.xml").write_bytes(document.read_bytes())
-        return Outcome(name, compared, tuple(faults))
+        return Outcome(name, True, tuple(faults))
 
     def case(self, source: pathlib.Path, options: list[str]) -> Outcome:
         with tempfile.TemporaryDirectory(prefix="upgrade-") as directory:
             document = pathlib.Path(directory) / "cib.xml"
             document.write_bytes(source.read_bytes())
             try:
-                self.settle(document, options, [])
+                self.settle(document, [*options, "--strict"], [])
                 return self.compare(source.stem, document, options)
             except Refused:
                 return Outcome(source.stem, False)
