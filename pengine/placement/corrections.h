@@ -1,6 +1,7 @@
 // What a finished placement shows to be worth another one (dependencies/course.h).
 #pragma once
 
+#include <set>
 #include <vector>
 
 #include "pengine/placement/placement.h"
@@ -18,8 +19,11 @@ struct Rescue {
   NodeId node;
   std::vector<Correction> corrections;
 };
-// At most `most` that are worth a try. For each resource, the best node is first.
-std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement, std::size_t most);
+using TriedRescues = std::set<std::pair<ResourceId, NodeId>>;
+// The next ones to try. Each has the best node that is left for its resource, and no two correct the same
+// resource. As long as a resource that is active now can be rescued, no other is.
+std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement,
+                                 const TriedRescues& tried);
 
 // Corrections that would keep healthy resources and promoted roles where they are, in each circle of
 // colocated resources in which the placement may have moved them in vain.

@@ -25,20 +25,48 @@ class Rescuer {
   Rescuer(const Cluster& cluster, const Placement& placement)
       : cluster_(cluster), config_(cluster.config), placement_(placement), board_(cluster, options_) {}
 
-  void add_rescues(ResourceId id, bool promoted, std::size_t most, std::vector<Rescue>& rescues) const {
+  std::optional<Rescue> best_rescue(ResourceId id, bool promoted, const TriedRescues& tried) const {
     const std::vector<Requirement> stack = stack_of({promoted ? config_[id].clone : id, promoted});
-    if (stack.size() < 2 || !is_due(id, stack)) return;
+    if (stack.size() < 2 || !is_due(id, stack)) return std::nullopt;
     std::vector<NodeId> nodes;
     for (const NodeId node : board_.nodes_by_name())
-      if (placement_.usable.contains(node) &&
+      if (placement_.usable.contains(node) && !tried.contains({id, node}) &&
           std::ranges::all_of(stack, [&](const Requirement& part) { return admits(part, node); }))
         nodes.push_back(node);
-    std::ranges::stable_sort(nodes, std::greater(), [&](NodeId node) { return appeal(stack, node); });
-    for (const NodeId node : nodes)
-      if (rescues.size() < most) rescues.push_back(rescue_on(node, id, stack));
+    if (!nodes.empty())
+      for (const NodeId anchor : anchors_on(stack))
+        std::erase_if(nodes, [&](NodeId node) { return node != anchor; });
+    if (nodes.empty()) return std::nullopt;
+    return rescue_on(std::ranges::max(nodes, {}, [&](NodeId node) { return appeal(stack, node); }), id,
+                     stack);
   }
 
  private:
+  // The nodes of what must be with a part of the stack, and is unmanaged or blocked. It could not follow.
+  std::vector<NodeId> anchors_on(const std::vector<Requirement>& stack) const {
+    std::vector<NodeId> anchors;
+    std::vector<Requirement> open = stack;
+    std::set<ResourceId> seen;
+    while (!open.empty()) {
+      const Requirement part = open.back();
+      open.pop_back();
+      const bool everywhere = has_instances(config_[part.resource]);
+      for (const Link* link : board_.links().dependents(part.resource)) {
+        if (!link->binds() || (everywhere && (!part.promoted || link->primary_role != Role::kPromoted)) ||
+            !seen.insert(link->dependent).second)
+          continue;
+        const bool by_role = link->dependent_role == Role::kPromoted;
+        if (has_instances(config_[link->dependent])) open.push_back({link->dependent, by_role});
+        each_primitive(config_, link->dependent, [&](ResourceId id) {
+          if (!config_[id].clone) open.push_back({id});
+          if (board_.anchor(id) && (!by_role || cluster_.observed[id].role == Role::kPromoted))
+            anchors.push_back(board_.anchor(id));
+        });
+      }
+    }
+    return anchors;
+  }
+
   // The resource and all that it must be with. Empty if one of them is not the cluster's to move for it.
   std::vector<Requirement> stack_of(const Requirement& subject) const {
     std::vector<Requirement> stack{subject};
@@ -146,24 +174,38 @@ class Rescuer {
 }  // namespace
 }  // namespace placing
 
-std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement, std::size_t most) {
+std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placement,
+                                 const TriedRescues& tried) {
   const Configuration& config = cluster.config;
   // Of a clone, one instance is enough.
   Table<DefinitionId, Role> reached(config.definitions.size(), Role::kStopped);
   for (const ResourceId id : placement.sequence)
     reached[config[id].definition] = std::max(reached[config[id].definition], placement[id].role);
+  Table<DefinitionId, Role> held(config.definitions.size(), Role::kStopped);
+  for (const ResourceId id : placement.sequence)
+    held[config[id].definition] = std::max(held[config[id].definition], cluster.observed[id].role);
   std::vector<Rescue> rescues;
+  std::set<ResourceId> corrected;
   std::optional<placing::Rescuer> rescuer;
-  for (const ResourceId id : placement.sequence) {
-    const Assignment& wanted = placement[id];
-    Role& role = reached[config[id].definition];
-    const bool down = role == Role::kStopped && wanted.obstacle == Obstacle::kNoNode;
-    if ((!down && role != Role::kUnpromoted) || wanted.lacks_quorum || !cluster.observed[id].managed ||
-        config[id].replica >= 0)
-      continue;
-    role = Role::kUnknown;
-    if (!rescuer) rescuer.emplace(cluster, placement);
-    rescuer->add_rescues(id, !down, most, rescues);
+  for (const bool urgent : {true, false}) {
+    for (const ResourceId id : placement.sequence) {
+      Role& role = reached[config[id].definition];
+      const bool down = role == Role::kStopped && placement[id].obstacle == Obstacle::kNoNode;
+      const bool unpromoted =
+          role == Role::kUnpromoted && config.settings(id).target_role != Role::kUnpromoted;
+      if ((!down && !unpromoted) || urgent != (held[config[id].definition] > role)) continue;
+      if (placement[id].lacks_quorum || !cluster.observed[id].managed || config[id].replica >= 0) continue;
+      role = Role::kUnknown;
+      if (!rescuer) rescuer.emplace(cluster, placement);
+      std::optional<Rescue> rescue = rescuer->best_rescue(id, unpromoted, tried);
+      const auto is_taken = [&](const Correction& correction) {
+        return corrected.contains(correction.resource);
+      };
+      if (!rescue || std::ranges::any_of(rescue->corrections, is_taken)) continue;
+      for (const Correction& correction : rescue->corrections) corrected.insert(correction.resource);
+      rescues.push_back(std::move(*rescue));
+    }
+    if (!rescues.empty()) break;
   }
   return rescues;
 }

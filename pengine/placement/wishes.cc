@@ -28,8 +28,7 @@ int weighted(int score, double weight) {
   return weight < 0 ? -1 : 1;
 }
 
-// A later member that is reached from outside speaks for its group
-// too.
+// A later member that is reached from outside speaks for its group too.
 void add_group_voice(const Board& board, const Link& link, ResourceId speaker, Row& voice) {
   if (link.in_group || !follows_in_group(board.config(), speaker)) return;
   const Sheet& group = board.sheet(board.config()[speaker].parent);
