@@ -274,7 +274,10 @@ bool Recorder::has_outdated_failures(const Visit& visit) {
   };
   if (std::ranges::any_of(entries_, failed_otherwise)) return true;
   if (!counted) return false;
-  const auto replaced = [&](const Recurring& r) { return r.node == visit.node && (r.changed || r.removed); };
+  const auto replaced = [&](const Recurring& r) {
+    const auto shows_it = [&](const Entry& e) { return e.interval == r.interval && differs(e); };
+    return r.node == visit.node && (r.removed || (r.changed && std::ranges::any_of(entries_, shows_it)));
+  };
   return std::ranges::any_of(visit.presence.definitive, [&](const Entry* e) { return differs(*e); }) ||
          std::ranges::any_of(observed_[visit.resource].recurring, replaced);
 }
