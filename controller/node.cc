@@ -202,6 +202,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
     if (!*watch || left || at != view || !replica.synced()) return;
     fencer.configure(replica.document());
     watchdog.configure();
+    runner.note_left_alone(parts.local_now());
     runner.look_for_leftovers();
     early_query.on_change();
     engine.on_synced(view, joined);
@@ -226,6 +227,7 @@ void Node::State::on_change(const cib::Change& change) {
     clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
   if (change.configuration) fencer.configure(replica.document());
   if (change.configuration) watchdog.configure();
+  if (change.configuration) runner.note_left_alone(parts.local_now());
   if (change.configuration && replica.synced()) runner.look_for_leftovers();
   dampener.on_cib_change();
   if (change.configuration) early_query.on_change();

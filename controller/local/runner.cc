@@ -7,6 +7,7 @@
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "pengine/analysis/left_alone.h"
+#include "pengine/observed/stop_records.h"
 
 namespace systole::controller {
 namespace {
@@ -290,6 +291,16 @@ void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
     if (started_.contains(resource)) running.push_back(resource);
   }
   refreshed_.merge(pengine::left_alone(replica_.document(), now, name_, running));
+  note_left_alone(now);
+}
+
+// Only with a record does it count that a resource is idle, and a record is older than the boot.
+void Runner::note_left_alone(LocalTime now) {
+  std::vector<std::string> suspects;
+  for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(replica_.document()))
+    if (record.failure.node == name_) suspects.push_back(record.failure.resource);
+  for (const std::string& resource : pengine::left_alone(replica_.document(), now, name_, suspects))
+    started_.remember_left_alone(resource);
 }
 
 void Runner::failures_erased(const std::string& resource) {
@@ -377,12 +388,18 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   const bool bad = has_failed(op);
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   if (executed) note_activity(action, op);
-  op.idle_since_boot = op.task == "monitor" && is_inconclusive(op) && !started_.contains(op.resource);
+  op.idle_since_boot =
+      op.task == "monitor" && is_inconclusive(op) && started_.is_idle_since_boot(op.resource);
   const bool active = op.rc == lrmd::ocf::kOk || op.rc == lrmd::ocf::kRunningPromoted;
+  // A change of role does not apply new parameters, so a restart or reload that was due still is.
+  const bool as_started =
+      (op.task == "promote" || op.task == "demote") && started_.has_parameters(op.resource);
+  const wire::Action& in_effect = as_started ? *started_.find(op.resource) : action;
+  if (as_started) op.started_digest = in_effect.digest();
   std::optional<wire::Action> needs_rules;
   if (active && ReloadRules::concerns(action)) {
-    op.restart = reload_rules_.record_for(action);
-    if (reload_rules_.pending(action)) needs_rules = action;
+    op.restart = reload_rules_.record_for(in_effect);
+    if (reload_rules_.pending(in_effect)) needs_rules = in_effect;
   }
   history_.record(op);
   if (bad) {

@@ -65,6 +65,9 @@ class Runner {
   // What an earlier life of this daemon started and the configuration no longer has is looked for here: no DC
   // asks for it. If it runs, history says so, and it is an orphan like others. For each new configuration.
   void look_for_leftovers();
+  // What is unmanaged or in maintenance may be started by hand, so until the next boot this node does not
+  // vouch that it is idle. For each new configuration.
+  void note_left_alone(LocalTime now);
 
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && started_.empty(); }

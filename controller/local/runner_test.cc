@@ -84,6 +84,53 @@ TEST_F(ClusterTest, ANodeVouchesForAFailedProbeOnlyIfTheResourceCannotBeActive) 
   }
 }
 
+TEST_F(ClusterTest, ANodeDoesNotVouchForWhatWasLeftToTheAdministratorSinceItBooted) {
+  const auto vouches = [&] {
+    cluster->fails_next("n2", "r", "monitor", 1);
+    wire::Action probe;
+    probe.set_task("monitor");
+    order(2, std::move(probe));
+    const std::string entry = "//node_state[@uname='n2']//lrm_rsc_op[@id='r_last_0'][@rc-code='1']/@";
+    for (int ms = 0; ms < 1000 && cluster->query("n2", entry + "id").empty(); ++ms)
+      cluster->run_for(Milliseconds(1));
+    EXPECT_NE(cluster->query("n2", entry + "id"), "");
+    return cluster->query("n2", entry + "idle-since-boot") == "true";
+  };
+  const auto set = [&](const char* name, const char* value) {
+    cluster->node("n2").set_attribute("n2", name, value, true, [](const Result<void>&) {});
+    ASSERT_TRUE(cluster->settle());
+  };
+  for (const bool maintenance : {false, true}) {
+    start();
+    cluster->primitive("r", Seconds(10));
+    ASSERT_TRUE(cluster->settle());
+    ASSERT_EQ(cluster->where("r"), Names{"n1"});
+    set("stop-failure-r", "recovered:1");
+    if (maintenance) set("maintenance", "true");
+    set("maintenance", "false");
+    EXPECT_EQ(vouches(), !maintenance);
+  }
+}
+
+TEST_F(ClusterTest, AChangeOfRoleRecordsTheDigestOfTheStart) {
+  start();
+  const std::tuple<std::string, std::string, std::string> steps[] = {
+      {"start", "old", ""}, {"promote", "new", "old"}, {"demote", "new", "old"},
+      {"stop", "new", ""},  {"start", "new", ""},      {"promote", "new", "new"}};
+  for (const auto& [task, value, started] : steps) {
+    wire::Action action;
+    action.set_task(task);
+    action.set_digest(value);
+    (*action.mutable_parameters())["x"] = value;
+    order(2, std::move(action));
+    const std::string entry = fmt::format("//lrm_rsc_op[@operation_key='r_{}_0'][@op-status='0']/@", task);
+    for (int ms = 0; ms < 1000 && cluster->query("n2", entry + "id").empty(); ++ms)
+      cluster->run_for(Milliseconds(1));
+    ASSERT_NE(cluster->query("n2", entry + "id"), "") << task;
+    EXPECT_EQ(cluster->query("n2", entry + "op-started-digest"), started) << task << " " << value;
+  }
+}
+
 // n2 starts it for as long as that takes; n1, where it belongs, comes back meanwhile and is DC again.
 class LongStartTest : public ClusterTest {
  protected:

@@ -29,6 +29,11 @@ class Started {
   bool has_parameters(const std::string& resource) const;  // Whether a start or a probe has told them.
   void forget(const std::string& resource);
   bool contains(const std::string& resource) const { return entries_.contains(resource); }
+  // While the cluster leaves a resource alone, an administrator may start it. That is kept until the next
+  // boot, as an empty file in a folder beside that of the entries.
+  void remember_left_alone(const std::string& resource);
+  // Whether neither the cluster nor, with its consent, an administrator can have made the resource active.
+  bool is_idle_since_boot(const std::string& resource) const;
   bool empty() const { return entries_.empty(); }
   std::vector<std::string> resources() const;  // In the order of their starts.
   // Of them, those that an earlier life started and this one has not looked at.
@@ -57,6 +62,7 @@ class Started {
   Logger log_;
   std::map<std::string, Entry> entries_;
   std::set<std::string> unseen_;
+  std::set<std::string> left_alone_;  // In this life; also if the file could not be written.
   std::uint64_t last_ = 0;
 };
 

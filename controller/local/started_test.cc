@@ -54,6 +54,20 @@ TEST_F(StartedTest, AFailedStopIsRememberedButDoesNotFixTheParameters) {
   EXPECT_EQ(address(later.fitted(action("known", "stop", "10.0.0.3"))), "10.0.0.1");
 }
 
+TEST_F(StartedTest, WhatWasLeftAloneIsNotIdleUntilTheNextBoot) {
+  life().remember_left_alone("db");
+  Started later = life();
+  EXPECT_TRUE(later.empty());
+  later.forget("db");
+  EXPECT_FALSE(later.is_idle_since_boot("db"));
+  EXPECT_TRUE(later.is_idle_since_boot("vip"));
+  files.full = true;
+  later.remember_left_alone("vip");
+  EXPECT_FALSE(later.is_idle_since_boot("vip"));
+  files.files.clear();
+  EXPECT_TRUE(life().is_idle_since_boot("db"));
+}
+
 TEST_F(StartedTest, ALaterLifeKnowsItAndTheOrder) {
   {
     Started started = life();

@@ -13,6 +13,7 @@ namespace {
 constexpr std::string_view kPending = "-1";  // op-status
 constexpr const char* kLock = "shutdown-lock";
 constexpr const char* kRestartDigest = "op-restart-digest";
+constexpr const char* kStartedDigest = "op-started-digest";
 
 pugi::xml_node child_with_id(pugi::xml_node parent, const char* name, const std::string& id) {
   if (pugi::xml_node found = parent.find_child_by_attribute(name, "id", id.c_str())) return found;
@@ -50,6 +51,7 @@ Entry entry(const Recorded& op, std::string id) {
           {"exec-time", std::to_string(op.exec_ms)},
           {"queue-time", std::to_string(op.queue_ms)},
           {"op-digest", op.digest}};
+  if (!op.started_digest.empty()) e.emplace_back(kStartedDigest, op.started_digest);
   if (op.restart) {
     e.emplace_back("op-force-restart", op.restart->parameters);
     e.emplace_back(kRestartDigest, op.restart->digest);
@@ -233,7 +235,7 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
   for (pugi::xml_node op : update.children("lrm_rsc_op")) {
     const pugi::xml_node old =
         present.find_child_by_attribute("lrm_rsc_op", "id", op.attribute("id").value());
-    for (const char* name : {kRestartDigest, pengine::kIdleSinceBoot})
+    for (const char* name : {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }

@@ -50,6 +50,8 @@ struct Recorded {
   std::string node;  // Name
   std::string transition_key;
   std::string digest;
+  // Of a promotion or demotion, whose entry replaces that of the start: the digest that the start had.
+  std::string started_digest;
   std::optional<RestartRecord> restart;
   std::string migrate_source, migrate_target;  // Nodes, of migrate_to and migrate_from.
   int call_id = -1;
@@ -124,8 +126,8 @@ class LocalHistory {
 pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node_id,
                               const std::string& resource, const ResourceKind& kind,
                               const std::vector<Entry>& entries);
-// Updates are merged into the CIB, so an entry of `update` without a restart digest or idle-since-boot must
-// blank the one that `present`, the same <lrm_resource> in the CIB, has.
+// Updates are merged into the CIB, so an entry of `update` that lacks an optional digest or idle-since-boot
+// must blank the one that `present`, the same <lrm_resource> in the CIB, has.
 void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present);
 void set_lock(pugi::xml_node lrm_resource, std::int64_t since);
 std::int64_t lock_of(pugi::xml_node lrm_resource);

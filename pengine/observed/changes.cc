@@ -49,9 +49,16 @@ Change ChangeDetector::change(ResourceId resource, NodeId node, const Entry& ent
   // A promotion or a probe shows with which parameters it runs, as a start would.
   const std::string_view operation = entry.recurring() ? entry.operation : "start";
   AttributeMap parameters = digest_parameters(config_, {resource, node, operation, entry.interval}, host);
-  if (digest_of(parameters) == entry.digest) return Change::kNone;
-  if (operation != entry.operation &&
-      digest_of(digest_parameters(config_, {resource, node, entry.operation}, host)) == entry.digest)
+  // A change of role repeats the digest of the operation that started the resource or first found it running.
+  const bool changes_role = entry.task == Task::kPromote || entry.task == Task::kDemote;
+  const std::string_view started = changes_role ? entry.text("op-started-digest") : "";
+  const std::string_view in_effect = started.empty() ? entry.digest : started;
+  const auto is_digest_of = [&](std::string_view other) {
+    return digest_of(digest_parameters(config_, {resource, node, other}, host)) == in_effect;
+  };
+  if (digest_of(parameters) == in_effect) return Change::kNone;
+  if (started.empty() ? operation != entry.operation && is_digest_of(entry.operation)
+                      : is_digest_of("monitor") || is_digest_of("promote"))
     return Change::kNone;
   if (only_masked_differ(resource, entry, parameters)) return Change::kNone;
   // A reload cannot follow a start that is under way, nor pass on parameters that only the start has.

@@ -305,6 +305,24 @@ TEST_F(Observing, NewParametersRestartOrReloadAndClearFailures) {
   }
 }
 
+TEST_F(Observing, AChangeOfRoleDoesNotHideNewParameters) {
+  resources_ = clone(primitive("a", set("instance_attributes", {{"x", "1"}})), {{"promotable", "true"}});
+  AttributeMap configured;
+  configured["x"] = "1";
+  const std::tuple<const char*, std::string, Change> cases[] = {
+      {"demote", digest({}), Change::kRestart},
+      {"promote", digest({}), Change::kRestart},
+      {"demote", digest(configured), Change::kNone},
+      {"promote", digest(configured), Change::kNone},
+      {"demote", "", Change::kNone}};
+  for (const auto& [task, started, change] : cases) {
+    history_.clear();
+    ran("a", "n1", task, {.more = "op-started-digest=\"" + started + "\""});
+    read();
+    EXPECT_EQ(state("a:0").active.at(0).change, change) << task << " " << started;
+  }
+}
+
 TEST_F(Observing, AnotherAgentOrTimeoutIsAChangeToo) {
   ran("a", "n1", "start");
   ran("a", "n1", "monitor", {.interval = 10'000});

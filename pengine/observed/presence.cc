@@ -173,6 +173,8 @@ class Fold {
         return heal();
       case Task::kDemote:
         change_role(Role::kStarted);
+        // Its own digest does not tell with which parameters the resource runs.
+        if (!entry.text("op-started-digest").empty()) state_.definitive.push_back(&entry);
         if (unhealed() && unhealed()->policy == OnFail::kDemote) heal();
         return;
       case Task::kMonitor:
