@@ -275,6 +275,24 @@ TEST(FailedResources, EachNodeHasItsNewestReason) {
             "svc is not running and has failed on all nodes: alpha, gamma (start: disk full); beta (start)");
 }
 
+TEST(FailedResources, ABlockedInstanceIsWrongAlthoughOthersRun) {
+  ClusterView view;
+  ResourceView& clone = view.resources.emplace_back();
+  clone.kind = ResourceView::Kind::kClone;
+  clone.children = {{.id = "db",
+                     .role = Role::kPromoted,
+                     .alive = true,
+                     .nodes = {"alpha"},
+                     .failed = true,
+                     .blocked = true},
+                    {.id = "db", .role = Role::kUnpromoted, .alive = true, .nodes = {"beta"}}};
+  const auto findings = failed_resource_findings(view, healthy());
+  ASSERT_EQ(findings.size(), 1U);
+  EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);
+  EXPECT_TRUE(findings[0].text.starts_with("db is blocked on alpha after a failure")) << findings[0].text;
+  EXPECT_TRUE(findings[0].remedy.ends_with("crm resource cleanup db")) << findings[0].remedy;
+}
+
 TEST_F(Health, EachTroubleIsFoundOnce) {
   struct Case {
     std::function<void(HealthInput&)> make;

@@ -37,10 +37,13 @@ std::string failures_text(const NewestFailures& failures) {
 
 std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info) {
   std::set<std::string> wanted, working;
+  std::map<std::string, std::set<std::string>> blocked_on;
   for (const ResourceView& resource : view.resources) {
     for (const ResourceView* primitive : primitives_of(resource)) {
       if (!primitive->disabled && !primitive->orphaned) wanted.insert(without_instance(primitive->id));
       if (primitive->active() && !primitive->failed) working.insert(without_instance(primitive->id));
+      if (primitive->blocked && primitive->active() && (primitive->failed || primitive->nodes.size() > 1))
+        blocked_on[without_instance(primitive->id)].insert(primitive->nodes.begin(), primitive->nodes.end());
     }
   }
   std::map<std::string, NewestFailures> failed_on;
@@ -51,8 +54,19 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
       newest = &failure;
   }
   std::vector<Finding> findings;
+  findings.reserve(blocked_on.size());
+  for (const auto& [id, nodes] : blocked_on)
+    findings.push_back(
+        {Finding::Grade::kWrong, "resource",
+         printable(
+             fmt::format("{} is blocked on {} after a failure: the cluster recovers neither it nor what "
+                         "depends on it",
+                         id, fmt::join(nodes, ", "))),
+         printable(fmt::format("crm explain {0}; fix the cause and stop it there by hand, then: "
+                               "crm resource cleanup {0}",
+                               id))});
   for (const auto& [id, nodes] : failed_on) {
-    if (!wanted.contains(id) || working.contains(id)) continue;
+    if (!wanted.contains(id) || working.contains(id) || blocked_on.contains(id)) continue;
     bool everywhere = true;
     for (const ClusterInfo::Node& node : info.nodes)
       everywhere = everywhere && (!node.member || nodes.contains(node.name));

@@ -1,4 +1,4 @@
-// For `crm cluster health`: resources that should run, have failed, and run nowhere.
+// For `crm cluster health`: resources that a failure blocks, and those that have failed and run nowhere.
 #pragma once
 
 #include "cli/findings/health.h"
