@@ -10,6 +10,7 @@
 #include "cli/crm/language/text.h"
 #include "cli/crm/language/xml.h"
 #include "cli/crm/levels/not_offered.h"
+#include "cli/session/rest.h"
 
 namespace systole::crm {
 namespace {
@@ -173,7 +174,9 @@ bool Shell::change(const std::function<Result<void>(Configuration&)>& edit) {
 
 bool Shell::settle(bool always) {
   if ((!options_.wait && !always) || !live()) return true;
-  auto waited = (*session())->wait_idle(kSettleTimeout);
+  // A command that always waits judges the outcome itself.
+  auto waited =
+      always ? cli::wait_for_rest(**session(), kSettleTimeout) : (*session())->wait_idle(kSettleTimeout);
   return waited ? true : error(waited.error());
 }
 

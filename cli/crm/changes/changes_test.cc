@@ -31,6 +31,40 @@ TEST_F(ChangesTest, DryRunShowsDifferenceAndTransitionAndABatchThenCommitsNothin
   EXPECT_EQ(shown(), before);
 }
 
+// Its DC always reports work left undone. `plan` is what it does before that.
+class HeldUpSession : public FakeClusterSession {
+ public:
+  HeldUpSession(FakeCluster& cluster, std::function<void()> plan)
+      : FakeClusterSession(cluster, "root"), plan_(std::move(plan)) {}
+  Result<void> wait_idle(Duration) override {
+    plan_();
+    return fail(Errc::kConflict, "the DC has left work undone");
+  }
+
+ private:
+  std::function<void()> plan_;
+};
+
+TEST_F(ChangesTest, ARestartFailsOnlyForAHoldupOfItsOwn) {
+  const auto restart = [&](bool carried_out) {
+    cli::Context c = cluster_context();
+    c.open = [&](const cli::SessionChoice&) -> std::unique_ptr<cli::Session> {
+      return std::make_unique<HeldUpSession>(cluster_, [&] {
+        if (carried_out) settle();
+      });
+    };
+    console_.input_text = "resource restart web";
+    return crm_tool(c);
+  };
+  const std::string_view holdups = R"(<holdups><holdup id="h" kind="cycle" detail="stop of x"/></holdups>)";
+  cluster_.document.root().remove_attribute("dc-uuid");
+  cluster_.document.section("status").append_buffer(holdups.data(), holdups.size());
+  EXPECT_EQ(restart(true), 0) << console_.all;
+  settle();
+  EXPECT_EQ(restart(false), 1);
+  EXPECT_THAT(console_.all, HasSubstr("resource web did not stop"));
+}
+
 TEST_F(ChangesTest, ACommitAfterADryRunCommits) {
   crm("configure\nprimitive db Dummy\ncommit --dry-run\ncommit\nprimitive later Dummy\n");
   EXPECT_THAT(shown(), testing::AllOf(HasSubstr("primitive db"), HasSubstr("primitive later")));

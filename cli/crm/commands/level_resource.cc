@@ -13,6 +13,7 @@
 #include "cli/crm/simulate.h"
 #include "cli/fencing/secrets.h"
 #include "cli/session/document_session.h"
+#include "pengine/analysis/holdups.h"
 #include "report/status/cluster_view.h"
 #include "report/status/status.h"
 
@@ -115,6 +116,22 @@ bool is_managed(const pengine::ResourceStatus& r) {
   return std::all_of(r.children.begin(), r.children.end(), is_managed);
 }
 
+// Waits for one half of a restart. Work that the DC has left undone is an error only if it includes that
+// half.
+bool await_restart(Shell& shell, const Words& ids, bool running) {
+  if (!shell.settle(true)) return false;
+  const auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  if (pengine::read_holdups(*document).holdups.empty()) return true;
+  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
+  for (const auto& id : ids)
+    if (places_of(status, id).empty() == running)
+      return shell.error(
+          fmt::format("resource {} did not {}, and the DC has left work undone: see crm cluster health", id,
+                      running ? "start again" : "stop"));
+  return true;
+}
+
 bool run_restart(Shell& shell, const Invocation& call) {
   if (call.args.empty()) return shell.usage(call);
   auto document = live_document(shell);
@@ -140,9 +157,10 @@ bool run_restart(Shell& shell, const Invocation& call) {
   for (const auto& id : ids) stopped[id] = kStopped;
   if (!shell.change([&](Configuration& c) { return put_roles(c, stopped); })) return false;
   // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
-  const bool waited = shell.settle(true);
+  const bool waited = await_restart(shell, ids, false);
   shell.info(fmt::format("ordering {} to start", names));
-  return shell.change([&](Configuration& c) { return put_roles(c, before); }) && waited && shell.settle();
+  return shell.change([&](Configuration& c) { return put_roles(c, before); }) && waited &&
+         (!shell.options().wait || await_restart(shell, ids, true));
 }
 
 bool run_maintenance(Shell& shell, const Invocation& call) {

@@ -8,6 +8,7 @@
 #include "cli/session/host.h"
 #include "cli/session/input_text.h"
 #include "cli/session/output.h"
+#include "cli/session/rest.h"
 #include "membership/config/config.h"
 
 namespace systole::crm {
@@ -132,9 +133,9 @@ void tell_next_step(Shell& shell, const std::vector<std::string>& actions) {
 bool adopt_services(Shell& shell, cli::Session& session, const std::vector<cli::AttributeValue>& attributes) {
   shell.out("Probing the services on all nodes...\n");
   shell.context().console->flush();
-  const auto document = session.wait_idle(kProbePatience)
+  const auto document = cli::wait_for_rest(session, kProbePatience)
                             .and_then([&] { return restore_attributes(session, attributes); })
-                            .and_then([&] { return session.wait_idle(kProbePatience); })
+                            .and_then([&] { return cli::wait_for_rest(session, kProbePatience); })
                             .and_then([&] { return session.document(); });
   if (!document)
     return shell.error(fmt::format(
