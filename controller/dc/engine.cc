@@ -298,7 +298,7 @@ void Engine::due(bool status, std::string why, PlanCause cause) {
   settling_.note(cause);
   due_ = true;
   due_by_status_ = due_by_status_ || status;
-  runner_.abort(std::move(why));
+  if (settling_.aborts(cause)) runner_.abort(std::move(why));
   poke();
 }
 
@@ -444,7 +444,7 @@ void Engine::begin(pengine::Plan plan) {
   reporter_.report(plan, {runs ? runner_.next_id() : 0, why_, settling_.following_up(), settling_.holdup()});
   set_recheck(plan.graph);
   if (!runs) {
-    runner_.rest();
+    runner_.rest(settling_.holdup().has_value());
     if (!settling_.following_up()) idle_plan_at_ = ports_.clock->now();
     return poke();
   }
@@ -465,7 +465,7 @@ void Engine::complete() {
   if (!ending.failed) return due(true, "the previous transition left work", PlanCause::kFollowUp);
   // Only fencing has failed. A plan would try it again at once.
   settling_.note(PlanCause::kOutside);
-  if (!runner_.awaits_fencing_retry()) reporter_.fencing_abandoned(ending.unfenced);
+  if (!runner_.awaits_fencing_retry()) reporter_.fencing_abandoned(ending.not_fenced, ending.not_unfenced);
 }
 
 void Engine::on_results(const cib::Op& op) {

@@ -8,6 +8,7 @@
 #include "base/check.h"
 #include "controller/actions.h"
 #include "controller/records/notes.h"
+#include "pengine/analysis/cluster_status.h"
 #include "pengine/observed/announcements.h"
 
 namespace systole::controller {
@@ -69,13 +70,21 @@ bool has_same_change(const std::vector<Announcement>& list, const Announcement& 
   });
 }
 
+bool has_unmanaged(const std::vector<pengine::ResourceStatus>& resources, const std::string& instance) {
+  return std::ranges::any_of(resources, [&](const pengine::ResourceStatus& resource) {
+    return (!resource.managed && is_same_primitive(resource.id, instance)) ||
+           has_unmanaged(resource.children, instance);
+  });
+}
+
 std::string entry_path(const std::string& id) {
   return fmt::format("/cib/status/{}/{}[@id='{}']", kAnnouncementList, kAnnouncementEntry, id);
 }
 
 }  // namespace
 
-std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, const cib::Document& document) {
+std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, const cib::Document& document,
+                                                 LocalTime now) {
   rounds_.clear();
   round_of_.clear();
   const std::vector<Announcement> listed = pengine::engine::read_announcements(document);
@@ -97,6 +106,13 @@ std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, co
   for (const Announcement& entry : listed)
     if (entry.progress == Announcement::Progress::kUnderWay && !has_same_change(owed, entry))
       add_entry(owed, entry);
+  // No plan notifies an unmanaged clone. The first one afterwards judges whether the change still holds.
+  std::optional<pengine::ClusterStatus> status;
+  for (const Announcement& entry : listed) {
+    if (entry.progress != Announcement::Progress::kDone || has_same_change(owed, entry)) continue;
+    if (!status) status = pengine::cluster_status(document, now);
+    if (has_unmanaged(status->resources, entry.instance)) add_entry(owed, entry);
+  }
 
   const pugi::xml_node stored = document.section("status").child(kAnnouncementList);
   if (owed.empty())

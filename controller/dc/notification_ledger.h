@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/local_time.h"
 #include "cib/ops/ops.h"
 #include "pengine/scheduler.h"
 
@@ -15,8 +16,8 @@ namespace systole::controller {
 class NotificationLedger {
  public:
   // `graph` was planned from `document` and begins now. Lists what its post-notifications announce, keeps
-  // what is still under way, and drops the rest.
-  std::optional<cib::Op> begin(const pengine::Graph& graph, const cib::Document& document);
+  // what is still under way or waits for its clone to be managed again, and drops the rest.
+  std::optional<cib::Op> begin(const pengine::Graph& graph, const cib::Document& document, LocalTime now);
   // An action of that graph has ended, in whatever way. The last call of a round removes the round's entries.
   std::optional<cib::Op> ended(int action);
 

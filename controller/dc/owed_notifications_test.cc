@@ -172,6 +172,27 @@ TEST_F(OwedNotifications, AFencingThatFailsDoesNotHoldThemBack) {
   expect_promotion_announced({"n1", "n2", "n3"});
 }
 
+TEST_F(OwedNotifications, TheyAreDeliveredAfterMaintenance) {
+  const auto maintenance = [&](const char* value) {
+    cluster->configure(
+        "crm_config",
+        fmt::format(R"(<cluster_property_set id="cib-bootstrap-options">)"
+                    R"(<nvpair id="mm" name="maintenance-mode" value="{}"/></cluster_property_set>)",
+                    value));
+  };
+  cluster->node("n5").shutdown();
+  cluster->run_for(Seconds(1));
+  slow("promote");
+  score("l2", "1000");
+  run_until("promote");
+  maintenance("true");
+  cluster->boot("n5");
+  cluster->run_for(Seconds(30));
+  EXPECT_THAT(called("post-promote"), IsEmpty());
+  maintenance("false");
+  expect_promotion_announced({"n1", "n2", "n3"});
+}
+
 TEST_F(OwedNotifications, TheyDoNotHoldBackFencing) {
   score("l2", "1000");
   run_until("promote");

@@ -50,6 +50,7 @@ void PlanReporter::report(const pengine::Plan& plan, const Use& use) {
   check(use.transition == 0 || !use.holdup, "a plan that is held up is not carried out");
   std::vector<pengine::Holdup> holdups = holdups_of(plan);
   if (use.holdup) holdups.push_back(*use.holdup);
+  if (use.transition == 0 && holdups.empty()) last_saved_ = {};
   const bool news = take(std::move(holdups));
   // Nearly every transition is followed by a plan without work, which has nothing new to say.
   if (use.follow_up && use.transition == 0 && !news) return;
@@ -67,13 +68,14 @@ void PlanReporter::report(const pengine::Plan& plan, const Use& use) {
   scheduler_.save_input(note);
 }
 
-// Returns whether there are holdups, and other ones than before.
+// Returns whether there are holdups, and other ones than before and than those of the last saved input.
 bool PlanReporter::take(std::vector<pengine::Holdup> holdups) {
   const bool changed = holdups != report_.holdups;
   if (changed) {
     if (holdups.empty()) log_.notice("The DC's plans are no longer held up");
     saving_.reset();
     report_ = {.holdups = std::move(holdups)};
+    if (report_.holdups == last_saved_.holdups) report_.input = last_saved_.input;
     for (const pengine::Holdup& holdup : report_.holdups)
       log_.error("{}. {}", pengine::holdup_cause(holdup), pengine::holdup_remedy(holdup, report_));
   }
@@ -84,12 +86,21 @@ bool PlanReporter::take(std::vector<pengine::Holdup> holdups) {
     return false;
   }
   if (pengine::read_holdups(document) != report_) publish();
-  return changed;
+  return changed && report_.input.empty();
 }
 
-void PlanReporter::fencing_abandoned(const std::vector<std::string>& nodes) {
-  report_.holdups.push_back(
-      {pengine::Holdup::Kind::kFencingAbandoned, fmt::to_string(fmt::join(nodes, ", "))});
+void PlanReporter::fencing_abandoned(const std::vector<std::string>& not_fenced,
+                                     const std::vector<std::string>& not_unfenced) {
+  if (!not_fenced.empty())
+    report_.holdups.push_back(
+        {pengine::Holdup::Kind::kFencingAbandoned, fmt::to_string(fmt::join(not_fenced, ", "))});
+  // These nodes are members, so the advice to switch them off and confirm that would do harm.
+  if (!not_unfenced.empty())
+    report_.holdups.push_back(
+        {pengine::Holdup::Kind::kOther,
+         fmt::format("the unfencing of {} has failed stonith-max-attempts times. Repair the device that "
+                     "provides unfencing. The DC tries again at the next change",
+                     fmt::join(not_unfenced, ", "))});
   publish();
 }
 
@@ -97,6 +108,7 @@ void PlanReporter::saved(const std::string& path) {
   check(!report_.holdups.empty(), "an input is named only for holdups");
   log_.error("The input of the plan that is held up is saved as {}", path);
   report_.input = path;
+  last_saved_ = report_;
   if (effects_.acting()) publish();
 }
 

@@ -36,8 +36,10 @@ class PlanReporter {
 
   // Of the plan that has just come from the scheduler.
   void report(const pengine::Plan& plan, const Use& use);
-  // Its transition has ended with these nodes not fenced, and no further attempt is scheduled.
-  void fencing_abandoned(const std::vector<std::string>& nodes);
+  // Its transition has ended with these nodes not fenced or not unfenced, and no further attempt is
+  // scheduled.
+  void fencing_abandoned(const std::vector<std::string>& not_fenced,
+                         const std::vector<std::string>& not_unfenced);
 
  private:
   bool take(std::vector<pengine::Holdup> holdups);
@@ -50,7 +52,8 @@ class PlanReporter {
   SchedulerPort& scheduler_;
   Effects effects_;
   pengine::HoldupReport report_;
-  std::shared_ptr<bool> saving_;  // Lives as long as the name of the input of `report_` is waited for.
+  pengine::HoldupReport last_saved_;  // Since the cluster last came to rest without a holdup.
+  std::shared_ptr<bool> saving_;      // Lives as long as the name of the input of `report_` is waited for.
 };
 
 }  // namespace systole::controller

@@ -14,6 +14,9 @@ namespace systole::controller {
 namespace {
 
 constexpr std::size_t kMostVisits = 256;  // A circle of more than half as many plans is not noticed.
+// An agent may also write a time or a counter. So the same work counts as a repetition whatever the
+// attributes are, once it has come this often.
+constexpr std::ptrdiff_t kSameWorkTolerated = 6;
 constexpr Seconds kFirstCircleRetry{60};
 constexpr unsigned kMostDoublings = 10;
 // A node that was told to shut down leaves at once, and that causes a plan. Until then it must get no action.
@@ -26,11 +29,17 @@ bool lingers(const pengine::Action& action) {
   return action.task == "do_shutdown" || action.task == "stonith" || starts_late(action);
 }
 
-// The order of the parts has no effect.
-std::uint64_t state_hash(const std::vector<const pengine::Action*>& work, const cib::Document& document) {
+// In both hashes the order of the parts has no effect.
+std::uint64_t work_hash(const std::vector<const pengine::Action*>& work) {
   const std::hash<std::string> hash;
   std::uint64_t sum = 0;
   for (const pengine::Action* action : work) sum += hash(action->task + place_of(*action));
+  return sum;
+}
+
+std::uint64_t attributes_hash(const cib::Document& document) {
+  const std::hash<std::string> hash;
+  std::uint64_t sum = 0;
   for (const pugi::xml_node state : document.section("status").children("node_state"))
     for (const pugi::xml_node set : state.child("transient_attributes").children("instance_attributes"))
       for (const pugi::xml_node pair : set.children("nvpair"))
@@ -95,14 +104,20 @@ bool Settling::admit(const pengine::Plan& plan, const cib::Document& document, L
   const std::vector<const pengine::Action*> work = work_of(plan.graph);
   if (work.empty()) {
     visits_.clear();
+    repeating_ = false;
     retries_ = 0;
     return false;
   }
-  Visit visit{.state = state_hash(work, document)};
-  const auto earlier = std::ranges::count(visits_, visit.state, &Visit::state);
-  if (earlier > 0) visit.active = active_instances(pengine::cluster_status(document, now).resources);
+  Visit visit{.work = work_hash(work)};
+  visit.state = visit.work + attributes_hash(document);
+  const auto same_state = std::ranges::count(visits_, visit.state, &Visit::state);
+  const auto same_work = std::ranges::count(visits_, visit.work, &Visit::work);
+  const auto earlier = std::max(same_state, same_work + 1 - kSameWorkTolerated);
+  repeating_ = repeating_ || earlier > 0;
+  if (repeating_) visit.active = active_instances(pengine::cluster_status(document, now).resources);
   if (is_retry) ++retries_;
-  const bool stops = earlier > 1 && !is_retry && stops_at(visit, work);
+  const bool stops =
+      earlier > 1 && !is_retry && stops_at(visit, same_state > 1 ? &Visit::state : &Visit::work, work);
   if (!stops) {
     if (visits_.size() == kMostVisits) visits_.erase(visits_.begin());
     visits_.push_back(visit);
@@ -115,8 +130,9 @@ bool Settling::admit(const pengine::Plan& plan, const cib::Document& document, L
   return !stops;
 }
 
-bool Settling::stops_at(const Visit& visit, const std::vector<const pengine::Action*>& work) {
-  const auto last = std::ranges::find(visits_.rbegin(), visits_.rend(), visit.state, &Visit::state);
+bool Settling::stops_at(const Visit& visit, std::uint64_t Visit::*likeness,
+                        const std::vector<const pengine::Action*>& work) {
+  const auto last = std::ranges::find(visits_.rbegin(), visits_.rend(), visit.*likeness, likeness);
   check(last != visits_.rend(), "a circle leads back to an earlier state");
   const std::span<const Visit> lap(std::prev(last.base()), visits_.end());
   if (std::ranges::any_of(lap, [&](const Visit& other) { return other.active > visit.active; })) return false;

@@ -3,7 +3,8 @@
 //
 // It remembers the plans since the last change from outside. One that comes for the third time, with the same
 // node attributes, shows a circle. The DC then goes on to the point of the circle at which most instances are
-// active, and stays there.
+// active, and stays there. From the first repetition on, its transitions run to their end, so that no such
+// point is half a switchover.
 #pragma once
 
 #include <cstdint>
@@ -33,6 +34,8 @@ class Settling {
   bool admit(const pengine::Plan& plan, const cib::Document& document, LocalTime now);
 
   bool following_up() const { return following_up_; }  // Nothing but a complete transition asks for a plan.
+  // Whether the running transition is to be aborted for this cause. If not, the plan follows its end.
+  bool aborts(PlanCause cause) const { return cause != PlanCause::kAgent || !repeating_; }
   Duration follow_up_delay() const;
   // Of the last plan. None if it was admitted, or had no work.
   const std::optional<pengine::Holdup>& holdup() const { return holdup_; }
@@ -41,14 +44,16 @@ class Settling {
 
  private:
   struct Visit {
-    std::uint64_t state = 0;    // A hash of the plan's work and the node attributes.
-    int active = 0;             // Active instances before the plan. Not counted at a state's first visit.
+    std::uint64_t work = 0;     // A hash of the plan's work,
+    std::uint64_t state = 0;    // and one of that and the node attributes.
+    int active = 0;             // Active instances before the plan. Counted only while `repeating_`.
     bool agents_wrote = false;  // PlanCause::kAgent came during its transition.
   };
   enum class Retry : std::uint8_t { kNever, kAtRecheck, kSoon };
 
   std::vector<const pengine::Action*> work_of(const pengine::Graph& graph) const;
-  bool stops_at(const Visit& visit, const std::vector<const pengine::Action*>& work);
+  bool stops_at(const Visit& visit, std::uint64_t Visit::*likeness,
+                const std::vector<const pengine::Action*>& work);
   void check_invariants() const;
 
   std::vector<Visit> visits_;  // Of the plans that were carried out, oldest first.
@@ -56,6 +61,7 @@ class Settling {
   std::set<std::string> lingering_;
   bool node_leaves_ = false;  // The last transition shut a node down.
   bool following_up_ = false;
+  bool repeating_ = false;  // A plan has come for the second time.
   std::optional<pengine::Holdup> holdup_;
   Retry retry_ = Retry::kNever;
   bool retry_due_ = false;

@@ -180,6 +180,84 @@ TEST_F(SettlingTest, ACircleThroughAnAgentsAttributeIsStoppedAndTriedAgainLater)
   }
 }
 
+// The agent of `db` lowers its promotion score when it is promoted, and raises it when it is demoted.
+class FlippingScores : public SettlingTest {
+ protected:
+  void configure_and_settle() {
+    cluster->cloned = {"db"};
+    cluster->called = [this](const std::string& node, const std::string& resource, const std::string& action,
+                             const auto&) {
+      if (resource != "db" || action == "monitor" || action == "stop") return;
+      set(node, "master-db", action == "promote" ? "1" : "100");
+      if (writes_time) set(node, "since", std::to_string(cluster->ran.size()));
+    };
+    cluster->configure("configuration", R"(<configuration><resources>
+        <clone id="dbs"><meta_attributes id="m"><nvpair id="m1" name="promotable" value="true"/></meta_attributes>
+          <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></clone>
+        <primitive id="ip" class="ocf" provider="pacemaker" type="Dummy">
+          <operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive></resources><constraints>
+        <rsc_colocation id="with" rsc="ip" with-rsc="dbs" with-rsc-role="Promoted" score="INFINITY"/>
+        <rsc_order id="o" first="dbs" first-action="promote" then="ip" then-action="start"/>
+      </constraints></configuration>)");
+    ASSERT_TRUE(cluster->settle());
+    ASSERT_THAT(kinds(), testing::ElementsAre(HoldupKind::kCycle));
+  }
+  void set(const std::string& node, const std::string& name, const std::string& value) {
+    cluster->node(node).set_attribute(node, name, value, false, [](const auto&) {});
+  }
+  bool writes_time = false;
+};
+
+TEST_F(FlippingScores, TheDcRestsWithTheAddressRunningAndMonitored) {
+  ASSERT_NO_FATAL_FAILURE(configure_and_settle());
+  ASSERT_TRUE(runs("ip"));
+  EXPECT_THAT(pengine::holdup_remedy(report().holdups[0], report()), testing::HasSubstr("promotion scores"));
+  cluster->dies(*cluster->where("ip").begin(), "ip");
+  cluster->run_for(Seconds(11));
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_TRUE(runs("ip"));
+}
+
+TEST_F(FlippingScores, ATimestampDoesNotHideTheCircle) {
+  writes_time = true;
+  ASSERT_NO_FATAL_FAILURE(configure_and_settle());
+  EXPECT_TRUE(runs("ip"));
+}
+
+TEST_F(SettlingTest, TheInputOfAHoldupThatComesBackIsSavedOnce) {
+  stop_a_whenever_it_runs();
+  const pengine::HoldupReport first = report();
+  ASSERT_NE(first.input, "");
+  cluster->ran.clear();
+  cluster->node("n2").set_attribute("n2", "load", "1", false, [](const auto&) {});
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_THAT(cluster->ran, testing::Not(testing::IsEmpty()));
+  EXPECT_EQ(report(), first);
+}
+
+TEST_F(SettlingTest, AFailedUnfencingIsNotReportedAsAFailedFencing) {
+  cluster->configure("crm_config",
+                     R"(<cluster_property_set id="cib-bootstrap-options">)"
+                     R"(<nvpair id="x" name="stonith-max-attempts" value="1"/></cluster_property_set>)");
+  cluster->fence_exit = 1;
+  cluster->planner = [](const cib::Document&, WallTime) {
+    pengine::Plan plan;
+    plan.graph.actions.push_back({.id = 1,
+                                  .kind = pengine::Action::Kind::kCluster,
+                                  .task = "stonith",
+                                  .node = "n2",
+                                  .attributes = {{"CRM_meta_stonith_action", "on"}}});
+    plan.graph.synapses.emplace_back();
+    return plan;
+  };
+  cluster->node("n1").recheck();
+  cluster->run_for(Seconds(300));
+  ASSERT_EQ(kinds().size(), 1U);
+  EXPECT_THAT(pengine::holdup_cause(report().holdups[0]), testing::HasSubstr("unfencing of n2"));
+  EXPECT_THAT(pengine::holdup_remedy(report().holdups[0], report()),
+              testing::Not(testing::HasSubstr("--confirm")));
+}
+
 TEST_F(SettlingTest, APlanWithoutEffectIsRepeatedOnlyAtRechecks) {
   const cib::Document running = cluster->node("n1").cib().document().clone();
   plan_with([] { return Names{"a"}; });

@@ -1,5 +1,7 @@
 #include "controller/dc/transition.h"
 
+#include "controller/actions.h"
+
 namespace systole::controller {
 namespace {
 
@@ -154,10 +156,12 @@ bool Transition::finished() const {
   return ready_.empty() || priority_of(*ready_.begin()) < abort_priority_;
 }
 
-std::vector<std::string> Transition::unfenced() const {
+std::vector<std::string> Transition::failed_targets(Fencing kind) const {
   std::vector<std::string> nodes;
   for (std::size_t i = 0; i < state_.size(); ++i)
-    if (state_[i] == Progress::kFailed && graph_.actions[i].task == "stonith")
+    if (state_[i] == Progress::kFailed && graph_.actions[i].task == "stonith" &&
+        (action_attribute(graph_.actions[i], "CRM_meta_stonith_action") == "on") ==
+            (kind == Fencing::kUnfence))
       nodes.push_back(graph_.actions[i].node);
   return nodes;
 }

@@ -46,8 +46,9 @@ class Transition {
   bool aborted() const { return abort_priority_ > 0; }
   const std::string& abort_reason() const { return abort_reason_; }
   bool failed() const { return failed_; }
-  std::size_t incomplete() const;             // Actions never started.
-  std::vector<std::string> unfenced() const;  // The nodes whose fencing has failed.
+  std::size_t incomplete() const;  // Actions never started.
+  enum class Fencing : std::uint8_t { kCutOff, kUnfence };
+  std::vector<std::string> failed_targets(Fencing kind) const;
 
  private:
   enum class Progress { kWaiting, kReady, kInFlight, kSucceeded, kFailed };

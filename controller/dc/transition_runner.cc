@@ -78,13 +78,14 @@ void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limit
   transition_.emplace(++transition_id_, std::move(graph), limits);
   log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
               why);
-  note_owed(notifications_.begin(transition_->graph(), replica_.document()));
+  note_owed(notifications_.begin(transition_->graph(), replica_.document(), effects_.local_now()));
   run();
 }
 
-void TransitionRunner::rest() {
+void TransitionRunner::rest(bool held) {
   check(!transition_, "the DC rests only between transitions");
-  note_owed(notifications_.begin({}, replica_.document()));
+  // A plan that is held up may have notifications in it, which stay owed.
+  if (!held) note_owed(notifications_.begin({}, replica_.document(), effects_.local_now()));
 }
 
 void TransitionRunner::note_owed(std::optional<cib::Op> change) {
@@ -225,19 +226,20 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
     return confirm(index, true);
   }
   const std::string& target = outcome.request.target;
+  const char* undone = outcome.request.action == "on" ? "unfenced" : "fenced";
   const unsigned failures = fencing_.failed(target);
   const auto most =
       parse_number(property(replica_.document(), "stonith-max-attempts", effects_.local_now()).value_or(""));
   if (most && *most > 0 && failures >= *most) {
     log_.error(
-        "{} could not be fenced ({} times now): {}; stonith-max-attempts is reached, so the next attempt "
+        "{} could not be {} ({} times now): {}; stonith-max-attempts is reached, so the next attempt "
         "follows "
         "a change in the cluster or cluster-recheck-interval",
-        target, failures, outcome.reason);
+        target, undone, failures, outcome.reason);
     return confirm(index, false);
   }
   const Duration wait = std::min<Duration>(kFenceRetryMost, Seconds(1) * (1U << std::min(failures - 1, 10U)));
-  log_.error("{} could not be fenced ({} times now): {}; the next attempt is in {} s", target, failures,
+  log_.error("{} could not be {} ({} times now): {}; the next attempt is in {} s", target, undone, failures,
              outcome.reason, std::chrono::duration_cast<Seconds>(wait).count());
   confirm(index, false);
   if (std::exchange(fence_retry_, true)) return;
@@ -359,7 +361,8 @@ TransitionRunner::Ending TransitionRunner::complete() {
               : failed ? " (a fencing failed)"
                        : "");
   Ending ending{aborted, failed, aborted && failed && ports_.clock->now() - begun_ < kAtOnce,
-                transition_->unfenced()};
+                transition_->failed_targets(Transition::Fencing::kCutOff),
+                transition_->failed_targets(Transition::Fencing::kUnfence)};
   drop();
   return ending;
 }

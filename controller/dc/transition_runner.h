@@ -38,8 +38,8 @@ class TransitionRunner {
   struct Ending {
     bool aborted;
     bool failed;
-    bool futile;                        // It failed as soon as it began.
-    std::vector<std::string> unfenced;  // Nodes whose fencing failed.
+    bool futile;                                        // It failed as soon as it began.
+    std::vector<std::string> not_fenced, not_unfenced;  // Nodes for which that failed.
   };
 
   TransitionRunner(Ports ports, Logger log, NodeId self, const membership::ClusterConfig& config,
@@ -59,7 +59,7 @@ class TransitionRunner {
   bool runs_agent_at(std::string_view patch) const;
 
   void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why);
-  void rest();                  // Instead, for a plan that is not carried out.
+  void rest(bool held);         // Instead, for a plan that is not carried out.
   void abort(std::string why);  // Starts no further action.
   Ending complete();            // Once finished().
   void drop();                  // Forgets the transition; what is in flight goes on.

@@ -20,7 +20,8 @@ constexpr std::array<HoldupWords, 5> kHoldupWords{{
      "or "
      "change its constraints, so that the action is not planned"},
     {"cycle", "The DC has stopped because its plans undo each other. Left undone",
-     "Look for constraints, utilization or rules that contradict each other: crm explain RESOURCE. The DC "
+     "Look for promotion scores or other node attributes that an agent changes back and forth (crm_mon -A1), "
+     "and for constraints, utilization or rules that contradict each other (crm explain RESOURCE). The DC "
      "resumes at the next change or failure"},
     {"no-progress", "The DC has stopped because the same plan keeps coming back. Left undone",
      "Find out why the actions are planned: crm explain RESOURCE. The DC resumes at the next change or "
@@ -28,7 +29,7 @@ constexpr std::array<HoldupWords, 5> kHoldupWords{{
     {"fencing-abandoned", "The DC has given up fencing because stonith-max-attempts is reached. Not fenced",
      "Repair the fencing device, or switch the node off and run: stonith_admin --confirm NODE. The DC tries "
      "again at the next change"},
-    {"other", "The DC has left work undone", "Run crm cluster health on the DC"},
+    {"other", "The DC has left work undone", "The DC's log has the details"},
 }};
 
 const HoldupWords& words_of(Holdup::Kind kind) { return kHoldupWords.at(static_cast<std::size_t>(kind)); }
