@@ -80,7 +80,7 @@ TEST_F(ClusterTest, ANodeVouchesForAFailedProbeOnlyIfTheResourceCannotBeActive) 
         cluster->run_for(Milliseconds(1));
       ASSERT_NE(cluster->query("n2", result), "") << task;
     }
-    EXPECT_EQ(cluster->query("n2", "//lrm_rsc_op[@id='r_last_0']/@idle-since-boot"), vouched) << before << rc;
+    EXPECT_EQ(cluster->query("n2", "//lrm_rsc_op[@id='r_last_0']/@unused-since-boot"), vouched) << before << rc;
   }
 }
 
@@ -94,7 +94,7 @@ TEST_F(ClusterTest, ANodeDoesNotVouchForWhatWasLeftToTheAdministratorSinceItBoot
     for (int ms = 0; ms < 1000 && cluster->query("n2", entry + "id").empty(); ++ms)
       cluster->run_for(Milliseconds(1));
     EXPECT_NE(cluster->query("n2", entry + "id"), "");
-    return cluster->query("n2", entry + "idle-since-boot") == "true";
+    return cluster->query("n2", entry + "unused-since-boot") == "true";
   };
   const auto set = [&](const char* name, const char* value) {
     cluster->node("n2").set_attribute("n2", name, value, true, [](const Result<void>&) {});

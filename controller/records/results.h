@@ -126,7 +126,7 @@ class LocalHistory {
 pugi::xml_node append_history(pugi::xml_node node_state, const std::string& node_id,
                               const std::string& resource, const ResourceKind& kind,
                               const std::vector<Entry>& entries);
-// Updates are merged into the CIB, so an entry of `update` that lacks an optional digest or idle-since-boot
+// Updates are merged into the CIB, so an entry of `update` that lacks an optional digest or unused-since-boot
 // must blank the one that `present`, the same <lrm_resource> in the CIB, has.
 void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present);
 void set_lock(pugi::xml_node lrm_resource, std::int64_t since);

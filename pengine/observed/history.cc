@@ -20,7 +20,7 @@ void read_attribute(const char* name, const char* value, Entry& entry) {
       if (name[1] == 'a' && is("call-id")) entry.call = static_cast<int>(entry_number(value, -1));
       break;
     case 'i':
-      if (name[1] == 'd') entry.last_failure = std::string_view(value).ends_with("_last_failure_0");
+      if (is("id")) entry.last_failure = std::string_view(value).ends_with("_last_failure_0");
       if (name[1] == 'n' && is("interval"))
         entry.interval = Milliseconds(std::max<std::int64_t>(0, entry_number(value, 0, UINT32_MAX)));
       break;

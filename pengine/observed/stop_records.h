@@ -58,7 +58,8 @@ std::optional<StopFailureRecord> forbidding_record(const std::vector<StopFailure
 // for that: since it booted, the resource has not been started there, found running, or failed to stop. This
 // counts only on a node that has a record, because only there is it known why the probe fails.
 bool is_idle_since_boot(pugi::xml_node entry);
-inline constexpr const char* kIdleSinceBoot = "idle-since-boot";  // The attribute of the entry.
+// The attribute of the entry. Older releases take any name that begins with "id" for the entry's id.
+inline constexpr const char* kIdleSinceBoot = "unused-since-boot";
 
 // For the scheduler: whether a failed stop of `resource` on `node` blocks the resource instead of fencing.
 bool stop_failure_blocks(const cib::Document& document, std::string_view node, std::string_view resource);
