@@ -64,7 +64,7 @@ int active_instances(const std::vector<pengine::ResourceStatus>& resources) {
 std::string work_text(std::vector<const pengine::Action*> work) {
   constexpr std::size_t kMostNamed = 4;
   // Changes of role first: monitors and notifications only accompany them.
-  std::ranges::stable_partition(work, [](const pengine::Action* action) {
+  std::stable_partition(work.begin(), work.end(), [](const pengine::Action* action) {
     return action->task != "monitor" && action->task != "notify";
   });
   std::vector<std::string> named;

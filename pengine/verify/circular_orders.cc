@@ -70,8 +70,9 @@ class Moments {
     while (!open.empty()) {
       const std::size_t moment = open.back();
       open.pop_back();
-      for (const Arrow& arrow : std::ranges::equal_range(arrows_, moment, {}, &Arrow::from))
-        if (--entering[arrow.to] == 0) open.push_back(arrow.to);
+      for (auto at = std::ranges::lower_bound(arrows_, moment, {}, &Arrow::from);
+           at != arrows_.end() && at->from == moment; ++at)
+        if (--entering[at->to] == 0) open.push_back(at->to);
     }
     std::erase_if(arrows_, [&](const Arrow& arrow) { return entering[arrow.from] == 0; });
   }

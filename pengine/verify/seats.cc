@@ -16,8 +16,8 @@ class Seating {
 
   // The short way, which nearly all take: the seat that the same instance gives up.
   SeatId own_seat(const Tenure& tenure) {
-    const auto own = std::ranges::equal_range(held_, tenure.resource, {}, &Tenure::resource);
-    for (auto at = own.begin(); at != own.end(); ++at) {
+    const auto first = std::ranges::lower_bound(held_, tenure.resource, {}, &Tenure::resource);
+    for (auto at = first; at != held_.end() && (*at)->resource == tenure.resource; ++at) {
       const SeatId seat(static_cast<std::size_t>(at - held_.begin()));
       if (takers_[seat] == nullptr && is_open_to(seat, tenure)) return seat;
     }
@@ -96,8 +96,8 @@ std::vector<Excess> find_excess(Timeline& timeline, std::span<const Tenure> tenu
   const std::size_t spare = limit + surplus - held.size();
   Seating seating(timeline, std::move(held), spare);
   if (begun.size() > 1)
-    std::ranges::stable_partition(
-        begun, [&](const Tenure* tenure) { return static_cast<bool>(seating.own_seat(*tenure)); });
+    std::stable_partition(begun.begin(), begun.end(),
+                          [&](const Tenure* tenure) { return static_cast<bool>(seating.own_seat(*tenure)); });
   std::vector<Excess> excess;
   for (const Tenure* tenure : begun)
     if (!seating.admit(*tenure, tenure->source ? 0 : surplus))

@@ -2,8 +2,9 @@
 """Checks that an upgrade moves nothing.
 
 Wherever the old crm_simulate plans no start, stop, move or change of role, the new one must plan none either. The old one
-plans with --strict, as its cluster does. The states are made by the old program: it carries out its own plans until nothing is left to do.
-They come from seeded random clusters, and from Pacemaker's scheduler cases if --suite or SYSTOLE_SUITE names them.
+plans with --strict, as its cluster does. The states are made by the old program: it carries out its own plans until nothing
+is left to do. They come from seeded random clusters, and from Pacemaker's scheduler cases if --suite or SYSTOLE_SUITE names
+them.
 
 Exit status: 0 if nothing moves, 1 if something does, 2 if no state could be compared.
 """
