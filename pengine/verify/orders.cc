@@ -153,7 +153,11 @@ class OrderCheck {
         if (first.begin) return first.source || timeline_.precedes(first.begin, then.begin);
         return !timeline_.ends(first);
       };
-      if (has_enough(rule, host_of(timeline_, then.node, true), is_there)) continue;
+      const NodeId host = host_of(timeline_, then.node, true);
+      if (has_enough(rule, host, is_there)) continue;
+      // An order that is not symmetrical does not ask an interleaved instance to have a partner.
+      if (rule.same_node && !rule.symmetrical && !has_enough(rule, host, [](const Tenure&) { return true; }))
+        continue;
       report(rule, then.begin, {rule.first.named, {}, Level::kActive, {}, {}},
              fmt::format("{} need not be {} by then", config_[rule.first.named].id,
                          rule.first.task == Task::kPromote ? "promoted" : "active"));
