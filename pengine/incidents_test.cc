@@ -2,6 +2,7 @@
 // what must happen, followed by the line "Plan:" and the summary of the right plan.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <sstream>

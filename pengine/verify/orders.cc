@@ -180,8 +180,7 @@ class OrderCheck {
       if (!has_enough(rule, host, was_there) || has_enough(rule, host, stays)) continue;
       const auto down =
           std::ranges::find_if(downs, [&](const Act& act) { return !rule.same_node || act.host == host; });
-      // A node that fences itself for lack of quorum first stops what it can. That would end in any case.
-      if (down == downs.end() || timeline_.fencing(down->host)) continue;
+      if (down == downs.end()) continue;
       report(rule, down->deed.action, then,
              fmt::format("{} stays active on {}", config_[then.resource].id, config_[then.node].name));
     }
