@@ -153,8 +153,6 @@ Plan:
     <instance_attributes id="status-1">
      <nvpair id="status-1-master-db0a" name="master-db0a" value="10000"/>
      <nvpair id="status-1-master-db2a" name="master-db2a" value="-1"/>
-     <nvpair id="n1-fail-count-db0a.monitor_9000" name="fail-count-db0a#monitor_9000" value="1"/>
-     <nvpair id="n1-last-failure-db0a.monitor_9000" name="last-failure-db0a#monitor_9000" value="1772620002"/>
      <nvpair id="n1-fail-count-cg1b.start_0" name="fail-count-cg1b#start_0" value="INFINITY"/>
      <nvpair id="n1-last-failure-cg1b.start_0" name="last-failure-cg1b#start_0" value="1772620014"/>
     </instance_attributes>
@@ -199,7 +197,6 @@ Plan:
       <lrm_rsc_op id="db0a_post_notify_start_0" operation_key="db0a_notify_0" operation="notify" crm_feature_set="3.16.1" transition-key="3:-1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" exit-reason="" call-id="3" rc-code="0" op-status="0" interval="0" last-rc-change="1772620001" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
       <lrm_rsc_op id="db0a_pre_notify_promote_0" operation_key="db0a_notify_0" operation="notify" crm_feature_set="3.16.1" transition-key="4:-1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" exit-reason="" call-id="4" rc-code="0" op-status="0" interval="0" last-rc-change="1772620001" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
       <lrm_rsc_op id="db0a_post_notify_promote_0" operation_key="db0a_notify_0" operation="notify" crm_feature_set="3.16.1" transition-key="6:-1:0:xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx" exit-reason="" call-id="6" rc-code="0" op-status="0" interval="0" last-rc-change="1772620001" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
-      <lrm_rsc_op id="db0a_last_failure_0" operation_key="db0a_monitor_9000" operation="monitor" crm_feature_set="3.16.1" transition-key="8:1:8:00000000-0000-0000-0000-000000000001" call-id="8" rc-code="7" op-status="0" interval="9000" last-rc-change="1772620002" op-digest="4811cef7f7f94e3a35a70be7916cb2fd"/>
       <lrm_rsc_op id="db0a_last_0" operation_key="db0a_promote_0" operation="promote" crm_feature_set="3.16.1" transition-key="16:2:0:00000000-0000-0000-0000-000000000001" call-id="16" rc-code="0" op-status="0" interval="0" last-rc-change="1772620010" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8"/>
       <lrm_rsc_op id="db0a_monitor_9000" operation_key="db0a_monitor_9000" operation="monitor" crm_feature_set="3.16.1" transition-key="17:2:8:00000000-0000-0000-0000-000000000001" call-id="17" rc-code="8" op-status="0" interval="9000" last-rc-change="1772620011" op-digest="4811cef7f7f94e3a35a70be7916cb2fd"/>
      </lrm_resource>
