@@ -486,8 +486,8 @@ class TestCluster::Agents : public Processes {
     if (action == "start") activate(resource);
     if (cluster_.hanging.contains(host_.name + " " + resource + " " + action)) return id;
     const auto special = cluster_.takes.find(resource + " " + action);
-    const Duration takes = special == cluster_.takes.end() ? cluster_.agent_takes : special->second;
-    host_.timers->after(takes, [this, id, resource, action] {
+    const Duration duration = special == cluster_.takes.end() ? cluster_.agent_takes : special->second;
+    host_.timers->after(duration, [this, id, resource, action] {
       if (running_.contains(id)) end(id, carry_out(resource, action));
     });
     return id;
