@@ -80,7 +80,8 @@ TEST_F(ClusterTest, ANodeVouchesForAFailedProbeOnlyIfTheResourceCannotBeActive) 
         cluster->run_for(Milliseconds(1));
       ASSERT_NE(cluster->query("n2", result), "") << task;
     }
-    EXPECT_EQ(cluster->query("n2", "//lrm_rsc_op[@id='r_last_0']/@unused-since-boot"), vouched) << before << rc;
+    EXPECT_EQ(cluster->query("n2", "//lrm_rsc_op[@id='r_last_0']/@unused-since-boot"), vouched)
+        << before << rc;
   }
 }
 
