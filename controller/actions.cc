@@ -101,6 +101,7 @@ stonith::Request fencing_request(const pengine::Action& action, const NodeLife& 
   if (const auto delay = parse_interval(action_attribute(action, "CRM_meta_priority_fencing_delay"))) {
     request.delay = *delay;
   }
+  request.rival_delay = action.rival_delay;
   request.origin = origin;
   return request;
 }

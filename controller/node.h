@@ -70,6 +70,8 @@ class Node {
     unsigned cores = 2;  // Processors of this node: node-action-limit is twice that by default.
     LocalTime (*zone)(WallTime) = nullptr;  // Whose time rules speak of; none: UTC.
     LocalTime local_now() const { return zone != nullptr ? zone(ports.clock->wall()) : ports.clock->wall(); }
+    // Whether none of these addresses of the host is on a link with a carrier. May be empty.
+    std::function<bool(const std::vector<std::string>&)> lacks_carrier;
     std::function<void()> stopped;  // The orderly shutdown is complete: the program may exit.
     stonith::LocalWatchdog watchdog;
   };

@@ -51,6 +51,8 @@ struct Action {
   std::int64_t earliest_stamp = 0;
   int priority = 0;       // Synapse priority.
   bool can_fail = false;  // CRM_meta_can_fail
+  // Of fencing: the priority-fencing-delay that `node`, if it still runs, applies before it fences a member.
+  Milliseconds rival_delay{0};
   bool operator==(const Action&) const = default;
 };
 struct Synapse {

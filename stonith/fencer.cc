@@ -161,6 +161,39 @@ NodeId Fencer::State::id_of(const std::string& node) const {
   return found == registry.nodes.end() ? NodeId{} : found->second;
 }
 
+std::vector<OpenRequest> Fencer::open_requests() const {
+  const State& s = *state_;
+  const Time now = s.ports.clock->now();
+  std::vector<OpenRequest> list;
+  for (const auto& [key, p] : s.pending) {
+    const auto left = std::chrono::ceil<Milliseconds>(std::max(p.not_before.value_or(now), now) - now);
+    list.push_back({p.request, s.name, raw(p.executor.node) == 0 ? "" : s.name_of(p.executor.node),
+                    left > Milliseconds::zero() ? Wait::kTurn : Wait::kNone, left,
+                    s.ports.clock->wall() - (now - p.began)});
+  }
+  return list;
+}
+
+Forecast Fencer::forecast(const std::string& target) const {
+  Forecast forecast;
+  for (const auto& [node, id] : state_->registry.nodes) {
+    const Plan mine = plan(target, state_->registry.action, node);
+    if (node == target || mine.empty()) continue;
+    forecast.executor = node;
+    if (state_->nodes() != 2) break;
+    const Plan theirs = plan(node, state_->registry.action, target);
+    forecast.least = forecast.most = two_node_turns(mine, theirs, id < state_->id_of(target)).first_start;
+    if (forecast.most > Milliseconds::zero()) forecast.wait = Wait::kTurn;
+  }
+  return forecast;
+}
+
+Result<void> Fencer::check_invariants() const {
+  for (const auto& [id, entry] : state_->open)
+    if (state_->ended.contains(id)) return fail(Errc::kCorrupt, "a fencing request is open and has ended");
+  return {};
+}
+
 std::vector<Outcome> Fencer::history() const {
   std::vector<Outcome> outcomes;
   for (const auto& entry : state_->history) outcomes.push_back(entry.outcome);

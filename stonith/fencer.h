@@ -16,6 +16,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,6 +31,13 @@ namespace systole::stonith {
 
 class Fallback;
 
+// Time that a lost node gets to come back before it is fenced. It ends early if the node reads as off.
+struct Grace {
+  enum class Kind { kNone, kBoot, kRestart } kind = Kind::kNone;
+  Milliseconds time{0};  // From the request.
+  bool operator==(const Grace&) const = default;
+};
+
 struct Request {
   std::string target;  // Node name.
   // Of the target, as last known. Incarnation 0: the one it has now or was last seen in; node id 0: by its
@@ -39,6 +47,12 @@ struct Request {
   Milliseconds timeout{60000};
   Milliseconds delay{0};  // Static, priority delay; on top of the device's own delays.
   std::string origin;     // Node or person who asks: "controller on node1", "stonith_admin by root"
+  // The rest is known only on the node that was asked.
+  Milliseconds rival_delay{0};  // The priority delay that the target applies before it fences this node.
+  Grace grace{};
+  // A person asks: only configured delays apply, and a waiting request for the same node stops waiting. Never
+  // set for a program that may run on both sides of a split, such as an agent or DRBD's handler.
+  bool by_administrator = false;
   bool operator==(const Request&) const = default;
 };
 
@@ -70,6 +84,42 @@ struct DeviceReply {
   std::string output;             // The agent's standard output.
 };
 
+// Why no device has the order yet.
+enum class Wait : std::uint8_t {
+  kNone,
+  kBoot,             // Grace::Kind::kBoot
+  kRestart,          // Grace::Kind::kRestart
+  kHeadStart,        // The other of two nodes may be fencing this one: stonith-head-start.
+  kTurn,             // The same with stonith-head-start=turns, or beside an older release.
+  kConfiguredDelay,  // pcmk_delay_base, pcmk_delay_max, priority-fencing-delay, or the request's own.
+  kEarlierOrder,     // An order to fence this node may still take effect.
+  kRateLimit,        // A minority has lost more nodes than it has members.
+  kWatchdog,         // No device has fenced the node, and its watchdog has yet to reset it.
+};
+
+// A request of any member that has not ended.
+struct OpenRequest {
+  Request request;
+  std::string asked_on;  // The member that was asked.
+  std::string executor;  // Empty: none is named yet.
+  Wait wait = Wait::kNone;
+  Milliseconds time_left{0};  // Of the wait, at most.
+  WallTime since{};
+};
+
+// What would happen if a node were lost with its power on.
+struct Forecast {
+  std::string executor;  // Empty: no other node has a device for it.
+  Wait wait = Wait::kNone;
+  // From the request until the first device is told to switch, an agent's own `delay` included. They differ
+  // where the wait is drawn at random or depends on the resources' priorities.
+  Milliseconds least{0}, most{0};
+  std::optional<Milliseconds> device_time;  // What the devices took when they last fenced this node.
+  // Only if the target is the second of two nodes: the time that it leaves the executor's order to act.
+  std::optional<Milliseconds> lead;
+  bool too_slow = false;  // `device_time` does not fit into `lead`, so both nodes may end up off.
+};
+
 class Fencer {
  public:
   struct Effects {
@@ -79,10 +129,15 @@ class Fencer {
     // For devices that depend on rules, which are evaluated again before each use. May be empty.
     std::function<const cib::Document&()> document;
     RuleTest rule_holds;
+    // Whether none of this node's cluster links has a carrier. May be empty.
+    std::function<bool()> lacks_carrier{};
+    // Keeps a record for restore() of a later start. May be empty.
+    std::function<void(std::string)> store{};
   };
   Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects);
   ~Fencer();
 
+  void restore(std::string_view record);  // What Effects::store was last given, before the first view.
   // Devices and levels from the document; called after each configuration change.
   void configure(const cib::Document& document);
   // So many are in corosync.conf. Until it is told, those of the CIB count, which may be more: nodes that
@@ -122,6 +177,12 @@ class Fencer {
   Plan plan(const std::string& target, const std::string& action, const std::string& executor = "") const;
   const Registry& registry() const;                     // Valid until the next call that is not const.
   const AgentFacts& facts(const Device& device) const;  // As far as its metadata has been read.
+
+  std::vector<OpenRequest> open_requests() const;      // Oldest first; one for each target and action.
+  Forecast forecast(const std::string& target) const;  // The same on every member.
+  // The longest that a request for `target` waits on `executor` before the first attempt's delays begin.
+  Milliseconds longest_wait(const std::string& target, const std::string& executor) const;
+  Result<void> check_invariants() const;  // For the simulator.
 
   std::vector<Outcome> history() const;                                    // Newest first; replicated.
   std::vector<std::string> devices(const std::string& target = "") const;  // Only those that can fence it.

@@ -12,6 +12,8 @@ AttributeMap notice_attributes(const Stages& stages, ResourceId instance, const 
                                const NotifyVariables& variables);
 // Of fencing, unfencing and shutdown.
 AttributeMap node_attributes(const Cluster& cluster, const Step& step);
+// Action::rival_delay.
+Milliseconds rival_delay(const Cluster& cluster, const Step& step);
 
 // Whether a step comes before the move of its node's connection or container.
 bool is_downward(const Step& step);

@@ -74,4 +74,17 @@ AttributeMap node_attributes(const Cluster& cluster, const Step& step) {
   return out;
 }
 
+// The lost node plans with the same priorities. In its plan a member that outranks all others is the lost
+// one.
+Milliseconds rival_delay(const Cluster& cluster, const Step& step) {
+  const Milliseconds delay = cluster.config.policy.fencing.priority_delay;
+  if (step.verb != Verb::kFence || delay <= Milliseconds(0) || cluster.observed[step.node].online) return {};
+  const Table<NodeId, std::int64_t> sums = node_priorities(cluster);
+  for (const NodeId node : cluster.config.nodes.ids()) {
+    const bool member = cluster.config[node].kind == Node::Kind::kCluster && cluster.observed[node].online;
+    if (member && sums[node] > sums[step.node]) return std::chrono::floor<Seconds>(delay);
+  }
+  return {};
+}
+
 }  // namespace systole::pengine::engine

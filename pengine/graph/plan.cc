@@ -41,6 +41,7 @@ class ActionWriter {
     if (step.is_milestone()) return action;
     if (!step.resource) {
       action.attributes = node_attributes(cluster_, step).release();
+      action.rival_delay = rival_delay(cluster_, step);
       return action;
     }
     if (action.kind == Action::Kind::kPseudo) return action;
