@@ -40,9 +40,10 @@ def binaries():
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
              state_size=None, boot_delay=1000, daemon=None, host_bits=200,
-             provider=None, software=None):
+             provider=None, software=None, links=None):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
-    on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py."""
+    on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py.
+    Links: the networks that corosync.conf names; by default all."""
     provider = provider or os.environ.get("SYSTOLE_LAB_PROVIDER", "ring")
     if provider not in ("ring", "corosync"):
         raise LabError(f"provider {provider} is not known: ring or corosync")
@@ -58,7 +59,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
     bin_dir = binaries()
     return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
-            "software": software, "layers": [], "hidden": [],
+            "links": list(links or range(nets)), "software": software, "layers": [], "hidden": [],
             "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
             "companion": ["/usr/sbin/corosync", "-f"] if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
@@ -234,6 +235,10 @@ class Lab:
 
     def cut(self, node, peer=None, net=None, oneway=False):
         self.ask("cut", node=node, **{"from": peer}, net=net, oneway=oneway)
+
+    def unplug(self, node, net=None):
+        """As cut(), but the node sees that its link has no carrier."""
+        self.ask("cut", node=node, net=net, unplugged=True)
 
     def slow(self, node, milliseconds):
         """All that the node sends and hears takes so much longer, until heal()."""

@@ -77,8 +77,9 @@ class View:
 
 
 class Cluster:
-    def __init__(self, lab):
-        self.lab = lab
+    def __init__(self, lab, every=0.02):
+        """`every`: the seconds between two looks at the status, while it waits."""
+        self.lab, self.every = lab, every
 
     def view(self, node):
         try:
@@ -103,7 +104,7 @@ class Cluster:
         def seen():
             view = self.view(node)
             return view if condition(view) else None
-        return wait_for(seen, seconds, what, last=lambda: self.text(node))
+        return wait_for(seen, seconds, what, self.every, last=lambda: self.text(node))
 
     def wait_online(self, *nodes, seconds=30):
         wanted = sorted(nodes)

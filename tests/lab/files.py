@@ -44,7 +44,7 @@ def corosync_conf(lab):
     nodes = []
     for node in lab["nodes"]:
         nodes.append("node {")
-        nodes += [f"  ring{k}_addr: {address}" for k, address in enumerate(node["addresses"])]
+        nodes += [f"  ring{k}_addr: {node['addresses'][net]}" for k, net in enumerate(lab["links"])]
         nodes += [f"  name: {node['name']}", f"  nodeid: {node['id']}", "}"]
     if lab["provider"] == "corosync":
         text += block("systole", ["provider: corosync"])

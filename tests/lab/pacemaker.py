@@ -9,16 +9,19 @@ CIB = "/var/lib/pacemaker/cib/cib.xml"
 # A new cluster would wait 20 s for a DC.
 _FIRST_CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
 <cluster_property_set id="cib-bootstrap-options">
-<nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="5s"/>
+<nvpair id="cib-bootstrap-options-dc-deadtime" name="dc-deadtime" value="5s"/>{more}
 </cluster_property_set></crm_config><nodes/><resources/><constraints/></configuration></cib>
 """
 
 
 class Pacemaker:
-    def __init__(self, lab: Lab) -> None:
+    def __init__(self, lab: Lab, properties: dict[str, str] | None = None) -> None:
+        """`properties` hold from the first start on."""
         self.lab = lab
+        more = "".join(f'<nvpair id="cib-bootstrap-options-{name}" name="{name}" value="{value}"/>'
+                       for name, value in (properties or {}).items())
         for node in lab.names:
-            self.put_cib(node, _FIRST_CIB)
+            self.put_cib(node, _FIRST_CIB.format(more=more))
 
     def put_cib(self, node: str, xml: str) -> None:
         """The CIB that the node's Pacemaker starts with."""
@@ -39,7 +42,7 @@ class Pacemaker:
         for node in self.lab.names:
             wait_for(lambda: self.lab.exec(node, "corosync-quorumtool", "-s").returncode == 0, 60, f"quorum on {node}", 0.2)
             self._spawn(node, "pacemakerd")
-        Cluster(self.lab).wait_online(*self.lab.names, seconds=120)
+        Cluster(self.lab, every=1).wait_online(*self.lab.names, seconds=120)
 
     def stop(self) -> None:
         """On all nodes, in order, as `systemctl stop pacemaker corosync` does."""

@@ -129,7 +129,7 @@ class Warden:
         if any(net not in range(self.lab["nets"]) for net in nets):
             raise KeyError(f"this lab has networks 0 to {self.lab['nets'] - 1}")
         cut = {"node": request["node"], "from": request.get("from"), "nets": nets, "oneway": request.get("oneway", False),
-               "delay": request.get("delay", 0)}
+               "delay": request.get("delay", 0), "unplugged": request.get("unplugged", False)}
         self._apply_cut(cut, True)
         self.cuts.append(cut)
         self.event("cut", **cut)
@@ -146,6 +146,8 @@ class Warden:
                     continue  # At its next boot.
                 if on and cut["delay"]:
                     self.slow_cables[each.name, net] = network.slow(each.name, net, cut["delay"])
+                elif cut["unplugged"]:
+                    kernel.set_link(network.port(each.name, net), not on)
                 else:
                     network.attach(each.name, net, not on)
             return
