@@ -39,6 +39,10 @@ class Observer:
         writes = self.writes()
         return writes[-1].split()[0] if writes else None
 
+    def starts(self):
+        """(node, wall-clock second) of each copy that has written, the oldest first."""
+        return [(node, float(began)) for node, began in map(str.split, dict.fromkeys(self.writes()))]
+
     def overlaps(self):
         """The nodes whose copy wrote again after another copy had written."""
         turns = [copy for copy, _ in itertools.groupby(self.writes())]

@@ -5,6 +5,7 @@
         Cluster(lab).load("n1", *power.configuration())
         power.stop_bmc("n2")
 """
+import collections
 import itertools
 import os
 import shlex
@@ -14,6 +15,8 @@ import subprocess
 HERE = os.path.dirname(os.path.abspath(__file__))
 TESTBEDS = os.path.join(os.path.dirname(HERE), "testbeds")
 PDUS = {"a": "10.77.0.250", "b": "10.77.0.251"}
+# A command that a device got: the wall-clock second, "bmc" or the PDU's feed, the node, and "on" or "off".
+Order = collections.namedtuple("Order", "time device node action")
 
 
 def install_devices():
@@ -27,14 +30,19 @@ def bmc_address(node):
 
 
 class PowerLab:
-    def __init__(self, lab):
+    def __init__(self, lab, feeds=tuple(PDUS)):
+        """`feeds`: the PDUs that there are. With none, the nodes have power that cannot be switched."""
         self.lab = lab
         install_devices()
         addresses = [bmc_address(node) for node in lab.names] + list(PDUS.values())
         lab.exec("host", "ip", "-batch", "-", input="".join(f"addr add {a}/24 dev eth0\n" for a in addresses), check=True)
         self.start_bmc(*lab.names)
         for feed in PDUS:
-            self.start_pdu(feed)
+            if feed in feeds:
+                self.start_pdu(feed)
+            elif feeds:
+                for node in lab.names:
+                    self._mark(f"off.{feed}.{node}")
 
     def __enter__(self):
         return self
@@ -45,6 +53,10 @@ class PowerLab:
     def _run(self, program, command, device, *words):
         self.lab.exec("host", f"{TESTBEDS}/{program}", command, "--dir", self.lab.shared(f"device-{device}"), *words, check=True)
 
+    def _mark(self, name, text=""):
+        with open(self.lab.shared(name), "w", encoding="utf-8") as file:
+            file.write(text)
+
     def _wiring(self, device):
         return shlex.join([f"{HERE}/wiring.sh", self.lab.shared(""), device])
 
@@ -53,6 +65,14 @@ class PowerLab:
 
     def stop_bmc(self, node):
         self._run("ipmi-bmc", "stop", "bmc", node)
+
+    def silence_bmc(self, node, silent=True):
+        """Nothing answers at its address. The host of a stopped BMC still refuses each datagram."""
+        self.lab.exec("host", "ip", "addr", "del" if silent else "add", f"{bmc_address(node)}/24", "dev", "eth0", check=True)
+
+    def act_late(self, seconds):
+        """The BMCs accept "off" at once, and cut the power so much later, even if the sender has died meanwhile."""
+        self._mark("late.bmc", f"{seconds}\n")
 
     def start_pdu(self, feed):
         self._run("snmp-pdu", "start", feed, "--addr", PDUS[feed], "--command", self._wiring(feed), *self.lab.names)
@@ -68,17 +88,21 @@ class PowerLab:
         else:
             os.remove(path)
 
-    def commands(self, since=0.0):
-        """(device, node, "on" or "off") of every command since that wall-clock second, in order.
-
-        A slow device gets a command again by retransmission; that counts once."""
+    def orders(self, since=0.0):
+        """Every Order since that wall-clock second, the oldest first."""
         found = []
         for device in ("bmc", *PDUS):
             path = self.lab.shared(f"device-{device}/log")
             if os.path.exists(path):
                 with open(path, encoding="utf-8") as log:
-                    found += [(float(w[0]), device, w[-3].strip("()"), w[-2]) for w in map(str.split, log)]
-        return [command for command, _ in itertools.groupby(entry[1:] for entry in sorted(found) if entry[0] >= since)]
+                    found += [Order(float(w[0]), device, w[-3].strip("()"), w[-2]) for w in map(str.split, log)]
+        return [order for order in sorted(found) if order.time >= since]
+
+    def commands(self, since=0.0):
+        """(device, node, "on" or "off") of every command since that wall-clock second, in order.
+
+        A slow device gets a command again by retransmission; that counts once."""
+        return [command for command, _ in itertools.groupby(order[1:] for order in self.orders(since))]
 
     def configuration(self, parameters=""):
         """Lines for the crm shell: each node's BMC first, and both PDUs if that fails. `parameters` go to all devices."""
