@@ -1,0 +1,67 @@
+#!/usr/bin/env python3
+"""./dev bench two-nodes: its verdicts on given runs, and one real row."""
+import json
+import os
+import subprocess
+import sys
+import tempfile
+
+TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path[1:1] = [f"{TESTS}/system", f"{TESTS}/bench"]
+
+from harness import expect, main  # noqa: E402
+from two_node_runs import Row, Run  # noqa: E402
+from two_node_table import Comparison, median_ratio, summary, targets  # noqa: E402
+
+
+def row(ours, peer, setting="none", fault="cable"):
+    """Each side is a Run, or the seconds until n2 served the client; None: n1 won, and the client never reached it."""
+    runs = [[side if isinstance(side, Run) else Run(side, ["n2" if side else "n1"])] for side in (ours, peer)]
+    return Comparison(Row(setting, fault, "n1"), *runs)
+
+
+def missed(*table):
+    expect(all(isinstance(line, str) for line in summary(table)), "the summary has no lines")
+    return " ".join(sentence for sentence, met in targets(table).items() if not met)
+
+
+def verdicts(suite):
+    good = row(4, 10)
+    with suite.step("one row that is not shorter misses a target, and so does a median above a half"):
+        expect(not missed(good), missed(good))
+        for bad in (row(10, 10), row(None, 10), row(5, 0)):
+            expect("every" in missed(good, good, bad) and "NOT SHORTER" in bad.line(), bad.line())
+        expect("median" in missed(good, row(6, 10), row(7, 10)), "a median of 0.6 passes")
+    with suite.step("a race that only Pacemaker lost does not improve the median"):
+        expect(median_ratio([row(6, 10), row(5, None), row(0, 10)]) == 0.6, "it does")
+    with suite.step("a row without a recovery on either side is not compared"):
+        for same in (row(None, None), row(0, 0), row(5, None, "delay-max"), row(None, 5, "delay-max")):
+            expect(not missed(good, same) and "not compared" in same.line(), same.line())
+    with suite.step("a lucky draw of a random delay does not decide a row"):
+        lucky = row(Run(12, ["n2"], drawn=(1,)), Run(24, ["n2"], drawn=(14,)), "delay-max", "hang")
+        expect(lucky.outages == [18.5, 17.5] and not lucky.shorter, lucky.line())
+    with suite.step("two active copies and two nodes off miss a target, whatever the times are"):
+        expect("twice" in missed(row(Run(4, ["n2"], active_twice=True), 10)), "two copies pass")
+        expect("off" in missed(row(Run(None, []), None)), "two nodes off pass")
+
+
+def real_row(suite):
+    if os.geteuid() != 0:
+        suite.skip("a row of the benchmark", "Pacemaker needs root")
+        return
+    with suite.step("n2 hangs: both products recover on n1, and the random delays are found in their logs"):
+        with tempfile.NamedTemporaryFile("r") as figures:
+            done = subprocess.run([sys.executable, f"{TESTS}/bench/two_nodes.py", "--setting", "delay-max", "--fault", "hang",
+                                   "--node", "n2", "--json", figures.name], text=True, capture_output=True, check=False)
+            results = json.loads(figures.read() or "{}").get("results")
+        expect(results, done.stdout + done.stderr)
+        for product in ("systole", "pacemaker"):
+            (run,) = results[0][product]
+            expect(run["survivors"] == ["n1"] and not run["active_twice"], f"{product}: {run}")
+            expect(sum(run["drawn"]) < run["first_order"] < run["served"], f"{product}: {run}")
+        # Pacemaker draws whole seconds, and so often 0.
+        expect(any(results[0]["systole"][0]["drawn"]), "Systole's log names no delay")
+
+
+if __name__ == "__main__":
+    main("two-node-bench", verdicts, real_row)
