@@ -129,6 +129,9 @@ struct RingStatus {
     Levels levels;          // As it said last, perhaps in an earlier life.
   };
   std::vector<Peer> peers;
+  // Incarnations that are known to be over, the last one of each node. One that fell silent is in neither.
+  std::vector<NodeLife> said_goodbye;
+  std::vector<NodeLife> crashed;  // Its host lives: it closed the daemon's port, or started another daemon.
   struct Link {
     NodeId peer{};
     int link = 0;

@@ -96,6 +96,7 @@ struct Opinion {
     kFailed = 8,
     kShunned = 16,   // In quarantine: see flaps.h.
     kInAnswer = 32,  // Failed only because it has given up the sender.
+    kCrashed = 64,   // Failed because its daemon ended on a host that lives. Older versions ignore it.
   };
   NodeLife life;
   std::uint8_t flags = 0;
@@ -105,6 +106,7 @@ struct Opinion {
   bool failed() const { return (flags & kFailed) != 0; }
   bool shunned() const { return (flags & kShunned) != 0; }
   bool in_answer() const { return (flags & kInAnswer) != 0; }
+  bool crashed() const { return (flags & kCrashed) != 0; }
   bool operator==(const Opinion&) const = default;
 };
 

@@ -80,6 +80,7 @@ struct CorosyncNode::State : GroupOutput {
   CorosyncMap map;
   RingId quorum_ring;  // As Corosync's quorum service told last.
   bool quorate = false;
+  std::map<NodeId, Incarnation> crashed;  // Their Corosync has said that the process ended.
 
   cpg_handle_t cpg = 0;
   quorum_handle_t quorum_handle = 0;
@@ -105,8 +106,13 @@ void on_deliver(cpg_handle_t handle, const cpg_name*, std::uint32_t node, std::u
 }
 
 void on_members(cpg_handle_t handle, const cpg_name*, const cpg_address* members, std::size_t count,
-                const cpg_address*, std::size_t, const cpg_address*, std::size_t) {
+                const cpg_address* left, std::size_t left_count, const cpg_address*, std::size_t) {
   auto& s = state_of(handle);
+  for (const cpg_address& gone : std::span(left, left_count)) {
+    if (gone.reason != CPG_REASON_PROCDOWN) continue;
+    for (const NodeLife& life : s.group.view().members)
+      if (life.node == NodeId{gone.nodeid}) s.crashed[life.node] = life.incarnation;
+  }
   std::vector<GroupMember> list;
   for (std::size_t i = 0; i < count; ++i) list.push_back({NodeId{members[i].nodeid}, members[i].pid});
   s.group.members(s.now(), {s.self.node, static_cast<std::uint32_t>(::getpid())}, std::move(list));
@@ -391,6 +397,9 @@ void CorosyncNode::State::transitional(const View& surviving) {
   if (running && handler.transitional) handler.transitional(surviving);
 }
 void CorosyncNode::State::view(const View& view, const Quorum& quorum) {
+  std::erase_if(crashed, [&](const auto& entry) {
+    return std::ranges::count(view.members, NodeLife{entry.first, entry.second}) > 0;
+  });
   if (running && handler.view) handler.view(view, quorum);
   if (running && connected) follow_nodes();
 }
@@ -445,6 +454,7 @@ RingStatus CorosyncNode::status() const {
   status.counters = state_->group.counters();
   status.links = state_->read_links();
   status.device = state_->read_device();
+  for (const auto& [node, incarnation] : state_->crashed) status.crashed.push_back({node, incarnation});
   status.patience = state_->map.patience();
   status.levels.newest = status.levels.oldest;  // Over a Corosync nobody says what he speaks.
   return status;

@@ -434,6 +434,8 @@ RingStatus RingNode::status() const {
     s.peers.push_back({peer.life, std::ranges::find(s.view.members, peer.life) != s.view.members.end(),
                        ring_.peers().heard(peer, now), ring_.peers().hears_us(peer),
                        ring_.flaps().departures(id, now), ring_.flaps().quarantine(id, now), peer.said});
+    if (peer.gone != Incarnation{}) s.said_goodbye.push_back({id, peer.gone});
+    if (peer.crashed > peer.gone) s.crashed.push_back({id, peer.crashed});
   }
   links_->add_to(s);
   changes_->add_to(s);

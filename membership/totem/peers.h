@@ -14,6 +14,7 @@ namespace systole::membership {
 struct Peer {
   NodeLife life;                 // Incarnation 0: never heard.
   Incarnation gone{};            // Lives up to this one are over.
+  Incarnation crashed{};         // The last life that ended without a goodbye on a host that lives.
   std::optional<Time> heard_at;  // Any authenticated frame of this life.
 
   // Its last join or heartbeat.
@@ -105,6 +106,8 @@ class Peers {
       if (o.failed() && o.life == self_) peer.gave_us_up = true;
       if (o.heard()) peer.hears.push_back(o.life);
       if (o.member()) peer.members.push_back(o.life.node);
+      if (Peer* other = o.crashed() ? find(o.life.node) : nullptr)
+        other->crashed = std::max(other->crashed, o.life.incarnation);
     }
     std::sort(peer.hears.begin(), peer.hears.end());
     return true;

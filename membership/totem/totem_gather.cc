@@ -82,6 +82,8 @@ Join TotemRing::own_join() {
   for (const NodeLife& life : gather_.failed()) {
     flags[life] |= Opinion::kFailed;
     if (gather_.gave_us_up(life)) flags[life] |= Opinion::kInAnswer;
+    const Peer* peer = peers_.find(life.node);
+    if (peer != nullptr && peer->crashed == life.incarnation) flags[life] |= Opinion::kCrashed;
   }
   for (const auto& [id, peer] : peers_.all()) {
     if (peers_.heard(peer, now_)) flags[peer.life] |= Opinion::kHeard;

@@ -116,6 +116,7 @@ void TotemRing::receive(Time now, NodeLife from, ByteView frame) {
   if (!peer->levels.shared_with(levels_) || is_ahead(*peer, frame)) return;
   peer->heard_at = now;
   detector_.clear(from.node);
+  if (peer->crashed == from.incarnation) peer->crashed = {};  // A firewall has closed its port.
   // Others should know soon that we hear it; soon, not at once: a whole cluster may be starting.
   if (news) heartbeat_at_ = std::min(heartbeat_at_, std::max(now, heartbeat_sent_at_ + pace()));
   dispatch(from, *peer, frame);
@@ -188,6 +189,7 @@ void TotemRing::note_life(Peer& peer, NodeLife life) {
   peer.levels = {};
   peer.ahead = false;
   detector_.clear(life.node);
+  if (ring_->contains(old) && old.incarnation > peer.gone) peer.crashed = old.incarnation;
   if (old.incarnation != Incarnation{}) lost(old, "it restarted");
 }
 
@@ -318,8 +320,10 @@ std::vector<std::pair<NodeId, const char*>> TotemRing::take_departures(const Rin
     // A join names the failed nodes, but not who gave them up first, or why.
     const Peer* peer = peers_.find(life.node);
     const bool silent = peer != nullptr && peer->heard_at && now_ - *peer->heard_at >= parameters_.token / 2;
-    const char* reported = silent ? "it stopped responding, and another member reported it as failed"
-                                  : "another member reported it as failed; that member's log has the cause";
+    const bool crashed = peer != nullptr && peer->crashed == life.incarnation;
+    const char* reported = crashed  ? "another member reported that its daemon ended"
+                           : silent ? "it stopped responding, and another member reported it as failed"
+                                    : "another member reported it as failed; that member's log has the cause";
     departures.emplace_back(life.node, left_well.contains(life.node) ? kLeftCleanly
                                        : cause != causes_.end()      ? cause->second
                                                                      : reported);
@@ -378,7 +382,9 @@ void TotemRing::run_checks() {
     output_.send(id, frame_);
   });
   if (!failure) return;
-  lost(peers_.find(failure->node)->life,
+  Peer& peer = *peers_.find(failure->node);
+  if (!failure->reported_down && peer.life.incarnation > peer.gone) peer.crashed = peer.life.incarnation;
+  lost(peer.life,
        failure->reported_down ? "its power device reports it off" : "its daemon ended (port closed)");
 }
 
