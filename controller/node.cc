@@ -20,6 +20,8 @@
 namespace systole::controller {
 namespace {
 
+constexpr const char* kFencingTimesRecord = "fencing-times";
+
 // A stopping node that sees no DC for this long stops its resources by itself, and then in no order with
 // those of other nodes. A member whose main loop hangs keeps a DC from coming until it gives up its place.
 constexpr Duration kNoDcPatience = LoopWatch::kGiveUpAfter + Seconds(5);
@@ -78,11 +80,25 @@ Node::State::State(Parts p)
                }}),
       executor(parts.ports, parts.log.named("lrmd"), parts.paths, name),
       fencer(parts.ports, parts.log.named("stonith"), parts.paths, parts.self, name,
-             {[this](Bytes m) { return bus.multicast(Channel::kFencer, std::move(m)); },
+             {[this](Bytes m) {
+                // Safe: of two nodes that part, the target must know of every order against it.
+                return bus.multicast(Channel::kFencer, std::move(m), membership::Delivery::kSafe);
+              },
               [this](const stonith::Outcome& o) { on_outcome(o); },
               [this]() -> const cib::Document& { return replica.document(); },
               [this](pugi::xml_node rule, const std::string& node, pugi::xml_node agent) {
                 return device_rule_holds(replica.document(), parts.local_now(), rule, node, agent);
+              },
+              [this] {
+                const auto* own = parts.config.find(parts.self.node);
+                return own != nullptr && parts.lacks_carrier && parts.lacks_carrier(own->addresses);
+              },
+              [this](std::string times) {
+                parts.journal->store(
+                    {{kFencingTimesRecord, std::move(times)}}, [log = log](const Result<void>& stored) {
+                      if (!stored)
+                        log.warning("The fencing times were not stored: {}", stored.error().message);
+                    });
               }}),
       runner(parts.ports, log, parts.paths.started(), parts.self, name, replica, executor, fencer,
              {[this](cib::Op op, cib::Replica::Done done) { replica.submit(std::move(op), std::move(done)); },
@@ -175,9 +191,11 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   for (const auto& observer : view_observers) observer(view);
 }
 
-// A pause of minutes ago has nothing to do with the next view, and must not cost one of two nodes its turn.
+// A pause that the ring has outlived has nothing to do with the next view, and must not cost one of two nodes
+// its head start.
 void Node::State::forget_old_delays(std::uint64_t count) {
-  parts.ports.timers->after(Seconds(60), [this, watch = alive, count] {
+  const Duration patience = std::max<Duration>(parts.membership->status().patience, Seconds(5));
+  parts.ports.timers->after(patience, [this, watch = alive, count] {
     if (!*watch || left) return;
     delays = std::max(delays, count);
     forget_old_delays(parts.membership->status().delays);
@@ -506,6 +524,7 @@ Result<void> Node::start() {
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
   s.tell_nodelist();
   s.forget_old_delays(0);
+  s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));
   s.fencer.configure(s.replica.document());
   membership::Membership::Handler handler;
   handler.view = [&s](const membership::View& v, const membership::Quorum& q) { s.on_view(v, q); };

@@ -7,6 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <bit>
 #include <cstddef>
@@ -37,6 +38,23 @@ unsigned prefix_of(const sockaddr* mask) {
   return bits;
 }
 
+std::vector<membership::Interface> interfaces_with(unsigned flags) {
+  std::vector<membership::Interface> interfaces;
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0) return interfaces;
+  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> list(first, &::freeifaddrs);
+  for (const ifaddrs* i = list.get(); i != nullptr; i = i->ifa_next) {
+    if (i->ifa_addr == nullptr || (i->ifa_flags & flags) != flags) continue;
+    socklen_t size = 0;
+    if (i->ifa_addr->sa_family == AF_INET) size = sizeof(sockaddr_in);
+    if (i->ifa_addr->sa_family == AF_INET6) size = sizeof(sockaddr_in6);
+    if (size == 0) continue;
+    std::string address = numeric(i->ifa_addr, size);
+    if (!address.empty()) interfaces.push_back({std::move(address), prefix_of(i->ifa_netmask)});
+  }
+  return interfaces;
+}
+
 }  // namespace
 
 std::string host_name() {
@@ -46,21 +64,15 @@ std::string host_name() {
   return name;
 }
 
-std::vector<membership::Interface> host_interfaces() {
-  std::vector<membership::Interface> interfaces;
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return interfaces;
-  const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> list(first, &::freeifaddrs);
-  for (const ifaddrs* i = list.get(); i != nullptr; i = i->ifa_next) {
-    if (i->ifa_addr == nullptr || (i->ifa_flags & IFF_UP) == 0) continue;
-    socklen_t size = 0;
-    if (i->ifa_addr->sa_family == AF_INET) size = sizeof(sockaddr_in);
-    if (i->ifa_addr->sa_family == AF_INET6) size = sizeof(sockaddr_in6);
-    if (size == 0) continue;
-    std::string address = numeric(i->ifa_addr, size);
-    if (!address.empty()) interfaces.push_back({std::move(address), prefix_of(i->ifa_netmask)});
-  }
-  return interfaces;
+std::vector<membership::Interface> host_interfaces() { return interfaces_with(IFF_UP); }
+
+bool lacks_carrier(const std::vector<std::string>& addresses) {
+  const auto has_one = [&](unsigned flags) {
+    return std::ranges::any_of(interfaces_with(flags), [&](const membership::Interface& each) {
+      return std::ranges::count(addresses, each.address) != 0;
+    });
+  };
+  return has_one(0) && !has_one(IFF_UP | IFF_RUNNING);
 }
 
 std::string program_beside(const std::string& name) {

@@ -11,6 +11,8 @@ namespace systole::daemon {
 
 std::string host_name();  // uname -n, or $SYSTOLE_NODE_NAME where several nodes share a host.
 std::vector<membership::Interface> host_interfaces();  // Those that are up, loopback included.
+// Whether the host has some of these addresses, and none of them on an interface that is up with a carrier.
+bool lacks_carrier(const std::vector<std::string>& addresses);
 unsigned processors();
 std::string program_beside(const std::string& name);  // In the folder of the running program.
 // The numeric address of a name, by the resolver. `ip_version` as in corosync.conf(5): ipv4, ipv6, or ipv4-6,

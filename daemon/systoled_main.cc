@@ -236,6 +236,7 @@ void Daemon::start_node() {
   parts.scheduler = scheduler_.get();
   parts.cores = processors();
   parts.zone = local_time;
+  parts.lacks_carrier = lacks_carrier;
   parts.watchdog = watchdog_;
   parts.ring_host.load = [this](ConfigReader::Done done) { config_reader_->read(std::move(done)); };
   parts.ring_host.digest = setup_.digest;

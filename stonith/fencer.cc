@@ -1,275 +1,207 @@
 // The fencer as its users see it: configuration, views, questions.
-#include "lrmd/glue_plugins.h"
+#include <algorithm>
+
 #include "stonith/fencer_state.h"
 
 namespace systole::stonith {
-namespace {
 
-constexpr std::size_t kHistoryBytes = 512 * 1024;  // Of one message; a message may have 1 MiB.
+Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::string name, Effects given)
+    : effects(std::move(given)),
+      context{ports, std::move(log), self, std::move(name),
+              [this](const Message& message) {
+                outbox.push_back(encode(message));
+                flush();
+              }},
+      devices(context, std::move(paths), effects.document, effects.rule_holds),
+      roster(context, devices.registry()),
+      orders(context),
+      race(context, roster, devices, times, effects.lacks_carrier),
+      executions(context, roster, devices),
+      origin({context, roster, orders, executions, devices, history, race}) {}
 
-}  // namespace
+Fencer::State::~State() {
+  *alive = false;
+  context.ports.timers->cancel(outbox_timer);
+}
 
 Fencer::Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects)
     : state_(std::make_unique<State>(ports, std::move(log), std::move(paths), self, std::move(node_name),
                                      std::move(effects))) {}
 
-Fencer::~Fencer() {
+Fencer::~Fencer() = default;
+
+void Fencer::restore(std::string_view record) {
   State& s = *state_;
-  *s.alive = false;
-  s.ports.timers->cancel(s.outbox_timer);
-  for (auto& [id, p] : s.pending) {
-    for (const auto timer : {p.deadline_timer, p.last_timer, p.hold_timer}) s.ports.timers->cancel(timer);
-  }
-  for (auto& [key, execution] : s.executions) execution.shot->abandon();
+  if (record.empty()) return;
+  const auto loaded = s.times.load(record);
+  if (loaded) return;
+  if (loaded.error().code == Errc::kUnsupported) s.effects.store = nullptr;
+  s.context.log.error("{}. This node takes the fencing times of the other members", loaded.error().message);
 }
 
-void Fencer::configure(const cib::Document& document) { state_->configure(document); }
+void Fencer::configure(const cib::Document& document) { state_->devices.configure(document); }
 
-// Rules depend on the time and on transient attributes, and neither is a change of the configuration.
-void Fencer::State::evaluate_rules() {
-  if (registry.has_rules && effects.document) configure(effects.document());
-}
+void Fencer::set_nodes(std::size_t configured) { state_->roster.set_nodes(configured); }
 
-void Fencer::State::configure(const cib::Document& document) {
-  Registry before = std::exchange(registry, parse_registry(document.root(), name, effects.rule_holds));
-  elsewhere.clear();
-  for (const auto& [node, id] : registry.nodes)
-    if (registry.has_rules && node != name)
-      elsewhere[node] = parse_registry(document.root(), node, effects.rule_holds);
-  for (const auto& [id, device] : registry.devices) {
-    const auto known = before.devices.find(id);
-    const bool same = known != before.devices.end() && known->second.type == device.type &&
-                      known->second.parameters == device.parameters &&
-                      known->second.defect == device.defect &&
-                      known->second.host_check == device.host_check && known->second.hosts == device.hosts &&
-                      known->second.host_map == device.host_map;
-    if (same) continue;
-    lists.erase(id);
-    if (!device.defect.empty()) log.error("fencing device {} cannot be used: {}", id, device.defect);
-    if (device.type != kWatchdogAgent) refresh_list(device);
-  }
-  std::erase_if(lists, [&](const auto& item) { return registry.devices.count(item.first) == 0; });
-}
-
-void Fencer::set_nodes(std::size_t configured) { state_->configured = configured; }
-
-void Fencer::set_fallback(Fallback* fallback) { state_->fallback = fallback; }
+void Fencer::set_fallback(Fallback* fallback) { state_->origin.set_fallback(fallback); }
 
 void Fencer::on_quorum(bool quorate, bool sole) {
-  state_->sole_quorum = sole;
-  if (std::exchange(state_->quorate, quorate) && !quorate) state_->fail_what_must_not_go_on();
+  const bool lost = state_->roster.quorate() && !quorate;
+  state_->roster.set_quorum(quorate, sole);
+  if (lost) state_->executions.on_quorum_lost();
 }
 
 void Fencer::name_member(const NodeLife& member, const std::string& name) {
-  state_->last_lives.erase(std::exchange(state_->names[member.node], name));
-  state_->last_lives[name] = member;
+  state_->roster.name_member(member, name);
 }
 
 void Fencer::on_view(const membership::View& view, const std::vector<std::string>& names, bool slept) {
   State& s = *state_;
-  s.slept = slept;
-  const membership::View before = std::exchange(s.view, view);
-  s.names.clear();
-  for (std::size_t i = 0; i < view.members.size() && i < names.size(); ++i) {
-    s.names[view.members[i].node] = names[i];
-    s.last_lives[names[i]] = view.members[i];
-  }
-  for (const auto& [id, entry] : s.open) {
+  const std::vector<NodeLife> before = s.roster.view().members;
+  s.roster.set_view(view, names, slept);
+  for (const auto& [id, entry] : s.orders.entries()) {
     if (!cuts(entry.request.action)) continue;
-    s.brake.saw(entry.request.target, s.ports.clock->now());
-    if (entry.request.target != s.name) continue;
-    s.expect_late_shot(entry.request, s.name_of(entry.executor));
-    if (s.member(entry.executor) == nullptr) s.orphaned_until = s.exposed_until;
+    s.origin.saw_cut(entry.request.target);
+    if (entry.request.target != s.context.name) continue;
+    const bool left = s.roster.member(entry.executor) == nullptr;
+    s.race.expect(left ? Race::Threat::kOrphaned : Race::Threat::kGoesOn, entry.request,
+                  s.roster.name_of(entry.executor));
   }
-  if (view.members.size() > 1) {
-    s.race_began.reset();
-    s.send(TakesTurns{s.self.incarnation});
+  s.race.on_view(before.size() > 1);
+  s.orders.clear();
+  s.executions.on_view();
+  const auto stayed = [&](const NodeLife& member) { return std::ranges::count(before, member) != 0; };
+  if (!std::ranges::all_of(view.members, stayed)) {
+    const auto first = std::ranges::find_if(view.members, stayed);
+    if (first != view.members.end() && *first == s.context.self)
+      for (Message& message : s.history.for_joiners()) s.context.send(std::move(message));
+    if (view.members.size() > 1 && !s.times.entries().empty()) s.context.send(Timings{s.times.entries()});
   }
-  s.open.clear();
-  s.successes.clear();
-  s.stop_what_must_not_go_on();
-  const auto stayed = [&](const NodeLife& member) {
-    return std::find(before.members.begin(), before.members.end(), member) != before.members.end();
-  };
-  const bool somebody_new = !std::all_of(view.members.begin(), view.members.end(), stayed);
-  const auto first = std::find_if(view.members.begin(), view.members.end(), stayed);
-  if (somebody_new && first != view.members.end() && *first == s.self) s.send_history();
-  std::vector<State::Key> mine;
-  for (const auto& [key, p] : s.pending) {
-    mine.push_back(key);
-    const bool own = p.request.target == s.name && cuts(p.request.action);
-    if (own && raw(p.executor.node) != 0 && s.member(p.executor.node) == nullptr)
-      s.expect_late_shot(p.request, s.name_of(p.executor.node));
-  }
-  for (const auto key : mine) {
-    const auto found = s.pending.find(key);
-    if (found == s.pending.end()) continue;
-    Pending& p = found->second;
-    // What was ended in another partition under the old name does not end it here.
-    Details::Entry known = std::move(s.details[p.id]);
-    s.details.erase(p.id);
-    known.id = p.id = {s.self, s.next_number++};
-    p.merged = false;
-    p.let_go = false;
-    const NodeLife* executor = s.member(p.executor.node);
-    if (raw(p.executor.node) != 0 && (executor == nullptr || *executor != p.executor)) {
-      p.failures.push_back(
-          fmt::format("{} left the membership during the attempt", s.name_of(p.executor.node)));
-      known.attempts.push_back({0, "", s.name_of(p.executor.node), p.request.action, "left the cluster"});
-      p.executor = {};
-    }
-    if (!known.attempts.empty()) s.send(Details{{std::move(known)}});
-    s.issue(key);
-  }
+  s.origin.on_view();
 }
 
-void Fencer::State::send_history() {
-  HistoryPage page;
-  Details more;
-  std::size_t size = 0;
-  for (const auto& entry : history) {
-    size += encode(Message(entry)).size();
-    if (size > kHistoryBytes) break;
-    page.entries.push_back(entry);
-    if (entry.outcome.called_off || !entry.outcome.attempts.empty())
-      more.entries.push_back({entry.id, entry.outcome.attempts, entry.outcome.called_off});
-  }
-  if (!more.entries.empty()) send(std::move(more));
-  if (!page.entries.empty()) send(std::move(page));
+void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
+  state_->devices.evaluate_rules();
+  state_->origin.ask(std::move(request), std::move(done));
 }
 
-const NodeLife* Fencer::State::member(NodeId node) const {
-  const auto found = std::find_if(view.members.begin(), view.members.end(),
-                                  [&](const NodeLife& m) { return m.node == node; });
-  return found == view.members.end() ? nullptr : &*found;
+void Fencer::confirm(const std::string& target, const std::string& who) {
+  State& s = *state_;
+  Request request;
+  request.target = target;
+  request.action = "off";
+  request.origin = who;
+  request.life = s.roster.completed(target, {});
+  s.context.send(Confirmed{
+      s.origin.next_id(),
+      {request, true, "", s.context.name, "manual confirmation by " + who, s.context.ports.clock->wall()}});
 }
 
-std::string Fencer::State::name_of(NodeId node) const {
-  if (node == self.node) return name;
-  if (const auto found = names.find(node); found != names.end()) return found->second;
-  for (const auto& [known, id] : registry.nodes) {
-    if (id == node) return known;
-  }
-  return fmt::format("node {}", raw(node));
+void Fencer::device_operation(const std::string& resource, const std::string& task, Milliseconds timeout,
+                              std::function<void(int rc, std::string reason)> done) {
+  state_->devices.operation(resource, task, timeout, std::move(done));
 }
 
-NodeId Fencer::State::id_of(const std::string& node) const {
-  for (const auto& [id, known] : names) {
-    if (known == node) return id;
-  }
-  const auto found = registry.nodes.find(node);
-  return found == registry.nodes.end() ? NodeId{} : found->second;
+std::uint64_t Fencer::query(const std::string& device, const std::string& action, const std::string& target,
+                            Milliseconds timeout, std::function<void(const DeviceReply&)> done) {
+  state_->devices.evaluate_rules();
+  return state_->devices.query(device, action, target, timeout, std::move(done));
 }
+
+void Fencer::cancel_query(std::uint64_t id) { state_->devices.runner().cancel(id); }
 
 std::vector<OpenRequest> Fencer::open_requests() const {
   const State& s = *state_;
-  const Time now = s.ports.clock->now();
-  std::vector<OpenRequest> list;
-  for (const auto& [key, p] : s.pending) {
-    const auto left = std::chrono::ceil<Milliseconds>(std::max(p.not_before.value_or(now), now) - now);
-    list.push_back({p.request, s.name, raw(p.executor.node) == 0 ? "" : s.name_of(p.executor.node),
-                    left > Milliseconds::zero() ? Wait::kTurn : Wait::kNone, left,
-                    s.ports.clock->wall() - (now - p.began)});
+  const Time now = s.context.now();
+  std::map<RequestId, OpenRequest> open = s.origin.open_requests();
+  const auto entry_of = [&](const RequestId& id, const Request& request, WallTime since) -> OpenRequest& {
+    const OpenRequest fresh{.request = request, .asked_on = s.roster.name_of(id.origin.node), .since = since};
+    return open.try_emplace(id, fresh).first->second;
+  };
+  for (const auto& [id, order] : s.orders.entries())
+    if (!order.merged) entry_of(id, order.request, order.since).executor = s.roster.name_of(order.executor);
+  for (const auto& [id, notice] : s.orders.notices()) {
+    OpenRequest& entry = entry_of(id, notice.request, notice.since);
+    if (notice.until <= now) continue;
+    entry.wait = notice.wait;
+    entry.time_left = std::chrono::ceil<Milliseconds>(notice.until - now);
   }
+  // Of several for the same, the one that is carried out first counts.
+  std::map<std::pair<std::string, std::string>, OpenRequest> first;
+  for (const auto& [id, entry] : open) {
+    const auto order = s.orders.entries().find(id);
+    if (order != s.orders.entries().end() && order->second.merged) continue;
+    OpenRequest& known = first.try_emplace({entry.request.target, entry.request.action}, entry).first->second;
+    if (entry.time_left < known.time_left) known = entry;
+  }
+  std::vector<OpenRequest> list;
+  list.reserve(first.size());
+  for (auto& [what, entry] : first) list.push_back(std::move(entry));
+  std::ranges::stable_sort(list, {}, &OpenRequest::since);
   return list;
 }
 
-Forecast Fencer::forecast(const std::string& target) const {
-  Forecast forecast;
-  for (const auto& [node, id] : state_->registry.nodes) {
-    const Plan mine = plan(target, state_->registry.action, node);
-    if (node == target || mine.empty()) continue;
-    forecast.executor = node;
-    if (state_->nodes() != 2) break;
-    const Plan theirs = plan(node, state_->registry.action, target);
-    forecast.least = forecast.most = two_node_turns(mine, theirs, id < state_->id_of(target)).first_start;
-    if (forecast.most > Milliseconds::zero()) forecast.wait = Wait::kTurn;
-  }
-  return forecast;
-}
+Forecast Fencer::forecast(const std::string& target) const { return state_->race.forecast(target); }
 
 Result<void> Fencer::check_invariants() const {
-  for (const auto& [id, entry] : state_->open)
-    if (state_->ended.contains(id)) return fail(Errc::kCorrupt, "a fencing request is open and has ended");
-  return {};
+  const State& s = *state_;
+  for (const auto& [id, entry] : s.orders.entries())
+    if (s.history.has_ended(id))
+      return fail(Errc::kCorrupt, "a request to fence {} is open although it has ended",
+                  entry.request.target);
+  return s.history.check_invariants()
+      .and_then([&] { return s.orders.check_invariants(); })
+      .and_then([&] { return s.race.check_invariants(); })
+      .and_then([&] { return s.executions.check_invariants(); })
+      .and_then([&] { return s.origin.check_invariants(); });
 }
 
 std::vector<Outcome> Fencer::history() const {
   std::vector<Outcome> outcomes;
-  for (const auto& entry : state_->history) outcomes.push_back(entry.outcome);
+  for (const auto& entry : state_->history.entries()) outcomes.push_back(entry.outcome);
   return outcomes;
 }
 
 std::vector<std::string> Fencer::devices(const std::string& target) const {
   std::set<std::string> ids;
   if (!target.empty()) {
-    for (const auto& level : plan_levels(state_->registry, state_->lists, target, "off"))
+    for (const auto& level : plan_levels(registry(), state_->devices.lists(), target, "off"))
       ids.insert(level.begin(), level.end());
-    if (state_->has_fallback(target)) ids.emplace(kWatchdogDevice);
+    if (state_->origin.has_fallback(target)) ids.emplace(kWatchdogDevice);
   } else {
-    for (const auto& [id, device] : state_->registry.devices) ids.insert(id);
+    for (const auto& [id, device] : registry().devices) ids.insert(id);
   }
   return {ids.begin(), ids.end()};
 }
 
 bool Fencer::can_fence(const std::string& target) const {
+  const State& s = *state_;
   Request request;
   request.target = target;
   request.action = "off";
-  const auto& members = state_->view.members;
-  return state_->has_fallback(target) || std::any_of(members.begin(), members.end(), [&](const NodeLife& m) {
-           return state_->able(state_->name_of(m.node), request);
+  return s.origin.has_fallback(target) ||
+         std::ranges::any_of(s.roster.view().members, [&](const NodeLife& m) {
+           return s.origin.able(s.roster.name_of(m.node), request);
          });
 }
 
-bool Fencer::State::has_fallback(const std::string& target) const {
-  return fallback != nullptr && fallback->time_needed({target, completed(target, {}), "reboot"}).has_value();
-}
-
-Plan Fencer::State::plan(const Task& what) const {
-  const auto there = elsewhere.find(what.executor);
-  return plan_fencing(
-      there == elsewhere.end() ? registry : there->second, lists,
-      [this](const Device& device) { return runner.known_facts(device); }, what);
-}
-
 Plan Fencer::plan(const std::string& target, const std::string& action, const std::string& executor) const {
-  return state_->plan({target, action, executor.empty() ? state_->name : executor, state_->registry.timeout});
+  return state_->devices.plan(
+      {target, action, executor.empty() ? state_->context.name : executor, registry().timeout});
 }
 
-const Registry& Fencer::registry() const { return state_->registry; }
+const Registry& Fencer::registry() const { return state_->devices.registry(); }
 
-const AgentFacts& Fencer::facts(const Device& device) const { return state_->runner.known_facts(device); }
+const AgentFacts& Fencer::facts(const Device& device) const {
+  return state_->devices.runner().known_facts(device);
+}
 
-bool Fencer::gives_power() const { return state_->runner.has("on"); }
+bool Fencer::gives_power() const { return state_->devices.runner().has("on"); }
 
 void Fencer::metadata(const std::string& type, std::function<void(Result<std::string>)> done) {
-  state_->runner.metadata(type, std::move(done));
+  state_->devices.runner().metadata(type, std::move(done));
 }
 
-std::vector<std::string> Fencer::types() const {
-  std::vector<std::string> found;
-  const auto names = state_->ports.files->list(state_->paths.fence_agents);
-  const std::set<std::string> no_agents{"fence_ack_manual", "fence_legacy",   "fence_node",    "fence_tool",
-                                        "fence_pcmk",       "fence_sanlockd", "fence_watchdog"};
-  for (const auto& agent : names.value_or(std::vector<std::string>{})) {
-    if (!is_agent_type(agent) || no_agents.count(agent) != 0) continue;
-    const auto status = state_->ports.files->status(state_->paths.fence_agents + "/" + agent);
-    if (status && !status->directory && (status->mode & 0111U) != 0) found.push_back(agent);
-  }
-  const auto tools = state_->ports.files->list(state_->paths.tools);
-  for (const auto& program : tools.value_or(std::vector<std::string>{})) {
-    if (!program.starts_with(kPluginPrefix)) continue;
-    const std::string type = program.substr(kPluginPrefix.size());
-    if (type != kGlueAdapter) found.push_back(type);
-  }
-  if (std::ranges::count(tools.value_or(std::vector<std::string>{}),
-                         fmt::format("{}{}", kPluginPrefix, kGlueAdapter)) != 0)
-    std::ranges::copy(lrmd::glue_plugins(*state_->ports.files), std::back_inserter(found));
-  found.emplace_back(kTestAgent);
-  std::sort(found.begin(), found.end());
-  found.erase(std::unique(found.begin(), found.end()), found.end());
-  return found;
-}
+std::vector<std::string> Fencer::types() const { return state_->devices.types(); }
 
 }  // namespace systole::stonith

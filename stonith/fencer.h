@@ -157,7 +157,7 @@ class Fencer {
 
   // Asks. `done` is called once. Requests for the same life and an equal or stronger action are merged. Each
   // device has the whole of `request.timeout`, or its own; each member that can run the devices tries in
-  // turn, for attempt_time() at most. One of two nodes first waits for its turn (requests/turns.h).
+  // turn, for attempt_time() at most. One of two nodes first waits for its start (requests/race.h).
   void fence(Request request, std::function<void(const Outcome&)> done);
   // An administrator's word that the node is off: recorded as success by "manual confirmation".
   void confirm(const std::string& target, const std::string& who);
@@ -180,9 +180,7 @@ class Fencer {
 
   std::vector<OpenRequest> open_requests() const;      // Oldest first; one for each target and action.
   Forecast forecast(const std::string& target) const;  // The same on every member.
-  // The longest that a request for `target` waits on `executor` before the first attempt's delays begin.
-  Milliseconds longest_wait(const std::string& target, const std::string& executor) const;
-  Result<void> check_invariants() const;  // For the simulator.
+  Result<void> check_invariants() const;               // For the simulator.
 
   std::vector<Outcome> history() const;                                    // Newest first; replicated.
   std::vector<std::string> devices(const std::string& target = "") const;  // Only those that can fence it.

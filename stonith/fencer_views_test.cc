@@ -44,12 +44,10 @@ TEST(Fencer, TheDeathOfOneOfTwoNodesDoesNotCallOffTheShotThatItDiesOf) {
   const struct {
     const char* delay;
     unsigned asks, target;
-    bool goes_on;
   } cases[] = {
-      {"0s", 1, 2, true},           {"0s", 2, 1, false},         {"0s", 1, 1, true},
-      {"n1:0s;n2:3s", 1, 2, false}, {"n1:0s;n2:3s", 2, 1, true},
+      {"0s", 1, 2}, {"0s", 2, 1}, {"0s", 1, 1}, {"n1:0s;n2:3s", 1, 2}, {"n1:0s;n2:3s", 2, 1},
   };
-  for (const auto& [delay, asks, target, goes_on] : cases) {
+  for (const auto& [delay, asks, target] : cases) {
     SCOPED_TRACE(fmt::format("n{} asks for n{}, delays {}", asks, target, delay));
     TestCluster c(2, device("pdu", {{"pcmk_delay_base", delay}}));
     c.plant.devices["pdu"].time = Seconds(2);
@@ -59,17 +57,18 @@ TEST(Fencer, TheDeathOfOneOfTwoNodesDoesNotCallOffTheShotThatItDiesOf) {
     c.view({left});
     c.time.run(Milliseconds(1900));
     const std::string off = fmt::format("n{} pdu off n{}", left, target);
-    EXPECT_EQ(c.plant.calls.size(), goes_on ? 1U : 2U);
+    EXPECT_EQ(c.plant.calls.size(), 1U);
     c.time.run(Seconds(30));
     EXPECT_EQ(c.plant.calls, (Calls{off, fmt::format("n{} pdu on n{}", left, target)}));
     ASSERT_EQ(c.nodes[left]->outcomes.size(), 1U);
-    EXPECT_EQ(c.nodes[left]->outcomes[0].succeeded, goes_on) << c.nodes[left]->outcomes[0].reason;
+    EXPECT_TRUE(c.nodes[left]->outcomes[0].succeeded) << c.nodes[left]->outcomes[0].reason;
   }
 }
 
 // It cannot know whether the other still is at it.
 TEST(Fencer, WhoAskedTheOtherOfTwoForItsOwnFencingGoesSecond) {
   TestCluster c(2, device("pdu", {}));
+  c.take_turns();
   c.plant.devices["pdu"].hangs = true;
   c.fence(1, c.request("n1"));
   c.time.run(Seconds(1));
@@ -87,6 +86,7 @@ TEST(Fencer, AfterAnAttemptThatWasCalledOffItsTargetWaitsForTheDevicesTimeout) {
     for (const Seconds together : {Seconds(1), Seconds(20), Seconds(30)}) {
       SCOPED_TRACE(fmt::format("n{} is alone after {} s", left, together.count()));
       TestCluster c(2, device("pdu", {}));
+      c.take_turns();
       c.plant.devices["pdu"].time = Seconds(5);
       c.view({2});
       c.fence(2, c.request("n1"));
@@ -148,6 +148,7 @@ TEST(Fencer, TheHigherOfTwoWaitsLongerWhateverElseIsConfigured) {
   for (const char* const delay : {"0s", "5s"}) {
     SCOPED_TRACE(delay);
     TestCluster c(3, device("pdu", {{"pcmk_delay_base", delay}}));
+    c.take_turns();
     for (const unsigned id : {1U, 2U}) c.nodes[id]->fencer->set_nodes(2);
     c.view({2});
     c.fence(2, c.request("n1"));
@@ -403,7 +404,7 @@ TEST(Fencer, OfTwoNodesThatLostEachOtherTheLowerGoesFirst) {
   TestCluster c(2, device("pdu", {}));
   c.view({2});
   c.fence(2, c.request("n1"));
-  c.time.run(Milliseconds(21900));
+  c.time.run(Milliseconds(4900));
   EXPECT_TRUE(c.plant.calls.empty());
   c.time.run(Seconds(1));
   EXPECT_EQ(c.plant.calls, Calls{"n2 pdu off n1"});

@@ -89,7 +89,7 @@ Ended ended(Reader& r) {
 
 // Extension: a message that every version reads without complaint, so that it needs no protocol level. It has
 // the form of an Order for no view, with its kind as the attempt and its bytes as the earlier failures.
-enum Extension : std::uint32_t { kNoExtension, kDetails, kTakesTurns };
+enum Extension : std::uint32_t { kNoExtension, kDetails, kTakesTurns, kWaiting, kTimings };
 constexpr std::size_t kMostExtension = 60 * kMostText;
 
 Order extension(Extension kind, const Bytes& payload) {
@@ -127,6 +127,31 @@ Details details(Reader& r) {
   return out;
 }
 
+TakesTurns takes_turns(Reader& r) {
+  const Incarnation incarnation{r.u64()};
+  return {incarnation, r.ok() && !r.done() && r.u8() != 0};
+}
+
+Message waiting(Reader& r) {
+  Waiting out;
+  out.id = request_id(r);
+  out.view = r.ring();
+  out.request = request(r);
+  const std::uint8_t wait = r.u8();
+  out.time = span(r);
+  if (wait > static_cast<std::uint8_t>(Wait::kWatchdog)) return Unknown{};
+  out.wait = static_cast<Wait>(wait);
+  return out;
+}
+
+Timings timings(Reader& r) {
+  Timings out;
+  for (std::size_t n = r.count32(kMostTimings); n > 0 && r.ok(); --n)
+    out.entries.push_back(
+        {WallTime(Duration(r.i64())), text(r), text(r), std::max(span(r), Milliseconds(0))});
+  return out;
+}
+
 Message order_or_extension(Reader& outer) {
   Order read = order(outer);
   if (read.view != RingId{} || !read.request.action.empty()) return read;
@@ -135,7 +160,9 @@ Message order_or_extension(Reader& outer) {
   Reader r(as_bytes(payload));
   Message message = Unknown{};
   if (read.attempt == kDetails) message = details(r);
-  if (read.attempt == kTakesTurns) message = TakesTurns{Incarnation{r.u64()}};
+  if (read.attempt == kTakesTurns) message = takes_turns(r);
+  if (read.attempt == kWaiting) message = waiting(r);
+  if (read.attempt == kTimings) message = timings(r);
   if (!r.ok()) outer.refuse();
   return message;
 }
@@ -152,7 +179,26 @@ struct Encoder {
     (*this)(extension(kDetails, payload));
   }
   void operator()(const TakesTurns& m) const {
-    (*this)(extension(kTakesTurns, Writer().u64(raw(m.incarnation)).take()));
+    (*this)(extension(kTakesTurns, Writer().u64(raw(m.incarnation)).u8(m.knows_head_start ? 1 : 0).take()));
+  }
+  void operator()(const Waiting& m) const {
+    Writer payload;
+    put(payload, m.id);
+    payload.ring(m.view);
+    put(payload, m.request);
+    payload.u8(static_cast<std::uint8_t>(m.wait)).i64(std::min(m.time.count(), kMostMilliseconds));
+    (*this)(extension(kWaiting, payload.take()));
+  }
+  void operator()(const Timings& m) const {
+    const std::size_t count = std::min(m.entries.size(), kMostTimings);
+    Writer payload;
+    payload.u32(static_cast<std::uint32_t>(count));
+    for (const Timing& timing : std::span(m.entries).first(count)) {
+      payload.i64(timing.completed.time_since_epoch().count());
+      payload.text(beginning(timing.target, 255)).text(beginning(timing.devices, 255));
+      payload.i64(std::min(timing.took.count(), kMostMilliseconds));
+    }
+    (*this)(extension(kTimings, payload.take()));
   }
   void operator()(const Unknown&) const { (*this)(extension(kNoExtension, {})); }
   void operator()(const Order& m) const {

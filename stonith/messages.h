@@ -62,14 +62,37 @@ struct Details {
 // The sender keeps to requests/turns.h. Older versions ignore it, and do not send it.
 struct TakesTurns {
   Incarnation incarnation{};
+  bool knows_head_start = false;  // It keeps to requests/head_start.h if the other node does.
+};
+// A request waits, for at most `time` from now. It is only shown, and older versions ignore it.
+struct Waiting {
+  RequestId id;
+  RingId view;
+  Request request;
+  Wait wait = Wait::kNone;
+  Milliseconds time{0};
+};
+// From the order to a level's devices until the power was off.
+struct Timing {
+  WallTime completed{};
+  std::string target;
+  std::string devices;  // Outcome::device
+  Milliseconds took{0};
+  auto operator<=>(const Timing&) const = default;
+};
+// Older versions ignore it.
+struct Timings {
+  std::vector<Timing> entries;
 };
 // An extension of a newer version.
 struct Unknown {};
-using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, TakesTurns, Unknown>;
+using Message = std::variant<Order, Failed, Ended, Confirmed, HistoryPage, Details, TakesTurns, Waiting,
+                             Timings, Unknown>;
 
 constexpr std::size_t kMostAttempts = 32;  // Of one outcome.
 
 constexpr std::size_t kMostHistory = 500;
+constexpr std::size_t kMostTimings = 100;
 
 Bytes encode(const Message& message);
 Result<Message> decode(ByteView bytes);  // kParse.

@@ -43,6 +43,34 @@ void Shot::stop() {
   if (may_give_back()) give_back();
 }
 
+bool Shot::conclude(const std::string& why) {
+  if (concluding_) return true;
+  if (!cuts_power() || !level_ordered_ || level_ >= levels_.size()) return false;
+  const auto reads_back = [this](const std::string& id) {
+    return step_of(registry_.devices.at(id)).reads_back;
+  };
+  if (!std::ranges::all_of(levels_[level_].devices, reads_back)) return false;
+  concluding_ = true;
+  took_.reset();
+  world_.ports.timers->cancel(timer_);
+  world_.runner->cancel(running_);
+  begin_step("status", kLastReading);
+  read_last(0, why);
+  return true;
+}
+
+void Shot::read_last(std::size_t index, const std::string& why) {
+  const auto& devices = levels_[level_].devices;
+  if (index == devices.size()) return succeed();
+  read_back(registry_.devices.at(devices[index]), 1, [this, index, why](bool off, const std::string&) {
+    if (off) return read_last(index + 1, why);
+    const auto keep = shared_from_this();
+    world_.log.notice("Cancelled fencing of {}: {}", request_.target, why);
+    if (may_give_back()) give_back();
+    finish({false, "", why, attempts_});
+  });
+}
+
 // Of several feeds, who is at it among the others has perhaps taken "off" for granted from one that would
 // come on again; where feeds tell their state they are looked at once more in the end. By a single one the
 // node has lost all that ran there whoever gives it power. And it may be needed for a quorum.
@@ -119,6 +147,8 @@ void Shot::finish(Result result) {
 void Shot::try_level() {
   if (level_ >= levels_.size()) return fail();
   step_ = "setup";
+  level_ordered_ = false;
+  took_ = Duration::zero();
   // No feed is cut unless all of the level's devices can be used.
   for (const std::string& id : levels_[level_].devices) {
     const auto device = registry_.devices.find(id);
@@ -127,8 +157,17 @@ void Shot::try_level() {
       return level_failed(id, "is banned from this node by a location constraint");
   }
   delays_ = !std::exchange(delayed_, true);
+  if (delays_ && !world_.device_delays) skip_delays();
   device_ = 0;
   next_device();
+}
+
+void Shot::skip_delays() {
+  delays_ = false;
+  for (const std::string& id : levels_[level_].devices) {
+    Device& device = registry_.devices.at(id);
+    if (step_of(device).agent_delay > Milliseconds::zero()) device.parameters.erase("delay");
+  }
 }
 
 void Shot::next_device() {
@@ -171,7 +210,10 @@ void Shot::level_failed(const std::string& device, const std::string& why) {
 
 void Shot::succeed() {
   const auto keep = shared_from_this();
-  finish({true, fmt::format("{}", fmt::join(levels_[level_].devices, ",")), "", attempts_});
+  Result result{true, fmt::format("{}", fmt::join(levels_[level_].devices, ",")), "", attempts_};
+  if (took_ && cuts_power())
+    result.took = std::chrono::ceil<Milliseconds>(std::max(*took_, Duration::zero()));
+  finish(std::move(result));
   give_back();
 }
 
@@ -269,6 +311,7 @@ void Shot::wait_delay(const Device& device, Next next) {
   if (delay <= Milliseconds::zero()) return next(true, "");
   world_.log.notice("Fencing {} with device {}: waiting for the configured delay of {} ms", request_.target,
                     device.id, delay.count());
+  world_.delayed(delay);
   after(delay, [next = std::move(next)] { next(true, ""); });
 }
 
@@ -294,16 +337,21 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     return next(false, objected);
   }
   world_.log.notice("Fencing {}: sending {} to device {}", request_.target, step_, device.id);
+  ordered_ = true;
+  level_ordered_ = device_ + 1 == levels_[level_].devices.size();
+  measured_from_ = world_.ports.clock->now() + step_of(device).agent_delay;
   // From now on it may be off, whatever becomes of the agent.
   if (step_ == "off" && step_of(device).powers_on) to_give_back_.insert(device.id);
   run(device, [this, &device, tries_left, next](const DeviceRunner::Answer& answer) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     unclear_.erase(device.id);
     if (!exited) unclear_.insert(device.id);
+    const bool repeats = tries_left > 0 && exited && worth_repeating(device);
+    measure();
     if (!answer.succeeded()) {
+      took_.reset();
       if (exited) to_give_back_.erase(device.id);
-      const bool again = tries_left > 0 && exited && world_.ports.clock->now() + kRetryPause < step_end_;
-      if (!again) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(answer)));
+      if (!repeats) return next(false, fmt::format("{} {}{}", step_, answer.words, advice(answer)));
       return after(kRetryPause, [this, &device, tries_left, next] { act(device, tries_left - 1, next); });
     }
     // A node that can still report its own reboot has not been rebooted.
@@ -317,6 +365,21 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     begin_step("status", step.status_timeout);
     read_back(device, kReadBacks, next);
   });
+}
+
+// A BMC that has lost power with its host stays silent. The next level is there for that case, so it does not
+// wait for more of the same, unless the number of retries is configured.
+bool Shot::worth_repeating(const Device& device) const {
+  const Time now = world_.ports.clock->now();
+  if (now + kRetryPause >= step_end_) return false;
+  const bool silent = now - measured_from_ >= kSilence;
+  return !silent || level_ + 1 == levels_.size() || device.retries.contains(request_.action);
+}
+
+// The power may have been on until now.
+void Shot::measure() {
+  const Time now = world_.ports.clock->now();
+  if (took_) *took_ += now - std::exchange(measured_from_, now);
 }
 
 std::string Shot::advice(const DeviceRunner::Answer& answer) const {
@@ -335,11 +398,14 @@ void Shot::read_back(const Device& device, int checks_left, Next next) {
     if (exited && answer.code == kStatusOff) return next(true, "");
     const bool again = checks_left > 1 && exited && world_.ports.clock->now() + kReadBackPause < step_end_;
     if (again) {
-      return after(kReadBackPause,
-                   [this, &device, checks_left, next] { read_back(device, checks_left - 1, next); });
+      return after(kReadBackPause, [this, &device, checks_left, next] {
+        measure();
+        read_back(device, checks_left - 1, next);
+      });
     }
     if (exited && answer.code == kStatusOn) {
-      to_give_back_.erase(device.id);
+      // An order that was broken off may still take effect.
+      if (!concluding_) to_give_back_.erase(device.id);
       return next(false, "claims success, but the node still has power (check the outlet and pcmk_host_map)");
     }
     next(mutation("unreadable-is-off"),

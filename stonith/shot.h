@@ -24,6 +24,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
     bool succeeded = false;
     std::string device, reason;
     std::vector<Attempt> attempts;
+    // From the order until the power was off, without delays. None if a device of that level had trouble.
+    std::optional<Milliseconds> took{};
   };
   struct World {
     Ports ports;
@@ -34,6 +36,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
     std::function<std::string()> objection;
     // Whether others decide by now, who may be cutting this power themselves.
     std::function<bool()> outvoted;
+    std::function<void(Milliseconds)> delayed;  // A configured delay begins.
+    bool device_delays = true;  // False: those of the first level have passed already, the agents' own too.
   };
   Shot(World world, Registry registry, Lists lists, Request request, std::function<void(Result)> done);
 
@@ -42,12 +46,18 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void abandon();
   // The same, and what it has switched off for a reboot gets power again, unless others decide.
   void stop();
+  bool has_ordered() const { return ordered_; }  // A device has been told to act.
+  // Gives no further order, reads the power once, and ends: as a success if the node is off, and otherwise as
+  // stop() does, but reporting `why`. False, and nothing happens, if the orders so far cannot have fenced it.
+  bool conclude(const std::string& why);
 
   static constexpr Milliseconds kReadBackPause{500}, kRetryPause{200};
   static constexpr Seconds kGiveBackFirst{10};  // So long the news of a failure waits for it.
   // Without a sign of life for so long, this host stood still: what it knows of the others may be old, and
   // power is not cut by that.
   static constexpr Milliseconds kTick{500}, kStandstill{1500};
+  static constexpr Seconds kLastReading{10};  // For all devices, in conclude().
+  static constexpr Seconds kSilence{5};       // An agent that fails after so long has probably had no answer.
   static constexpr int kReadBacks = 3;
   static constexpr unsigned kRetries = 2;  // pcmk_*_retries
 
@@ -56,8 +66,10 @@ class Shot : public std::enable_shared_from_this<Shot> {
 
   void plan();
   void try_level();
+  void skip_delays();
   void next_device();
   void look_again(std::size_t index);
+  void read_last(std::size_t index, const std::string& why);
   void level_failed(const std::string& device, const std::string& why);
   void succeed();
   void fail();
@@ -76,6 +88,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void begin_step(const std::string& action, Milliseconds timeout);
   void run(const Device& device, DeviceRunner::Done done);
   void after(Duration delay, std::function<void()> then);
+  bool worth_repeating(const Device& device) const;
+  void measure();
   void tick();
   void note_standstill();
   std::string objection();
@@ -101,6 +115,11 @@ class Shot : public std::enable_shared_from_this<Shot> {
   std::set<std::string> unclear_;       // Of these, those whose "off" has not ended by itself.
   bool objected_ = false;               // No further level is tried.
   bool called_off_ = false;
+  bool ordered_ = false;
+  bool level_ordered_ = false;  // Every device of the current level.
+  bool concluding_ = false;
+  std::optional<Duration> took_;  // By the current level so far.
+  Time measured_from_{};
   DeviceRunner::Id running_ = 0;
   Timers::Id timer_ = 0, tick_ = 0;
   Time awake_;  // Last seen so.

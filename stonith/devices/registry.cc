@@ -269,6 +269,10 @@ void read_properties(const Reading& reading, Registry& registry) {
       cib::parse_stored_duration(value("priority-fencing-delay")).value_or(registry.priority_delay);
   if (const std::string action = value("stonith-action"); action == "off" || action == "poweroff")
     registry.action = "off";
+  const std::string head_start = value("stonith-head-start");
+  registry.takes_turns = head_start == "turns";
+  if (const auto time = cib::parse_duration(head_start); time > Milliseconds::zero())
+    registry.head_start = time;
   registry.ignores_quorum = value("no-quorum-policy") == "ignore";
 }
 

@@ -62,6 +62,8 @@ struct Registry {
   Milliseconds timeout{60000}, priority_delay{0};  // stonith-timeout, priority-fencing-delay
   std::string action = "reboot";                   // stonith-action
   bool ignores_quorum = false;                     // no-quorum-policy=ignore
+  std::optional<Milliseconds> head_start;          // stonith-head-start, if it is a duration.
+  bool takes_turns = false;                        // stonith-head-start=turns
   bool has_rules = false;                          // The above may differ by node and with time.
 
   // The levels that topology gives `target`, by index; none: topology says nothing of it. A name goes before

@@ -1,133 +1,253 @@
-// The fencer of one of two nodes: when it may fence the other (requests/turns.h).
+#include "stonith/requests/race.h"
+
+#include <algorithm>
+#include <array>
+
 #include "base/mutation.h"
-#include "stonith/fencer_state.h"
+#include "stonith/guard.h"
 
 namespace systole::stonith {
 namespace {
 
-constexpr Seconds kPowerPoll{2};  // Between readings of the target's power state while a request waits.
+constexpr Milliseconds kAwakeTick{500};
+
+// These agents wait until the node must have reset itself or has sent word, long after it has stopped.
+constexpr std::array<std::string_view, 4> kWaitingAgents{"external/sbd", "fence_kdump", "fence_sanlock",
+                                                         "fence_sbd"};
 
 }  // namespace
 
-bool Fencer::State::faces(const std::string& target) const {
-  const NodeId id = id_of(target);
-  return nodes() == 2 && view.members.size() == 1 && raw(id) != 0 && id != self.node;
-}
+Race::Race(const Context& context, const Roster& roster, const DevicePool& devices, const DeviceTimes& times,
+           std::function<bool()> lacks_carrier)
+    : context_(context),
+      roster_(roster),
+      devices_(devices),
+      times_(times),
+      lacks_carrier_(std::move(lacks_carrier)) {}
 
-// From the cluster properties and not from a request: the other node must arrive at the same schedule.
-Turns Fencer::State::turns_against(const std::string& peer) const {
-  return two_node_turns(plan({peer, registry.action, name, registry.timeout}),
-                        plan({name, registry.action, peer, registry.timeout}), self.node < id_of(peer));
-}
-
-// `executor` may have given a device the order to fence this node, and nobody can take that back.
-void Fencer::State::expect_late_shot(const Request& request, const std::string& executor) {
-  const Milliseconds most = time_to_act(plan(task(request, executor))) + kTurnMargin;
-  exposed_until = std::max(exposed_until, ports.clock->now() + most);
-}
-
-// The other of two nodes is a member, and its order to fence this one was cancelled or lost in a restart. The
-// device may still act. If this node fenced the other now, both could end up off.
-Request Fencer::State::after_orphaned_order(Request request) const {
-  const auto wait = std::chrono::ceil<Milliseconds>(orphaned_until - ports.clock->now());
-  const bool waits = nodes() == 2 && cuts(request.action) && request.target != name &&
-                     !faces(request.target) && request.delay >= Milliseconds::zero() && wait > request.delay;
-  if (!waits) return request;
-  log.notice("Delaying fencing of {} by {} ms: its earlier order to fence this node may still take effect",
-             request.target, wait.count());
-  request.delay = wait;
-  return request;
-}
-
-// How long a version that does not take turns waits before its attempt; nothing if `peer` takes turns.
-std::optional<Milliseconds> Fencer::State::wait_of_old_peer(const Request& request) const {
-  const auto seen = last_lives.find(request.target);
-  if (seen == last_lives.end()) return std::nullopt;
-  const auto announced = turn_takers.find(seen->second.node);
-  if (announced != turn_takers.end() && announced->second == seen->second.incarnation) return std::nullopt;
-  const Milliseconds by_id = tie_break(2, seen->second.node, 1, self.node, false, false);
-  return request.delay > Milliseconds::zero() ? by_id : std::max(by_id, registry.priority_delay);
-}
-
-Time Fencer::State::start_of_turn(Pending& p) {
-  const Time now = ports.clock->now();
-  const Request& request = p.request;
-  // With a quorum device or a tie breaker only one of the two may fence.
-  if ((sole_quorum && !registry.ignores_quorum) || mutation("fixed-tie-break")) {
-    const Milliseconds wait = tie_break(2, self.node, 1, id_of(request.target), false, slept);
-    return std::max(now, std::min(exposed_until, now + kLateShot)) + wait;
+void Race::on_view(bool had_company) {
+  const Time now = context_.now();
+  const std::size_t members = roster_.view().members.size();
+  if (tick_ != 0) note_standstill();
+  context_.ports.timers->cancel(std::exchange(tick_, 0));
+  if (members == 1) {
+    if (had_company) lost_at_ = now;
+    stood_still_ |= roster_.slept() || (woke_at_ && now - *woke_at_ < kHeadStartMargin);
+    return;
   }
-  if (mutation("no-tie-break")) return now;
-  const Turns turns = turns_against(request.target);
-  const Time origin = race_began.value_or(now);
-  Duration earliest = std::max(now, exposed_until) - origin;
+  end_race();
+  context_.send(TakesTurns{context_.self.incarnation, true});
+  awake_at_ = now;
+  if (members == 2) tick();
+}
+
+void Race::tick() {
+  note_standstill();
+  tick_ = context_.ports.timers->after(kAwakeTick, [this] { tick(); });
+}
+
+void Race::note_standstill() {
+  const Time now = context_.now();
+  if (now - std::exchange(awake_at_, now) > kHeadStartMargin) woke_at_ = now;
+}
+
+void Race::on_attempt() {
+  attempted_ = true;
+  if (!began_) began_ = context_.now();
+}
+
+void Race::end_race() {
+  lost_at_.reset();
+  began_.reset();
+  attempted_ = stood_still_ = false;
+}
+
+void Race::expect(Threat threat, const Request& request, const std::string& executor) {
+  const Plan plan = devices_.plan(task_of(request, executor));
+  const Time now = context_.now();
+  const bool running = threat == Threat::kGoesOn || threat == Threat::kOrphaned;
+  const Milliseconds delays = running ? delays_of(plan, request.delay).most() : Milliseconds::zero();
+  exposed_.by_turns = std::max(exposed_.by_turns, now + time_to_act(plan) + kTurnMargin);
+  exposed_.by_head_start =
+      std::max(exposed_.by_head_start, now + delays + head_start(executor, context_.name));
+  if (threat == Threat::kOrphaned || threat == Threat::kCalledOff) orphaned_ = exposed_;
+}
+
+// An older release counts on the turns.
+bool Race::takes_turns(const std::string& peer) const {
+  if (devices_.registry().takes_turns) return true;
+  const auto life = roster_.last_life(peer);
+  if (!life) return false;
+  const auto announced = peers_.find(life->node);
+  return announced == peers_.end() || announced->second.incarnation != life->incarnation ||
+         !announced->second.knows_head_start;
+}
+
+Milliseconds Race::head_start(const std::string& one, const std::string& other) const {
+  if (const auto configured = devices_.registry().head_start) return *configured;
+  return automatic_head_start(std::max(time_to_stop(one, other), time_to_stop(other, one)));
+}
+
+// As measured: from the order until the target can give no order of its own.
+std::optional<Milliseconds> Race::time_to_stop(const std::string& target, const std::string& executor) const {
+  Plan plan = devices_.usual_plan(target, executor);
+  std::erase_if(plan, [this](const PlannedLevel& level) {
+    return std::ranges::any_of(level.steps, [this](const Step& step) {
+      const auto device = devices_.registry().devices.find(step.device);
+      return device != devices_.registry().devices.end() &&
+             std::ranges::count(kWaitingAgents, device->second.type) != 0;
+    });
+  });
+  return times_.longest(target, plan);
+}
+
+// How long a release that does not even take turns waits before its attempt; nothing if the target is newer.
+std::optional<Milliseconds> Race::wait_of_oldest_release(const Request& request) const {
+  const auto life = roster_.last_life(request.target);
+  if (!life) return std::nullopt;
+  const auto announced = peers_.find(life->node);
+  if (announced != peers_.end() && announced->second.incarnation == life->incarnation) return std::nullopt;
+  const Milliseconds by_id = tie_break(2, life->node, 1, context_.self.node, false, false);
+  return request.delay > Milliseconds::zero() ? by_id : std::max(by_id, devices_.registry().priority_delay);
+}
+
+// If this node fenced the other now, both could end up off.
+Milliseconds Race::orphaned_order_wait(const Request& request) const {
+  const std::string& target = request.target;
+  if (roster_.nodes() != 2 || !cuts(request.action) || target == context_.name || roster_.faces(target))
+    return {};
+  const Time until = takes_turns(target) ? orphaned_.by_turns : orphaned_.by_head_start;
+  return std::chrono::ceil<Milliseconds>(std::max(until - context_.now(), Duration::zero()));
+}
+
+Start Race::start(const Request& request, Time ready, bool missed) {
+  if (mutation("no-tie-break")) return {ready};
+  if (roster_.fences_alone() || mutation("fixed-tie-break")) return start_by_quorum(request, ready);
+  if (takes_turns(request.target)) return start_by_turns(request, ready, missed);
+  return start_by_head_start(request, ready, missed);
+}
+
+// With a quorum device or a tie breaker only one of the two may fence.
+Start Race::start_by_quorum(const Request& request, Time ready) const {
+  const Time safe = std::min(exposed_.by_turns, context_.now() + kLateShot);
+  const Milliseconds wait =
+      tie_break(2, context_.self.node, 1, roster_.id_of(request.target), false, roster_.slept());
+  return {std::max(ready, safe) + wait, safe > ready ? Wait::kEarlierOrder : Wait::kHeadStart};
+}
+
+Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
+  const std::string& peer = request.target;
+  const Turns turns =
+      two_node_turns(devices_.usual_plan(peer, context_.name), devices_.usual_plan(context_.name, peer),
+                     context_.self.node < roster_.id_of(peer));
+  // An older release grants no grace, so the turns count from the request.
+  const Time origin = began_.value_or(context_.now());
+  Duration earliest = std::max(ready, exposed_.by_turns) - origin;
   // The request's delay passes here, because the other node cannot know it and leaves no room for it.
-  if (!std::exchange(p.delay_served, true))
-    earliest = std::max<Duration>(earliest, now - origin + request.delay);
+  if (!missed) earliest = std::max<Duration>(earliest, context_.now() - origin + request.delay);
   // After a pause the other node's schedule is ahead of this one's.
-  if (slept) earliest = std::max<Duration>(earliest, turns.end_of_others_first());
-  if (const auto wait = wait_of_old_peer(request); wait && turns.other > Milliseconds::zero())
+  if (roster_.slept()) earliest = std::max<Duration>(earliest, turns.end_of_others_first());
+  if (const auto wait = wait_of_oldest_release(request); wait && turns.other > Milliseconds::zero())
     earliest = std::max<Duration>(earliest, *wait + turns.other);
-  race_began = origin;
-  return origin + next_turn(turns, earliest);
+  began_ = origin;
+  return {origin + next_turn(turns, earliest), Wait::kTurn, true};
 }
 
-void Fencer::State::wait_for_turn(Key key, Pending& p) {
-  const Time now = ports.clock->now();
-  p.not_before = faces(p.request.target) ? start_of_turn(p) : now;
-  if (*p.not_before <= now) return;
-  const auto wait = std::chrono::ceil<Milliseconds>(*p.not_before - now);
-  log.notice(
-      "Delaying fencing of {0} by {1} ms to avoid a fence race: {0} may be fencing this node. The wait ends "
-      "early if {0} reads as off. To shorten it, lower pcmk_off_timeout and pcmk_reboot_timeout on the "
-      "devices, or stonith-timeout",
-      p.request.target, wait.count());
-  allow(key, wait + p.request.timeout);
-  poll_power(key);
+Start Race::start_by_head_start(const Request& request, Time ready, bool missed) {
+  const std::string& peer = request.target;
+  const Plan mine = devices_.usual_plan(peer, context_.name),
+             theirs = devices_.usual_plan(context_.name, peer);
+  if (mine.empty() || theirs.empty()) return {ready};
+  const Delays delays = request.delay < Milliseconds::zero() ? Delays{} : delays_of(mine, request.delay);
+  const Place place =
+      place_in_race(delays, delays_of(theirs, request.rival_delay), context_.self.node < roster_.id_of(peer),
+                    head_start(peer, context_.name));
+  const Time now = context_.now();
+  // The other node may grant the same grace, as when a firewall refuses the packets of both.
+  const bool late = lost_at_ && now - *lost_at_ > kHeadStartMargin;
+  if (!began_) began_ = late ? *lost_at_ + (ready - now) : ready;
+  const Time usual = *began_ + place.start;
+  const auto at = [](Time time, Wait wait) { return Start{time, wait, true, true}; };
+  const Wait plain = place.by_delays ? Wait::kConfiguredDelay : Wait::kHeadStart;
+  const Time configured = ready + (place.by_delays ? place.start : delays.least());
+  // The other node has had its chance. Only the configured delays pass again.
+  if (attempted_ && !missed) return at(std::max(usual, configured), plain);
+
+  // A first node that cannot keep to the schedule, or that has lost its own cable, lets the other go ahead.
+  const bool may_yield = !place.by_delays || place.start + place.period <= delays.most();
+  const bool unplugged = may_yield && lacks_carrier_ && lacks_carrier_();
+  Time earliest = ready;
+  if (place.first && (stood_still_ || unplugged)) earliest = std::max(earliest, *began_ + place.period);
+  const bool exposed = exposed_.by_head_start > std::max(earliest, usual);
+  if (exposed) earliest = exposed_.by_head_start;
+  if (place.by_delays && earliest == ready && !missed) return at(configured, plain);
+  return at(*began_ + next_start(place, earliest - *began_),
+            exposed ? Wait::kEarlierOrder : Wait::kHeadStart);
 }
 
-// A node that is off already cannot be harmed by fencing, so there is no race to wait for.
-void Fencer::State::poll_power(Key key) {
-  const Request& request = pending.at(key).request;
-  const Plan levels = plan(task(request, name));
-  for (const PlannedLevel& level : levels) {
-    const auto conclusive = [&](const Step& step) {
-      const Device& device = registry.devices.at(step.device);
-      const AgentFacts& facts = runner.known_facts(device);
-      // A node that a later level shows as cut off from its storage still runs, and the first would hit it.
-      const bool power = facts.offers("reboot") && !device.unfences && !facts.unfences;
-      return facts.offers("status") && (power || &level == &levels.front());
-    };
-    if (std::ranges::all_of(level.steps, conclusive)) poll_level(key, level.steps, 0);
+Forecast Race::forecast(const std::string& target) const {
+  Forecast forecast;
+  std::optional<NodeId> lowest;
+  for (const auto& [node, id] : devices_.registry().nodes) {
+    if (node == target || (lowest && *lowest < id) || devices_.usual_plan(target, node).empty()) continue;
+    lowest = id;
+    forecast.executor = node;
+  }
+  if (!lowest) return forecast;
+  const Plan plan = devices_.usual_plan(target, forecast.executor);
+  const Delays delays = delays_of(plan);
+  forecast.device_time = times_.longest(target, plan);
+  forecast.least = delays.least();
+  forecast.most = delays.most();
+  if (roster_.nodes() == 2) forecast_race(target, plan, forecast);
+  if (forecast.most == Milliseconds::zero()) {
+    forecast.wait = Wait::kNone;
+  } else if (forecast.wait == Wait::kNone) {
+    forecast.wait = Wait::kConfiguredDelay;
+  }
+  forecast.too_slow = forecast.lead && time_to_stop(target, forecast.executor) > forecast.lead;
+  return forecast;
+}
+
+void Race::forecast_race(const std::string& target, const Plan& plan, Forecast& forecast) const {
+  const std::string& executor = forecast.executor;
+  const Plan theirs = devices_.usual_plan(executor, target);
+  const Milliseconds priority = devices_.registry().priority_delay, zero{};
+  const bool lower_id = roster_.id_of(executor) < roster_.id_of(target);
+  const auto add = [&](Duration least, Duration most, Wait wait) {
+    forecast.least += std::chrono::ceil<Milliseconds>(least);
+    forecast.most += std::chrono::ceil<Milliseconds>(most);
+    forecast.wait = wait;
+  };
+  if (roster_.fences_alone() && !lower_id) return add(kTieBreak, kTieBreak + priority, Wait::kHeadStart);
+  if (roster_.fences_alone() || theirs.empty()) return add(zero, priority, Wait::kNone);
+  if (takes_turns(target == context_.name ? executor : target)) {
+    const Turns turns = two_node_turns(plan, theirs, lower_id);
+    const Duration most = next_turn(turns, priority);
+    return add(turns.first_start, most, most > zero ? Wait::kTurn : Wait::kNone);
+  }
+  // Either node may have the higher priority, or neither.
+  forecast.least = Milliseconds::max();
+  forecast.most = zero;
+  for (const auto& [own, rival] :
+       {std::pair(zero, zero), std::pair(priority, zero), std::pair(zero, priority)}) {
+    const Delays delays = delays_of(plan, own);
+    const Place place =
+        place_in_race(delays, delays_of(theirs, rival), lower_id, head_start(target, executor));
+    const Milliseconds wait = place.start;
+    forecast.least = std::min(forecast.least, wait);
+    if (wait > forecast.most) forecast.wait = place.first || place.by_delays ? Wait::kNone : Wait::kHeadStart;
+    forecast.most = std::max(forecast.most, wait);
+    if (place.first) forecast.lead = std::min(forecast.lead.value_or(place.lead), place.lead);
   }
 }
 
-void Fencer::State::poll_level(Key key, const std::vector<Step>& steps, std::size_t next) {
-  const auto found = pending.find(key);
-  if (found == pending.end() || *found->second.not_before <= ports.clock->now()) return;
-  Pending& p = found->second;
-  if (next == steps.size()) {
-    log.notice("Node {} reads as off; fencing it without further delay", p.request.target);
-    p.not_before = ports.clock->now();
-    ports.timers->cancel(p.hold_timer);
-    return issue(key);
-  }
-  query(steps[next].device, "status", p.request.target, steps[next].status_timeout,
-        [this, key, steps, next](const DeviceReply& reply) {
-          if (reply.power == DeviceReply::Power::kOff) return poll_level(key, steps, next + 1);
-          ports.timers->after(kPowerPoll, [this, guard = alive, key, steps] {
-            if (*guard) poll_level(key, steps, 0);
-          });
-        });
-}
-
-// Whether an attempt that began while both were members may go on after they have lost each other.
-bool Fencer::State::goes_first(const Request& request) const {
-  return nodes() != 2 || turns_against(request.target).first_start == Milliseconds::zero();
-}
-
-void Fencer::State::on(NodeId sender, const TakesTurns& message) {
-  turn_takers[sender] = message.incarnation;
+Result<void> Race::check_invariants() const {
+  if (roster_.view().members.size() > 1 && (lost_at_ || began_ || attempted_))
+    return fail(Errc::kCorrupt, "a fencing race goes on although this node is not alone");
+  if (orphaned_.by_turns > exposed_.by_turns || orphaned_.by_head_start > exposed_.by_head_start)
+    return fail(Errc::kCorrupt, "a cancelled order against this node is not counted among all such orders");
+  return {};
 }
 
 }  // namespace systole::stonith

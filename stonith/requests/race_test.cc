@@ -1,167 +1,327 @@
-// Two nodes that have lost each other.
+// Two nodes that have lost each other, with the head start; and what else a request waits for.
 #include <random>
 
-#include "stonith/testing/test_cluster.h"
+#include "stonith/requests/device_times.h"
+#include "stonith/requests/head_start.h"
+#include "stonith/testing/two_nodes.h"
 
 namespace systole::stonith {
 namespace {
 
-// When the device got orders from `node`, counted from its first request. It asks again after each failure.
-std::vector<Duration> order_times(TestCluster& c, unsigned node, Milliseconds delay, Duration span) {
+using Orders = std::vector<std::string>;
+
+// From now until a device gets its next order, rounded down to 100 ms.
+std::int64_t ms_to_order(TestCluster& c) {
+  const std::size_t before = c.plant.calls.size();
+  std::int64_t waited = 0;
+  for (; c.plant.calls.size() == before && waited < 200'000; waited += 10) c.time.run(Milliseconds(10));
+  return waited / 100 * 100;
+}
+
+std::int64_t ms_after_loss(TestCluster& c, unsigned node, Milliseconds delay = {}, Milliseconds rival = {}) {
+  c.view({node});
   Request request = c.request(fmt::format("n{}", 3 - node));
   request.delay = delay;
-  const Time began = c.time.now();
+  request.rival_delay = rival;
   c.fence(node, request);
-  std::vector<Duration> times;
-  while (c.time.now() - began < span) {
-    c.time.run(Milliseconds(250));
-    times.resize(c.plant.calls.size(), c.time.now() - began);
-    if (c.answers.empty()) continue;
-    if (c.answers.back().succeeded) break;
-    c.answers.clear();
-    c.fence(node, request);
-  }
-  return times;
+  return ms_to_order(c);
 }
 
-Duration first_order(TestCluster& c, unsigned node, Milliseconds delay = {}) {
-  c.view({node});
-  return std::chrono::floor<Seconds>(order_times(c, node, delay, Seconds(200)).at(0));
-}
-
-TEST(TwoNodes, NoOrderIsGivenWhileOneOfTheOtherNodeMayStillTakeEffect) {
-  std::mt19937 random(7);
-  const auto pick = [&](unsigned most) { return static_cast<int>(random() % (most + 1)); };
-  for (int round = 0; round < 12; ++round) {
-    const int timeout = 1 + pick(25);
-    std::string devices;
-    for (const std::string node : {"n1", "n2"}) {
-      devices += device("bmc-" + node, {{"pcmk_host_list", node},
-                                        {"pcmk_off_timeout", std::to_string(timeout)},
-                                        {"pcmk_off_retries", "0"},
-                                        {"pcmk_delay_base", std::to_string(pick(1) * pick(20))},
-                                        {"pcmk_delay_max", std::to_string(pick(1) * pick(20))},
-                                        {"delay", std::to_string(pick(1))}});
-    }
-    if (pick(1) == 0)
-      devices += device("pdu", {{"pcmk_off_timeout", std::to_string(timeout)}, {"pcmk_off_retries", "0"}});
-    SCOPED_TRACE(devices);
-    std::map<unsigned, std::vector<Duration>> times;
-    for (const unsigned node : {1U, 2U}) {
-      TestCluster c(2, devices);
-      for (const char* id : {"bmc-n1", "bmc-n2", "pdu"}) {
-        c.plant.devices[id].hangs = pick(1) == 0;
-        c.plant.devices[id].fails = 1000;
-      }
-      c.view({node});
-      times[node] = order_times(c, node, Seconds(pick(1) * pick(30)), Seconds(500));
-      ASSERT_FALSE(times[node].empty());
-    }
-    for (const Duration one : times[1])
-      for (const Duration two : times[2])
-        ASSERT_GT(to_ms(std::chrono::abs(one - two)), timeout * 1000 + 1000);
-  }
-}
-
-TEST(TwoNodes, ANodeThatRestartedWhileFencingIsNotFencedUntilItsOrderIsOver) {
-  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "n2:3s"}}));
-  c.fence(1, c.request("n2"));
-  c.time.run(Seconds(1));
-  c.view({2});
-  c.boot(1, 2);
-  c.time.run(Seconds(10));
-  c.view({1, 2});
-  Request request = c.request("n1");
-  request.life.incarnation = Incarnation{2};
-  c.fence(1, request);
-  c.time.run(Seconds(14));  // The order has 3 s of delay, 20 s of timeout and 2 s of margin.
-  EXPECT_TRUE(c.plant.calls.empty());
-  c.time.run(Seconds(2));
-  EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n2 pdu off n1"});
-}
-
-TEST(TwoNodes, ANodeThatReturnsWhileBeingFencedDoesNotFenceUntilThatOrderIsOver) {
-  TestCluster c(2, device("pdu", {}));
-  c.plant.devices["pdu"].hangs = true;
-  c.view({1});
-  c.fence(1, c.request("n2"));
-  c.time.run(Seconds(1));
-  c.boot(2, 2);
-  c.view({1, 2});
-  c.time.run(Seconds(1));
-  c.fence(1, c.request("n1"));
-  c.time.run(Seconds(20));
-  EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 0);
-  c.time.run(Seconds(2));
-  EXPECT_EQ(std::ranges::count(c.plant.calls, "n2 pdu off n1"), 1);
-}
-
-TEST(TwoNodes, DelaysDecideWhoGoesFirstAndTheOtherWaitsForTheTimeoutToo) {
-  const std::string by_base = device("pdu", {{"pcmk_delay_base", "n2:3s"}});
-  const std::string by_agent =
+TEST(HeadStart, ConfiguredDelaysDecideWithNothingAddedAndOtherwiseTheSecondWaitsFiveSeconds) {
+  const std::string agents =
       device("a", {{"pcmk_host_list", "n1"}}) + device("b", {{"pcmk_host_list", "n2"}, {"delay", "3"}});
   const struct {
     std::string devices;
-    Seconds priority_delay, n1, n2;
-  } cases[] = {{by_base, Seconds(0), Seconds(25), Seconds(0)},
-               {by_agent, Seconds(0), Seconds(22), Seconds(0)},
-               {device("pdu", {}), Seconds(3), Seconds(44), Seconds(22)},
-               {device("pdu", {{"pcmk_off_timeout", "3s"}}), Seconds(0), Seconds(0), Seconds(5)}};
-  for (const auto& [devices, priority_delay, n1, n2] : cases) {
-    SCOPED_TRACE(devices);
+    int n1_priority_delay, n2_priority_delay;
+    std::int64_t n1, n2;
+  } cases[] = {{device("pdu", {}), 0, 0, 0, 5000},
+               {device("pdu", {{"pcmk_off_timeout", "900s"}}), 0, 0, 0, 5000},
+               {device("pdu", {{"pcmk_delay_base", "n1:10s"}}), 0, 0, 0, 10000},
+               {device("pdu", {{"pcmk_delay_base", "n2:2s"}}), 0, 0, 2000, 0},
+               {device("pdu", {{"pcmk_delay_base", "3s"}}), 0, 0, 3000, 8000},
+               {device("pdu", {{"pcmk_delay_max", "15s"}}), 0, 0, 0, 5000},
+               {device("pdu", {{"pcmk_delay_max", "3s"}}), 0, 0, 0, 3000},
+               {agents, 0, 0, 3000, 0},
+               {device("pdu", {}), 15, 0, 15000, 0},
+               {device("pdu", {}), 0, 15, 0, 15000},
+               {device("pdu", {{"pcmk_delay_base", "n1:2s"}}), 15, 0, 15000, 2000}};
+  for (const auto& [devices, n1_delay, n2_delay, n1, n2] : cases) {
+    SCOPED_TRACE(fmt::format("{} {} {}", devices, n1_delay, n2_delay));
     TestCluster one(2, devices), two(2, devices);
-    EXPECT_EQ(first_order(one, 1, priority_delay), n1);
-    EXPECT_EQ(first_order(two, 2), n2);
+    EXPECT_EQ(ms_after_loss(one, 1, Seconds(n1_delay), Seconds(n2_delay)), n1);
+    EXPECT_EQ(ms_after_loss(two, 2, Seconds(n2_delay), Seconds(n1_delay)), n2);
+    if (n1_delay + n2_delay > 0) continue;
+    const Forecast first = one.nodes[1]->fencer->forecast("n2"),
+                   second = one.nodes[1]->fencer->forecast("n1");
+    EXPECT_EQ(std::pair(first.least.count(), first.most.count()), std::pair(n1, n1));
+    EXPECT_EQ(std::pair(second.least.count(), second.most.count()), std::pair(n2, n2));
   }
 }
 
-TEST(TwoNodes, TheWaitEndsWhenEveryFeedOfTheTargetReadsAsOff) {
-  TestCluster c(2, device("a", {}) + device("b", {}),
-                R"(<fencing-level id="l" target-pattern="n.*" index="1" devices="a,b"/>)");
-  c.plant.off.insert("a n1");
-  c.time.after(Seconds(10), [&] { c.plant.off.insert("b n1"); });
-  const Duration at = first_order(c, 2);
-  EXPECT_GE(at, Seconds(10));
-  EXPECT_LE(at, Seconds(13));
+TEST(HeadStart, BothNodesAgreeOnTheirPlacesAndStayWithinTheConfiguredDelays) {
+  std::mt19937 random(11);
+  const auto some = [&] { return Milliseconds(random() % 2 == 0 ? 0 : random() % 4 * 3000); };
+  int decided = 0, added = 0;
+  for (int round = 0; round < 2000; ++round) {
+    const Delays a{some(), some(), some()}, b{some(), some(), some()};
+    const Place one = place_in_race(a, b, true, Seconds(5)), two = place_in_race(b, a, false, Seconds(5));
+    ASSERT_NE(one.first, two.first);
+    ASSERT_EQ(std::tie(one.by_delays, one.lead, one.period), std::tie(two.by_delays, two.lead, two.period));
+    const Milliseconds at_one = one.start, at_two = two.start;
+    ASSERT_EQ(one.first ? at_two - at_one : at_one - at_two, one.lead);
+    ASSERT_TRUE(one.lead > Milliseconds::zero() && at_one >= a.least() && at_two >= b.least());
+    ASSERT_TRUE(one.by_delays ? at_one <= a.most() && at_two <= b.most() : one.lead == Seconds(5));
+    ++(one.by_delays ? decided : added);
+  }
+  EXPECT_GT(std::min(decided, added), 50);
 }
 
-TEST(TwoNodes, ATargetThatIsOnlyCutOffFromStorageIsWaitedFor) {
-  TestCluster c(2, device("pdu", {}) + device("san", {}, "fence_fabric"));
-  c.plant.off.insert("san n1");
-  EXPECT_EQ(first_order(c, 2), Seconds(62));
+TEST(HeadStart, IsNotMultipliedByATopologyOrAFailedAttempt) {
+  TestCluster c(2, device("bmc", {}) + device("a", {}) + device("b", {}),
+                R"(<fencing-level id="l1" target-pattern="n.*" index="1" devices="bmc"/>)"
+                R"(<fencing-level id="l2" target-pattern="n.*" index="2" devices="a,b"/>)");
+  for (const char* id : {"bmc", "a"}) c.plant.devices[id].fails = 3;
+  EXPECT_EQ(ms_after_loss(c, 2), 5000);
+  c.time.run(Seconds(3));
+  ASSERT_EQ(c.answers.size(), 1U);
+  ASSERT_FALSE(c.answers[0].succeeded);
+  c.fence(2, c.request("n1"));
+  EXPECT_EQ(ms_to_order(c), 0);
 }
 
-TEST(TwoNodes, ANodeThatMissesTheStartOfItsTurnWaitsForTheNext) {
+TEST(HeadStart, ThePropertySetsIt) {
+  TestCluster c(2, device("pdu", {}));
+  c.set_property("stonith-head-start", "12s");
+  EXPECT_EQ(ms_after_loss(c, 2), 12000);
+}
+
+TEST(HeadStart, GrowsWithTheMeasuredTimeWhichTheFencedNodeLearnsAndKeeps) {
+  TestCluster c(2, device("pdu", {}));
+  c.plant.devices["pdu"].late = Milliseconds(6500);
+  ms_after_loss(c, 1);
+  c.time.run(Seconds(10));
+  c.boot(2, 2);
+  c.view({1, 2});
+  c.time.run(Seconds(1));
+  c.stored.erase(1);
+  c.boot(1, 2);
+  c.boot(2, 3);
+  c.view({1, 2});
+  c.time.run(Seconds(1));
+  const Forecast forecast = c.nodes[1]->fencer->forecast("n2");
+  EXPECT_EQ(forecast.device_time, Milliseconds(6600));
+  EXPECT_EQ(forecast.lead, Seconds(8));
+  EXPECT_FALSE(forecast.too_slow);
+  EXPECT_EQ(c.nodes[2]->fencer->forecast("n1").most, Seconds(8));
+  c.set_property("stonith-head-start", "5s");
+  EXPECT_TRUE(c.nodes[1]->fencer->forecast("n2").too_slow);
+}
+
+TEST(HeadStart, DoesNotGrowWithTheWaitOfAPoisonPill) {
+  TestCluster c(2, device("pill", {}, "fence_sbd"));
+  c.files.programs.insert("/usr/sbin/fence_sbd");
+  c.plant.devices["pill"].late = Seconds(15);
+  ms_after_loss(c, 1);
+  c.time.run(Seconds(20));
+  const Forecast forecast = c.nodes[1]->fencer->forecast("n2");
+  EXPECT_GE(forecast.device_time, Seconds(15));
+  EXPECT_EQ(std::pair(forecast.lead.value().count(), forecast.too_slow),
+            std::pair(std::int64_t{5000}, false));
+}
+
+TEST(HeadStart, ADeviceThatFailedFirstIsNotMeasured) {
+  TestCluster c(2, device("pdu", {}));
+  c.plant.devices["pdu"] = {.fails = 1, .late = Seconds(9)};
+  ms_after_loss(c, 1);
+  c.time.run(Seconds(20));
+  ASSERT_TRUE(c.answers.at(0).succeeded);
+  EXPECT_EQ(c.nodes[1]->fencer->forecast("n2").device_time, std::nullopt);
+}
+
+TEST(HeadStart, TheFirstNodeLetsTheSecondGoAheadIfItIsLateOrUnplugged) {
+  TestCluster unplugged(2, device("pdu", {}));
+  unplugged.unplugged = {1};
+  EXPECT_EQ(ms_after_loss(unplugged, 1), 10000);
+
+  TestCluster drawn(2, device("pdu", {{"pcmk_delay_max", "15s"}})),
+      fixed(2, device("pdu", {{"pcmk_delay_base", "n1:5s"}}));
+  drawn.unplugged = fixed.unplugged = {1};
+  EXPECT_EQ(ms_after_loss(drawn, 1), 10000);
+  EXPECT_EQ(ms_after_loss(fixed, 1), 0);
+
+  TestCluster both(2, device("pdu", {}));  // A direct cable was pulled.
+  both.unplugged = {1, 2};
+  EXPECT_EQ(ms_after_loss(both, 2), 5000);
+
+  TestCluster hung(2, device("pdu", {}));
+  hung.time.stand_still(Seconds(4));
+  EXPECT_EQ(ms_after_loss(hung, 1), 10000);
+
+  TestCluster late(2, device("pdu", {}));
+  late.view({1});
+  late.time.run(Seconds(3));
+  late.fence(1, late.request("n2"));
+  EXPECT_EQ(ms_to_order(late), 7000);
+}
+
+TEST(HeadStart, AnEarlierPauseCostsNothing) {
+  TestCluster c(2, device("pdu", {}));
+  c.time.stand_still(Milliseconds(1500));
+  c.time.run(Seconds(30));
+  EXPECT_EQ(ms_after_loss(c, 1), 0);
+}
+
+TEST(HeadStart, ANodeThatSleepsThroughItsStartWaitsForTheNext) {
   TestCluster c(2, device("pdu", {}));
   c.view({2});
   c.fence(2, c.request("n1"));
-  c.time.run(Seconds(20));
-  c.time.stand_still(Seconds(10));
-  c.time.run(Seconds(35));
-  EXPECT_TRUE(c.plant.calls.empty());
+  c.time.stand_still(Seconds(9));
+  EXPECT_EQ(ms_to_order(c), 6000);
+}
+
+TEST(HeadStart, TheFirstNodeWaitsForAnOrderAgainstItself) {
+  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "n1:6s"}}));
+  c.plant.devices["pdu"].hangs = true;
+  c.fence(2, c.request("n1"));
+  c.time.run(Seconds(7));
+  EXPECT_EQ(ms_after_loss(c, 1), 11000);
+}
+
+TEST(HeadStart, AnOrderThatNoDeviceHasYetEntersTheRaceAndDoesNotFail) {
+  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "3s"}}));
+  c.fence(2, c.request("n1"));
+  c.time.run(Seconds(1));
+  c.view({2});
+  EXPECT_EQ(ms_to_order(c), 8000);
+  c.time.run(Seconds(1));
+  ASSERT_EQ(c.nodes[2]->outcomes.size(), 1U);
+  EXPECT_TRUE(c.answers.at(0).succeeded);
+}
+
+TEST(HeadStart, EndsWhenTheOtherNodeReadsAsOffAndSoDoTheDelays) {
+  for (const char* delay : {"none", "pcmk_delay_base", "pcmk_delay_max", "delay"}) {
+    TestCluster c(
+        2, device("a", {{"pcmk_host_list", "n1"}, {delay, "10"}}) + device("b", {{"pcmk_host_list", "n2"}}));
+    c.plant.off.insert("a n1");
+    EXPECT_EQ(ms_after_loss(c, 2), 100) << delay;
+    EXPECT_FALSE(c.plant.last_order.contains("delay"));
+  }
+}
+
+TEST(Fencing, ASilentDeviceIsRetriedOnlyIfThatIsConfiguredOrNoLevelFollows) {
+  const struct {
+    std::string devices;
+    std::size_t tries;
+  } cases[] = {{device("bmc", {}) + device("pdu", {}), 1},
+               {device("bmc", {{"pcmk_off_retries", "1"}}) + device("pdu", {}), 2},
+               {device("bmc", {}), 3}};
+  for (const auto& [devices, tries] : cases) {
+    TestCluster c(2, devices);
+    c.plant.devices["bmc"] = {.time = Seconds(6), .fails = 9};
+    ms_after_loss(c, 1);
+    c.time.run(Seconds(30));
+    EXPECT_EQ(static_cast<std::size_t>(std::ranges::count(c.plant.calls, "n1 bmc off n2")), tries) << devices;
+  }
+}
+
+TEST(Waits, AnAdministratorDoesNotWaitAndEndsTheWaitOfOthers) {
+  for (const bool waiting : {false, true}) {
+    TestCluster c(2, device("pdu", {}));
+    c.take_turns();
+    c.view({2});
+    Request request = c.request("n1");
+    if (waiting) c.fence(2, request);
+    c.time.run(Seconds(2));
+    request.by_administrator = true;
+    c.fence(2, request);
+    EXPECT_EQ(ms_to_order(c), 0);
+    c.time.run(Seconds(60));
+    EXPECT_EQ(c.plant.calls, Orders{"n2 pdu off n1"});
+    EXPECT_EQ(c.answers.size(), waiting ? 2U : 1U);
+  }
+}
+
+TEST(Waits, EveryMemberShowsAGraceAndThenTheConfiguredDelay) {
+  TestCluster c(3, device("pdu", {{"pcmk_delay_base", "4s"}}));
+  c.view({1, 2});
+  Request request = c.request("n3");
+  request.grace = {Grace::Kind::kBoot, Seconds(30)};
+  c.fence(2, request);
+  for (const auto& [pause, wait, left] :
+       {std::tuple(10, Wait::kBoot, 20), std::tuple(21, Wait::kConfiguredDelay, 3)}) {
+    c.time.run(Seconds(pause));
+    for (const unsigned node : {1U, 2U}) {
+      const auto open = c.nodes[node]->fencer->open_requests();
+      ASSERT_EQ(open.size(), 1U);
+      EXPECT_EQ(std::tuple(open[0].request.target, open[0].asked_on, open[0].wait),
+                std::tuple("n3", "n2", wait));
+      EXPECT_EQ(std::chrono::round<Seconds>(open[0].time_left).count(), left);
+    }
+  }
+  c.time.run(Seconds(5));
+  EXPECT_EQ(c.plant.calls, Orders{"n1 pdu off n3"});
+  for (const unsigned node : {1U, 2U}) EXPECT_TRUE(c.nodes[node]->fencer->open_requests().empty());
+}
+
+// Both nodes see a closed port when a firewall refuses their packets.
+TEST(Waits, TheHeadStartFollowsAGrace) {
+  for (const unsigned node : {1U, 2U}) {
+    TestCluster c(2, device("pdu", {}));
+    c.view({node});
+    Request request = c.request(fmt::format("n{}", 3 - node));
+    request.grace = {Grace::Kind::kRestart, Seconds(4)};
+    c.fence(node, request);
+    EXPECT_EQ(ms_to_order(c), node == 1 ? 4000 : 9000);
+  }
+}
+
+TEST(Waits, ANodeThatJoinsDuringItsGraceKeepsItsPower) {
+  TestCluster c(3, device("pdu", {}));
+  c.view({1, 2});
+  Request request = c.request("n3");
+  request.grace = {Grace::Kind::kRestart, Seconds(5)};
+  c.fence(1, request);
   c.time.run(Seconds(2));
-  EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n2 pdu off n1"});
+  c.boot(3, 2);
+  c.view({1, 2, 3});
+  c.time.run(Seconds(30));
+  EXPECT_TRUE(c.plant.calls.empty());
+  ASSERT_EQ(c.answers.size(), 1U);
+  EXPECT_TRUE(c.answers[0].called_off);
 }
 
-TEST(TwoNodes, TheLowerNodeYieldsToAnOlderVersion) {
-  TestCluster c(2, device("pdu", {}));
-  // The other has restarted, and does not announce that it takes turns.
-  const NodeLife restarted{NodeId{2}, Incarnation{2}};
-  membership::View view;
-  view.members = {c.nodes[1]->life, restarted};
-  c.nodes[1]->fencer->on_view(view, {"n1", "n2"});
-  EXPECT_EQ(first_order(c, 1), Seconds(44));
+// Three of four nodes are members, so the target's death takes the quorum along while its agent still runs.
+TEST(Fencing, ThatCostsTheQuorumIsASuccessOnlyIfTheTargetReadsAsOff) {
+  for (const bool died : {true, false}) {
+    TestCluster c(4, device("pdu", {}));
+    c.plant.devices["pdu"].hangs = true;
+    c.view({1, 2, 3});
+    c.fence(2, c.request("n3"));
+    c.time.run(Seconds(4));
+    if (died) c.plant.off.insert("pdu n3");
+    for (const unsigned node : {1U, 2U}) c.nodes[node]->fencer->on_quorum(false);
+    c.view({1, 2});
+    c.time.run(Seconds(1));
+    ASSERT_EQ(c.answers.size(), 1U);
+    EXPECT_EQ(c.answers[0].succeeded, died) << c.answers[0].reason;
+    c.time.run(Seconds(60));
+    EXPECT_EQ(c.nodes[1]->fencer->history().size(), 1U);
+    EXPECT_EQ(c.plant.calls, Orders{"n1 pdu off n3"});
+  }
 }
 
-TEST(TwoNodes, NobodyWaitsForTheTimeoutWhereOnlyOneSideHasQuorum) {
-  TestCluster c(2, device("pdu", {}));
-  c.nodes[2]->fencer->on_quorum(true, true);
-  EXPECT_EQ(first_order(c, 2), Seconds(1));
-}
-
-TEST(TwoNodes, ANodeThatTheOtherCannotFenceDoesNotWait) {
-  TestCluster c(2, device("pdu", {{"pcmk_host_list", "n1"}}));
-  EXPECT_EQ(first_order(c, 2), Seconds(0));
+TEST(DeviceTimes, KeepTheLastThreeOfEachNodeThroughTheirText) {
+  DeviceTimes times, again;
+  for (const int second : {9, 2, 4, 3})
+    EXPECT_TRUE(times.merge(
+        {{WallTime(Seconds(times.entries().size() + 10 - second)), "n 1", "a,b", Seconds(second)}}));
+  EXPECT_FALSE(times.merge(std::vector(times.entries())));
+  ASSERT_TRUE(again.load(times.text()));
+  EXPECT_EQ(again.entries(), times.entries());
+  EXPECT_EQ(again.longest("n 1", {{1, {{.device = "a"}, {.device = "b"}}}}), Seconds(4));
+  EXPECT_EQ(again.longest("n 1", {{1, {{.device = "another"}}}}), std::nullopt);
+  EXPECT_EQ(again.load("systole-fencing-times 2\n").error().code, Errc::kUnsupported);
+  EXPECT_EQ(again.load("systole-fencing-times 1\n5 \"n1\"\n").error().code, Errc::kParse);
 }
 
 }  // namespace

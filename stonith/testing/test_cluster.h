@@ -108,8 +108,9 @@ struct Behaviour {
 
 struct Plant {
   std::map<std::string, Behaviour> devices;
-  std::set<std::string> off;       // "pdu n3": what has no power from that device.
-  std::vector<std::string> calls;  // "n1 pdu off n3", power actions only
+  std::set<std::string> off;                      // "pdu n3": what has no power from that device.
+  std::vector<std::string> calls;                 // "n1 pdu off n3", power actions only
+  std::map<std::string, std::string> last_order;  // The agent's options for the last of these.
   bool metadata_hangs = false;
   std::vector<std::string> others;  // The same of status, monitor, list.
 };
@@ -192,6 +193,7 @@ class FakeProcesses : public Processes {
       return exit_after(id, b.time, code, action == "list" ? b.list : "");
     }
     plant_.calls.push_back(call);
+    plant_.last_order = o;
     if (b.hangs) return;
     if (b.fails > 0) {
       --b.fails;
@@ -267,8 +269,11 @@ class TestCluster {
       return {};
     };
     effects.outcome = [raw_node](const Outcome& o) { raw_node->outcomes.push_back(o); };
+    effects.lacks_carrier = [this, id] { return unplugged.contains(id); };
+    effects.store = [this, id](std::string record) { stored[id] = std::move(record); };
     node->fencer =
         std::make_unique<Fencer>(ports, Logger(), Paths{}, node->life, node->name, std::move(effects));
+    node->fencer->restore(stored[id]);
     node->fencer->configure(*document);
     nodes[id] = std::move(node);
   }
@@ -289,8 +294,20 @@ class TestCluster {
     const auto to = members_;
     if (std::find(to.begin(), to.end(), sender) == to.end()) return;
     delivered.emplace_back(sender, message);
-    for (const unsigned id : to) nodes[id]->fencer->on_message(NodeId{sender}, message);
+    for (const unsigned id : to) {
+      nodes[id]->fencer->on_message(NodeId{sender}, message);
+      const auto sound = nodes[id]->fencer->check_invariants();
+      if (!sound) ADD_FAILURE() << "n" << id << ": " << sound.error().message;
+    }
   }
+  void set_property(const std::string& name, const std::string& value) {
+    std::string xml = cib::to_xml(document->root());
+    xml.insert(xml.find("</cluster_property_set>"),
+               fmt::format(R"(<nvpair id="p-{0}" name="{0}" value="{1}"/>)", name, value));
+    document = std::make_unique<cib::Document>(cib::Document::parse(xml).value());
+    for (const auto& [id, node] : nodes) node->fencer->configure(*document);
+  }
+  void take_turns() { set_property("stonith-head-start", "turns"); }
   Request request(const std::string& target, const std::string& action = "off") {
     Request r;
     r.target = target;
@@ -313,6 +330,8 @@ class TestCluster {
   std::map<unsigned, std::unique_ptr<Node>> nodes;
   std::vector<Outcome> answers;
   std::vector<std::pair<unsigned, Bytes>> delivered;  // All messages, with who sent them.
+  std::set<unsigned> unplugged;                       // Nodes without a carrier.
+  std::map<unsigned, std::string> stored;             // By node; it outlasts boot().
   bool refuse_messages = false;
   bool carry_messages_over = false;  // What was sent in a view and not delivered comes in the next.
 

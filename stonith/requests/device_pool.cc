@@ -1,0 +1,210 @@
+#include "stonith/requests/device_pool.h"
+
+#include "lrmd/executor.h"
+#include "lrmd/glue_plugins.h"
+#include "stonith/watchdog/fallback.h"
+
+namespace systole::stonith {
+namespace {
+
+DeviceReply reply_to(const std::string& action, const DeviceRunner::Answer& answer) {
+  DeviceReply reply;
+  reply.output = answer.output;
+  reply.succeeded = answer.succeeded();
+  if (action == "status" && answer.kind == DeviceRunner::Answer::Kind::kExited) {
+    if (answer.code == kStatusOn) reply.power = DeviceReply::Power::kOn;
+    if (answer.code == kStatusOff) reply.power = DeviceReply::Power::kOff;
+    reply.succeeded = reply.power != DeviceReply::Power::kUnknown;
+  }
+  if (!reply.succeeded) reply.reason = fmt::format("{} {}", action, answer.words);
+  return reply;
+}
+
+}  // namespace
+
+DevicePool::DevicePool(const Context& context, Paths paths, std::function<const cib::Document&()> document,
+                       RuleTest rule_holds)
+    : context_(context),
+      paths_(std::move(paths)),
+      document_(std::move(document)),
+      rule_holds_(std::move(rule_holds)),
+      runner_(context.ports, context.log, paths_, context.name) {}
+
+void DevicePool::evaluate_rules() {
+  if (registry_.has_rules && document_) configure(document_());
+}
+
+void DevicePool::configure(const cib::Document& document) {
+  Registry before = std::exchange(registry_, parse_registry(document.root(), context_.name, rule_holds_));
+  elsewhere_.clear();
+  for (const auto& [node, id] : registry_.nodes)
+    if (registry_.has_rules && node != context_.name)
+      elsewhere_[node] = parse_registry(document.root(), node, rule_holds_);
+  for (const auto& [id, device] : registry_.devices) {
+    const auto known = before.devices.find(id);
+    const bool same = known != before.devices.end() && known->second.type == device.type &&
+                      known->second.parameters == device.parameters &&
+                      known->second.defect == device.defect &&
+                      known->second.host_check == device.host_check && known->second.hosts == device.hosts &&
+                      known->second.host_map == device.host_map;
+    if (same) continue;
+    lists_.erase(id);
+    if (!device.defect.empty()) context_.log.error("fencing device {} cannot be used: {}", id, device.defect);
+    if (device.type != kWatchdogAgent) refresh_list(device);
+  }
+  std::erase_if(lists_, [&](const auto& item) { return registry_.devices.count(item.first) == 0; });
+}
+
+Plan DevicePool::plan(const Task& task) const {
+  const auto there = elsewhere_.find(task.executor);
+  return plan_fencing(
+      there == elsewhere_.end() ? registry_ : there->second, lists_,
+      [this](const Device& device) { return runner_.known_facts(device); }, task);
+}
+
+std::vector<std::string> DevicePool::types() const {
+  std::vector<std::string> found;
+  const auto names = context_.ports.files->list(paths_.fence_agents);
+  const std::set<std::string> no_agents{"fence_ack_manual", "fence_legacy",   "fence_node",    "fence_tool",
+                                        "fence_pcmk",       "fence_sanlockd", "fence_watchdog"};
+  for (const auto& agent : names.value_or(std::vector<std::string>{})) {
+    if (!is_agent_type(agent) || no_agents.count(agent) != 0) continue;
+    const auto status = context_.ports.files->status(paths_.fence_agents + "/" + agent);
+    if (status && !status->directory && (status->mode & 0111U) != 0) found.push_back(agent);
+  }
+  const auto tools = context_.ports.files->list(paths_.tools);
+  for (const auto& program : tools.value_or(std::vector<std::string>{})) {
+    if (!program.starts_with(kPluginPrefix)) continue;
+    const std::string type = program.substr(kPluginPrefix.size());
+    if (type != kGlueAdapter) found.push_back(type);
+  }
+  if (std::ranges::count(tools.value_or(std::vector<std::string>{}),
+                         fmt::format("{}{}", kPluginPrefix, kGlueAdapter)) != 0)
+    std::ranges::copy(lrmd::glue_plugins(*context_.ports.files), std::back_inserter(found));
+  found.emplace_back(kTestAgent);
+  std::sort(found.begin(), found.end());
+  found.erase(std::unique(found.begin(), found.end()), found.end());
+  return found;
+}
+
+// Why a device cannot be asked from this node; empty if it can.
+std::string DevicePool::why_not_asked(const std::string& id, const std::string& action,
+                                      const std::string& target) const {
+  if (action != "status" && action != "monitor" && action != "list")
+    return fmt::format("does not support the query \"{}\": use status, monitor or list", action);
+  const auto found = registry_.devices.find(id);
+  if (found == registry_.devices.end()) return "is not configured, or is stopped";
+  const Device& device = found->second;
+  if (device.banned_nodes.contains(context_.name))
+    return fmt::format("is banned from {} by a location constraint", context_.name);
+  const AgentFacts facts = device.type == kTestAgent ? test_facts(device) : runner_.known_facts(device);
+  if (device.type == kWatchdogAgent || !facts.offers(action)) return fmt::format("has no action {}", action);
+  if (action != "status") return {};
+  // The answer would be about another machine.
+  return target.empty() ? "needs a node for status"
+                        : why_out_of_reach(registry_, lists_, device, facts, target);
+}
+
+DeviceRunner::Id DevicePool::query(const std::string& id, const std::string& action,
+                                   const std::string& target, Milliseconds timeout,
+                                   std::function<void(const DeviceReply&)> done) {
+  if (const std::string why = why_not_asked(id, action, target); !why.empty()) {
+    return runner_.refuse(why, [done = std::move(done)](const DeviceRunner::Answer& answer) {
+      done({.reason = answer.words});
+    });
+  }
+  return runner_.query(registry_.devices.at(id), action, action == "status" ? target : "", timeout,
+                       [action, done = std::move(done)](const DeviceRunner::Answer& answer) {
+                         done(reply_to(action, answer));
+                       });
+}
+
+void DevicePool::refresh_list(const Device& device) {
+  runner_.facts(device, [this, guard = alive_, device](const AgentFacts& facts) {
+    if (!*guard) return;
+    if (const std::string why = unassigned(device, facts); !why.empty()) {
+      context_.log.error("fencing device {} {}", device.id, why);
+      lists_[device.id] = {""};  // Nobody.
+      return;
+    }
+    const bool asks = device.host_check == HostCheck::kDynamicList ||
+                      (device.host_check == HostCheck::kDefault && !device.lists_hosts());
+    if (!asks || !facts.known || !facts.offers("list") || device.type == kTestAgent) return;
+    const auto own = device.timeouts.find("list");
+    runner_.run(device, "list", "", own == device.timeouts.end() ? Milliseconds(20000) : own->second,
+                [this, device](const DeviceRunner::Answer& answer) {
+                  if (answer.succeeded()) lists_[device.id] = parse_list(answer.output);
+                });
+  });
+}
+
+void DevicePool::operation(const std::string& resource, const std::string& task, Milliseconds timeout,
+                           OperationDone done) {
+  namespace ocf = lrmd::ocf;
+  evaluate_rules();
+  const auto later = [&](int rc, std::string reason) {
+    context_.ports.timers->post([guard = alive_, done, rc, reason = std::move(reason)] {
+      if (*guard) done(rc, reason);
+    });
+  };
+  if (task == "stop") {
+    started_.erase(resource);
+    return later(ocf::kOk, "");
+  }
+  if (task == "monitor" && started_.count(resource) == 0) return later(ocf::kNotRunning, "");
+  if (task != "start" && task != "monitor") {
+    return later(ocf::kUnimplemented, fmt::format("a fencing device has no action \"{}\"", task));
+  }
+  const auto found = registry_.devices.find(resource);
+  if (found == registry_.devices.end()) {
+    return later(ocf::kNotConfigured, fmt::format("{} is not configured as a fencing device", resource));
+  }
+  const Device device = found->second;
+  if (!device.defect.empty()) return later(ocf::kNotConfigured, device.defect);
+  if (device.type == kWatchdogAgent) {
+    started_.insert(resource);
+    return later(ocf::kOk, "");
+  }
+  if (device.type != kTestAgent) {
+    const auto program = find_program(device.type, paths_, *context_.ports.files);
+    if (!program) return later(ocf::kNotInstalled, program.error().message);
+  }
+  check_device(device, timeout,
+               [this, guard = alive_, task, resource, device, done](int rc, std::string reason) {
+                 if (!*guard) return;
+                 const std::string why = unassigned(device, runner_.known_facts(device));
+                 const bool used = std::ranges::any_of(registry_.levels, [&](const Level& level) {
+                   return std::ranges::count(level.devices, device.id) != 0;
+                 });
+                 if (rc == lrmd::ocf::kOk && !why.empty() && !used)
+                   return done(lrmd::ocf::kNotConfigured, fmt::format("{} {}", device.id, why));
+                 if (task == "start" && rc == lrmd::ocf::kOk) started_.insert(resource);
+                 if (rc == lrmd::ocf::kOk) refresh_list(device);
+                 done(rc, std::move(reason));
+               });
+}
+
+void DevicePool::check_device(const Device& device, Milliseconds timeout, OperationDone done) {
+  if (device.type == kTestAgent && device.parameters.count("monitor_command") == 0) {
+    // Nothing to ask the device with: at least what would be called must be callable.
+    const auto spec = device_spec(device, test_facts(device), "off", "node", paths_);
+    const auto program =
+        spec ? context_.ports.files->status(spec->argv[0]) : Result<Files::Status>(fail(spec.error()));
+    const bool callable = program && !program->directory && (program->mode & 0111U) != 0;
+    const std::string why = callable  ? ""
+                            : program ? spec->argv[0] + " is not executable"
+                                      : program.error().message;
+    context_.ports.timers->post([guard = alive_, done = std::move(done), callable, why] {
+      if (*guard) done(callable ? lrmd::ocf::kOk : lrmd::ocf::kNotConfigured, why);
+    });
+    return;
+  }
+  const auto own = device.timeouts.find("monitor");
+  runner_.run(device, "monitor", "", own == device.timeouts.end() ? timeout : own->second,
+              [device, done = std::move(done)](const DeviceRunner::Answer& answer) {
+                if (answer.succeeded()) return done(lrmd::ocf::kOk, "");
+                done(lrmd::ocf::kGenericError, fmt::format("monitor of {} {}", device.id, answer.words));
+              });
+}
+
+}  // namespace systole::stonith

@@ -1,0 +1,62 @@
+// DevicePool: the fencing devices that the CIB configures, what they say of themselves, and their operations
+// as resources.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "stonith/devices/device_runner.h"
+#include "stonith/requests/context.h"
+
+namespace systole::stonith {
+
+class DevicePool {
+ public:
+  // `document` and `rule_holds` are those of Fencer::Effects.
+  DevicePool(const Context& context, Paths paths, std::function<const cib::Document&()> document,
+             RuleTest rule_holds);
+  ~DevicePool() { *alive_ = false; }
+  DevicePool(const DevicePool&) = delete;
+  DevicePool& operator=(const DevicePool&) = delete;
+
+  void configure(const cib::Document& document);
+  // Rules depend on the time and on transient attributes, and neither is a change of the configuration.
+  void evaluate_rules();
+
+  const Registry& registry() const { return registry_; }
+  const Lists& lists() const { return lists_; }
+  DeviceRunner& runner() { return runner_; }
+  const DeviceRunner& runner() const { return runner_; }
+  Plan plan(const Task& task) const;
+  // With the cluster's stonith-action and stonith-timeout, so every node arrives at the same.
+  Plan usual_plan(const std::string& target, const std::string& executor) const {
+    return plan({target, registry_.action, executor, registry_.timeout});
+  }
+  std::vector<std::string> types() const;
+
+  // See Fencer::query() and Fencer::device_operation().
+  DeviceRunner::Id query(const std::string& id, const std::string& action, const std::string& target,
+                         Milliseconds timeout, std::function<void(const DeviceReply&)> done);
+  using OperationDone = std::function<void(int rc, std::string reason)>;
+  void operation(const std::string& resource, const std::string& task, Milliseconds timeout,
+                 OperationDone done);
+
+ private:
+  std::string why_not_asked(const std::string& id, const std::string& action,
+                            const std::string& target) const;
+  void refresh_list(const Device& device);
+  void check_device(const Device& device, Milliseconds timeout, OperationDone done);
+
+  const Context& context_;
+  Paths paths_;
+  std::function<const cib::Document&()> document_;
+  RuleTest rule_holds_;
+  DeviceRunner runner_;
+  Registry registry_;
+  std::map<std::string, Registry> elsewhere_;  // As the other nodes see it, if there are rules.
+  Lists lists_;
+  std::set<std::string> started_;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace systole::stonith
