@@ -23,6 +23,7 @@ class Draft {
     if (nodes > 0) w_.nodes = nodes;
     utilization_ = random_.chance(0.2);
     template_ = shape_.chance(0.2);
+    w_.takes_turns = SeededRandom(seed ^ 0x7475726e73ULL).chance(0.25);
     if (random_.chance(0.15)) w_.ticket = "ticketA";
     w_.secret = fmt::format("s3cret-{:x}", random_.next());
     for (std::uint64_t i = 0, count = 1 + random_.below(6); i < count; ++i) draw_part(i);
@@ -354,6 +355,7 @@ std::string Draft::document(const std::string& resources, const std::string& con
   std::string properties = nvpair(set, "stonith-enabled", "true") +
                            nvpair(set, "no-quorum-policy", w_.no_quorum_policy) +
                            nvpair(set, "cluster-recheck-interval", fmt::format("{}s", w_.recheck.count()));
+  if (w_.takes_turns) properties += nvpair(set, "stonith-head-start", "turns");
   if (utilization_) properties += nvpair(set, "placement-strategy", "balanced");
   Wiring switches;
   switches.second_switch = random_.chance(0.4);

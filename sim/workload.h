@@ -133,6 +133,7 @@ struct Workload {
   bool only_migrates = false;                 // Nothing happens for which a virtual machine has to be booted.
   Seconds recheck{60};                        // cluster-recheck-interval
   std::string no_quorum_policy = "stop";
+  bool takes_turns = false;          // stonith-head-start=turns
   std::string secret;                // A parameter's value that no log may show.
   std::string ticket;                // A ticket that something depends on: `ticketed`.
   std::string ticket_loss = "stop";  // The policy, for when it is revoked.

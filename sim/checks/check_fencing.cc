@@ -3,7 +3,7 @@
 #include <deque>
 #include <optional>
 
-#include "sim/checks/checkers.h"
+#include "sim/checks/race_limits.h"
 
 namespace systole::sim {
 namespace {
@@ -16,8 +16,6 @@ using Machine = Cluster::Machine;
 constexpr Duration kWindow = Seconds(9);
 constexpr Duration kAttempts =
     Seconds(130);  // Between two at one node: two operations' timeouts, and a margin.
-constexpr Duration kBadMost =
-    Seconds(200);  // The longest that a bad device's deed may come after the request.
 
 class Fencing : public Checker {
  public:
@@ -31,6 +29,7 @@ class Fencing : public Checker {
     views_[m.name].emplace_back(bench_.world().now(), view.members.size());
   }
   void happened(const Event& event) override {
+    limits_.happened(event);
     if (event.kind == Kind::kPowerOff) power_lost(event);
     if (event.kind == Kind::kAgentEnds && event.action == "stop" && event.code != 0)
       stop_failed_.insert(bench_.cluster.machine(event.node).life);
@@ -66,9 +65,8 @@ class Fencing : public Checker {
     // The shooter was shot by this node, and had fired before. (A device that acts late may do that to
     // anybody.)
     const auto fired = fired_.find({event.by, event.node});
-    const bool badly = bad_ && bench_.world().now() - *bad_ < kBadMost;
     if (fired != fired_.end() && off_by_[event.by] == event.node && fired->second <= off_[event.by] &&
-        !badly) {
+        !limits_.exceeded()) {
       bench_.violated("S4 who may fence", fmt::format("{} and {} shot each other", event.node, event.by));
     }
     off_by_[event.node] = event.by;
@@ -108,10 +106,6 @@ class Fencing : public Checker {
     const Machine* m = shooter_of(event.by);
     if (m == nullptr || m->view.members.empty()) return;
     fired_[{event.by, event.node}] = bench_.world().now();
-    for (const auto& [name, faults] : bench_.real().devices) {
-      if (faults.late + faults.hangs + faults.fails + faults.lies + faults.mute > 0)
-        bad_ = bench_.world().now();
-    }
     storm(event, *m);
     const bool sees = std::any_of(m->view.members.begin(), m->view.members.end(), [&](const NodeLife& l) {
       const Machine* other = bench_.cluster.machine(l.node);
@@ -162,7 +156,7 @@ class Fencing : public Checker {
   std::map<std::string, Time> off_;
   std::map<std::pair<std::string, std::string>, Time> fired_;  // (by, at)
   std::map<std::string, std::string> off_by_;
-  std::optional<Time> bad_;  // When a device that may act late or lie was last asked.
+  RaceLimits limits_{bench_};
   std::map<std::string, std::map<std::string, std::pair<Time, Time>>> aimed_;  // By, at: first and last.
   std::map<std::string, std::deque<std::pair<Time, std::size_t>>> views_;  // Since when, of how many members.
   std::map<std::string, Time> by_majority_;                                // At whom a majority last shot.

@@ -1,9 +1,8 @@
 // S19 and S20: which hosts really lose power to fencing devices.
 #include <algorithm>
-#include <optional>
 
 #include "controller/bus.h"
-#include "sim/checks/checkers.h"
+#include "sim/checks/race_limits.h"
 #include "stonith/messages.h"
 
 namespace systole::sim {
@@ -23,8 +22,7 @@ class PowerCuts : public Checker {
 
   void happened(const ClusterWorld::Event& event) override {
     using EventKind = ClusterWorld::Event::Kind;
-    if (event.kind == EventKind::kFenceRuns && event.action != "status" && event.action != "on")
-      note_faults();
+    limits_.happened(event);
     if (event.kind == EventKind::kPowerOn) off_by_.erase(event.node);
     if (event.kind != EventKind::kPowerOff || !is_node(event.by)) return;
     off_by_[event.node] = event.by;
@@ -37,14 +35,6 @@ class PowerCuts : public Checker {
     return std::ranges::any_of(bench_.cluster.machines(), [&](const auto& m) { return m->name == name; });
   }
 
-  // A slow device is not faulty: it acts within its timeout.
-  void note_faults() {
-    for (const auto& [name, faults] : bench_.real().devices) {
-      if (faults.late + faults.hangs + faults.fails + faults.lies + faults.mute > 0)
-        faulty_at_ = bench_.world().now();
-    }
-  }
-
   void check_target(const ClusterWorld::Event& cut) {
     const auto order = ordered_.find(cut.node);
     if (order != ordered_.end() && bench_.world().now() - order->second < kOrderLasts) return;
@@ -55,17 +45,16 @@ class PowerCuts : public Checker {
   void check_survivor(const ClusterWorld::Event& cut) {
     const auto other = off_by_.find(cut.by);
     if (bench_.workload.nodes != 2 || other == off_by_.end() || other->second != cut.node) return;
-    if (faulty_at_ && bench_.world().now() - *faulty_at_ < kFaultLasts) return;
+    if (limits_.exceeded()) return;
     bench_.violated("S20 one survivor",
                     fmt::format("{} and {} have switched each other off", cut.node, cut.by));
   }
 
   // Nine levels may each use up their timeout, and the last device may act 90 s late.
   static constexpr Seconds kOrderLasts{640};
-  static constexpr Seconds kFaultLasts{200};
   std::map<std::string, Time> ordered_;        // By target, the last order to cut its power.
   std::map<std::string, std::string> off_by_;  // By host without power, the node that cut it.
-  std::optional<Time> faulty_at_;              // When a faulty device was last told to cut power.
+  RaceLimits limits_{bench_};
 };
 
 }  // namespace

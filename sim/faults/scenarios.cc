@@ -65,7 +65,7 @@ constexpr Scenario kScenarios[] = {
      }},
     {{"slow-switch",
       "two nodes lose sight of each other, and their devices take up to the timeout to cut power: one "
-      "survives"},
+      "survives if they take turns, or if the devices act within 4 s"},
      2,
      2,
      [](SeededRandom& random, Workload& w) {
