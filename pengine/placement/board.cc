@@ -171,6 +171,29 @@ void Board::report_promotion(ResourceId instance, NodeId node, int score) {
     result_.scores.push_back({"promotion", config()[instance].id, config()[node].name, score});
 }
 
+void Board::revoke_node(ResourceId primitive, const Term& term, ResourceId blocker) {
+  Assignment& assignment = result_.resources[primitive];
+  assignment.node = {};
+  assignment.role = Role::kStopped;
+  assignment.choice = Choice::kNone;
+  assignment.obstacle = blocker ? Obstacle::kPrimary : Obstacle::kNoNode;
+  assignment.blocker = blocker;
+  if (!options_.reasons) return;
+  result_.accounts[primitive].terms.push_back(term);
+  result_.accounts[primitive].nodes[term.node].score = -kInfinity;
+}
+
+void Board::revoke_role(ResourceId primitive, const Term& term) {
+  result_.resources[primitive].role = Role::kUnpromoted;
+  result_.resources[primitive].promotion_score = -kInfinity;
+  if (options_.reasons) result_.accounts[primitive].promotion_terms.push_back(term);
+}
+
+void Board::tolerate(ResourceId primitive, bool role) {
+  Assignment& assignment = result_.resources[primitive];
+  (role ? assignment.role_tolerated : assignment.node_tolerated) = true;
+}
+
 Placement Board::finish() && {
   begin_turn({});
   for (const NodeId node : nodes_by_name_)

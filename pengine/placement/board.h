@@ -59,6 +59,7 @@ class Board {
   Sheet& sheet(ResourceId id) { return sheets_[id]; }
   bool decided(ResourceId id) const { return undecided_[id] == 0; }  // A collection: all of its primitives.
   const Assignment& operator[](ResourceId id) const { return result_.resources[id]; }
+  std::span<const ResourceId> sequence() const { return result_.sequence; }
 
   // The instances of a clone, or the containers of a bundle, in the order of their claims. Of those that are
   // stopped, no more than there are nodes.
@@ -72,6 +73,11 @@ class Board {
   void accept(ResourceId primitive, Verdict verdict);
   void set_role(ResourceId primitive, Role role, int promotion_score, std::span<const Term> terms);
   void report_promotion(ResourceId instance, NodeId node, int score);
+  // For close_loops(). `blocker` is as in Assignment, or none. The capacity stays taken.
+  void revoke_node(ResourceId primitive, const Term& term, ResourceId blocker);
+  void revoke_role(ResourceId primitive, const Term& term);
+  void tolerate(ResourceId primitive, bool role);
+  void propose(const Correction& correction) { result_.proposals.push_back(correction); }
   Placement finish() &&;
 
  private:

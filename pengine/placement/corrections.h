@@ -8,10 +8,6 @@
 
 namespace systole::pengine::engine {
 
-// For mandatory colocations that were skipped to open a loop, and that the placement breaks. What breaks one
-// already and stays is left alone.
-std::vector<Correction> against_broken_colocations(const Cluster& cluster, const Placement& placement);
-
 // A way to run a resource that is placed nowhere, or to promote a clone of which no instance is: all that it
 // must be with is sent to one node.
 struct Rescue {
@@ -28,6 +24,9 @@ std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placem
 // Corrections that would keep healthy resources and promoted roles where they are, in each circle of
 // colocated resources in which the placement may have moved them in vain.
 std::vector<Correction> against_moves(const Cluster& cluster, const Placement& placement);
+// Corrections that would keep all that is healthy where it is, in each circle in which closing a loop has
+// cost a healthy resource its last node or its role.
+std::vector<Correction> against_losses_in_loops(const Cluster& cluster, const Placement& placement);
 // Those of the corrections in whose circles `staying`, which was made with them, meets more preferences.
 std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving,
                                       const Placement& staying, std::vector<Correction> corrections);

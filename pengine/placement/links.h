@@ -35,6 +35,7 @@ class Links {
  public:
   explicit Links(const Cluster& cluster);
 
+  const std::deque<Link>& all() const { return links_; }
   // With those that the resource has from its group, clone or bundle.
   LinkList primaries(ResourceId id) const { return lists_[id].primaries; }
   LinkList dependents(ResourceId id) const { return lists_[id].dependents; }

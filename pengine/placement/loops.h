@@ -2,13 +2,12 @@
 // colocation that was skipped for that.
 #pragma once
 
-#include "pengine/placement/links.h"
-#include "pengine/placement/placement.h"
+#include "pengine/placement/board.h"
 
 namespace systole::pengine::engine::placing {
 
-// If it is mandatory and its primary has turned out to be stopped, its dependent is not started, nor what
-// follows that. What is active stays.
-void close_loops(const Cluster& cluster, const Links& links, Placement& placement);
+// When all is placed: if such a colocation is mandatory and broken, its dependent loses the node or the role,
+// and so does all that must be with it. What breaks one already may stay as it is.
+void close_loops(Board& board);
 
 }  // namespace systole::pengine::engine::placing

@@ -124,6 +124,32 @@ std::vector<Correction> against_moves(const Cluster& cluster, const Placement& p
   return corrections;
 }
 
+std::vector<Correction> against_losses_in_loops(const Cluster& cluster, const Placement& placement) {
+  if (placement.proposals.empty()) return {};
+  const Configuration& config = cluster.config;
+  const Table<ResourceId, ResourceId> circles = placing::circles_of(config);
+  std::set<ResourceId> loops, losing;
+  for (const Correction& proposal : placement.proposals) loops.insert(circles[proposal.resource]);
+  Table<DefinitionId, Role> reached(config.definitions.size(), Role::kStopped);
+  for (const ResourceId id : placement.sequence)
+    reached[config[id].definition] = std::max(reached[config[id].definition], placement[id].role);
+  std::vector<Correction> corrections;
+  for (const ResourceId id : placement.sequence) {
+    const ResourceState& state = cluster.observed[id];
+    if (!loops.contains(circles[id]) || state.failed || state.active.size() != 1) continue;
+    const Term stay{.kind = Term::Kind::kNoGain, .node = state.active.front().node, .score = kInfinity};
+    if (!placement.usable.contains(stay.node)) continue;
+    const Role role = reached[config[id].definition];
+    const bool promoted = state.role == Role::kPromoted;
+    if (role == Role::kStopped || (promoted && role != Role::kPromoted)) losing.insert(circles[id]);
+    corrections.push_back({id, stay});
+    if (promoted) corrections.push_back({id, stay, true});
+  }
+  std::erase_if(corrections,
+                [&](const Correction& each) { return !losing.contains(circles[each.resource]); });
+  return corrections;
+}
+
 std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving,
                                       const Placement& staying, std::vector<Correction> corrections) {
   const PlacementOptions options;

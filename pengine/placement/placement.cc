@@ -93,8 +93,8 @@ Placement place(const Cluster& cluster, const PlacementOptions& options) {
   const placing::Links& links = board.links();
   for (const placing::Step& step : make_agenda(cluster.config, links, placing::order_of_turns(board)))
     placing::take(board, step);
+  placing::close_loops(board);
   Placement placement = std::move(board).finish();
-  placing::close_loops(cluster, links, placement);
   placing::apply_quorum_policy(cluster, placement);
   return placement;
 }

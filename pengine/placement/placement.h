@@ -80,6 +80,8 @@ struct Assignment {
   // It lacks the quorum that it requires. What no-quorum-policy stops or demotes has `node` and `role`
   // lowered already. What is not active keeps the node that it would get, but may not be started there.
   bool lacks_quorum = false;
+  // It breaks a mandatory colocation of a loop already. It may keep its node or role, but not take it anew.
+  bool node_tolerated = false, role_tolerated = false;
   Choice choice = Choice::kNone;
   int promotion_score = 0;  // In a promotable clone. Negative: it cannot be promoted.
   NodeSet enabled;          // The nodes that it is meant for: all, or those that an opt-in cluster names.
@@ -121,6 +123,8 @@ struct Placement {
   std::vector<LoadTie> ties;            // With PlacementOptions::ties; in the order of `sequence`.
   Table<ResourceId, Account> accounts;  // With PlacementOptions::reasons.
   std::vector<Score> scores;            // With PlacementOptions::scores: final and promotion scores.
+  // What a loop of colocations has cost its node or role may get another in a placement with these.
+  std::vector<Correction> proposals;
 
   const Assignment& operator[](ResourceId id) const { return resources[id]; }
 };

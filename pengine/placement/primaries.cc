@@ -187,6 +187,14 @@ bool about_promotion(const Configuration& config, const Link& link) {
   return !(link.binds() && has_instances(config[link.primary]) && link.primary_role != Role::kUnpromoted);
 }
 
+bool restricts_place(const Configuration& config, const Link& link) {
+  if (link.primary_role == Role::kUnknown) return true;
+  const ResourceId clone = clone_in(config, link.primary);
+  if (!(clone && config.arrangement(clone).promotable) && !config.promotable(link.primary)) return false;
+  // Between instances and replicas, the role in the bundle counts for promotion only.
+  return !is_bundle(config[link.primary]) || !has_instances(config[link.dependent]);
+}
+
 std::vector<Position> positions(const Board& board, ResourceId subject, const Link& link) {
   const Configuration& config = board.config();
   const Resource& primary = config[link.primary];
@@ -212,6 +220,21 @@ std::vector<Position> positions(const Board& board, ResourceId subject, const Li
   return found;
 }
 
+bool primary_leaves(const Board& board, const Link& link, NodeId node) {
+  const auto is_there = [&](NodeId host, Role role) {
+    return (link.primary_role == Role::kUnknown || role == link.primary_role) &&
+           board.same_place(host, board.host(node), link.attribute);
+  };
+  const auto is_there_now = [&](const Activity& at) {
+    const Node& on = board.config()[at.node];
+    return is_there(on.bundle ? home_of(board.cluster(), on.container) : at.node, at.role);
+  };
+  return any_primitive(board.config(), link.primary, [&](ResourceId id) {
+    return std::ranges::any_of(board.cluster().observed[id].active, is_there_now) &&
+           !is_there(board.host(board[id].node), board[id].role);
+  });
+}
+
 void stay_with_early_member(const Board& board, ResourceId member, Sheet& sheet) {
   const Configuration& config = board.config();
   if (member == config[config[member].parent].children.back()) return;
@@ -227,14 +250,7 @@ void stay_with_early_member(const Board& board, ResourceId member, Sheet& sheet)
 void follow(const Board& board, ResourceId subject, const Link& link, Sheet& sheet) {
   if (link.in_group && !board.decided(link.primary)) leave_room_for_late_member(board, link, sheet);
   if (!board.decided(link.primary)) return;  // In a loop of colocations, one of them has to go first.
-  const ResourceId clone = clone_in(board.config(), link.primary);
-  const bool has_roles = clone && board.config().arrangement(clone).promotable;
-  if (link.primary_role != Role::kUnknown && !has_roles && !board.config().promotable(link.primary)) return;
-  // Between instances and replicas, the role in the bundle counts for promotion only.
-  if (link.primary_role != Role::kUnknown && is_bundle(board.config()[link.primary]) &&
-      has_instances(board.config()[link.dependent]))
-    return;
-  Follower(board, subject, link, sheet).run();
+  if (restricts_place(board.config(), link)) Follower(board, subject, link, sheet).run();
 }
 
 }  // namespace systole::pengine::engine::placing

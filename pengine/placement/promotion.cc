@@ -167,6 +167,16 @@ class Election {
            !config_.arrangement(link.dependent).interleave;
   }
 
+  // What is promoted without the other clone already stays so. If that clone runs nowhere, a promotion is
+  // planned and shown as blocked.
+  bool may_do_without(const Candidate& candidate, const Link& link, bool anywhere) const {
+    const bool promoted_here = any_primitive(config_, candidate.instance, [&](ResourceId id) {
+      const Activity* at = board_.cluster().observed[id].on(candidate.node);
+      return at != nullptr && at->role == Role::kPromoted;
+    });
+    return promoted_here ? !primary_leaves(board_, link, candidate.node) : !anywhere;
+  }
+
   void add_primary(Candidate& candidate, const Link& link) const {
     if (!about_promotion(config_, link) || !board_.decided(link.primary)) return;
     const NodeId node = runs_in_bundle(config_, link.primary) ? candidate.node : board_.host(candidate.node);
@@ -182,7 +192,7 @@ class Election {
       credit(candidate, term, together ? -link.score : 0);
     else if (together)
       credit(candidate, term, shares_rating(link) ? 0 : link.score);
-    else if (link.binds() && (!shares_rating(link) || (anywhere && !candidate.promoted_now)))
+    else if (link.binds() && (!shares_rating(link) || !may_do_without(candidate, link, anywhere)))
       credit(candidate, term, -kInfinity);
   }
 

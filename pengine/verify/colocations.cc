@@ -93,25 +93,10 @@ class ColocationCheck {
            });
   }
 
-  // Clones that must be with each other can only come up if one of them goes first without the other.
-  bool is_in_loop_of_clones(ResourceId dependent, ResourceId primary) const {
-    const ResourceId own = config_[dependent].top;
-    if (!is_replicated(config_[own]) || config_[primary].top == own) return false;
-    std::vector<ResourceId> reached{config_[primary].top};
-    for (std::size_t next = 0; next < reached.size(); ++next)
-      for (const Colocation& each : config_.colocations)
-        if (const ResourceId top = config_[each.primary].top; each.score >= kInfinity &&
-                                                              config_[each.dependent].top == reached[next] &&
-                                                              std::ranges::count(reached, top) == 0)
-          reached.push_back(top);
-    return std::ranges::count(reached, own) > 0;
-  }
-
   void check_together(const Tenure& dependent, ResourceId primary, const std::vector<Tenure>& there) {
     if (timeline_.ends(dependent) ||
         std::ranges::any_of(there, [&](const Tenure& tenure) { return !timeline_.ends(tenure); }))
       return;
-    if (dependent.begin && is_in_loop_of_clones(dependent.resource, primary)) return;
     if (dependent.begin)
       return report(dependent.begin, {primary, {}, Level::kActive, {}, {}},
                     fmt::format("{} will not be there", config_[primary].id));
