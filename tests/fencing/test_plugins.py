@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """systole-fence-ipmi and systole-fence-pdu by themselves, against simulated devices on loopback."""
+import concurrent.futures
 import os
+import signal
 import subprocess
 import sys
 import xml.etree.ElementTree as ET
@@ -10,7 +12,7 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(
 from harness import binaries, expect, main, wait_for  # noqa: E402
 from devices import LOOPBACK, Device, Relay, udp_socket  # noqa: E402
 from power_lab import install_devices  # noqa: E402
-from scripted_bmc import ScriptedBmc, frame  # noqa: E402
+from scripted_bmc import COMMANDS, SETUP, ScriptedBmc, frame  # noqa: E402
 
 ON, FAILED, OFF = 0, 1, 2
 SECRETS = ("secret", "hunter2", "private")
@@ -18,6 +20,9 @@ LOGIN = {"ipmi": "username=admin password=secret", "pdu": ""}
 V3 = "snmp_version=3 username=admin password=authsecret snmp_auth_prot=SHA snmp_priv_prot=AES snmp_priv_passwd=privsecret"
 SIGNED = f"{V3} snmp_priv_prot= snmp_priv_passwd="
 IMPATIENT = "login_timeout=1 shell_timeout=1 power_timeout=0.5"
+DEFAULT_LIMITS = "login_timeout=5 shell_timeout=3"
+LOGIN_MESSAGES = {"lanplus=1": ("capabilities", "open_session", "rakp1", "rakp3", "privilege"),
+                  "lanplus=0": ("capabilities", "challenge", "activate", "privilege")}
 
 
 def call(kind, port, options, code, *texts):
@@ -151,6 +156,86 @@ def suite_17(suite):
             call("ipmi", bmc.port, "action=status shell_timeout=1", FAILED, reason)
 
 
+def side_by_side(function, cases):
+    with concurrent.futures.ThreadPoolExecutor(len(cases)) as pool:
+        list(pool.map(lambda case: function(*case), cases))
+
+
+def switches_off(options, behaviour, slots_left=0):
+    """With the default time limits. At most `slots_left` slots stay taken."""
+    with ScriptedBmc(**behaviour) as bmc:
+        try:
+            call("ipmi", bmc.port, f"action=off verbose=1 {DEFAULT_LIMITS} {options}", 0)
+            expect(not bmc.on, "the BMC is on")
+            wait_for(lambda: len(bmc.sessions) <= slots_left and bmc.open_sessions <= ("lost_answers" in behaviour) * slots_left,
+                     30, "the slots freed")
+        except Exception as error:
+            error.args = (f"{behaviour}: {error}",)
+            raise
+
+
+def slow_bmc(suite):
+    install_devices()
+    with suite.step("IPMI 1.5 as ipmitool speaks it"), ScriptedBmc() as bmc:
+        command = ["ipmitool", "-I", "lan", "-A", "MD5", "-H", LOOPBACK, "-p", str(bmc.port), "-U", "admin", "-P", "secret",
+                   "chassis", "power", "status"]
+        expect("is on" in subprocess.run(command, capture_output=True, text=True, check=False).stdout, "ipmitool fails")
+    for version, messages in LOGIN_MESSAGES.items():
+        # IPMI 1.5 has no message that gives a challenge back, so each repeated one keeps its slot until it expires.
+        kinds = [[name] for name in messages] + [[*SETUP.values(), *COMMANDS.values()]]
+        with suite.step(f"{version}: each message of the login may take 0.6, 1.2 or 3 s, and so may all"):
+            side_by_side(switches_off, [
+                (version, {"slow": dict.fromkeys(kind, seconds), "overlapping": overlapping}, 2 * (kind == ["challenge"]))
+                for kind in kinds for seconds in (0.6, 1.2, 3) for overlapping in (False, True)])
+        with suite.step(f"{version}: one slot is enough for a slow login"):
+            side_by_side(switches_off, [(version, {"slow": {name: 1.2}, "slots": 1}) for name in messages])
+        with suite.step(f"{version}: any request or answer may be lost"):
+            side_by_side(switches_off, [(version, {"lost_requests": [name]}) for name in (*messages, "status", "control", "close")]
+                         + [(version, {"lost_answers": [name]}, int(name in ("open_session", "challenge", "activate")))
+                            for name in (*messages, "status", "control")])
+    with suite.step("a slow BMC may ignore the cipher suite that it lacks"):
+        side_by_side(switches_off, [("", {"slow": {"open_session": seconds}, "silent_on_suites": True})
+                                    for seconds in (0, 0.6, 1.2)])
+
+
+def ends_by_signal(options, message, behaviour):
+    with ScriptedBmc(**behaviour) as bmc:
+        command = [f"{binaries()}/systole-fence-ipmi", "-a", LOOPBACK, f"-u{bmc.port}", "-ladmin", "-psecret", *options.split()]
+        with subprocess.Popen([*command, "--login-timeout=60", "--shell-timeout=60"], stderr=subprocess.DEVNULL) as child:
+            wait_for(lambda: bmc.received[message], 60, message)
+            child.terminate()
+            expect(child.wait(60) == -signal.SIGTERM, f"{options}, {message}: exit {child.returncode}")
+        wait_for(lambda: not bmc.sessions, 60, f"{options}, {message}: the slots freed")
+        expect(bmc.on == (message != "control"), f"{options}, {message}: a command was sent after the signal")
+
+
+def session_slots(suite):
+    with suite.step("a fast BMC gets no message that is not needed"), ScriptedBmc(slots=1) as bmc:
+        call("ipmi", bmc.port, "action=status", ON)
+        expect({name for name, count in bmc.received.items() if count} == {*LOGIN_MESSAGES["lanplus=1"], "status", "close"},
+               f"{bmc.received}")
+    with suite.step("a failed login or action leaves no slot taken"), ScriptedBmc(forge=lambda b, m: None) as bmc:
+        for options, remedy in (("password=hunter2", "password"), ("username=nobody", "unknown user"), ("cipher=3", "cipher"),
+                                ("shell_timeout=0.2", "reading the power state")):
+            call("ipmi", bmc.port, f"action=off {options}", FAILED, remedy)
+            wait_for(lambda: not bmc.sessions, 20, f"{options}: the slots freed")
+    for version, first in (("lanplus=1", "open_session"), ("lanplus=0", "challenge")):
+        with suite.step(f"{version}: a BMC without a free slot is named, and asked again"), ScriptedBmc(slots=0) as bmc:
+            call("ipmi", bmc.port, f"action=status {version} login_timeout=1", FAILED, "no free session", "other programs")
+            asked = bmc.received[first]
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                status = pool.submit(call, "ipmi", bmc.port, f"action=status {version}", ON)
+                wait_for(lambda: bmc.received[first] > asked + 2, 20, "the login")
+                bmc.slots = 1
+                status.result()
+    with suite.step("SIGTERM frees the slot at any stage, and no command follows it"):
+        side_by_side(ends_by_signal, [
+            *((f"-o off {flag}", name, {"slow": {name: 3}}) for flag, names in (
+                ("-P", ("open_session", "rakp1", "rakp3", "privilege", "status")), ("-Amd5", ("activate", "privilege", "status")))
+              for name in names),
+            ("-o off --power-wait=600", "control", {}), ("-o reboot --off-time=600", "control", {})])
+
+
 def pdu(suite):
     table = ".1.3.6.1.4.1.318.1.1.4.4.2.1"
     custom = f"state_oid={table}.3 state_on=1 state_off=2 control_oid={table}.3 control_on=1 control_off=2 name_oid={table}.4"
@@ -198,4 +283,4 @@ def pdu(suite):
 
 
 if __name__ == "__main__":
-    main("plugins", protocol, ipmi, suite_17, pdu)
+    main("plugins", protocol, ipmi, suite_17, slow_bmc, session_slots, pdu)

@@ -95,7 +95,7 @@ class Bmc : public PowerDevice {
         trace_(trace),
         login_(std::move(login)),
         limit_(timeout_option(options, "shell_timeout")),
-        link_(trace, options.time("ipmitool_timeout")),
+        link_(trace, termination_, options.time("ipmitool_timeout")),
         session_(link_, trace) {}
 
   Result<void> open() override {
@@ -107,6 +107,7 @@ class Bmc : public PowerDevice {
     if (!endpoint) return fail(endpoint.error());
     if (const auto connected = link_.connect(*endpoint); !connected)
       return failed_step("connecting", connected.error(), "ip and the route to it");
+    termination_.defer();
     return session_.open(login_);
   }
 
@@ -128,11 +129,12 @@ class Bmc : public PowerDevice {
     return on ? control(kPowerUp, "switching on") : control(kPowerDown, "switching off");
   }
   Result<void> cycle() override { return control(kPowerCycle, "cycling the power"); }
+  Result<void> pause(Duration time) override { return termination_.pause(time); }
 
  private:
   Result<void> control(std::uint8_t operation, std::string_view step) {
     trace_.note(fmt::format("Chassis control: {}", step));
-    const auto done = session_.call({kChassis, kChassisControl, {operation}}, 0, limit_);
+    const auto done = session_.call({kChassis, kChassisControl, {operation}, true}, 0, limit_);
     if (!done)
       return failed_step(step, done.error(), "the BMC, and that privlvl is operator or administrator");
     return {};
@@ -142,6 +144,7 @@ class Bmc : public PowerDevice {
   Trace& trace_;
   Login login_;
   Milliseconds limit_;
+  Termination termination_;  // Outlives the session.
   Link link_;
   Session session_;
 };

@@ -18,6 +18,7 @@ Bytes padded(std::string_view text, std::size_t size);
 struct Request {
   std::uint8_t function = 0, command = 0;
   Bytes data;
+  bool once = false;  // Its copies have one number, so that the BMC can tell them from new requests.
 };
 struct Response {
   std::uint8_t completion = 0;

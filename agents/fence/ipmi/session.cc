@@ -9,11 +9,18 @@ constexpr std::uint8_t kGetCapabilities = 0x38, kGetChallenge = 0x39, kActivateS
 constexpr std::uint8_t kThisChannel = 0x0e, kExtended = 0x80, kHasLanplus = 0x02;
 // How far an answer's sequence number may be ahead: the answers in between were lost.
 constexpr std::uint32_t kSequenceWindow = 64;
+constexpr Milliseconds kFirstWaitForSlot{250};
+
+bool lacks_slot(const Request& request, std::uint8_t code) {
+  if (request.function != kApplication) return false;
+  if (code == 0xc0) return request.command == kGetChallenge || request.command == kActivateSession;
+  return request.command == kActivateSession && code >= 0x81 && code <= 0x83;
+}
 
 const char* completion_text(const Request& request, std::uint8_t code) {
   const std::uint8_t command = request.function == kApplication ? request.command : 0;
   if (command == kGetChallenge && (code == 0x81 || code == 0x82)) return "unknown user";
-  if (command == kActivateSession && code >= 0x81 && code <= 0x83) return "no free session";
+  if (lacks_slot(request, code)) return "no free session";
   if (command == kActivateSession && code == 0x86) return "privilege level not allowed";
   if (command == kSetPrivilege && (code == 0x80 || code == 0x81)) return "privilege level not allowed";
   switch (code) {
@@ -35,6 +42,7 @@ const char* completion_text(const Request& request, std::uint8_t code) {
 }  // namespace
 
 tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy) {
+  if (cause.code == Errc::kCancelled) return fail(cause.code, "{}: {}", step, cause.message);
   return fail(cause.code, "{}: {}. Check {}", step, cause.message, remedy);
 }
 
@@ -55,29 +63,53 @@ Result<Bytes> Channel::unwrap(ByteView datagram) {
   return std::move(packet->payload);
 }
 
-Session::~Session() {
-  if (channel_.next_sequence == 0) return;
-  link_.send(channel_.wrap(
-      encode_request({kApplication, kCloseSession, le32(channel_.bmc_session)}, next_number())));
+void Session::close(Channel& channel) {
+  if (channel.next_sequence != 0) {
+    const Request request{kApplication, kCloseSession, le32(channel.bmc_session)};
+    const std::uint8_t number = next_number();
+    const auto accept = [&](ByteView datagram) {
+      return channel.unwrap(datagram)
+          .and_then([&](const Bytes& message) { return decode_response(message, request, number); })
+          .map([](const Response&) { return std::size_t{0}; });
+    };
+    link_.take_leave({[&] { return channel.wrap(encode_request(request, number)); }, accept});
+  }
+  channel = {};
+}
+
+Result<std::vector<Bytes>> Session::call_for_all(const Request& request, std::size_t least,
+                                                 Milliseconds limit) {
+  std::vector<std::uint8_t> numbers;  // Of the copies.
+  std::vector<Response> responses;
+  const auto build = [&] {
+    numbers.push_back(request.once && !numbers.empty() ? numbers.back() : next_number());
+    return channel_.wrap(encode_request(request, numbers.back()));
+  };
+  const auto accept = [&](ByteView datagram) -> Result<std::size_t> {
+    const auto message = channel_.unwrap(datagram);
+    if (!message) return fail(message.error());
+    for (std::size_t copy = numbers.size() - 1;; --copy) {
+      auto response = decode_response(*message, request, numbers[copy]);
+      if (!response && copy == 0) return fail(response.error());
+      if (!response) continue;
+      responses.push_back(std::move(*response));
+      return copy;
+    }
+  };
+  const bool activates = request.function == kApplication && request.command == kActivateSession;
+  if (const auto done = link_.exchange({build, accept, activates}, limit); !done) return fail(done.error());
+  std::vector<Bytes> data;
+  for (Response& response : responses)
+    if (response.completion == 0 && response.data.size() >= least) data.push_back(std::move(response.data));
+  if (!data.empty()) return data;
+  const std::uint8_t code = responses.front().completion;
+  if (code == 0) return fail(Errc::kParse, "the BMC's answer is too short");
+  return fail(lacks_slot(request, code) ? Errc::kUnavailable : Errc::kConflict,
+              "the BMC answered \"{}\" (completion code {:#04x})", completion_text(request, code), code);
 }
 
 Result<Bytes> Session::call(const Request& request, std::size_t least, Milliseconds limit) {
-  const std::uint8_t number = next_number();
-  Response response;
-  const auto accept = [&](ByteView datagram) {
-    return channel_.unwrap(datagram)
-        .and_then([&](const Bytes& message) { return decode_response(message, request, number); })
-        .map([&](Response decoded) { response = std::move(decoded); });
-  };
-  const auto done =
-      link_.exchange([&] { return channel_.wrap(encode_request(request, number)); }, accept, limit);
-  if (!done) return fail(done.error());
-  if (response.completion != 0) {
-    return fail(Errc::kConflict, "the BMC answered \"{}\" (completion code {:#04x})",
-                completion_text(request, response.completion), response.completion);
-  }
-  if (response.data.size() < least) return fail(Errc::kParse, "the BMC's answer is too short");
-  return std::move(response.data);
+  return call_for_all(request, least, limit).map([](const std::vector<Bytes>& all) { return all.back(); });
 }
 
 Result<Bytes> Session::capabilities(const Login& login) {
@@ -94,14 +126,31 @@ Result<void> Session::open(const Login& login) {
   const auto offer = capabilities(login);
   if (!offer)
     return failed_step("connecting", offer.error(), "ip, ipport, and that IPMI over LAN is enabled");
-  const bool has_lanplus = ((*offer)[1] & kExtended) != 0 && ((*offer)[3] & kHasLanplus) != 0;
-  if (login.lanplus.value_or(has_lanplus)) {
-    auto channel = open_lanplus(link_, login, trace_);
-    if (!channel) return fail(channel.error());
-    channel_ = std::move(*channel);
-  } else if (auto opened = open_lan(login, (*offer)[1]); !opened) {
-    return opened;
+  const Time end = monotonic_now() + login.limit;
+  Duration wait = kFirstWaitForSlot;
+  for (bool restarted = false;;) {
+    link_.take_repeated();
+    auto done = log_in(login, *offer);
+    if (done) return {};
+    close(channel_);
+    if (done.error().code == Errc::kUnavailable) {
+      // Another node's monitor holds its session only for a moment.
+      if (monotonic_now() + wait > end || !link_.pause(wait)) return done;
+      wait *= 2;
+    } else if (done.error().code == Errc::kCancelled || !link_.take_repeated() ||
+               std::exchange(restarted, true)) {
+      // Only a repeated message can have confused the BMC, and that is given one more login.
+      return done;
+    }
+    trace_.note(done.error().message);
   }
+}
+
+Result<void> Session::log_in(const Login& login, ByteView offer) {
+  const bool has_lanplus = (offer[1] & kExtended) != 0 && (offer[3] & kHasLanplus) != 0;
+  auto opened = login.lanplus.value_or(has_lanplus) ? open_lanplus(link_, login, trace_, channel_)
+                                                    : open_lan(login, offer[1]);
+  if (!opened) return opened;
   // A session starts at the level "user" at most.
   if (login.privilege <= 2) return {};
   const auto raised = call({kApplication, kSetPrivilege, {login.privilege}}, 1, login.limit);
@@ -120,21 +169,26 @@ Result<void> Session::open_lan(const Login& login, std::uint8_t offered) {
     return failed_step(kStep, {Errc::kDenied, "the password exceeds 16 bytes"}, "password and lanplus");
   const auto challenge =
       call({kApplication, kGetChallenge, concat({Bytes{type}, padded(login.user, 16)})}, 20, login.limit);
-  if (!challenge) return failed_step(kStep, challenge.error(), "username");
+  if (!challenge) return failed_step(kStep, challenge.error(), login_remedy(challenge.error(), "username"));
   channel_.lan = {login.auth, padded(login.password, 16)};
   channel_.bmc_session = read_le32(*challenge, 0);
   // Random, so that no answer of an earlier session fits. Far from 0, which a sequence skips.
   const std::uint32_t first = read_le32(random_bytes(4), 0) / 2 + 1;
   const Bytes data = concat({Bytes{type, login.privilege}, ByteView(*challenge).subspan(4, 16), le32(first)});
-  const auto active = call({kApplication, kActivateSession, data}, 9, login.limit);
-  if (!active) return failed_step(kStep, active.error(), "password and privlvl");
-  if ((*active)[0] != type) {
+  const auto answers = call_for_all({kApplication, kActivateSession, data}, 9, login.limit);
+  if (!answers)
+    return failed_step(kStep, answers.error(), login_remedy(answers.error(), "password and privlvl"));
+  // Each copy of the request may have opened a session.
+  const LanKey key = channel_.lan;
+  for (const Bytes& active : *answers) {
+    const std::uint32_t id = read_le32(active, 1);
+    if (id != channel_.bmc_session) close(channel_);
+    channel_ = {key, std::nullopt, id, id, std::max(read_le32(active, 5), 1U), first - 1};
+  }
+  if (answers->back()[0] != type) {
     return failed_step(kStep, {Errc::kDenied, "the BMC would not authenticate its answers"},
                        "that per-message authentication is enabled, or set lanplus=1");
   }
-  channel_.bmc_session = channel_.own_session = read_le32(*active, 1);
-  channel_.next_sequence = std::max(read_le32(*active, 5), 1U);
-  channel_.last_received = first - 1;
   trace_.note("Logged in with IPMI 1.5");
   return {};
 }

@@ -20,6 +20,11 @@ std::vector<std::string> feeds_that_are(bool on, const std::vector<Feed>& feeds)
 
 }  // namespace
 
+Result<void> PowerDevice::pause(Duration time) {
+  std::this_thread::sleep_for(time);
+  return {};
+}
+
 Result<bool> PowerSwitch::has_power() {
   const auto feeds = device_.read();
   if (!feeds) return fail(feeds.error());
@@ -41,7 +46,7 @@ Result<void> PowerSwitch::on() {
   if (!feeds) return fail(feeds.error());
   if (feeds_that_are(false, *feeds).empty()) return {};
   // The fencer calls "on" right after "off", and a power supply bridges a short gap.
-  std::this_thread::sleep_for(options_.time("off_time"));
+  if (auto drained = device_.pause(options_.time("off_time")); !drained) return drained;
   for (int attempt = 1;; ++attempt) {
     auto done = device_.command(true).and_then([this] { return await(true); });
     if (done || attempt >= options_.integer("retry_on")) return done;
@@ -54,7 +59,7 @@ Result<void> PowerSwitch::cycle() {
 }
 
 Result<void> PowerSwitch::await(bool on) {
-  std::this_thread::sleep_for(options_.time("power_wait"));
+  if (auto waited = device_.pause(options_.time("power_wait")); !waited) return waited;
   const Milliseconds limit = timeout_option(options_, "power_timeout");
   const Milliseconds longest_pause = std::max(options_.time("stonith_status_sleep"), kFirstPause);
   const Time end = monotonic_now() + limit;
@@ -72,7 +77,7 @@ Result<void> PowerSwitch::await(bool on) {
                   fmt::join(lagging, " and "), lagging.size() == 1 ? "is" : "are", on ? "off" : "on",
                   seconds_text(limit));
     }
-    std::this_thread::sleep_for(std::min<Duration>(pause, end - monotonic_now()));
+    if (auto waited = device_.pause(std::min<Duration>(pause, end - monotonic_now())); !waited) return waited;
   }
 }
 

@@ -33,6 +33,8 @@ class PowerDevice {
   virtual Result<void> command(bool on) = 0;
   virtual Result<void> cycle() { return fail(Errc::kUnsupported, "the device has no cycle command"); }
   virtual Result<std::vector<Outlet>> list() { return fail(Errc::kUnsupported, "the device has no outlets"); }
+  // Sleeps. An error ends the action.
+  virtual Result<void> pause(Duration time);
 };
 
 class PowerSwitch {
