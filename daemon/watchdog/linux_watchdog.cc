@@ -3,18 +3,34 @@
 #include <linux/watchdog.h>
 #include <sys/ioctl.h>
 
+#include <algorithm>
 #include <cerrno>
+#include <cstring>
 
 namespace systole::daemon {
+namespace {
+
+// Whether the timer goes on when the device is closed without a "V". Linux's ipmi_watchdog behaves so, but
+// reports no options at all.
+bool outlasts_its_user(const watchdog_info& info) {
+  const std::string identity(std::begin(info.identity), std::ranges::find(info.identity, 0));
+  return (info.options & WDIOF_MAGICCLOSE) != 0 || identity == "IPMI";
+}
+
+}  // namespace
+
+int LinuxWatchdog::system_ioctl(int fd, unsigned long request, void* argument) {
+  return ::ioctl(fd, request, argument);
+}
 
 Result<Milliseconds> LinuxWatchdog::arm() {
   auto opened = opener_.open();
   if (!opened) return fail(opened.error());
   watchdog_info info{};
-  if (::ioctl(opened->get(), WDIOC_GETSUPPORT, &info) != 0)
+  if (ioctl_(opened->get(), WDIOC_GETSUPPORT, &info) != 0)
     return fail(Errc::kInvalidConfig, "{} is not a watchdog; correct SBD_WATCHDOG_DEV", opener_.path());
   device_ = std::move(*opened);
-  auto timeout = (info.options & WDIOF_MAGICCLOSE) != 0
+  auto timeout = outlasts_its_user(info)
                      ? set_up()
                      : fail(Errc::kUnsupported, "the driver of {} stops the timer when the daemon is killed",
                             opener_.path());
@@ -25,18 +41,22 @@ Result<Milliseconds> LinuxWatchdog::arm() {
 // A driver may round the timeout or have a fixed one, so only what it reports counts.
 Result<Milliseconds> LinuxWatchdog::set_up() {
   int seconds = static_cast<int>(timeout_.count());
-  ::ioctl(device_.get(), WDIOC_SETTIMEOUT, &seconds);
-  if (::ioctl(device_.get(), WDIOC_GETTIMEOUT, &seconds) != 0 || seconds <= 0)
+  ioctl_(device_.get(), WDIOC_SETTIMEOUT, &seconds);
+  if (ioctl_(device_.get(), WDIOC_GETTIMEOUT, &seconds) != 0 || seconds <= 0)
     return fail(Errc::kUnsupported, "the driver of {} does not report its timeout", opener_.path());
+  // Opening starts most timers. That of ipmi_watchdog starts now, and only this shows that the BMC has it.
+  if (ioctl_(device_.get(), WDIOC_KEEPALIVE, nullptr) != 0)
+    return fail(Errc::kIo, "the driver of {} could not start the timer: {}", opener_.path(),
+                std::strerror(errno));
   return Seconds(seconds);
 }
 
-void LinuxWatchdog::feed() { ::ioctl(device_.get(), WDIOC_KEEPALIVE, 0); }
+void LinuxWatchdog::feed() { ioctl_(device_.get(), WDIOC_KEEPALIVE, nullptr); }
 
 // Closing does not tell whether the timer has stopped; WDIOS_DISABLECARD does.
 Result<void> LinuxWatchdog::disarm() {
   int options = WDIOS_DISABLECARD;
-  if (::ioctl(device_.get(), WDIOC_SETOPTIONS, &options) != 0 && errno == EBUSY)
+  if (ioctl_(device_.get(), WDIOC_SETOPTIONS, &options) != 0 && errno == EBUSY)
     return fail(Errc::kUnsupported, "the driver of {} is loaded with nowayout", opener_.path());
   close_cleanly();
   return {};

@@ -1,6 +1,8 @@
 // LinuxWatchdog: a watchdog device. Source: the kernel's Documentation/watchdog/watchdog-api.rst.
 #pragma once
 
+#include <functional>
+
 #include "daemon/watchdog/opener.h"
 #include "stonith/watchdog/device.h"
 
@@ -9,19 +11,25 @@ namespace systole::daemon {
 // Destroying it while it is armed leaves the timer running.
 class LinuxWatchdog final : public stonith::WatchdogDevice {
  public:
-  // Forks a DeviceOpener. The device is not touched before arm().
-  LinuxWatchdog(std::string path, Seconds timeout) : opener_(std::move(path)), timeout_(timeout) {}
+  using Ioctl = std::function<int(int fd, unsigned long request, void* argument)>;
+
+  // Forks a DeviceOpener. The device is not touched before arm(). Tests give an `ioctl` that imitates a
+  // driver.
+  LinuxWatchdog(std::string path, Seconds timeout, Ioctl ioctl = system_ioctl)
+      : opener_(std::move(path)), timeout_(timeout), ioctl_(std::move(ioctl)) {}
 
   Result<Milliseconds> arm() override;
   void feed() override;
   Result<void> disarm() override;
 
  private:
+  static int system_ioctl(int fd, unsigned long request, void* argument);
   Result<Milliseconds> set_up();
   void close_cleanly();
 
   DeviceOpener opener_;
   Seconds timeout_;
+  Ioctl ioctl_;
   Fd device_;
 };
 

@@ -1,4 +1,5 @@
 #include <gmock/gmock.h>
+#include <linux/watchdog.h>
 
 #include "daemon/watchdog/linux_watchdog.h"
 #include "daemon/watchdog/settings.h"
@@ -24,12 +25,66 @@ TEST(WatchdogSettings, ThereIsADeviceOnlyIfOneIsNamedAndSbdHasNoDisk) {
   }
 }
 
+// On a busy machine the process that opens the device may be late.
+Result<Milliseconds> arm_patiently(LinuxWatchdog& watchdog) {
+  auto armed = watchdog.arm();
+  for (int i = 0; i < 60 && !armed && armed.error().code == Errc::kTimeout; ++i) armed = watchdog.arm();
+  return armed;
+}
+
+// A driver whose timer starts with the first keepalive, as that of ipmi_watchdog does.
+struct Driver {
+  Result<Milliseconds> arm() {
+    LinuxWatchdog watchdog("/dev/null", Seconds(7), [this](int, unsigned long request, void* argument) {
+      return ioctl(request, argument);
+    });
+    return arm_patiently(watchdog);
+  }
+
+  int ioctl(unsigned long request, void* argument) {
+    if (request == WDIOC_GETSUPPORT) {
+      watchdog_info& info = *static_cast<watchdog_info*>(argument);
+      info.options = options;
+      std::ranges::copy(identity, std::begin(info.identity));
+    }
+    if (request == WDIOC_SETTIMEOUT) timeout = *static_cast<int*>(argument);
+    if (request == WDIOC_GETTIMEOUT) *static_cast<int*>(argument) = timeout;
+    if (request != WDIOC_KEEPALIVE) return 0;
+    counting = works;
+    errno = EIO;
+    return works ? 0 : -1;
+  }
+
+  std::string identity;
+  unsigned options = 0;
+  bool works = true, counting = false;
+  int timeout = 10;
+};
+
+TEST(LinuxWatchdog, ADriverMustKeepCountingWhenTheDaemonIsKilled) {
+  for (Driver driver : {Driver{"IPMI"}, Driver{"iTCO_wdt", WDIOF_MAGICCLOSE}}) {
+    EXPECT_EQ(driver.arm().value_or(Milliseconds()), Seconds(7)) << driver.identity;
+    EXPECT_TRUE(driver.counting) << driver.identity;
+  }
+  for (Driver driver :
+       {Driver{"other", WDIOF_KEEPALIVEPING}, Driver{"IPMI card"}, Driver{std::string(32, 'I')}}) {
+    const auto armed = driver.arm();
+    ASSERT_FALSE(armed) << driver.identity;
+    EXPECT_THAT(armed.error().message, testing::HasSubstr("stops the timer"));
+  }
+}
+
+TEST(LinuxWatchdog, ATimerThatDoesNotStartIsRefused) {
+  const auto armed = Driver{.identity = "IPMI", .works = false}.arm();
+  ASSERT_FALSE(armed);
+  EXPECT_THAT(armed.error().message, testing::HasSubstr("could not start the timer"));
+}
+
 TEST(LinuxWatchdog, WhatIsNoWatchdogIsRefused) {
   for (const auto& [path, why] : {std::pair{"/dev/zero", "not a watchdog"}, std::pair{"/", "not a watchdog"},
                                   std::pair{"/no/such/dog", "load the watchdog's driver"}}) {
     LinuxWatchdog watchdog(path, Seconds(5));
-    auto armed = watchdog.arm();
-    for (int i = 0; i < 60 && !armed && armed.error().code == Errc::kTimeout; ++i) armed = watchdog.arm();
+    const auto armed = arm_patiently(watchdog);
     ASSERT_FALSE(armed) << path;
     EXPECT_THAT(armed.error().message, testing::HasSubstr(why));
   }
