@@ -178,7 +178,7 @@ void Injector::admin_options(Machine& m, SeededRandom& random) {
                                                          {"stonith-action", "off"},
                                                          {"stonith-action", "reboot"},
                                                          {"start-failure-is-fatal", "false"},
-                                                         {"priority-fencing-delay", "2s"}};
+                                                         {"priority-fencing-delay", "6s"}};
   const auto& [name, value] = choices[random.below(std::size(choices))];
   property(m, name, value);
 }

@@ -69,7 +69,7 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   }
   s.race.on_view(before.size() > 1);
   s.orders.clear();
-  s.executions.on_view();
+  s.executions.on_view(s.race);
   const auto stayed = [&](const NodeLife& member) { return std::ranges::count(before, member) != 0; };
   if (!std::ranges::all_of(view.members, stayed)) {
     const auto first = std::ranges::find_if(view.members, stayed);
@@ -121,8 +121,8 @@ std::vector<OpenRequest> Fencer::open_requests() const {
   for (const auto& [id, order] : s.orders.entries())
     if (!order.merged) entry_of(id, order.request, order.since).executor = s.roster.name_of(order.executor);
   for (const auto& [id, notice] : s.orders.notices()) {
-    OpenRequest& entry = entry_of(id, notice.request, notice.since);
     if (notice.until <= now) continue;
+    OpenRequest& entry = entry_of(id, notice.request, notice.since);
     entry.wait = notice.wait;
     entry.time_left = std::chrono::ceil<Milliseconds>(notice.until - now);
   }

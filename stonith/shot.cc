@@ -379,6 +379,8 @@ bool Shot::worth_repeating(const Device& device) const {
 // The power may have been on until now.
 void Shot::measure() {
   const Time now = world_.ports.clock->now();
+  note_standstill();
+  if (stood_still_) took_.reset();
   if (took_) *took_ += now - std::exchange(measured_from_, now);
 }
 

@@ -22,8 +22,7 @@ std::string device_xml(const std::string& id, const std::string& type,
 }
 
 void add_switch(FencingSetup& setup, const std::string& id, const std::string& type, unsigned shift,
-                unsigned nodes) {
-  std::map<std::string, std::string> parameters;
+                unsigned nodes, std::map<std::string, std::string> parameters = {}) {
   for (unsigned i = 1; shift > 0 && i <= nodes; ++i) {
     const std::string outlet = std::to_string(1 + (i + shift) % nodes), node = fmt::format("n{}", i);
     setup.outlets[type][outlet] = node;
@@ -67,18 +66,22 @@ Wiring draw_wiring(SeededRandom& random, Wiring wiring, unsigned nodes) {
   const bool bmcs = random.chance(0.35), by_pattern = random.chance(0.4);
   if (bmcs && !wiring.two_feeds && nodes <= kMostBmcs)
     wiring.first = by_pattern ? Wiring::First::kBmcsByPattern : Wiring::First::kBmcs;
+  if (nodes == 2 && random.chance(0.2)) wiring.delays["pcmk_delay_max"] = "15s";
+  if (nodes == 2 && wiring.delays.empty() && random.chance(0.25))
+    wiring.delays["pcmk_delay_base"] = random.chance(0.5) ? "n1:6s;n2:0s" : "n1:0s;n2:6s";
   return wiring;
 }
 
 FencingSetup set_up_fencing(const Wiring& wiring, unsigned nodes) {
   FencingSetup setup;
   if (wiring.first == Wiring::First::kSwitch) {
-    add_switch(setup, "fencing", "fence_sim", wiring.outlet_shift, nodes);
+    add_switch(setup, "fencing", "fence_sim", wiring.outlet_shift, nodes, wiring.delays);
   } else {
     for (unsigned i = 1; i <= nodes; ++i) {
       const std::string node = fmt::format("n{}", i);
-      setup.resources += device_xml(bmc_id(i), "fence_sim_bmc",
-                                    {{"ip", std::string(kBmcPrefix) + node}, {"pcmk_host_list", node}});
+      auto parameters = wiring.delays;
+      parameters.insert({{"ip", std::string(kBmcPrefix) + node}, {"pcmk_host_list", node}});
+      setup.resources += device_xml(bmc_id(i), "fence_sim_bmc", parameters);
     }
   }
   if (wiring.second_switch) add_switch(setup, "fencing2", "fence_sim2", 2 * wiring.outlet_shift, nodes);

@@ -20,9 +20,10 @@ struct Wiring {
   bool second_switch = false;  // The last level, or the second feed.
   bool two_feeds = false;      // Both switches are in one level. Excludes BMCs.
   unsigned outlet_shift = 0;   // Greater than zero: switches have numbered outlets, and a pcmk_host_map.
+  std::map<std::string, std::string> delays;  // Parameters of the first switch, or of each BMC.
 };
 
-// Adds BMCs and outlet numbers to `wiring`, whose switches are chosen already.
+// Adds BMCs, outlet numbers and delays to `wiring`, whose switches are chosen already.
 Wiring draw_wiring(SeededRandom& random, Wiring wiring, unsigned nodes);
 
 struct FencingSetup {

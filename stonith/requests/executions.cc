@@ -118,14 +118,16 @@ std::vector<std::pair<Executions::Key, std::string>> Executions::objections() co
   return found;
 }
 
-void Executions::on_view() {
+void Executions::on_view(const Race& race) {
   // The other of two nodes has probably died of this order. If it lives, it has heard of it and waits.
   for (auto& [key, execution] : running_)
-    if (execution.shot->has_ordered() && roster_.left_alone(execution.request, execution.grounds))
+    if (execution.shot->has_ordered() && roster_.left_alone(execution.request, execution.grounds) &&
+        race.heeds_orders(execution.request.target))
       execution.grounds.majority = false;
   for (const auto& [key, why] : objections()) {
     const Execution& execution = running_.at(key);
-    const bool races = roster_.left_alone(execution.request, execution.grounds);
+    const bool races =
+        roster_.left_alone(execution.request, execution.grounds) && !execution.shot->has_ordered();
     const bool back = !roster_.rejoined(execution.request, execution.grounds).empty();
     if (!races && !back && !execution.grounds.absent) {
       wind_up(key, why);

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "stonith/requests/device_pool.h"
-#include "stonith/requests/roster.h"
+#include "stonith/requests/race.h"
 #include "stonith/shot.h"
 
 namespace systole::stonith {
@@ -28,8 +28,8 @@ class Executions {
   void execute(const Order& order, const Terms& terms, Milliseconds not_before);
   bool carries_out(const Request& request) const;
 
-  void on_view();         // After the roster has it.
-  void on_quorum_lost();  // In the same view.
+  void on_view(const Race& race);  // After the roster has it.
+  void on_quorum_lost();           // In the same view.
   void on_heard(const RequestId& success);
   // The request is over: nobody waits for this node's part in it any more.
   void abandon(const RequestId& id, bool succeeded);

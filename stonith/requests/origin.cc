@@ -32,8 +32,8 @@ void Origin::ask(Request request, Done done) {
     context.log.notice("Merging fencing of {} ({}) requested by {} with the pending request", request.target,
                        request.action, request.origin);
     p.done.push_back(std::move(done));
-    if (request.by_administrator) hurry(key, "an administrator has asked for it");
-    return;
+    if (request.by_administrator) return hurry(key, "an administrator has asked for it");
+    return adopt_priorities(key, request);
   }
   const auto refuse = [&](std::string why) {
     Outcome outcome{request, false, "", "", std::move(why), context.ports.clock->wall()};
@@ -110,6 +110,7 @@ void Origin::renew(Key key) {
       p.executor = {};
       p.start.reset();
       p.started = false;
+      p.lacks_priorities = parts_.devices.registry().priority_delay > Milliseconds::zero();
     }
   }
   if (!known.attempts.empty()) parts_.context.send(Details{{std::move(known)}});

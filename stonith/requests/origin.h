@@ -63,8 +63,9 @@ class Origin {
 
     // Before the first attempt.
     std::optional<Start> start;
-    bool started = false;  // The start has come, and was kept to.
-    bool let_go = false;   // By the rate limit, in this view.
+    bool started = false;           // The start has come, and was kept to.
+    bool let_go = false;            // By the rate limit, in this view.
+    bool lacks_priorities = false;  // It was asked for before the other of two nodes was lost.
     bool brake_logged = false;
     std::unique_ptr<PowerWatch> watch;
 
@@ -96,6 +97,7 @@ class Origin {
   void schedule(Key key);
   Duration rate_limit(Pending& p);
   void announce(Pending& p, Wait wait, Time until);
+  void adopt_priorities(Key key, const Request& request);
   void hurry(Key key, std::string_view why);
 
   Parts parts_;

@@ -63,6 +63,8 @@ void Origin::schedule(Key key) {
   const Grace& grace = request.grace;
   const Time ready = grace.kind == Grace::Kind::kNone ? now : std::max(now, p.began + grace.time);
   p.start = parts_.roster.faces(request.target) ? parts_.race.start(request, ready, missed) : Start{ready};
+  // The other node may have the higher priority and go at once. The DC's request tells that in a moment.
+  if (p.lacks_priorities) p.start->at += parts_.devices.registry().priority_delay;
   if (ready > now) p.start->wait = grace.kind == Grace::Kind::kBoot ? Wait::kBoot : Wait::kRestart;
   if (p.start->at <= now) return;
   const auto wait = std::chrono::ceil<Milliseconds>(p.start->at - now);
@@ -97,6 +99,21 @@ void Origin::announce(Pending& p, Wait wait, Time until) {
   const auto left = std::chrono::ceil<Milliseconds>(until - parts_.context.now());
   if (view.members.size() > 1 && left > Milliseconds::zero())
     parts_.context.send(Waiting{p.id, view.id, p.request, wait, left});
+}
+
+// Only the DC's request knows which of two nodes priority-fencing-delay favours, and the other node counts on
+// it.
+void Origin::adopt_priorities(Key key, const Request& request) {
+  Pending& p = pending_.at(key);
+  const auto knows = [](const Request& r) { return std::max(r.delay, r.rival_delay) > Milliseconds::zero(); };
+  const bool news = p.lacks_priorities || (knows(request) && !knows(p.request));
+  if (!news || p.started || !parts_.roster.faces(request.target)) return;
+  p.request.delay = request.delay;
+  p.request.rival_delay = request.rival_delay;
+  p.lacks_priorities = false;
+  p.start.reset();
+  parts_.context.ports.timers->cancel(p.hold_timer);
+  issue(key);
 }
 
 void Origin::hurry(Key key, std::string_view why) {

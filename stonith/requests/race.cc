@@ -10,6 +10,8 @@ namespace systole::stonith {
 namespace {
 
 constexpr Milliseconds kAwakeTick{500};
+// From the view to the request. The rest of the margin is for the nodes noticing the loss at different times.
+constexpr Milliseconds kPromptRequest = Milliseconds(kHeadStartMargin) / 2;
 
 // These agents wait until the node must have reset itself or has sent word, long after it has stopped.
 constexpr std::array<std::string_view, 4> kWaitingAgents{"external/sbd", "fence_kdump", "fence_sanlock",
@@ -77,10 +79,7 @@ void Race::expect(Threat threat, const Request& request, const std::string& exec
 bool Race::takes_turns(const std::string& peer) const {
   if (devices_.registry().takes_turns) return true;
   const auto life = roster_.last_life(peer);
-  if (!life) return false;
-  const auto announced = peers_.find(life->node);
-  return announced == peers_.end() || announced->second.incarnation != life->incarnation ||
-         !announced->second.knows_head_start;
+  return life && (runs_oldest_release(peer) || !peers_.at(life->node).knows_head_start);
 }
 
 Milliseconds Race::head_start(const std::string& one, const std::string& other) const {
@@ -101,13 +100,22 @@ std::optional<Milliseconds> Race::time_to_stop(const std::string& target, const 
   return times_.longest(target, plan);
 }
 
-// How long a release that does not even take turns waits before its attempt; nothing if the target is newer.
-std::optional<Milliseconds> Race::wait_of_oldest_release(const Request& request) const {
-  const auto life = roster_.last_life(request.target);
-  if (!life) return std::nullopt;
+bool Race::runs_oldest_release(const std::string& peer) const {
+  const auto life = roster_.last_life(peer);
+  if (!life) return false;
   const auto announced = peers_.find(life->node);
-  if (announced != peers_.end() && announced->second.incarnation == life->incarnation) return std::nullopt;
-  const Milliseconds by_id = tie_break(2, life->node, 1, context_.self.node, false, false);
+  return announced == peers_.end() || announced->second.incarnation != life->incarnation;
+}
+
+// That release does not wait for an order against itself, but it lets the lower node id go first.
+bool Race::heeds_orders(const std::string& peer) const {
+  return !runs_oldest_release(peer) || context_.self.node < roster_.id_of(peer);
+}
+
+// How long that release waits before its attempt; nothing if the target runs a newer one.
+std::optional<Milliseconds> Race::wait_of_oldest_release(const Request& request) const {
+  if (!runs_oldest_release(request.target)) return std::nullopt;
+  const Milliseconds by_id = tie_break(2, roster_.id_of(request.target), 1, context_.self.node, false, false);
   return request.delay > Milliseconds::zero() ? by_id : std::max(by_id, devices_.registry().priority_delay);
 }
 
@@ -164,8 +172,8 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
                     head_start(peer, context_.name));
   const Time now = context_.now();
   // The other node may grant the same grace, as when a firewall refuses the packets of both.
-  const bool late = lost_at_ && now - *lost_at_ > kHeadStartMargin;
-  if (!began_) began_ = late ? *lost_at_ + (ready - now) : ready;
+  const bool late = ready == now && lost_at_ && now - *lost_at_ > kPromptRequest;
+  if (!began_ || (!late && !attempted_ && !missed)) began_ = late ? *lost_at_ : ready;
   const Time usual = *began_ + place.start;
   const auto at = [](Time time, Wait wait) { return Start{time, wait, true, true}; };
   const Wait plain = place.by_delays ? Wait::kConfiguredDelay : Wait::kHeadStart;
@@ -180,9 +188,12 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   if (place.first && (stood_still_ || unplugged)) earliest = std::max(earliest, *began_ + place.period);
   const bool exposed = exposed_.by_head_start > std::max(earliest, usual);
   if (exposed) earliest = exposed_.by_head_start;
-  if (place.by_delays && earliest == ready && !missed) return at(configured, plain);
-  return at(*began_ + next_start(place, earliest - *began_),
-            exposed ? Wait::kEarlierOrder : Wait::kHeadStart);
+  const Time next = *began_ + next_start(place, earliest - *began_);
+  const bool undisturbed = place.by_delays && earliest == ready && !missed;
+  // A request that is merely late has its configured delays, and its next start only if they allow that.
+  const bool allowed = next >= ready + delays.least() && next <= ready + delays.most();
+  if (undisturbed) return at(allowed ? next : configured, plain);
+  return at(next, exposed ? Wait::kEarlierOrder : Wait::kHeadStart);
 }
 
 Forecast Race::forecast(const std::string& target) const {
@@ -205,7 +216,8 @@ Forecast Race::forecast(const std::string& target) const {
   } else if (forecast.wait == Wait::kNone) {
     forecast.wait = Wait::kConfiguredDelay;
   }
-  forecast.too_slow = forecast.lead && time_to_stop(target, forecast.executor) > forecast.lead;
+  const auto time = time_to_stop(target, forecast.executor);
+  forecast.too_slow = forecast.lead && time && *time + kHeadStartMargin > *forecast.lead;
   return forecast;
 }
 
@@ -238,7 +250,9 @@ void Race::forecast_race(const std::string& target, const Plan& plan, Forecast& 
     forecast.least = std::min(forecast.least, wait);
     if (wait > forecast.most) forecast.wait = place.first || place.by_delays ? Wait::kNone : Wait::kHeadStart;
     forecast.most = std::max(forecast.most, wait);
-    if (place.first) forecast.lead = std::min(forecast.lead.value_or(place.lead), place.lead);
+    // The first node may miss its start, and then has the next one.
+    const Milliseconds lead = place.first ? place.lead : place.period - place.lead;
+    if (place.first || !place.by_delays) forecast.lead = std::min(forecast.lead.value_or(lead), lead);
   }
 }
 

@@ -47,6 +47,8 @@ class Race {
   Start start(const Request& request, Time ready, bool missed);
   // For the other node while it is a member: how long its own cancelled order may still take effect.
   Milliseconds orphaned_order_wait(const Request& request) const;
+  // Whether the other node, once alone, leaves time to an order that began while both were members.
+  bool heeds_orders(const std::string& peer) const;
   Forecast forecast(const std::string& target) const;
 
   Result<void> check_invariants() const;
@@ -57,6 +59,7 @@ class Race {
     Time by_turns{}, by_head_start{};
   };
 
+  bool runs_oldest_release(const std::string& peer) const;  // It does not even take turns.
   bool takes_turns(const std::string& peer) const;
   Milliseconds head_start(const std::string& one, const std::string& other) const;
   std::optional<Milliseconds> time_to_stop(const std::string& target, const std::string& executor) const;

@@ -164,6 +164,43 @@ TEST(HeadStart, TheFirstNodeLetsTheSecondGoAheadIfItIsLateOrUnplugged) {
   EXPECT_EQ(ms_to_order(late), 7000);
 }
 
+TEST(HeadStart, ALateRequestKeepsToItsStartsAsFarAsTheDelaysAllow) {
+  for (const auto& [delay, value, node, wait] :
+       {std::tuple("pcmk_delay_max", "15s", 1U, 7000), std::tuple("pcmk_delay_max", "15s", 2U, 2000),
+        std::tuple("pcmk_delay_base", "n1:10s", 1U, 0), std::tuple("pcmk_delay_base", "n1:10s", 2U, 10000)}) {
+    TestCluster c(2, device("pdu", {{delay, value}}));
+    c.view({node});
+    c.time.run(Seconds(3));
+    c.fence(node, c.request(fmt::format("n{}", 3 - node)));
+    EXPECT_EQ(ms_to_order(c), wait) << delay << " on n" << node;
+  }
+}
+
+// DRBD's handler asks before the ring has noticed the loss, and knows nothing of priorities.
+TEST(HeadStart, AnEarlierRequestTakesThePrioritiesFromThatOfTheDC) {
+  for (const int delay : {0, 15}) {
+    TestCluster c(2, device("pdu", {}));
+    c.set_property("priority-fencing-delay", "15s");
+    Request request = c.request("n2");
+    c.fence(1, request);
+    c.view({1});
+    c.time.run(Milliseconds(50));
+    ASSERT_TRUE(c.plant.calls.empty());
+    request.delay = Seconds(delay);
+    c.fence(1, request);
+    EXPECT_EQ(ms_to_order(c) / 500, delay == 0 ? 0 : 30);
+  }
+}
+
+TEST(HeadStart, AStandstillOfTheExecutorIsNotTheDevicesTime) {
+  TestCluster c(2, device("pdu", {}));
+  ms_after_loss(c, 1);
+  c.time.stand_still(Seconds(15));
+  c.time.run(Seconds(5));
+  ASSERT_TRUE(c.answers.at(0).succeeded);
+  EXPECT_EQ(c.nodes[1]->fencer->forecast("n2").device_time, std::nullopt);
+}
+
 TEST(HeadStart, AnEarlierPauseCostsNothing) {
   TestCluster c(2, device("pdu", {}));
   c.time.stand_still(Milliseconds(1500));
