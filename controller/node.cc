@@ -261,6 +261,10 @@ void Node::State::on_change(const cib::Change& change) {
 
 void Node::State::on_outcome(const stonith::Outcome& outcome) {
   for (const auto& observer : fencing_observers) observer(outcome);
+  if (!holds_outcome || !holds_outcome(outcome)) believe(outcome);
+}
+
+void Node::State::believe(const stonith::Outcome& outcome) {
   engine.on_outcome(outcome);
   const bool of_two = quorum.two_node && shared && view.members.size() == 1 &&
                       outcome.request.target != name && parts.config.find(outcome.request.target) != nullptr;
@@ -666,5 +670,9 @@ void Node::on_silence(std::function<void(const membership::Silence&)> observer) 
 void Node::on_fencing(std::function<void(const stonith::Outcome&)> observer) {
   state_->fencing_observers.push_back(std::move(observer));
 }
+void Node::screen_fencing(std::function<bool(const stonith::Outcome&)> holds) {
+  state_->holds_outcome = std::move(holds);
+}
+void Node::believe_fencing(const stonith::Outcome& outcome) { state_->believe(outcome); }
 
 }  // namespace systole::controller

@@ -129,6 +129,10 @@ class Node {
   void on_view_end(std::function<void()> observer);  // The next view may still wait for a quorum device.
   void on_silence(std::function<void(const membership::Silence&)> observer);
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);
+  // After the observers: if `holds` returns true, this node does not act on the outcome, as the DC or as its
+  // target, unless it is passed to believe_fencing().
+  void screen_fencing(std::function<bool(const stonith::Outcome&)> holds);
+  void believe_fencing(const stonith::Outcome& outcome);
   void on_operation(std::function<void(const Recorded&)> observer);  // Finished on this node.
   // For the local API: a message to the receivers of every member, in total order. Old daemons ignore it.
   Result<void> share(const std::string& message);

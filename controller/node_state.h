@@ -39,6 +39,7 @@ struct Node::State {
   void on_change(const cib::Change& change);
   // From the fencer.
   void on_outcome(const stonith::Outcome& outcome);
+  void believe(const stonith::Outcome& outcome);
   // From other controllers, and from this one: the same on every member.
   void on_message(NodeId sender, ByteView bytes);
   void on_actions(NodeId sender, const wire::ActionBatch& batch);
@@ -112,6 +113,7 @@ struct Node::State {
   std::vector<std::function<void(const cib::Change&)>> change_observers;
   std::vector<std::function<void(const membership::View&)>> view_observers;
   std::vector<std::function<void(const stonith::Outcome&)>> fencing_observers;
+  std::function<bool(const stonith::Outcome&)> holds_outcome;
   std::vector<std::function<void(const Recorded&)>> operation_observers;
   std::vector<std::function<void()>> view_end_observers;
   std::vector<std::function<void(const membership::Silence&)>> silence_observers;

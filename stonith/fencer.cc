@@ -110,6 +110,14 @@ std::uint64_t Fencer::query(const std::string& device, const std::string& action
 
 void Fencer::cancel_query(std::uint64_t id) { state_->devices.runner().cancel(id); }
 
+void Fencer::set_miswired(std::set<std::pair<std::string, std::string>> pairs) {
+  state_->devices.runner().set_miswired(std::move(pairs));
+}
+
+bool Fencer::is_miswired(const std::string& node, const std::string& device) const {
+  return state_->devices.runner().is_miswired(node, device);
+}
+
 std::vector<OpenRequest> Fencer::open_requests() const {
   const State& s = *state_;
   const Time now = s.context.now();

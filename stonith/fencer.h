@@ -17,6 +17,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -173,6 +174,9 @@ class Fencer {
   std::uint64_t query(const std::string& device, const std::string& action, const std::string& target,
                       Milliseconds timeout, std::function<void(const DeviceReply&)> done);
   void cancel_query(std::uint64_t id);
+  // Pairs of a node and a device that is known to switch something else. It fails to fence that node.
+  void set_miswired(std::set<std::pair<std::string, std::string>> pairs);
+  bool is_miswired(const std::string& node, const std::string& device) const;
   // What `executor` (empty: this node) would run, with the configured stonith-timeout.
   Plan plan(const std::string& target, const std::string& action, const std::string& executor = "") const;
   const Registry& registry() const;                     // Valid until the next call that is not const.

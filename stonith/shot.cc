@@ -155,6 +155,8 @@ void Shot::try_level() {
     if (device == registry_.devices.end()) return level_failed(id, "is not configured, or is stopped");
     if (device->second.banned_nodes.count(world_.self) != 0)
       return level_failed(id, "is banned from this node by a location constraint");
+    if (cuts_power() && world_.runner->is_miswired(request_.target, id))
+      return level_failed(id, "is not used, because it was found miswired (see crm cluster health)");
   }
   delays_ = !std::exchange(delayed_, true);
   if (delays_ && !world_.device_delays) skip_delays();

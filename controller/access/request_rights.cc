@@ -155,6 +155,9 @@ class RequestRules {
       case ipc::FenceRequest::HISTORY:
         return need(rights_.of(document_.section("status")).read, "see the fencing history",
                     "read access to the status section");
+      case ipc::FenceRequest::FORECAST:
+        return need(rights_.of(document_.section("status")).read, "see the expected outages",
+                    "read access to the status section");
       case ipc::FenceRequest::DEVICES:
         return {};
       case ipc::FenceRequest::CHECK:
@@ -248,6 +251,7 @@ bool only_reads(const ipc::Request& request) {
              request.attribute().kind() == ipc::AttributeRequest::WAITING;
     case ipc::Request::kFence:
       return request.fence().kind() == ipc::FenceRequest::HISTORY ||
+             request.fence().kind() == ipc::FenceRequest::FORECAST ||
              request.fence().kind() == ipc::FenceRequest::DEVICES;
     case ipc::Request::kDropped:
       return request.dropped().close().empty();

@@ -3,6 +3,7 @@
 #include "controller/api/service_state.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/dc.h"
+#include "controller/fencing/detection.h"
 
 namespace systole::controller {
 namespace {
@@ -10,8 +11,7 @@ namespace {
 // The others may have to time out this node's previous incarnation before they admit the new one.
 Duration startup_wait(const membership::TotemOptions& totem) {
   constexpr Duration kShortest = Seconds(5), kLongest = Seconds(15);
-  return std::clamp<Duration>(totem.token + totem.consensus.value_or(totem.token * 6 / 5), kShortest,
-                              kLongest);
+  return std::clamp<Duration>(longest_detection(totem), kShortest, kLongest);
 }
 
 // A lone node of two may be quorate and still be superseded by the other.
@@ -32,7 +32,8 @@ Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection,
            [this](const Request& request, const MemberPoll::Respond& respond) {
              do_members_part(request, respond);
            }),
-      fence_history(log, node) {}
+      fence_history(log, node),
+      wiring(*ports.timers, log, node, fence_history) {}
 
 void add_outcome(Response& response, const stonith::Outcome& outcome) {
   *response.add_fencing() = to_event(outcome);
@@ -94,6 +95,7 @@ void Service::State::observe() {
     if (!self) return;
     self->count_joins(view);
     self->poll.on_view();
+    self->wiring.on_view();
     self->fence_history.on_view();
     self->tell(&Subscriber::view, [&view](Response& event) {
       event.add_items("view");
@@ -103,8 +105,12 @@ void Service::State::observe() {
   node.on_fencing([weak](const stonith::Outcome& outcome) {
     const auto self = weak.lock();
     if (!self) return;
-    self->fence_history.on_outcome(outcome);
+    self->fence_history.refresh();
     self->tell(&Subscriber::fencing, [&outcome](Response& event) { add_outcome(event, outcome); });
+  });
+  node.screen_fencing([weak](const stonith::Outcome& outcome) {
+    const auto self = weak.lock();
+    return self && self->wiring.on_outcome(outcome);
   });
   node.on_shared([weak](NodeId sender, ByteView message) {
     const auto self = weak.lock();
@@ -112,6 +118,7 @@ void Service::State::observe() {
     const auto kind = static_cast<Shared>(message[0]);
     self->poll.on_message(sender, kind, message.subspan(1));
     self->fence_history.on_message(sender, kind, message.subspan(1));
+    self->wiring.on_message(sender, kind, message.subspan(1));
   });
 }
 

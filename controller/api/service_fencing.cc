@@ -1,5 +1,6 @@
 // The local API's requests about agents and fencing.
 #include "controller/api/service_state.h"
+#include "controller/fencing/fence_check.h"
 #include "controller/records/node_states.h"
 
 namespace systole::controller {
@@ -60,6 +61,37 @@ void Service::State::query_device(const ipc::FenceRequest& body, const Reply& re
                       });
 }
 
+void Service::State::ask_fencer(stonith::Request request, const Reply& reply) {
+  node.fencer().fence(std::move(request), [reply](const stonith::Outcome& outcome) {
+    Response with;
+    add_outcome(with, outcome);
+    if (!outcome.succeeded) {
+      set_error(with, Error{Errc::kIo, fmt::format("{} could not be fenced: {}", outcome.request.target,
+                                                   outcome.reason)});
+    }
+    reply(std::move(with));
+  });
+}
+
+// The members are asked first whether they watch tests: an older daemon would believe a success at once.
+void Service::State::test_fencing(stonith::Request request, const Reply& reply) {
+  Request question;
+  question.mutable_fence()->set_test(true);
+  poll.ask(question, 2 * MemberPoll::kReceiptWait,
+           [this, request = std::move(request), reply,
+            view = node.view().id.sequence](const Result<MemberPoll::Answers>& answers) {
+             if (!answers) return reply(fail(answers.error()));
+             const bool agreed = std::ranges::all_of(*answers, [](const MemberPoll::Answer& answer) {
+               return answer.summary.state() == ipc::NodeAnswer::DONE ||
+                      answer.summary.state() == ipc::NodeAnswer::ABSENT;
+             });
+             const auto announced = wiring.announce_test(request, ports.clock->wall(),
+                                                         agreed ? std::optional(view) : std::nullopt);
+             if (!announced) return reply(announced);
+             ask_fencer(request, reply);
+           });
+}
+
 void Service::State::fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply) {
   Response response;
   switch (body.kind()) {
@@ -78,16 +110,10 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
                                               : node.fencer().registry().timeout;
       request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
       request.origin = "stonith_admin by " + user + " on " + node.name();
+      request.by_administrator = body.by_person();
       reply.arm();
-      return node.fencer().fence(std::move(request), [reply](const stonith::Outcome& outcome) {
-        Response with;
-        add_outcome(with, outcome);
-        if (!outcome.succeeded) {
-          set_error(with, Error{Errc::kIo, fmt::format("{} could not be fenced: {}", outcome.request.target,
-                                                       outcome.reason)});
-        }
-        reply(std::move(with));
-      });
+      if (body.test() && request.action != "on") return test_fencing(std::move(request), reply);
+      return ask_fencer(std::move(request), reply);
     }
     case ipc::FenceRequest::CONFIRM:
       // One that was taken out of corosync.conf after it was lost has yet to be confirmed.
@@ -102,7 +128,18 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
                           body.target()));
       node.fencer().confirm(body.target(), user);
       break;
+    case ipc::FenceRequest::FORECAST:
+      *response.mutable_fence_check() = assemble_check(node, body.target(), {});
+      for (ipc::FenceCheck::Target& target : *response.mutable_fence_check()->mutable_targets()) {
+        // Whoever may read the status section may ask, so devices and their parameters are left out.
+        target.clear_levels();
+        target.clear_conflicts();
+      }
+      break;
     case ipc::FenceRequest::HISTORY:
+      if (body.with_open())
+        for (const stonith::OpenRequest& open : node.fencer().open_requests())
+          *response.add_fencing() = to_event(open);
       for (ipc::FenceOutcome& event : fence_history.events()) *response.add_fencing() = std::move(event);
       break;
     case ipc::FenceRequest::CHECK:

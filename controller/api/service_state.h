@@ -10,7 +10,7 @@
 #include "controller/access/request_rights.h"
 #include "controller/api/service.h"
 #include "controller/api/startup_gate.h"
-#include "controller/fencing/history_keeper.h"
+#include "controller/fencing/wiring_watch.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::controller {
@@ -114,6 +114,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void agent(const ipc::AgentRequest& body, const Reply& reply);
   bool is_member(const std::string& name) const;
   void fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply);
+  void ask_fencer(stonith::Request request, const Reply& reply);
+  void test_fencing(stonith::Request request, const Reply& reply);
   void query_device(const ipc::FenceRequest& body, const Reply& reply);
   void secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply);
   void ask_members(const Request& request, const Reply& reply);
@@ -141,6 +143,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   StartupGate gate;
   MemberPoll poll;
   HistoryKeeper fence_history;
+  WiringWatch wiring;
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::vector<Reply> stopping;
   std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.

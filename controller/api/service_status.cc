@@ -56,6 +56,8 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
   out.set_enforces_acls(true);
   if (host.warnings)
     for (const std::string& warning : host.warnings()) out.add_warnings(warning);
+  for (const stonith::OpenRequest& open : node.fencer().open_requests())
+    out.add_fencing_waits_ms(static_cast<std::uint64_t>(open.time_left.count()));
   if (!body.ring()) return reply(std::move(response));
   add_ring(out, ring);
   for (const auto& [name, ahead] : now.clocks_ahead) (*out.mutable_clock_ahead_ms())[name] = to_ms(ahead);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <deque>
 
+#include "controller/fencing/detection.h"
+#include "controller/fencing/history_keeper.h"
 #include "controller/records/properties.h"
 #include "stonith/requests/turns.h"
 #include "stonith/watchdog/fallback.h"
@@ -144,6 +146,7 @@ void add_levels(Node& node, Check::Target& target, const std::string& action,
       const std::string fixed = stonith::fixed_outlet(configured);
       device.set_outlet(fixed.empty() ? configured.port_of(target.node()) : fixed);
       device.set_fabric(configured.unfences);
+      device.set_miswired(node.fencer().is_miswired(target.node(), step.device));
       add_readings(device, target.node(), answers);
       for (std::string& conflict :
            timeout_conflicts(configured, step, target.node(), registry.priority_delay))
@@ -181,6 +184,23 @@ void add_watchdog(Node& node, Check::Target& target, NodeLife life, const std::s
     target.set_watchdog_ms(check_ms(*time));
   else if (time.error().code != Errc::kUnsupported && target.member())
     target.add_conflicts(time.error().message);
+}
+
+void add_forecast(const stonith::Fencer& fencer, Check::Target& target) {
+  const stonith::Forecast forecast = fencer.forecast(target.node());
+  Check::Forecast& out = *target.mutable_forecast();
+  const auto is_usable = [](const Check::Level& level) {
+    return std::ranges::none_of(level.devices(), &Check::Device::miswired);
+  };
+  if (std::ranges::none_of(target.levels(), is_usable)) return;
+  out.set_executor(forecast.executor);
+  out.set_wait(wire_wait(forecast.wait));
+  out.set_least_ms(check_ms(forecast.least));
+  out.set_most_ms(check_ms(forecast.most));
+  out.set_measured(forecast.device_time.has_value());
+  out.set_device_ms(check_ms(forecast.device_time.value_or(Milliseconds::zero())));
+  out.set_lead_ms(check_ms(forecast.lead.value_or(Milliseconds::zero())));
+  out.set_too_slow(forecast.too_slow);
 }
 
 }  // namespace
@@ -237,8 +257,8 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
   Check check;
   check.set_enabled(property_is(node.cib().document(), "stonith-enabled", true, node.local_now()));
   check.set_action(configured_fence_action(node));
-  const membership::TotemOptions& totem = node.config().totem;
-  check.set_detection_ms(check_ms(totem.token + totem.consensus.value_or(totem.token * 6 / 5)));
+  check.set_detection_ms(check_ms(longest_detection(node.config().totem)));
+  check.set_usual_detection_ms(check_ms(usual_detection(node.config())));
   for (const MemberPoll::Answer& answer : answers) *check.add_members() = answer.summary;
   const std::vector<NodeLife>& members = node.view().members;
   for (const auto& configured : node.config().nodes) {
@@ -249,6 +269,7 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
     target.set_member(member != members.end());
     add_levels(node, target, check.action(), answers);
     add_watchdog(node, target, target.member() ? *member : NodeLife{configured.id, {}}, check.action());
+    add_forecast(node.fencer(), target);
     target.set_fencing_ms(check_ms(longest_by_devices(node, configured, check.action())) +
                           target.watchdog_ms());
   }

@@ -11,7 +11,7 @@ namespace systole::controller {
 void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& request,
                   const MemberPoll::Respond& respond);
 
-// `only`: a node's name; empty: all.
+// `only`: a node's name; empty: all. Without `answers` it has no readings.
 ipc::FenceCheck assemble_check(Node& node, const std::string& only, const MemberPoll::Answers& answers);
 
 // Each contradiction among the times that apply to one device, with its inequality.

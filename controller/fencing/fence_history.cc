@@ -1,5 +1,6 @@
 #include "controller/fencing/fence_history.h"
 
+#include <algorithm>
 #include <pugixml.hpp>
 
 #include "base/stored_format.h"
@@ -21,6 +22,12 @@ void write_event(pugi::xml_node node, const ipc::FenceOutcome& event) {
   node.append_attribute("reason") = event.reason().c_str();
   for (const std::string& attempt : event.failed_attempts())
     node.append_child("failed").append_attribute("reason") = attempt.c_str();
+  if (!event.instead_of().empty()) node.append_attribute("instead-of") = event.instead_of().c_str();
+  for (const ipc::FenceOutcome::Miswired& each : event.miswired()) {
+    pugi::xml_node miswired = node.append_child("miswired");
+    miswired.append_attribute("node") = each.node().c_str();
+    miswired.append_attribute("device") = each.device().c_str();
+  }
 }
 
 ipc::FenceOutcome read_event(pugi::xml_node node) {
@@ -36,6 +43,9 @@ ipc::FenceOutcome read_event(pugi::xml_node node) {
   event.set_reason(node.attribute("reason").value());
   for (const auto failed : node.children("failed"))
     event.add_failed_attempts(failed.attribute("reason").value());
+  event.set_instead_of(node.attribute("instead-of").value());
+  for (const auto miswired : node.children("miswired"))
+    add_miswired(event, miswired.attribute("node").value(), miswired.attribute("device").value());
   return event;
 }
 
@@ -45,13 +55,48 @@ bool complete_event(ipc::FenceOutcome& known, const ipc::FenceOutcome& other) {
   if (other.survived()) known.set_survived(true);
   if (other.called_off()) known.set_called_off(true);
   if (known.failed_attempts().empty()) *known.mutable_failed_attempts() = other.failed_attempts();
+  if (known.instead_of().empty()) known.set_instead_of(other.instead_of());
+  for (const auto& each : other.miswired()) add_miswired(known, each.node(), each.device());
   return known.ByteSizeLong() != before;
 }
 
 }  // namespace
 
+void add_miswired(ipc::FenceOutcome& event, const std::string& node, const std::string& device) {
+  const auto pair_of = [](const ipc::FenceOutcome::Miswired& each) {
+    return std::pair(each.node(), each.device());
+  };
+  auto& list = *event.mutable_miswired();
+  if (std::ranges::count(list, std::pair(node, device), pair_of) != 0) return;
+  ipc::FenceOutcome::Miswired& added = *list.Add();
+  added.set_node(node);
+  added.set_device(device);
+  std::sort(list.pointer_begin(), list.pointer_end(),
+            [&](const auto* one, const auto* other) { return pair_of(*one) < pair_of(*other); });
+}
+
+FenceHistory::Key FenceHistory::key_of(WallTime completed, const ipc::FenceOutcome& event) {
+  return {completed.time_since_epoch().count(), event.target(), event.action()};
+}
+
+bool FenceHistory::withdraw(WallTime completed, const ipc::FenceOutcome& event) {
+  return remove(key_of(completed, event));
+}
+
+bool FenceHistory::survived(WallTime completed, const ipc::FenceOutcome& event) const {
+  const auto found = events_.find(key_of(completed, event));
+  return found != events_.end() && found->second.survived();
+}
+
+std::set<std::pair<std::string, std::string>> FenceHistory::miswired() const {
+  std::set<std::pair<std::string, std::string>> all;
+  for (const auto& [key, event] : events_)
+    for (const auto& each : event.miswired()) all.emplace(each.node(), each.device());
+  return all;
+}
+
 bool FenceHistory::add(WallTime completed, const ipc::FenceOutcome& event) {
-  const Key key{completed.time_since_epoch().count(), event.target(), event.action()};
+  const Key key = key_of(completed, event);
   if (is_removed(key)) return false;
   const auto [place, added] = events_.try_emplace(key, event);
   if (!added) return complete_event(place->second, event);

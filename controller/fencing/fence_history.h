@@ -13,14 +13,20 @@
 
 namespace systole::controller {
 
+// Keeps the list sorted and without repetitions, so that copies of an event become equal.
+void add_miswired(ipc::FenceOutcome& event, const std::string& node, const std::string& device);
+
 class FenceHistory {
  public:
   static constexpr std::size_t kMostEvents = 500, kMostRemoved = 2000;
 
-  // Both return whether anything changed.
+  // These three return whether anything changed.
   bool add(WallTime completed, const ipc::FenceOutcome& event);
-  bool clean(const std::string& target);          // Empty: all.
-  std::vector<ipc::FenceOutcome> events() const;  // Newest first.
+  bool withdraw(WallTime completed, const ipc::FenceOutcome& event);        // Also if it is added later.
+  bool clean(const std::string& target);                                    // Empty: all.
+  std::vector<ipc::FenceOutcome> events() const;                            // Newest first.
+  bool survived(WallTime completed, const ipc::FenceOutcome& event) const;  // As far as it is known here.
+  std::set<std::pair<std::string, std::string>> miswired() const;           // Node and device, of all events.
 
   // The stored format (docs/reference/stored-formats.md); the same in parts that each fit into a message.
   std::string text() const;
@@ -34,6 +40,7 @@ class FenceHistory {
     std::string target, action;
     auto operator<=>(const Key&) const = default;
   };
+  static Key key_of(WallTime completed, const ipc::FenceOutcome& event);
   bool remove(const Key& key);
   bool is_removed(const Key& key) const;
   std::string write(std::size_t first, std::size_t count) const;

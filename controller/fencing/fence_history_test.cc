@@ -3,6 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "controller/fencing/fence_check.h"
+#include "controller/fencing/history_keeper.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::controller {
 namespace {
@@ -52,6 +54,56 @@ TEST(FenceHistoryTest, RefusesNewerFormatsAndDamage) {
   FenceHistory history;
   EXPECT_EQ(history.merge("<fencing-history format='2'/>").error().code, Errc::kUnsupported);
   EXPECT_EQ(history.merge("<fencing-history format='1'><eve").error().code, Errc::kParse);
+}
+
+TEST(FenceHistoryTest, MiswiredDevicesMergeInAnyOrderAndGoWithTheirEvent) {
+  FenceHistory here, there;
+  ipc::FenceOutcome event;
+  event.set_target("n2");
+  event.set_instead_of("n3");
+  ipc::FenceOutcome other = event;
+  add_miswired(event, "n3", "pdu");
+  add_miswired(other, "n2", "pdu");
+  here.add(WallTime(Seconds(1)), event);
+  there.add(WallTime(Seconds(1)), other);
+  merge_pages(here, there);
+  merge_pages(there, here);
+  EXPECT_EQ(here.text(), there.text());
+  EXPECT_EQ(here.miswired().size(), 2U);
+  EXPECT_EQ(here.events().at(0).instead_of(), "n3");
+  here.clean("n2");
+  EXPECT_TRUE(here.miswired().empty());
+}
+
+// A node that survived long ago must not lose its fencing device by an upgrade.
+TEST(FenceHistoryTest, AnEarlierReleasesHistoryOpensWholeAndNamesNoDeviceAsMiswired) {
+  const std::string stored =
+      fixtures::read_file(SYSTOLE_SOURCE_DIR "/tests/fixtures/33fda857/fencing-history");
+  FenceHistory history;
+  ASSERT_TRUE(history.merge(stored));
+  EXPECT_EQ(history.text(), stored);
+  EXPECT_EQ(std::ranges::count(history.events(), true, &ipc::FenceOutcome::survived), 1);
+  EXPECT_TRUE(history.miswired().empty());
+}
+
+TEST(FenceHistoryTest, OnlyAFailureJustAfterTheSuccessOfTheSameRequestHasCrossedIt) {
+  const auto outcome = [](bool succeeded, int second, const char* origin = "controller on n1") {
+    return stonith::Outcome{.request = {.target = "n2", .action = "reboot", .origin = origin},
+                            .succeeded = succeeded,
+                            .completed = WallTime(Seconds(second))};
+  };
+  const auto crossed = [](const stonith::Outcome& newer, const stonith::Outcome& older) {
+    const std::vector outcomes{newer, older};
+    return crossed_success(outcomes, 0, Seconds(10)) != nullptr ||
+           crossed_success(outcomes, 1, Seconds(10)) != nullptr;
+  };
+  EXPECT_TRUE(crossed(outcome(false, 103), outcome(true, 100)));
+  EXPECT_FALSE(crossed(outcome(true, 103), outcome(false, 100))) << "a second attempt";
+  EXPECT_FALSE(crossed(outcome(false, 111), outcome(true, 100)));
+  EXPECT_FALSE(crossed(outcome(false, 103, "stonith_admin by root on n1"), outcome(true, 100)));
+  stonith::Outcome next_life = outcome(false, 103);
+  next_life.request.life.incarnation = Incarnation{2};
+  EXPECT_FALSE(crossed(next_life, outcome(true, 100)));
 }
 
 TEST(FenceCheckTest, NamesEachContradictionWithItsInequality) {

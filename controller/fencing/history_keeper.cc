@@ -1,6 +1,7 @@
 #include "controller/fencing/history_keeper.h"
 
 #include "base/text.h"
+#include "controller/fencing/detection.h"
 
 namespace systole::controller {
 namespace {
@@ -34,11 +35,62 @@ ipc::FenceOutcome to_event(const stonith::Outcome& outcome) {
   return event;
 }
 
+ipc::FenceWait::Kind wire_wait(stonith::Wait wait) {
+  switch (wait) {
+    case stonith::Wait::kNone:
+      break;
+    case stonith::Wait::kBoot:
+      return ipc::FenceWait::BOOT;
+    case stonith::Wait::kRestart:
+      return ipc::FenceWait::RESTART;
+    case stonith::Wait::kHeadStart:
+      return ipc::FenceWait::HEAD_START;
+    case stonith::Wait::kTurn:
+      return ipc::FenceWait::TURN;
+    case stonith::Wait::kConfiguredDelay:
+      return ipc::FenceWait::CONFIGURED_DELAY;
+    case stonith::Wait::kEarlierOrder:
+      return ipc::FenceWait::EARLIER_ORDER;
+    case stonith::Wait::kRateLimit:
+      return ipc::FenceWait::RATE_LIMIT;
+    case stonith::Wait::kWatchdog:
+      return ipc::FenceWait::WATCHDOG;
+  }
+  return ipc::FenceWait::NONE;
+}
+
+ipc::FenceOutcome to_event(const stonith::OpenRequest& open) {
+  ipc::FenceOutcome event;
+  event.set_target(open.request.target);
+  event.set_action(open.request.action);
+  event.set_executed_by(open.executor);
+  event.set_origin(open.request.origin);
+  event.set_wait(wire_wait(open.wait));
+  event.set_time_left_ms(static_cast<std::uint64_t>(open.time_left.count()));
+  event.set_since(epoch_seconds(open.since));
+  return event;
+}
+
+const stonith::Outcome* crossed_success(const std::vector<stonith::Outcome>& outcomes, std::size_t index,
+                                        Duration within) {
+  const stonith::Outcome& failure = outcomes.at(index);
+  if (failure.succeeded) return nullptr;
+  const auto identity = [](const stonith::Request& r) {
+    return std::tie(r.target, r.life, r.action, r.origin);
+  };
+  for (const stonith::Outcome& earlier : std::span(outcomes).subspan(index + 1)) {
+    if (failure.completed - earlier.completed > within) break;
+    if (earlier.succeeded && identity(earlier.request) == identity(failure.request)) return &earlier;
+  }
+  return nullptr;
+}
+
 void HistoryKeeper::load() {
   if (std::exchange(loaded_, true)) return;
   const std::string text = node_.cib().loaded_record(kFenceHistoryRecord);
   if (text.empty()) return;
   const auto merged = history_.merge(text);
+  node_.fencer().set_miswired(history_.miswired());
   if (merged) return;
   if (merged.error().code == Errc::kUnsupported) read_only_ = merged.error();
   log_.error("{}. This node starts with an empty fencing history{}", merged.error().message,
@@ -49,8 +101,16 @@ void HistoryKeeper::load() {
 void HistoryKeeper::refresh() {
   load();
   bool changed = false;
-  for (const stonith::Outcome& outcome : node_.fencer().history())
-    changed |= history_.add(outcome.completed, to_event(outcome));
+  const std::vector<stonith::Outcome> outcomes = node_.fencer().history();
+  for (std::size_t i = 0; i < outcomes.size(); ++i) {
+    const stonith::Outcome* success =
+        crossed_success(outcomes, i, 2 * longest_detection(node_.config().totem));
+    // A node that survived is rightly fenced again, and that may fail.
+    if (success != nullptr && !survived(*success))
+      changed |= history_.withdraw(outcomes[i].completed, to_event(outcomes[i]));
+    else
+      changed |= history_.add(outcomes[i].completed, to_event(outcomes[i]));
+  }
   if (changed) store();
 }
 
@@ -65,18 +125,17 @@ void HistoryKeeper::clean(const std::string& target, Stored done) {
   store(std::move(done));
 }
 
-void HistoryKeeper::on_outcome(const stonith::Outcome& outcome) {
+void HistoryKeeper::record(WallTime completed, const ipc::FenceOutcome& event, bool tell) {
   load();
-  ipc::FenceOutcome event = to_event(outcome);
-  const bool survived =
-      outcome.succeeded && outcome.request.action != "on" && outcome.request.life == node_.self();
-  event.set_survived(survived);
-  if (history_.add(outcome.completed, event)) store();
-  if (!survived) return;
-  // Only this node knows that the device did not switch it off.
+  if (history_.add(completed, event)) store();
+  if (!tell) return;
   FenceHistory news;
-  news.add(outcome.completed, event);
+  news.add(completed, event);
   send(Shared::kHistoryPage, news.text());
+}
+
+bool HistoryKeeper::survived(const stonith::Outcome& outcome) const {
+  return history_.survived(outcome.completed, to_event(outcome));
 }
 
 void HistoryKeeper::on_view() {
@@ -112,6 +171,7 @@ void HistoryKeeper::send(Shared kind, std::string_view body) {
 }
 
 void HistoryKeeper::store(Stored done) {
+  node_.fencer().set_miswired(history_.miswired());
   if (read_only_) return done ? done(fail(*read_only_)) : void();
   if (done) waiting_.push_back(std::move(done));
   store_again_ = std::exchange(storing_, true);

@@ -11,6 +11,14 @@
 namespace systole::controller {
 
 ipc::FenceOutcome to_event(const stonith::Outcome& outcome);
+ipc::FenceOutcome to_event(const stonith::OpenRequest& open);
+ipc::FenceWait::Kind wire_wait(stonith::Wait wait);
+
+// The success of the same request that came at most `within` before the failure `outcomes[index]`, or null.
+// The node that asked gives a request up when the view changes, and may do so while the news of its success
+// is still on the way. `outcomes` is newest first.
+const stonith::Outcome* crossed_success(const std::vector<stonith::Outcome>& outcomes, std::size_t index,
+                                        Duration within);
 
 class HistoryKeeper {
  public:
@@ -22,13 +30,16 @@ class HistoryKeeper {
   // On this node; an empty target means all. `done` is called when the result is on the disk.
   void clean(const std::string& target, Stored done);
 
-  void on_outcome(const stonith::Outcome& outcome);
+  // Adds an event, or completes the one on record. `tell`: only this node knows it.
+  void record(WallTime completed, const ipc::FenceOutcome& event, bool tell);
+  bool survived(const stonith::Outcome& outcome) const;
+
+  void refresh();  // Takes over the fencer's outcomes.
   void on_view();
   void on_message(NodeId sender, Shared kind, ByteView body);
 
  private:
   void load();
-  void refresh();
   void on_digest(NodeId sender, const std::string& digest);
   void send(Shared kind, std::string_view body);
   void store(Stored done = {});

@@ -120,6 +120,8 @@ void MemberPoll::settle(std::uint64_t id, const std::function<bool(const Asked&)
     asked.settled = true;
     asked.answer.summary.set_state(state);
     asked.answer.summary.set_message(message);
+    asked.answer.summary.set_timed_out(state == ipc::NodeAnswer::FAILED &&
+                                       asked.answer.response.error() == 0);
   }
   if (!std::ranges::all_of(found->second.nodes, &Asked::settled)) return;
   Round round = std::move(found->second);

@@ -17,7 +17,8 @@ enum class Shared : std::uint8_t {
   kAnswer,
   kHistoryDigest,
   kHistoryPage,
-  kAvailability
+  kAvailability,
+  kFenceTest
 };
 Result<void> share(Node& node, Shared kind, std::string_view body);
 

@@ -462,10 +462,19 @@ class TestCluster::Agents : public Processes {
     running_[id] = done;
     if (spec.argv.at(0) == "/bin/fence") {
       const std::string action = spec.argv.at(1), target = spec.argv.at(2);
+      if (action == "status") {
+        host_.timers->post([this, id, target] { end(id, cluster_.outlets_off_.contains(target) ? 2 : 0); });
+        return id;
+      }
       const bool cuts = action != "on";
+      if (cuts)
+        cluster_.outlets_off_.insert(target);
+      else
+        cluster_.outlets_off_.erase(target);
       if (cuts) cluster_.fenced.push_back(target);
       host_.timers->after(cluster_.fencing_takes, [this, id, target, cuts] {
-        if (cuts && cluster_.fence_exit == 0 && !cluster_.fence_lies) cluster_.crash(target);
+        if (cuts && cluster_.fence_exit == 0 && !cluster_.fence_lies)
+          cluster_.crash(cluster_.wired.contains(target) ? cluster_.wired.at(target) : target);
         end(id, cluster_.fence_exit);
       });
       return id;

@@ -113,8 +113,9 @@ class TestCluster {
   bool twice = false;               // A resource was active on two hosts with power.
   std::set<std::string> cloned;     // Resources that may be.
   std::function<pengine::Plan(const cib::Document&, WallTime)> planner;  // Empty: the tests' own.
-  std::map<std::string, Duration> takes;  // "r promote": instead of agent_takes.
-  std::vector<InputNote> inputs;          // What the DCs wanted saved.
+  std::map<std::string, Duration> takes;     // "r promote": instead of agent_takes.
+  std::map<std::string, std::string> wired;  // The node on an outlet, if it is another one.
+  std::vector<InputNote> inputs;             // What the DCs wanted saved.
   // Told when an agent is called, with its environment.
   using Environment = std::map<std::string, std::string>;
   std::function<void(const std::string& node, const std::string& resource, const std::string& action,
@@ -129,6 +130,7 @@ class TestCluster {
   class Planner;
   void note_start(const std::string& resource);
   std::map<std::string, std::unique_ptr<Host>> hosts_;
+  std::set<std::string> outlets_off_;
   std::unique_ptr<Ring> ring_;
   membership::ClusterConfig config_;
 };

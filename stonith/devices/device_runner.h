@@ -48,6 +48,12 @@ class DeviceRunner {
   void facts(const Device& device, std::function<void(const AgentFacts&)> done);
   const AgentFacts& known_facts(const Device& device) const;  // As far as they are here already.
 
+  // As Fencer has them.
+  void set_miswired(std::set<std::pair<std::string, std::string>> pairs) { miswired_ = std::move(pairs); }
+  bool is_miswired(const std::string& node, const std::string& device) const {
+    return miswired_.contains({node, device});
+  }
+
  private:
   enum class Rank { kCheck, kQuery, kAction };  // A higher one sets a lower one aside.
   struct Job {
@@ -88,6 +94,7 @@ class DeviceRunner {
   std::map<std::string, AgentFacts> facts_;  // By type.
   std::map<std::string, Lane> lanes_;        // By device.
   std::map<Id, JobPtr> jobs_;
+  std::set<std::pair<std::string, std::string>> miswired_;
   Id last_ = 0;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

@@ -1,0 +1,192 @@
+// Fencing through the local API of every member: tests with wrong cables, open requests and forecasts.
+#include <gmock/gmock.h>
+
+#include "base/os/asio_runtime.h"
+#include "controller/api/service.h"
+#include "controller/testing/cluster_fixture.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::controller {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// Five nodes, so that quorum outlasts two of them. The resource r runs on n3.
+class FencingRequestsTest : public ClusterTest {
+ protected:
+  void SetUp() override {
+    start(5);
+    use_the_scheduler();
+    cluster->configure(
+        "resources",
+        R"(<primitive id="fencing" class="stonith" type="fence_test"><instance_attributes id="fi">)"
+        R"(<nvpair id="fs" name="status_command" value="/bin/fence status %n"/></instance_attributes></primitive>)");
+    cluster->configure("constraints", R"(<rsc_location id="home" rsc="r" node="n3" score="100"/>)");
+    cluster->primitive("r");
+    ASSERT_TRUE(cluster->settle());
+    ASSERT_EQ(cluster->where("r"), Names{"n3"});
+    for (const char* name : {"n1", "n2", "n3", "n4", "n5"}) serve(name);
+  }
+  void TearDown() override {
+    services.clear();
+    ClusterTest::TearDown();
+  }
+
+  void serve(const std::string& name) {
+    const Ports ports{.clock = &cluster->loop, .timers = &cluster->loop, .random = random.get()};
+    services[name] =
+        std::make_unique<Service>(ports, Logger(), cluster->node(name),
+                                  [this](std::uint64_t, const ipc::Response& r) { answers[r.id()] = r; });
+  }
+  std::uint64_t send(const std::string& on, const ipc::FenceRequest& body) {
+    ipc::Request request;
+    request.set_id(++last);
+    *request.mutable_fence() = body;
+    services.at(on)->request(1, {"root", true}, request);
+    return last;
+  }
+  ipc::Response ask(const std::string& on, const ipc::FenceRequest& body) {
+    const std::uint64_t id = send(on, body);
+    while (!answers.contains(id) && cluster->loop.step()) {
+    }
+    return answers.at(id);
+  }
+  static ipc::FenceRequest of_kind(ipc::FenceRequest::Kind kind, const std::string& target = "") {
+    ipc::FenceRequest body;
+    body.set_kind(kind);
+    body.set_target(target);
+    body.set_by_person(true);
+    return body;
+  }
+  ipc::Response fire(const std::string& target) {
+    ipc::FenceRequest body = of_kind(ipc::FenceRequest::FENCE, target);
+    body.set_test(true);
+    return ask("n1", body);
+  }
+  Names miswired(const std::string& on) {
+    Names nodes;
+    for (const char* node : {"n1", "n2", "n3", "n4", "n5"})
+      if (cluster->node(on).fencer().is_miswired(node, "fencing")) nodes.insert(node);
+    return nodes;
+  }
+  void expect_only_the_first_cut() {
+    cluster->run_for(Seconds(120));
+    EXPECT_THAT(cluster->fenced, ElementsAre("n3"));
+    EXPECT_EQ(cluster->where("r"), Names{"n3"});
+    EXPECT_EQ(count("n3 r stop"), 0U);
+    EXPECT_EQ(cluster->state("n2", "expected", "n1"), "member") << "n2 counts as fenced";
+    for (const char* on : {"n1", "n3", "n5"}) EXPECT_EQ(miswired(on), (Names{"n2", "n3"})) << on;
+  }
+
+  std::unique_ptr<Random> random = system_random();
+  std::map<std::string, std::unique_ptr<Service>> services;
+  std::map<std::uint64_t, ipc::Response> answers;
+  std::uint64_t last = 0;
+};
+
+TEST_F(FencingRequestsTest, ATestCountsOnceItsTargetHasLeft) {
+  cluster->fence_lies = true;  // The ring notices the loss only after the outcome.
+  EXPECT_EQ(fire("n3").error(), 0);
+  // A node without power tells nobody of its survival.
+  cluster->crash("n3");
+  cluster->run_for(Seconds(60));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n3"));
+  EXPECT_EQ(cluster->where("r").size(), 1U);
+  EXPECT_THAT(miswired("n1"), IsEmpty());
+}
+
+TEST_F(FencingRequestsTest, SwappedOutletsCutOnceIfTheLossIsNoticedBeforeTheOutcome) {
+  cluster->wired = {{"n2", "n3"}, {"n3", "n2"}};
+  fire("n3");
+  expect_only_the_first_cut();
+}
+
+TEST_F(FencingRequestsTest, SwappedOutletsCutOnceIfTheLossIsNoticedAfterTheOutcome) {
+  cluster->fence_lies = true;
+  fire("n3");
+  cluster->run_for(Seconds(1));
+  cluster->fence_lies = false;
+  cluster->wired = {{"n2", "n3"}, {"n3", "n2"}};
+  cluster->crash("n2");
+  expect_only_the_first_cut();
+}
+
+TEST_F(FencingRequestsTest, ACleanupLetsTheDevicesBeUsedAgain) {
+  cluster->wired = {{"n2", "n3"}, {"n3", "n2"}};
+  fire("n3");
+  cluster->run_for(Seconds(10));
+  EXPECT_THAT(fire("n3").message(), HasSubstr("found miswired"));
+  cluster->wired.clear();
+  EXPECT_EQ(ask("n4", of_kind(ipc::FenceRequest::CLEAN_HISTORY)).error(), 0);
+  cluster->run_for(Seconds(120));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n3", "n2"));
+  EXPECT_EQ(cluster->state("n2", "expected", "n1"), "down");
+}
+
+TEST_F(FencingRequestsTest, ALossLongAfterAFailedTestIsFencedAsUsual) {
+  cluster->fence_exit = 1;
+  EXPECT_NE(fire("n3").error(), 0);
+  cluster->fence_exit = 0;
+  cluster->run_for(Seconds(10));
+  cluster->crash("n2");
+  cluster->run_for(Seconds(10));
+  EXPECT_EQ(cluster->state("n2", "expected", "n1"), "down");
+}
+
+TEST_F(FencingRequestsTest, NodesThatAreLostTogetherWithoutATestAreFencedAsUsual) {
+  cluster->fence_lies = true;
+  ask("n1", of_kind(ipc::FenceRequest::FENCE, "n4"));
+  cluster->crash("n4");
+  cluster->crash("n2");
+  cluster->run_for(Seconds(10));
+  EXPECT_EQ(cluster->state("n2", "expected", "n1"), "down");
+  EXPECT_THAT(miswired("n1"), IsEmpty());
+}
+
+TEST_F(FencingRequestsTest, WithoutATestTheWrongNodeIsStillCutOnlyOnce) {
+  cluster->fence_lies = true;
+  ask("n1", of_kind(ipc::FenceRequest::FENCE, "n4"));
+  cluster->crash("n2");
+  cluster->run_for(Seconds(120));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n4"));
+  EXPECT_EQ(miswired("n1"), (Names{"n2", "n4"}));
+}
+
+TEST_F(FencingRequestsTest, BesideAnOlderDaemonATargetThatSurvivesItsTestLeaves) {
+  services.erase("n5");
+  cluster->fence_lies = true;
+  fire("n4");
+  cluster->run_for(Seconds(10));
+  EXPECT_EQ(cluster->node("n1").view().members.size(), 4U);
+}
+
+TEST_F(FencingRequestsTest, EveryMemberListsAWaitingRequestForClientsThatAskForIt) {
+  ipc::FenceRequest delayed = of_kind(ipc::FenceRequest::FENCE, "n4");
+  delayed.set_delay_ms(20'000);
+  send("n2", delayed);
+  cluster->run_for(Seconds(5));
+  ipc::FenceRequest history = of_kind(ipc::FenceRequest::HISTORY);
+  EXPECT_EQ(ask("n2", history).fencing_size(), 0);
+  history.set_with_open(true);
+  for (const char* on : {"n1", "n2", "n5"}) {
+    const ipc::Response response = ask(on, history);
+    ASSERT_EQ(response.fencing_size(), 1) << on;
+    EXPECT_EQ(response.fencing(0).completed(), 0);
+    EXPECT_EQ(response.fencing(0).wait(), ipc::FenceWait::CONFIGURED_DELAY) << on;
+    EXPECT_NEAR(static_cast<double>(response.fencing(0).time_left_ms()), 15'000, 100) << on;
+  }
+}
+
+TEST_F(FencingRequestsTest, AForecastAsksNoDeviceAndNamesNone) {
+  const ipc::FenceCheck check = ask("n2", of_kind(ipc::FenceRequest::FORECAST)).fence_check();
+  EXPECT_EQ(check.usual_detection_ms(), 1000U);
+  ASSERT_EQ(check.targets_size(), 5);
+  EXPECT_FALSE(check.targets(2).forecast().executor().empty());
+  EXPECT_FALSE(check.targets(2).forecast().measured());
+  EXPECT_EQ(check.targets(2).levels_size(), 0);
+}
+
+}  // namespace
+}  // namespace systole::controller

@@ -1,0 +1,185 @@
+#include "controller/fencing/wiring_watch.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "controller/fencing/detection.h"
+#include "stonith/power/switches.h"
+
+namespace systole::controller {
+namespace {
+
+struct WiredLevel {
+  std::string name;  // As Outcome::device has it.
+  std::vector<std::string> devices;
+  // Its success means that the outlets were read back as off, so a node that still runs is not on them.
+  bool proves_power_off = true;
+};
+
+std::vector<WiredLevel> wired_levels(const stonith::Fencer& fencer, const std::string& target,
+                                     const std::string& action) {
+  std::vector<WiredLevel> levels;
+  // No node has this name, so no level is left out for a ban.
+  for (const stonith::PlannedLevel& planned : fencer.plan(target, action, "*")) {
+    WiredLevel& level = levels.emplace_back();
+    for (const stonith::Step& step : planned.steps) {
+      const stonith::Device& device = fencer.registry().devices.at(step.device);
+      level.devices.push_back(step.device);
+      level.proves_power_off &= step.reads_back && stonith::reads_power(device, fencer.facts(device));
+    }
+    level.name = fmt::format("{}", fmt::join(level.devices, ","));
+  }
+  return levels;
+}
+
+// Without devices if it is a confirmation, a watchdog, or no longer configured.
+WiredLevel level_used(const stonith::Fencer& fencer, const stonith::Outcome& outcome) {
+  const std::vector<WiredLevel> levels = wired_levels(fencer, outcome.request.target, outcome.request.action);
+  const auto found = std::ranges::find(levels, outcome.device, &WiredLevel::name);
+  return found != levels.end() ? *found : WiredLevel{.proves_power_off = false};
+}
+
+// If one node's outlet or BMC is another's, that one's own outlet or BMC is probably wrong too.
+std::vector<std::string> devices_of_same_kind(const stonith::Fencer& fencer, const std::string& node,
+                                              const std::vector<std::string>& wrong) {
+  const auto& devices = fencer.registry().devices;
+  std::vector<std::string> found = fencer.devices(node);
+  std::erase_if(found, [&](const std::string& id) {
+    return std::ranges::none_of(wrong, [&](const std::string& other) {
+      return devices.contains(id) && devices.contains(other) && devices.at(id).type == devices.at(other).type;
+    });
+  });
+  return found;
+}
+
+}  // namespace
+
+WiringWatch::~WiringWatch() {
+  for (const auto& [target, watch] : watches_) timers_.cancel(watch.end);
+}
+
+bool WiringWatch::is_member(const NodeLife& life) const {
+  return std::ranges::count(node_.view().members, life) != 0;
+}
+
+Result<void> WiringWatch::announce_test(const stonith::Request& request, WallTime now,
+                                        std::optional<std::uint64_t> agreed_in) {
+  ipc::FenceTest test;
+  test.set_target(request.target);
+  test.set_action(request.action);
+  test.set_origin(request.origin);
+  test.set_began_ns(now.time_since_epoch().count());
+  test.set_view_sequence(agreed_in.value_or(0));
+  for (const WiredLevel& level : wired_levels(node_.fencer(), request.target, request.action))
+    if (agreed_in && level.proves_power_off) test.add_held_levels(level.name);
+  return share(node_, Shared::kFenceTest, test.SerializeAsString());
+}
+
+void WiringWatch::on_message(NodeId sender, Shared kind, ByteView body) {
+  ipc::FenceTest test;
+  if (kind != Shared::kFenceTest || !test.ParseFromArray(body.data(), static_cast<int>(body.size()))) return;
+  const membership::View& view = node_.view();
+  const auto* configured = node_.config().find(test.target());
+  const auto life =
+      std::ranges::find(view.members, configured != nullptr ? configured->id : NodeId{}, &NodeLife::node);
+  if (life == view.members.end()) return;
+  end(test.target());
+  Watch& watch = watches_[test.target()] = {
+      test.action(), test.origin(), *life, WallTime(Duration(test.began_ns())), view.members, sender};
+  if (test.view_sequence() == view.id.sequence)
+    watch.held_levels.assign(test.held_levels().begin(), test.held_levels().end());
+  if (const auto levels = wired_levels(node_.fencer(), test.target(), test.action()); !levels.empty())
+    watch.devices = levels.front().devices;
+}
+
+bool WiringWatch::on_outcome(const stonith::Outcome& outcome) {
+  const stonith::Request& request = outcome.request;
+  if (request.action == "on" || !is_member(request.life)) return false;
+  const WiredLevel level = level_used(node_.fencer(), outcome);
+  if (outcome.succeeded && request.life == node_.self()) record_survival(outcome, true);
+  if (outcome.succeeded && level.proves_power_off)
+    watches_.try_emplace(request.target, Watch{request.action, request.origin, request.life,
+                                               outcome.completed, node_.view().members});
+  const auto found = watches_.find(request.target);
+  if (found == watches_.end()) return false;
+  Watch& watch = found->second;
+  const std::vector<std::string> held_levels = std::exchange(watch.held_levels, {});
+  end_soon(request.target, watch);
+  if (!outcome.succeeded) return false;
+  watch.devices = level.devices;
+  watch.success = level.proves_power_off ? std::optional(outcome) : std::nullopt;
+  record_others_lost(request.target, watch);
+  // A member that came later has not heard of the test, and believes the outcome. Then all must.
+  const auto heard = [&watch](const NodeLife& life) { return std::ranges::count(watch.members, life) != 0; };
+  watch.held = std::ranges::count(held_levels, outcome.device) != 0 &&
+               std::ranges::all_of(node_.view().members, heard);
+  return watch.held;
+}
+
+void WiringWatch::on_view() {
+  std::vector<std::string> over;
+  for (auto& [target, watch] : watches_)
+    if (judge_view(target, watch)) over.push_back(target);
+  for (const std::string& target : over) end(target);
+}
+
+bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
+  const bool stays = is_member(watch.life);
+  // Without a test, nodes that are lost together may have one fault in common.
+  if (!stays && !watch.tester) return true;
+  for (const NodeLife& life : watch.members) {
+    const auto* configured = node_.config().find(life.node);
+    if (life == watch.life || is_member(life) || configured == nullptr) continue;
+    watch.others_lost.insert(configured->name);
+    if (watch.tester == life.node) end_soon(target, watch);  // No outcome may come.
+  }
+  record_others_lost(target, watch);
+  // It has helped to form this view, after its success was announced.
+  if (stays && watch.success) record_survival(*watch.success, false);
+  if (!stays && watch.held && watch.success && watch.others_lost.empty() &&
+      !history_.survived(*watch.success))
+    node_.believe_fencing(*watch.success);
+  return !stays || watch.success.has_value();
+}
+
+void WiringWatch::record_survival(const stonith::Outcome& outcome, bool tell) {
+  ipc::FenceOutcome event = to_event(outcome);
+  event.set_survived(true);
+  if (const WiredLevel level = level_used(node_.fencer(), outcome); level.proves_power_off) {
+    for (const std::string& device : level.devices) add_miswired(event, outcome.request.target, device);
+    log_.error(
+        "{} is still running although {} reads as off: that is not used for it until crm fencing cleanup",
+        outcome.request.target, outcome.device);
+  }
+  history_.record(outcome.completed, event, tell);
+}
+
+void WiringWatch::record_others_lost(const std::string& target, const Watch& watch) {
+  for (const std::string& lost : watch.others_lost) {
+    ipc::FenceOutcome event;
+    event.set_target(lost);
+    event.set_action(watch.action);
+    event.set_instead_of(target);
+    event.set_origin(watch.origin);
+    event.set_reason(
+        fmt::format("{} went down while {} was fenced: the outlets are probably swapped", lost, target));
+    for (const std::string& device : watch.devices) add_miswired(event, target, device);
+    for (const std::string& device : devices_of_same_kind(node_.fencer(), lost, watch.devices))
+      add_miswired(event, lost, device);
+    log_.error("{}; these devices are not used for the two until crm fencing cleanup", event.reason());
+    history_.record(watch.began, event, false);
+  }
+}
+
+// Long enough for the ring to notice a node that the device has switched off by now.
+void WiringWatch::end_soon(const std::string& target, Watch& watch) {
+  timers_.cancel(watch.end);
+  watch.end = timers_.after(2 * longest_detection(node_.config().totem), [this, target] { end(target); });
+}
+
+void WiringWatch::end(const std::string& target) {
+  if (const auto watch = watches_.extract(target)) timers_.cancel(watch.mapped().end);
+}
+
+}  // namespace systole::controller
