@@ -44,6 +44,23 @@ class Status : public testing::Test {
   void SetUp() override { setenv("TZ", "UTC", 1); }
 };
 
+TEST_F(Status, ShowsAWaitingFencingRequestAndKeepsPacemakersXml) {
+  const cib::Document document = cib::Document::parse(cib("", "", "")).value();
+  const StatusInput input{.document = &document,
+                          .fencing = {{.target = "node1",
+                                       .action = "off",
+                                       .origin = "controller on node2",
+                                       .wait = FenceWait::kRestart,
+                                       .time_left = Seconds(2)}}};
+  const auto shown = [&input](StatusFormat format) { return render_status(input, {.format = format}); };
+  const std::string words = "waiting up to 2 s more for the daemon of node1 to restart";
+  EXPECT_TRUE(has(shown(StatusFormat::kText),
+                  "Pending Fencing Actions:\n  * turn off of node1 pending: origin=controller on node2 (" +
+                      words + ")\n"));
+  EXPECT_TRUE(has(shown(StatusFormat::kXml), R"(status="pending" exit-reason=")" + words + "\" />"));
+  EXPECT_TRUE(has(shown(StatusFormat::kJson), R"("time_left_ms": 2000)"));
+}
+
 TEST_F(Status, ShowsAnEmptyClusterAsClientsExpect) {
   Bench bench(cib("", "", ""));
   const Outcome got = bench.run({"crm_mon", "-1", "-r"});

@@ -5,7 +5,10 @@
 #include <algorithm>
 #include <set>
 
+#include "cli/fencing/outage.h"
+#include "cli/session/live_session.h"
 #include "cli/session/output.h"
+#include "report/status/fencing_words.h"
 
 namespace systole::cli {
 namespace {
@@ -40,15 +43,13 @@ std::set<std::string> able_members(const FenceCheck::Target& target) {
     std::map<std::string, int> devices;
     for (const FenceCheck::Device& device : level.devices()) {
       for (const Reading& reading : device.readings()) {
-        if (reading.state() == Reading::FAILED || reads_wrong(target, reading)) continue;
+        if (reading.state() == Reading::FAILED || reads_wrong(target, reading) || device.miswired()) continue;
         if (++devices[reading.from()] == level.devices_size()) able.insert(reading.from());
       }
     }
   }
   return able;
 }
-
-std::string tenths(std::uint64_t ms) { return fmt::format("{:.1f} s", static_cast<double>(ms) / 1000); }
 
 class CheckJudge {
  public:
@@ -92,6 +93,7 @@ class CheckJudge {
       else
         wrong(conflict, "change one of these settings");
     }
+    if (auto slow = slow_device_finding(target, area_)) findings_.push_back(std::move(*slow));
   }
 
   void judge_reach(const FenceCheck::Target& target) {
@@ -132,6 +134,11 @@ class CheckJudge {
             device.fabric() ? "stonith_admin --unfence " + target.node()
                             : "check the cables and pcmk_host_map");
     }
+    if (device.miswired())
+      wrong(fmt::format("{} is not used for {}: an earlier fencing showed that it is miswired", device.id(),
+                        target.node()),
+            "see crm fencing history; correct the cables, its address or pcmk_host_map, then run: crm "
+            "fencing cleanup");
     if (untested)
       note(fmt::format("{} has neither status nor monitor, so it was not tested", device.id()),
            "crm fencing check --fire " + target.node());
@@ -166,13 +173,15 @@ std::string target_text(const FenceCheck& check, const FenceCheck::Target& targe
     }
   }
   if (target.watchdog_ms() > 0)
-    text += fmt::format("  watchdog   armed; fences within {}\n", tenths(target.watchdog_ms()));
+    text += fmt::format("  watchdog   armed; fences within {}\n", tenths_text(target.watchdog_ms()));
+  if (const std::string outage = outage_text(check, target); !outage.empty())
+    text += fmt::format("  expected   {}\n", outage);
   if (!has_a_way(target))
     return printable_lines(text + "  worst case no recovery without stonith_admin --confirm\n");
   return printable_lines(text +
                          fmt::format("  worst case {} until recovery starts: {} to notice, {} to fence\n",
-                                     tenths(check.detection_ms() + target.fencing_ms()),
-                                     tenths(check.detection_ms()), tenths(target.fencing_ms())));
+                                     tenths_text(check.detection_ms() + target.fencing_ms()),
+                                     tenths_text(check.detection_ms()), tenths_text(target.fencing_ms())));
 }
 
 template <typename Items, typename Format>
@@ -183,25 +192,37 @@ std::string json_array(const Items& items, Format format) {
 }
 
 std::string device_json(const FenceCheck::Device& device) {
-  return fmt::format(R"({{"id":{},"agent":{},"outlet":{},"readings":{}}})", json_string(device.id()),
-                     json_string(device.agent()), json_string(device.outlet()),
-                     json_array(device.readings(), [](const Reading& r) {
+  return fmt::format(R"({{"id":{},"agent":{},"outlet":{},"miswired":{},"readings":{}}})",
+                     json_string(device.id()), json_string(device.agent()), json_string(device.outlet()),
+                     device.miswired(), json_array(device.readings(), [](const Reading& r) {
                        return fmt::format(R"({{"from":{},"state":"{}","message":{},"took_ms":{}}})",
                                           json_string(r.from()), reading_word(r), json_string(r.message()),
                                           r.took_ms());
                      }));
 }
 
+std::string expected_json(const FenceCheck& check, const FenceCheck::Target& target) {
+  const auto outage = expected_outage(check, target);
+  if (!outage) return "null";
+  const FenceCheck::Forecast& forecast = target.forecast();
+  return fmt::format(
+      R"({{"least_ms":{},"most_ms":{},"complete":{},"notice_ms":{},"executor":{},"wait":"{}","device_ms":{},"too_slow":{}}})",
+      outage->least, outage->most, outage->complete, check.usual_detection_ms(),
+      json_string(forecast.executor()), wait_name(plain_wait(forecast.wait())),
+      forecast.measured() ? std::to_string(forecast.device_ms()) : "null", forecast.too_slow());
+}
+
 std::string target_json(const FenceCheck& check, const FenceCheck::Target& target) {
   std::set<std::string> able = able_members(target);
   able.erase(target.node());
   return fmt::format(
-      R"({{"name":{},"member":{},"fenceable_from":{},"levels":{},"watchdog_ms":{},"worst_case_ms":{}}})",
+      R"({{"name":{},"member":{},"fenceable_from":{},"levels":{},"watchdog_ms":{},"worst_case_ms":{},"expected":{}}})",
       json_string(target.node()), target.member(), json_array(able, json_string),
       json_array(target.levels(),
                  [](const FenceCheck::Level& level) { return json_array(level.devices(), device_json); }),
       target.watchdog_ms() > 0 ? std::to_string(target.watchdog_ms()) : "null",
-      has_a_way(target) ? std::to_string(check.detection_ms() + target.fencing_ms()) : "null");
+      has_a_way(target) ? std::to_string(check.detection_ms() + target.fencing_ms()) : "null",
+      expected_json(check, target));
 }
 
 }  // namespace
@@ -215,6 +236,11 @@ bool any_wrong(const std::vector<Finding>& findings) {
 std::string check_text(const ipc::FenceCheck& check, const std::vector<Finding>& findings) {
   std::string text;
   for (const FenceCheck::Target& target : check.targets()) text += target_text(check, target);
+  const auto has_outage = [&check](const FenceCheck::Target& target) {
+    return expected_outage(check, target).has_value();
+  };
+  if (std::ranges::any_of(check.targets(), has_outage))
+    text += fmt::format("Expected times are for a node that hangs or is cut off; {}.\n", kOutageExcludes);
   return text + "\n" + health_text(findings) + (any_wrong(findings) ? "" : "No problems found.\n");
 }
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/session/output.h"
+#include "report/status/fencing_words.h"
 
 namespace systole::cli {
 namespace {
@@ -16,10 +17,6 @@ std::pair<std::string, std::string> client_and_node(const FenceEvent& event) {
   return {event.origin.substr(0, on), event.origin.substr(on + 4)};
 }
 
-const char* event_status(const FenceEvent& event) {
-  return event.completed == 0 ? "pending" : event.succeeded ? "success" : "failed";
-}
-
 // The target rejoined, or the partition lost its right to fence. Old daemons say so only in the reason,
 // and old tools look only there, so the fencer must keep these phrases.
 bool was_withdrawn(const FenceEvent& event) {
@@ -27,7 +24,21 @@ bool was_withdrawn(const FenceEvent& event) {
          event.reason.find(" since it was asked") != std::string::npos;
 }
 
-std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
+Finding pending_finding(const FenceEvent& event) {
+  return {Finding::Grade::kNote, "fencing", printable(pending_text(event)),
+          printable(fmt::format("wait for its result: crm fencing history {}", event.target))};
+}
+
+// What to do about a lost node whose last fencing failed. `next`: the request that follows it, or null.
+std::string unfenced_remedy(const std::string& target, const FenceEvent* next) {
+  if (next != nullptr && next->wait != FenceWait::kNone)
+    return "another attempt is pending: wait for its result";
+  return fmt::format(
+      "{}repair its device or, if you have verified that it is off: stonith_admin --confirm {}",
+      next != nullptr ? "another attempt is under way; if that fails too, " : "", target);
+}
+
+std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, const FenceEvent* next) {
   const std::string target = printable(event.target), remark = printable(event_remark(event));
   const std::string check =
       fmt::format("crm fencing check {0}; after fixing the cause: crm fencing cleanup {0}", target);
@@ -45,30 +56,22 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member) {
     return finding(Finding::Grade::kNote, fmt::format("the fencing of {} was called off: {}", target, remark),
                    check);
   }
-  return finding(
-      Finding::Grade::kWrong,
-      fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
-      member
-          ? check
-          : "repair its device or, if you have verified that it is off: stonith_admin --confirm " + target);
+  return finding(Finding::Grade::kWrong,
+                 fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
+                 member ? check : unfenced_remedy(target, next));
 }
 
 }  // namespace
 
 std::string history_line(const FenceEvent& event) {
-  const std::string action = event.action == "off"  ? "turn off"
-                             : event.action == "on" ? "turn on"
-                                                    : event.action;
   const auto [client, node] = client_and_node(event);
-  if (event.completed == 0)
-    return printable(
-        fmt::format("{} of {} pending: client={}, origin={}", action, event.target, client, node));
-  const std::string remark = event_remark(event);
-  return printable(fmt::format(
-      "{} of {} {}: delegate={}, client={}, origin={}, {}='{}'{}{}", action, event.target,
-      event.succeeded ? "successful" : "failed", event.executed_by, client, node,
-      event.succeeded ? "completed" : "last-failed", ctime_text(event.completed),
-      event.device.empty() ? "" : ", device=" + event.device, remark.empty() ? "" : " (" + remark + ")"));
+  const std::string remark = event_remark(event), aside = remark.empty() ? "" : " (" + remark + ")";
+  if (event.pending())
+    return printable(fmt::format("{}: client={}, origin={}{}", event_headline(event), client, node, aside));
+  return printable(fmt::format("{}: delegate={}, client={}, origin={}, {}='{}'{}{}", event_headline(event),
+                               event.executed_by, client, node, event.succeeded ? "completed" : "last-failed",
+                               ctime_text(event.completed),
+                               event.device.empty() ? "" : ", device=" + event.device, aside));
 }
 
 void add_event_xml(pugi::xml_node parent, const FenceEvent& event) {
@@ -89,11 +92,19 @@ std::string history_json(const std::vector<FenceEvent>& events) {
   for (const FenceEvent& e : events) {
     std::vector<std::string> attempts;
     std::ranges::transform(e.failed_attempts, std::back_inserter(attempts), json_string);
+    std::vector<std::string> miswired;
+    miswired.reserve(e.miswired.size());
+    for (const FenceEvent::Miswired& each : e.miswired)
+      miswired.push_back(
+          fmt::format(R"({{"node":{},"device":{}}})", json_string(each.node), json_string(each.device)));
+    const std::string wait = fmt::format(R"(,"wait":"{}","time_left_ms":{},"since":{})", wait_name(e.wait),
+                                         e.time_left.count(), e.since);
     objects.push_back(fmt::format(
-        R"({{"target":{},"action":{},"status":"{}","called_off":{},"survived":{},"device":{},"delegate":{},"origin":{},"completed":{},"reason":{},"failed_attempts":[{}]}})",
+        R"({{"target":{},"action":{},"status":"{}","called_off":{},"survived":{},"device":{},"delegate":{},"origin":{},"completed":{},"reason":{},"failed_attempts":[{}],"instead_of":{},"miswired":[{}]{}}})",
         json_string(e.target), json_string(e.action), event_status(e), e.called_off, e.survived,
         json_string(e.device), json_string(e.executed_by), json_string(e.origin), e.completed,
-        json_string(e.reason), fmt::join(attempts, ",")));
+        json_string(e.pending() ? progress_text(e) : e.reason), fmt::join(attempts, ","),
+        json_string(e.instead_of), fmt::join(miswired, ","), e.pending() ? wait : ""));
   }
   return fmt::format("{{\"events\":[{}]}}\n", fmt::join(objects, ","));
 }
@@ -104,18 +115,42 @@ std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::str
   return events;
 }
 
+const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node) {
+  const auto found = std::ranges::find_if(events, [&](const FenceEvent& event) {
+    return event.pending() && event.target == node && event.action != "on";
+  });
+  return found == events.end() ? nullptr : &*found;
+}
+
+Finding miswiring_finding(const FenceEvent& event) {
+  std::vector<std::string> unused;
+  unused.reserve(event.miswired.size());
+  for (const FenceEvent::Miswired& each : event.miswired) unused.push_back(each.device + " for " + each.node);
+  const std::string seen = event.instead_of.empty()
+                               ? fmt::format("{} was still running after it was fenced", event.target)
+                               : event_headline(event);
+  return {Finding::Grade::kWrong, "fencing",
+          printable(fmt::format("{}, so the cluster does not use {}", seen, fmt::join(unused, ", "))),
+          "correct the cables, the devices' addresses or pcmk_host_map, then run: crm fencing cleanup " +
+              printable(event.target)};
+}
+
 std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info) {
+  std::vector<Finding> findings;
   std::map<std::string, const FenceEvent*> last;
   for (const FenceEvent& event : events) {
+    if (event.pending()) findings.push_back(pending_finding(event));
+    if (!event.miswired.empty()) findings.push_back(miswiring_finding(event));
+    if (event.pending() || !event.instead_of.empty()) continue;
     const auto found = last.find(event.target);
     // Newest first, so of two in one second the first counts.
-    if (event.completed != 0 && (found == last.end() || found->second->completed < event.completed))
-      last[event.target] = &event;
+    if (found == last.end() || found->second->completed < event.completed) last[event.target] = &event;
   }
-  std::vector<Finding> findings;
   for (const auto& [target, event] : last) {
     const ClusterInfo::Node* node = info.find(target);
-    if (auto finding = finding_of_event(*event, node != nullptr && node->member))
+    if (!event->miswired.empty()) continue;
+    if (auto finding =
+            finding_of_event(*event, node != nullptr && node->member, pending_fencing(events, target)))
       findings.push_back(std::move(*finding));
   }
   return findings;

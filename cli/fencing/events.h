@@ -15,7 +15,14 @@ std::string history_json(const std::vector<FenceEvent>& events);
 // Those of one node; "*" or an empty name: all.
 std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::string& node);
 
-// For `crm cluster health`: what the last fencing of each node says about its devices.
+// The open request to cut off `node`, or null.
+const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node);
+
+// Of an event that has shown devices to be miswired.
+Finding miswiring_finding(const FenceEvent& event);
+
+// For `crm cluster health`: pending requests, miswired devices, and what the last fencing of each node says
+// about its devices.
 std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info);
 
 }  // namespace systole::cli

@@ -59,7 +59,7 @@ std::vector<Finding> judge_fire(const FireObservation& seen) {
     found(Finding::Grade::kWrong,
           fmt::format("fencing {} took down {}: the outlets are probably swapped", seen.target,
                       fmt::join(others, ", ")),
-          "check the cables, the devices' addresses and pcmk_host_map");
+          "correct the cables, the devices' addresses or pcmk_host_map, then run: crm fencing cleanup");
   }
   if (!seen.failure.empty()) {
     found(Finding::Grade::kWrong, seen.failure, "crm fencing history " + seen.target);
@@ -68,7 +68,8 @@ std::vector<Finding> judge_fire(const FireObservation& seen) {
   if (!seen.fabric && (seen.event.survived || !target_lost)) {
     found(Finding::Grade::kWrong,
           fmt::format("{} reported success, but {} was still running", device, seen.target),
-          "the device controls another outlet or machine: check the cables, its address and pcmk_host_map");
+          "the device controls another outlet or machine: correct the cables, its address or pcmk_host_map, "
+          "then run: crm fencing cleanup");
   }
   for (const std::string& attempt : seen.event.failed_attempts)
     found(Finding::Grade::kWrong, attempt, "check this device; a later one succeeded");
@@ -85,12 +86,12 @@ Result<std::vector<Finding>> fire(Session& session, const ipc::FenceCheck& check
   if (!before) return fail(before.error());
   FireObservation seen;
   seen.target = check.targets(0).node();
-  const auto fenced = fence_node(session, seen.target, check.action(), {}, {});
+  const auto fenced = fence_node(session, seen.target, check.action(), {}, {}, FenceAsker::kTest);
   if (!fenced) seen.failure = fenced.error().message;
   auto lost = await_loss(session, *before, Milliseconds(check.detection_ms()) + Seconds(2));
   if (!lost) return fail(lost.error());
   seen.lost = std::move(*lost);
-  // A target that survived says so before it leaves.
+  // A target that survived has said so by now.
   const auto history = session.fence_history();
   if (!history) return fail(history.error());
   const std::vector<FenceEvent> events = events_of(*history, seen.target);

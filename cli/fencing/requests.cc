@@ -34,9 +34,11 @@ Result<void> all_members_did(const ipc::Response& response, const std::string& w
 }
 
 Result<void> fence_node(Session& session, const std::string& target, const std::string& action,
-                        Milliseconds timeout, Milliseconds delay) {
+                        Milliseconds timeout, Milliseconds delay, FenceAsker asker) {
   ipc::Request request = fence_request(ipc::FenceRequest::FENCE, target, timeout);
   request.mutable_fence()->set_action(action);
+  request.mutable_fence()->set_by_person(asker != FenceAsker::kProgram && !run_by_agent());
+  request.mutable_fence()->set_test(asker == FenceAsker::kTest);
   request.mutable_fence()->set_delay_ms(
       static_cast<std::int32_t>(std::clamp<Milliseconds>(delay, Milliseconds(-1), kFencerDecides).count()));
   return session.ask_daemon(request, kFencerDecides).map([](const ipc::Response&) {});
@@ -62,6 +64,11 @@ Result<ipc::FenceCheck> check_fencing(Session& session, const std::string& targe
   // A device is asked for one node after the other.
   const Duration most = query_timeout * static_cast<int>(2 * info->nodes.size()) + Seconds(30);
   return session.ask_daemon(fence_request(ipc::FenceRequest::CHECK, target, query_timeout), most)
+      .map([](const ipc::Response& response) { return response.fence_check(); });
+}
+
+Result<ipc::FenceCheck> forecast_fencing(Session& session) {
+  return session.ask_daemon(fence_request(ipc::FenceRequest::FORECAST, ""), Seconds(30))
       .map([](const ipc::Response& response) { return response.fence_check(); });
 }
 

@@ -29,6 +29,10 @@ constexpr unsigned kSmallestPacket = 1280;
 
 bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
 
+const char* absence(const ClusterInfo::Node& node) {
+  return node.joins > 0 ? "is lost" : "was not seen since this node's start";
+}
+
 class Checks {
  public:
   explicit Checks(const HealthInput& input) : in_(input), info_(input.info) {}
@@ -212,10 +216,13 @@ void Checks::check_nodes() {
                         name),
             "check the network between it and the other nodes; this node's log names the two that cannot "
             "reach each other");
+    } else if (!node.member && pending_fencing(in_.fencing, node.name) != nullptr) {
+      wrong(fmt::format("{} {}, and is being fenced", name, absence(node)),
+            "see the entries on fencing below");
     } else if (!node.member && shut_down_cleanly(node)) {
       wrong(fmt::format("{} is stopped: it shut down cleanly", name), "run on that node: crm cluster start");
     } else if (!node.member) {
-      wrong(fmt::format("{} {}", name, node.joins > 0 ? "is lost" : "was not seen since this node's start"),
+      wrong(fmt::format("{} {}", name, absence(node)),
             "start it (crm cluster start there), or look at the links to it");
     } else if (seen != nullptr && seen->flaps > 0) {
       note(fmt::format("{} left {} times recently", name, seen->flaps), "look at its links, load and log");

@@ -14,7 +14,7 @@ namespace systole::cli {
 struct Finding {
   enum class Grade { kGood, kNote, kWrong };  // kNote: works, but a person should know.
   Grade grade = Grade::kGood;
-  std::string area;  // ring, quorum, nodes, links, key, clock, disk, files, fencing
+  std::string area;  // ring, quorum, nodes, links, key, clock, disk, files, fencing, outage, secrets
   std::string text;
   std::string remedy;  // Empty when all is well.
 };

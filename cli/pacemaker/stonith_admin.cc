@@ -23,7 +23,7 @@ Manual stonith_admin_manual() {
          {"list-installed", 'I', T::kNothing, "", "Fencing agents installed here"},
          {"query", 'Q', T::kValue, "DEVICE", "Ask a device whether it works (its monitor action)"},
          {"metadata", 'M', T::kNothing, "", "Metadata of the agent given by --agent"},
-         {"history", 'H', T::kValue, "NODE|*", "What was fenced, when, by whom"}}},
+         {"history", 'H', T::kValue, "NODE|*", "Pending requests, and what was fenced, when, by whom"}}},
        {"Act",
         {{"fence", 'F', T::kValue, "NODE", "Turn a node off"},
          {"reboot", 'B', T::kValue, "NODE", "Reboot a node"},
@@ -35,7 +35,8 @@ Manual stonith_admin_manual() {
          {"timeout", 't', T::kValue, "SECONDS", "Time for each device (60)"},
          {"broadcast", 'b', T::kNothing, "", "With --history: accepted, it is the same on all nodes"},
          {"cleanup", 'c', T::kNothing, "", "With --history: remove these events on all nodes"},
-         {"tag", 'T', T::kValue, "NAME", "Accepted"},
+         {"tag", 'T', T::kValue, "NAME",
+          "A program asks: on two nodes its request waits like the cluster's own"},
          {"tolerance", 0, T::kValue, "SECONDS", "Do nothing if it was done within this time"},
          {"delay", 'y', T::kValue, "SECONDS",
           "Wait before fencing, on top of the devices' delays; -1: no delay at all"},
@@ -133,7 +134,9 @@ Result<void> fence(Context& context, Session& session, const Parsed& parsed, con
     });
     if (done) return {};
   }
-  if (*delay != Milliseconds(0)) return fence_node(session, node, action, *timeout, *delay);
+  const FenceAsker asker = parsed.has("tag") ? FenceAsker::kProgram : FenceAsker::kPerson;
+  if (*delay != Milliseconds(0) || asker == FenceAsker::kProgram)
+    return fence_node(session, node, action, *timeout, *delay, asker);
   const auto outcomes = session.fence(node, action, *timeout);
   if (!outcomes) return fail(outcomes.error());
   for (const FenceEvent& outcome : *outcomes)

@@ -164,7 +164,12 @@ std::vector<FenceEvent> plain_events(const Response& response) {
                       f.completed(),
                       {f.failed_attempts().begin(), f.failed_attempts().end()},
                       f.called_off(),
-                      f.survived()});
+                      f.survived(),
+                      plain_wait(f.wait()),
+                      Milliseconds(f.time_left_ms()),
+                      f.since(),
+                      f.instead_of()});
+    for (const auto& each : f.miswired()) events.back().miswired.push_back({each.node(), each.device()});
   }
   return events;
 }
@@ -399,6 +404,7 @@ class LiveSession : public Session {
     body.set_target(target);
     body.set_action(action);
     body.set_timeout_ms(static_cast<std::uint32_t>(timeout.count()));
+    body.set_by_person(!run_by_agent());
     const auto response = call(std::move(request), kFencingMost);
     if (!response) return fail(response.error());
     return plain_events(*response);
@@ -418,6 +424,7 @@ class LiveSession : public Session {
   Result<std::vector<FenceEvent>> fence_history() override {
     Request request;
     request.mutable_fence()->set_kind(ipc::FenceRequest::HISTORY);
+    request.mutable_fence()->set_with_open(true);
     const auto response = call(std::move(request));
     if (!response) return fail(response.error());
     return plain_events(*response);
@@ -616,6 +623,11 @@ class LiveSession : public Session {
 };
 
 }  // namespace
+
+FenceWait plain_wait(int kind) {
+  static_assert(ipc::FenceWait::Kind_MAX + 1 == static_cast<int>(FenceWait::kOther));
+  return ipc::FenceWait::Kind_IsValid(kind) ? static_cast<FenceWait>(kind) : FenceWait::kOther;
+}
 
 std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client,
                                       const std::string& user) {

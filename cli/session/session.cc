@@ -57,6 +57,11 @@ SessionChoice choice_from_environment() {
   return {variable("CIB_file"), variable("CIB_shadow"), variable("CIB_shadow_dir"), variable("CIB_user")};
 }
 
+bool run_by_agent() {
+  return !(variable("OCF_RESOURCE_INSTANCE") + variable("CRM_alert_kind") + variable("DRBD_RESOURCE"))
+              .empty();
+}
+
 Result<std::string> shadow_path(const SessionChoice& choice, const Paths& paths, const std::string& name) {
   if (name.empty() || name[0] == '.' || name.find('/') != std::string::npos) {
     return fail(Errc::kInvalidArgument, "\"{}\" is not a shadow's name: use letters, digits, '-' and '_'",

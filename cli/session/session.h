@@ -109,7 +109,7 @@ class Session {
   virtual Result<std::vector<FenceEvent>> fence(const std::string& target, const std::string& action,
                                                 Milliseconds timeout) = 0;
   virtual Result<void> confirm_off(const std::string& target) = 0;
-  virtual Result<std::vector<FenceEvent>> fence_history() = 0;
+  virtual Result<std::vector<FenceEvent>> fence_history() = 0;  // Pending requests first.
   // Of the cluster, or only those that can fence `target`.
   virtual Result<std::vector<std::string>> fence_devices(const std::string& target) = 0;
 
@@ -138,6 +138,9 @@ struct SessionChoice {
   std::string user = {};        // Empty: who runs the program.
 };
 SessionChoice choice_from_environment();
+// A resource agent, an alert agent or a handler of DRBD runs this tool. It may do so on both sides of a
+// split, so its fencing requests must not skip the waits that a person's requests skip.
+bool run_by_agent();
 
 // `client` names the program for the journal: "cibadmin", "crm".
 // Error: kInvalidArgument for a shadow name that is not a plain name.

@@ -2,6 +2,8 @@
 
 #include <fmt/ranges.h>
 
+#include "report/status/fencing_words.h"
+
 namespace systole::cli {
 
 bool needs_attention(const FenceEvent& event) {
@@ -9,6 +11,7 @@ bool needs_attention(const FenceEvent& event) {
 }
 
 std::string event_remark(const FenceEvent& event) {
+  if (event.pending()) return progress_text(event);
   std::vector<std::string> parts;
   if (!event.reason.empty()) parts.push_back(event.reason);
   // The reason of a failure names its attempts already.

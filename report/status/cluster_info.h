@@ -106,6 +106,20 @@ struct AttributeValue {
   bool is_private = false;  // For agents alone.
 };
 
+// Why no device has a fencing order yet. The values are those of ipc::FenceWait.
+enum class FenceWait : std::uint8_t {
+  kNone,
+  kBoot,
+  kRestart,
+  kHeadStart,
+  kTurn,
+  kConfiguredDelay,
+  kEarlierOrder,
+  kRateLimit,
+  kWatchdog,
+  kOther  // Of a newer daemon.
+};
+
 struct FenceEvent {
   std::string target, action, device, executed_by, origin, reason;
   bool succeeded = false;
@@ -113,11 +127,22 @@ struct FenceEvent {
   std::vector<std::string> failed_attempts = {};  // Also those before a success.
   bool called_off = false;                        // The target rejoined.
   bool survived = false;                          // The target was still running after this success.
+  // While it is under way.
+  FenceWait wait = FenceWait::kNone;
+  Milliseconds time_left{0};    // Of the wait, at most.
+  std::int64_t since = 0;       // Unix seconds.
+  std::string instead_of = {};  // Not a request: the target went down when this other node was fenced.
+  struct Miswired {
+    std::string node, device;
+  };
+  std::vector<Miswired> miswired = {};  // Not used while this event is on record.
+
+  bool pending() const { return completed == 0; }
 };
 
-// Whether status shows the event unasked: it failed, a level of it failed, or its target survived.
+// Whether status shows the event unasked: it is pending, it or a level of it failed, or its target survived.
 bool needs_attention(const FenceEvent& event);
-// Its reason, and what went wrong on the way to a success; empty if there is nothing to say.
+// What it waits for, or its reason and what went wrong on the way; empty if there is nothing to say.
 std::string event_remark(const FenceEvent& event);
 
 // Of the status section: all transient attributes named `name` (empty: all) of `node` ("*": all).

@@ -3,6 +3,7 @@
 #include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
+#include "report/status/fencing_words.h"
 #include "report/status/status_words.h"
 
 namespace systole::cli {
@@ -338,14 +339,10 @@ class Text {
   }
 
   static std::string event(const FenceEvent& e) {
-    const std::string action = e.action == "off"  ? "turn off"
-                               : e.action == "on" ? "turn on"
-                                                  : printable(e.action);
-    if (e.completed == 0)
-      return fmt::format("{} of {} pending: origin={}", action, printable(e.target), printable(e.origin));
-    std::string text =
-        fmt::format("{} of {} {}", action, printable(e.target), e.succeeded ? "successful" : "failed");
-    if (const std::string remark = event_remark(e); !remark.empty()) text += " (" + printable(remark) + ")";
+    std::string text = printable(event_headline(e));
+    const std::string remark = event_remark(e), aside = remark.empty() ? "" : " (" + printable(remark) + ")";
+    if (e.pending()) return fmt::format("{}: origin={}{}", text, printable(e.origin), aside);
+    text += aside;
     text += fmt::format(": delegate={}, device={}, origin={}, {}='{}'", printable(e.executed_by),
                         printable(e.device), printable(e.origin), e.succeeded ? "completed" : "last-failed",
                         ctime_text(e.completed));

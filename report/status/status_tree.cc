@@ -3,6 +3,7 @@
 #include "pengine/analysis/holdups.h"
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
+#include "report/status/fencing_words.h"
 #include "report/status/resource_tree.h"
 #include "report/status/status_words.h"
 
@@ -298,10 +299,11 @@ class Tree {
       set(n, "target", e.target);
       set(n, "client", "systoled");
       set(n, "origin", e.origin);
-      set(n, "status", e.completed == 0 ? "pending" : e.succeeded ? "success" : "failed");
+      set(n, "status", event_status(e));
       if (!e.executed_by.empty()) set(n, "delegate", e.executed_by);
       if (e.completed != 0) set(n, "completed", iso_text(e.completed));
       if (const std::string remark = event_remark(e); !remark.empty()) set(n, "exit-reason", remark);
+      if (e.pending() && o_.format == StatusFormat::kJson) set_wait(n, e);
     }
   }
 

@@ -8,8 +8,8 @@ from xml.etree import ElementTree
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
 
-from harness import expect, main, wait_for  # noqa: E402
-from switch_lab import PASSWORD, SECRETS, device, switch_lab  # noqa: E402
+from harness import FENCING, expect, main, wait_for  # noqa: E402
+from switch_lab import PASSWORD, SECRETS, SwitchLab, device, switch_lab  # noqa: E402
 
 PATIENCE = 90
 
@@ -42,18 +42,73 @@ def check_and_fire(suite):
             says(site, "n1", "crm -F fencing check --fire n1", "another node", succeeds=False)
             says(site, "n1", "crm fencing check n9", "no node n9", succeeds=False)
             expect(not site.switched_off(), f"switched off: {site.switched_off()}")
-        with suite.step("--fire catches swapped outlets"):
-            site.put("wire.pdu.n2", "n3")
-            site.put("wire.pdu.n3", "n2")
+        with suite.step("--fire catches swapped outlets; the target keeps its resource, and the lost node's outlet is not used"):
+            site.load("n1", "primitive app ocf:pacemaker:Dummy", "location home app 100: n2")
+            site.wait_running("app", "n2")
+            swap_outlets(site)
             says(site, "n1", "crm -F fencing check --fire n2", "took down n3", "swapped", succeeds=False)
+            wait_for(lambda: "found miswired" in site.text("n1"), PATIENCE, "a refusal to fence n3", every=0.2)
+            expect(site.switched_off() == ["n3"] and site.view("n1").running_on("app") == ["n2"], site.text("n1"))
+            for node in ("n1", "n2"):
+                says(site, node, "crm cluster health", "n3 went down in place of n2", "crm fencing cleanup n3", succeeds=False)
+            says(site, "n1", "crm fencing check", "pdu is not used for n2", "pdu is not used for n3", succeeds=False)
+        with suite.step("after the cables are corrected, a cleanup lets the cluster fence the lost node"):
+            site.drop("wire.pdu.n2")
+            site.drop("wire.pdu.n3")
+            says(site, "n2", "crm fencing cleanup n3", succeeds=True)
+            wait_for(lambda: "UNCLEAN" not in site.text("n1"), PATIENCE, "the fencing of n3", every=0.2)
+            expect(set(site.switched_off()) == {"n3"}, f"switched off: {site.switched_off()}")
+
+
+def swap_outlets(site):
+    site.put("wire.pdu.n2", "n3")
+    site.put("wire.pdu.n3", "n2")
+
+
+def swapped_reboot(suite):
+    with switch_lab(suite) as site, suite.step("a node that is rebooted in place of another is cut once, also without --fire"):
+        site.load("n1", device("pdu", "n1 n2 n3"))
+        site.idle("n1")
+        swap_outlets(site)
+        says(site, "n1", "stonith_admin --reboot n3", succeeds=True)
+        site.wait_online("n1", "n2", seconds=PATIENCE)
+        wait_for(lambda: any(event["target"] == "n3" and "miswired" in event["reason"] for event in site.history("n1")), PATIENCE,
+                 "a refusal to fence n3 again", every=0.2, last=lambda: site.text("n1"))
+        expect(site.switched_off() == ["n2"], f"switched off: {site.switched_off()}")
 
 
 def empty_outlet(suite):
-    with switch_lab(suite) as site, suite.step("--fire catches an outlet with nothing on it, although the node then leaves"):
+    with switch_lab(suite) as site, suite.step("--fire catches an outlet with nothing on it, and the node stays"):
         site.load("n1", device("pdu", "n1 n2 n3"))
         site.idle("n1")
         site.put("wire.pdu.n3")
         says(site, "n1", "crm -F fencing check --fire n3", "pdu reported success, but n3 was still running", succeeds=False)
+        site.wait_online(*site.lab.names)
+        says(site, "n2", "crm cluster health", "does not use pdu for n3", succeeds=False)
+
+
+def two_nodes(suite):
+    with suite.laboratory(2, two_node=True, token=1000) as lab:
+        site = SwitchLab(lab)
+        site.wait_online(*lab.names, seconds=PATIENCE)
+        site.load("n1", FENCING.format(nodes="n1 n2"), "property stonith-head-start=10m stonith-action=off")
+        site.idle("n1")
+        with suite.step("health and the check give the expected outage of a healthy pair, and succeed"):
+            for command in ("crm cluster health", "crm fencing check"):
+                says(site, "n2", command, "for the head start of n1", "not measured yet", succeeds=True)
+        with suite.step("every command names the head start that a request waits for"):
+            lab.freeze("n1")
+            wait_for(lambda: "Pending Fencing Actions" in site.text("n2"), PATIENCE, "a pending request", every=0.2)
+            for command in ("crm status", "crm_mon --output-as=xml", "crm fencing history", "stonith_admin -H n1", "crm explain"):
+                says(site, "n2", command, "s more for the head start of n1")
+            said = says(site, "n2", "crm cluster health", "s more for the head start of n1", succeeds=False)
+            expect("--confirm" not in said and "crm cluster start" not in said, said)
+        with suite.step("a program's request waits too, and a person's does not"):
+            for command in ("stonith_admin --tag drbd --fence n1", "env OCF_RESOURCE_INSTANCE=db stonith_admin --fence n1"):
+                says(site, "n2", f"timeout 2 {command}", succeeds=False)
+            expect(not site.switched_off(), f"switched off: {site.switched_off()}")
+            says(site, "n2", "stonith_admin --fence n1", succeeds=True)
+            expect(site.switched_off() == ["n1"], f"switched off: {site.switched_off()}")
 
 
 def history(suite):
@@ -124,10 +179,14 @@ def secrets(suite):
             says(site, "n1", "crm cluster health", "Secret fake of app does not match its checksum", succeeds=False)
             site.idle("n1")
             expect(not site.switched_off(), f"switched off: {site.switched_off()}")
-        with suite.step("stash, unstash and delete; an agent's error does not show the secret"):
+        with suite.step("stash, unstash and delete; health names a missing secret; an agent's error does not show one"):
             says(site, "n1", "crm resource secret pdu stash password", "journal", succeeds=True)
             expect(PASSWORD not in says(site, "n1", "crm configure show pdu", "lrm://"), "it is still in the CIB")
             says(site, "n3", "stonith_admin --query pdu", succeeds=True)
+            lab.exec("n3", "rm", "-r", f"{SECRETS}/pdu", check=True)
+            for node in lab.names:
+                says(site, node, "crm cluster health", "WRONG  secrets  n3 cannot rely on secret password of fencing device pdu",
+                     "cibsecret sync", succeeds=False)
             says(site, "n1", "crm resource secret pdu unstash password", succeeds=True)
             says(site, "n1", "crm configure show pdu", PASSWORD)
             says(site, "n1", "cibsecret set pdu password -an0ther", succeeds=True)
@@ -138,4 +197,4 @@ def secrets(suite):
 
 
 if __name__ == "__main__":
-    main("fencing-check", check_and_fire, empty_outlet, history, secrets)
+    main("fencing-check", check_and_fire, swapped_reboot, empty_outlet, two_nodes, history, secrets)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Secrets, crm fencing check and the fencing history, with real daemons."""
 from harness import expect, main
-from switch_lab import PASSWORD, device, switch_lab
+from switch_lab import PASSWORD, SECRETS, device, switch_lab
 
 
 def secret_check_history(suite):
@@ -18,6 +18,13 @@ def secret_check_history(suite):
             site.wait_running("pdu", seconds=60)
             expect(site.run("n3", "crm", "resource", "secret", "app", "show", "fake") == (0, PASSWORD + "\n"), "n3 lacks it")
             expect(not site.traces(PASSWORD), f"the password is in {site.traces(PASSWORD)}")
+        with suite.step("health on any node names one that lacks the device's secret"):
+            lab.exec("n3", "rm", "-r", f"{SECRETS}/pdu", check=True)
+            code, said = site.run("n2", "crm", "cluster", "health")
+            expect(code == 1 and "n3 cannot rely on secret password of fencing device pdu" in said, said)
+            lab.exec("n1", "cibsecret", "sync", check=True)
+            said = site.run("n3", "crm", "cluster", "health")[1]
+            expect("ok     secrets" in said and "if n1 is lost, at least 3.0 s until recovery starts" in said, said)
         with suite.step("the check says from where each node can be fenced"):
             site.put("dead.pdu.n3")
             report = site.check()

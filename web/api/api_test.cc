@@ -132,6 +132,18 @@ TEST_F(ApiTest, OverviewShowsASplitAndAnUncleanNode) {
   EXPECT_THAT(overview["warnings"].dump(), HasSubstr("no fencing device"));
 }
 
+TEST_F(ApiTest, OverviewShowsWhatAFencingRequestWaitsFor) {
+  cluster_.fencing = {{.target = "node1",
+                       .action = "reboot",
+                       .wait = cli::FenceWait::kHeadStart,
+                       .time_left = Milliseconds(2500)}};
+  const Json overview = get("overview");
+  EXPECT_EQ(overview["fencing"][0]["state"], "pending");
+  EXPECT_EQ(overview["fencing"][0]["wait"], "head-start");
+  EXPECT_EQ(overview["fencing"][0]["time_left_ms"], 2500);
+  EXPECT_THAT(overview["warnings"].dump(), HasSubstr("waiting up to 3 s more for the head start of node1"));
+}
+
 TEST_F(ApiTest, APreviewChangesNothingAndItsConfirmationDoesWhatTheCommandDoes) {
   const std::string before = cluster_.document.serialize();
   const Json action{{"action", "move"}, {"resource", "web"}, {"node", "node2"}};

@@ -5,10 +5,12 @@
 #include "cli/crm/changes/forecast.h"
 #include "cli/crm/lvs/lvs_status.h"
 #include "cli/crm/running.h"
+#include "cli/fencing/events.h"
 #include "cli/findings/daemon_warnings.h"
 #include "cli/findings/holdups.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
+#include "report/status/fencing_words.h"
 #include "web/api/mask.h"
 #include "web/api/resource_rows.h"
 
@@ -121,7 +123,9 @@ Json fencing_json(std::vector<cli::FenceEvent> events, Mask& mask) {
                     {"executed_by", event.executed_by},
                     {"origin", event.origin},
                     {"remark", mask.text(cli::event_remark(event))},
-                    {"time", event.completed}});
+                    {"time", event.completed},
+                    {"wait", cli::wait_name(event.wait)},
+                    {"time_left_ms", event.time_left.count()}});
   return list;
 }
 
@@ -177,6 +181,12 @@ Json warnings_json(const OverviewInput& input, const pengine::ClusterStatus& sta
         "Fencing is enabled but no fencing device is configured, so resources are not started");
   for (const cli::Finding& holdup : cli::holdup_findings(input.document))
     warnings.push_back(mask.text(holdup.text + ". " + holdup.remedy));
+  for (const cli::FenceEvent& event : input.fencing) {
+    if (event.pending()) warnings.push_back(fmt::format("The {}", cli::pending_text(event)));
+    if (event.miswired.empty()) continue;
+    const cli::Finding miswiring = cli::miswiring_finding(event);
+    warnings.push_back(miswiring.text + ": " + miswiring.remedy);
+  }
   for (const std::string& warning : input.warnings) warnings.push_back(mask.text(warning));
   return warnings;
 }

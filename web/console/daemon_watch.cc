@@ -32,6 +32,7 @@ Result<std::string> probe(ipc::Client& daemon) {
     std::string state =
         fmt::format("{} {} {} {} ", status.dc(), status.state(), status.quorate(), status.votes());
     for (const ipc::Status::Link& link : status.links()) state += link.up() ? '+' : '-';
+    for (const std::uint64_t left : status.fencing_waits_ms()) state += fmt::format(" {}", left / 1000);
     return state;
   });
 }

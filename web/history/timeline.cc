@@ -4,6 +4,7 @@
 
 #include "cib/journal/notes.h"
 #include "cli/crm/availability/figures.h"
+#include "report/status/fencing_words.h"
 
 namespace systole::web {
 namespace {
@@ -208,8 +209,9 @@ class Timeline {
     for (const cli::FenceEvent& event : *history) {
       if (event.completed == 0 || !in_period(event.completed * 1000)) continue;
       add("fencing", event.completed * 1000,
-          fmt::format("Fencing ({}) of {} {}", event.action, event.target,
-                      event.called_off ? "was cancelled" : fencing_state(event)),
+          !event.instead_of.empty() ? cli::event_headline(event)
+                                    : fmt::format("Fencing ({}) of {} {}", event.action, event.target,
+                                                  event.called_off ? "was cancelled" : fencing_state(event)),
           {{"target", event.target},
            {"action", event.action},
            {"state", fencing_state(event)},

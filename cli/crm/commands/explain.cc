@@ -7,6 +7,7 @@
 #include "report/cause_text.h"
 #include "report/crm_simulate.h"
 #include "report/explain_text.h"
+#include "report/status/fencing_words.h"
 
 namespace systole::crm {
 
@@ -56,9 +57,32 @@ void show(Shell& shell, const DocumentChoice& choice, const std::string& text, p
 
 namespace {
 
+// The CIB does not say how far a fencing has got. Returns the text, and adds the same to `tree`.
+std::string explain_pending(const std::vector<cli::FenceEvent>& fencing, pugi::xml_node tree) {
+  std::string text;
+  for (const cli::FenceEvent& event : fencing) {
+    if (!event.pending()) continue;
+    text += fmt::format("The {}.\n", cli::pending_text(event));
+    const pugi::xml_node element = cli::add(tree, "pending-fencing");
+    cli::set(element, "target", event.target);
+    cli::set(element, "action", event.action);
+    cli::set_wait(element, event);
+    cli::set(element, "reason", cli::progress_text(event));
+  }
+  return text;
+}
+
+std::vector<cli::FenceEvent> present_fencing(Shell& shell, const DocumentChoice& choice) {
+  if (!choice.file.empty()) return {};
+  return shell.session()
+      .and_then([](cli::Session* session) { return session->fence_history(); })
+      .value_or(std::vector<cli::FenceEvent>());
+}
+
 // `words`: none, a resource, or a resource and a node. `source` is added to XML and JSON.
 bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& words,
-                      const cib::Document& document, LocalTime now, pugi::xml_node source = {}) {
+                      const cib::Document& document, LocalTime now,
+                      const std::vector<cli::FenceEvent>& fencing, pugi::xml_node source = {}) {
   pugi::xml_document tree;
   std::string text;
   if (words.empty()) {
@@ -77,6 +101,7 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
     report::explanation_tree(*explanation, tree);
     text = report::explanation_text(*explanation);
   }
+  text += explain_pending(fencing, tree.first_child());
   if (source) tree.first_child().prepend_copy(source);
   show(shell, choice, text, tree.first_child());
   return true;
@@ -88,7 +113,7 @@ bool explain_past(Shell& shell, const DocumentChoice& choice, const Words& words
   const auto input = past_input(shell, words.empty() ? "" : words[0], at);
   if (!input) return shell.error(input.error());
   if (choice.format == "text") shell.out(cli::printable_lines(input->heading));
-  return explain_document(shell, choice, words, input->document, input->at, input->tree.first_child());
+  return explain_document(shell, choice, words, input->document, input->at, {}, input->tree.first_child());
 }
 
 }  // namespace
@@ -104,7 +129,8 @@ bool run_explain(Shell& shell, const Invocation& call) {
   if (*at) return explain_past(shell, *choice, words, **at);
   const auto document = chosen_document(shell, *choice);
   if (!document) return shell.error(document.error());
-  return explain_document(shell, *choice, words, *document, moment(shell, *choice, *document));
+  return explain_document(shell, *choice, words, *document, moment(shell, *choice, *document),
+                          present_fencing(shell, *choice));
 }
 
 }  // namespace systole::crm

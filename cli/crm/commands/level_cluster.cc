@@ -3,8 +3,11 @@
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/levels/node_files.h"
 #include "cli/crm/shell.h"
+#include "cli/fencing/outage.h"
+#include "cli/fencing/requests.h"
 #include "cli/findings/daemon_warnings.h"
 #include "cli/findings/health.h"
+#include "cli/findings/missing_secrets.h"
 #include "cli/session/host.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
@@ -109,6 +112,9 @@ bool run_health(Shell& shell, const Invocation& call) {
   if (const auto space = cli::disk_space(state)) input.disk = {state, space->free, space->size};
   if (auto files = (*session)->check_files()) input.files = std::move(*files);
   auto findings = cli::check_health(input);
+  if (const auto forecast = cli::forecast_fencing(**session))
+    for (auto& finding : cli::outage_findings(*forecast)) findings.push_back(std::move(finding));
+  for (auto& finding : cli::secret_findings(**session, *document)) findings.push_back(std::move(finding));
   for (auto& finding : cli::daemon_warning_findings(**session)) findings.push_back(std::move(finding));
   shell.out(cli::health_text(findings));
   const auto wrong = std::count_if(findings.begin(), findings.end(),

@@ -113,13 +113,15 @@ constexpr Command kFencingCommands[] = {
     {.name = "history",
      .usage = "[<node>] [--output-as=text|json]",
      .brief = "what was fenced, when, and which devices failed",
-     .help = "The newest 500 events, newest first. They survive restarts.",
+     .help = "Pending requests with what they wait for, then the newest 500 events, newest first.\nThe "
+             "events survive restarts.",
      .run = run_fencing_history,
      .args = {Arg::kNode}},
     {.name = "cleanup",
      .usage = "[<node>]",
      .brief = "remove events from the history, on all nodes",
-     .help = "Removes the events of one node, or all. It does not mark a node as fenced.",
+     .help = "Removes the events of one node, or all. It does not mark a node as fenced.\nDevices that these "
+             "events showed to be miswired are used again.",
      .run = run_fencing_cleanup,
      .args = {Arg::kNode}},
 };

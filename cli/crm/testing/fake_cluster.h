@@ -15,6 +15,7 @@ struct FakeCluster {
   cib::Document document = cib::Document::empty();
   Paths paths;
   cli::ClusterInfo info;
+  std::vector<cli::FenceEvent> fencing;
   std::vector<Entry> journal;           // Oldest first.
   std::vector<std::string> requests;    // Those that are no change of the CIB: "fence node2".
   std::function<void()> before_commit;  // Called once, when a patch has been made and is not yet applied.
@@ -52,6 +53,7 @@ class FakeClusterSession : public cli::DocumentSession {
   Result<cib::Document> document() override {
     return cib({}, false).and_then([](const std::string& xml) { return cib::Document::parse(xml); });
   }
+  Result<std::vector<cli::FenceEvent>> fence_history() override { return cluster_.fencing; }
   Result<cli::ClusterInfo> info(bool) override { return cluster_.info; }
 
   Result<std::vector<cli::JournalVersion>> history(unsigned most) override {

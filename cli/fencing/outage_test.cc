@@ -1,0 +1,77 @@
+#include "cli/fencing/outage.h"
+
+#include <gmock/gmock.h>
+
+#include "cli/fencing/check_report.h"
+
+namespace systole::cli {
+namespace {
+
+using testing::HasSubstr;
+
+class OutageTest : public testing::Test {
+ protected:
+  OutageTest() {
+    check.set_enabled(true);
+    check.set_usual_detection_ms(3000);
+    target.set_node("n1");
+    forecast.set_executor("n2");
+    forecast.set_wait(ipc::FenceWait::HEAD_START);
+    forecast.set_least_ms(5000);
+    forecast.set_most_ms(5000);
+  }
+
+  ipc::FenceCheck check;
+  ipc::FenceCheck::Target& target = *check.add_targets();
+  ipc::FenceCheck::Forecast& forecast = *target.mutable_forecast();
+};
+
+TEST_F(OutageTest, AddsItsPartsAndSaysWhatIsNotMeasured) {
+  EXPECT_EQ(
+      outage_text(check, target),
+      "at least 8.0 s until recovery starts: 3.0 s to notice, 5.0 s for the head start of n1 in a fence race "
+      "(stonith-head-start), and the devices' time, which is not measured yet");
+  forecast.set_wait(ipc::FenceWait::CONFIGURED_DELAY);
+  forecast.set_least_ms(1000);
+  forecast.set_measured(true);
+  forecast.set_device_ms(1500);
+  EXPECT_EQ(outage_text(check, target),
+            "5.5 s to 9.5 s until recovery starts: 3.0 s to notice, 1.0 s to 5.0 s for the configured "
+            "fencing delay, "
+            "1.5 s for the devices");
+  EXPECT_THAT(check_json(check, {}),
+              HasSubstr(R"("expected":{"least_ms":5500,"most_ms":9500,"complete":true)"));
+}
+
+TEST_F(OutageTest, WithoutADeviceOnlyAWatchdogGivesOne) {
+  forecast.Clear();
+  EXPECT_TRUE(outage_findings(check).empty());
+  target.set_watchdog_ms(10'000);
+  EXPECT_THAT(outage_text(check, target), testing::StartsWith("13.0 s until recovery starts"));
+}
+
+TEST_F(OutageTest, ThereIsNoneWithoutFencingOrFromAnOlderDaemon) {
+  check.set_enabled(false);
+  EXPECT_FALSE(expected_outage(check, target));
+  check.set_enabled(true);
+  target.set_watchdog_ms(10'000);
+  target.clear_forecast();
+  EXPECT_FALSE(expected_outage(check, target));
+}
+
+TEST_F(OutageTest, ASlowDeviceIsANoteWithTheRemedyInHealthAndCheck) {
+  EXPECT_EQ(outage_findings(check).size(), 1U);
+  forecast.set_measured(true);
+  forecast.set_device_ms(7000);
+  forecast.set_lead_ms(5000);
+  forecast.set_too_slow(true);
+  EXPECT_FALSE(any_wrong(outage_findings(check)));
+  for (const std::vector<Finding>& findings : {outage_findings(check), check_findings(check)}) {
+    EXPECT_THAT(findings.back().text,
+                HasSubstr("fencing n1 took 7.0 s, but n1 waits only 5.0 s before it fences n2"));
+    EXPECT_THAT(findings.back().remedy, HasSubstr("stonith-head-start"));
+  }
+}
+
+}  // namespace
+}  // namespace systole::cli
