@@ -167,6 +167,11 @@ Milliseconds longest_by_devices(Node& node, const membership::ConfiguredNode& ta
     if (plan.empty()) continue;
     sum += stonith::attempt_time(plan);
     if (node.config().nodes.size() != 2) continue;
+    const stonith::Forecast own = fencer.forecast(target.name), rival = fencer.forecast(executor.name);
+    if (own.wait != stonith::Wait::kTurn && rival.wait != stonith::Wait::kTurn) {
+      sum += 3 * std::max(own.most, rival.most);  // The second node's start, if it has to let one pass.
+      continue;
+    }
     const stonith::Plan theirs = fencer.plan(executor.name, action, target.name);
     sum += 2 * stonith::two_node_turns(plan, theirs, executor.id < target.id).period();
   }
