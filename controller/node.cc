@@ -34,6 +34,9 @@ constexpr Milliseconds kRetry{100};
 // A node that survives its fencing stays in the ring this long, so that its report of that is delivered.
 constexpr Milliseconds kReportSurvival{500};
 
+// With two_node, both nodes together have a majority, but each keeps quorum when they lose each other.
+bool has_sole_quorum(const membership::Quorum& quorum) { return excludes_others(quorum) && !quorum.two_node; }
+
 std::string own_name(const Node::Parts& parts) {
   const auto* node = parts.config.find(parts.self.node);
   return node != nullptr ? node->name : fmt::format("node{}", raw(parts.self.node));
@@ -182,7 +185,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   if (lost_quorum) log_quorum(log, quorum);
   watchdog.on_view(view, quorum);
   engine.on_view(view, quorum);
-  fencer.on_quorum(quorum.quorate, excludes_others(quorum));
+  fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   const std::uint64_t late = parts.membership->status().delays;
   fencer.on_view(view, names, std::exchange(delays, late) != late);
   early_query.on_view(view, names);
@@ -206,7 +209,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   if (std::exchange(quorum, judged).quorate != judged.quorate) log_quorum(log, quorum);
   had_quorum |= quorum.quorate;
   watchdog.on_quorum(quorum);
-  fencer.on_quorum(quorum.quorate, excludes_others(quorum));
+  fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   engine.on_quorum(quorum);
   replica.on_quorum(has_majority());
 }

@@ -94,8 +94,9 @@ def two_nodes(suite):
         site.load("n1", FENCING.format(nodes="n1 n2"), "property stonith-head-start=10m stonith-action=off")
         site.idle("n1")
         with suite.step("health and the check give the expected outage of a healthy pair, and succeed"):
+            wait_for(lambda: "is down" not in site.run("n2", "crm", "cluster", "health")[1], PATIENCE, "the link", every=0.2)
             for command in ("crm cluster health", "crm fencing check"):
-                says(site, "n2", command, "for the head start of n1", "not measured yet", succeeds=True)
+                says(site, "n2", command, "600.0 s for the head start of n1", "not measured yet", succeeds=True)
         with suite.step("every command names the head start that a request waits for"):
             lab.freeze("n1")
             wait_for(lambda: "Pending Fencing Actions" in site.text("n2"), PATIENCE, "a pending request", every=0.2)
