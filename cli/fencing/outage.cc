@@ -58,11 +58,11 @@ std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target
   const ipc::FenceCheck::Forecast& forecast = target.forecast();
   if (!forecast.too_slow()) return std::nullopt;
   return Finding{Finding::Grade::kNote, printable(area),
-                 printable(fmt::format(
-                     "fencing {0} took {1}, but {0} waits only {2} before it fences {3}: if the two lose "
-                     "contact, both may end up off",
-                     target.node(), tenths_text(forecast.device_ms()), tenths_text(forecast.lead_ms()),
-                     forecast.executor())),
+                 printable(fmt::format("fencing {0} took {1}, which is too long for the {2} that {0} waits "
+                                       "before it fences {3}: if the two lose "
+                                       "contact, both may end up off",
+                                       target.node(), tenths_text(forecast.device_ms()),
+                                       tenths_text(forecast.lead_ms()), forecast.executor())),
                  "set the cluster property stonith-head-start to auto, to a longer duration or to turns; "
                  "where fencing delays "
                  "are configured, lengthen those"};

@@ -68,7 +68,7 @@ TEST_F(OutageTest, ASlowDeviceIsANoteWithTheRemedyInHealthAndCheck) {
   EXPECT_FALSE(any_wrong(outage_findings(check)));
   for (const std::vector<Finding>& findings : {outage_findings(check), check_findings(check)}) {
     EXPECT_THAT(findings.back().text,
-                HasSubstr("fencing n1 took 7.0 s, but n1 waits only 5.0 s before it fences n2"));
+                HasSubstr("fencing n1 took 7.0 s, which is too long for the 5.0 s that n1 waits"));
     EXPECT_THAT(findings.back().remedy, HasSubstr("stonith-head-start"));
   }
 }

@@ -23,10 +23,12 @@ class FencingRequestsTest : public ClusterTest {
         "resources",
         R"(<primitive id="fencing" class="stonith" type="fence_test"><instance_attributes id="fi">)"
         R"(<nvpair id="fs" name="status_command" value="/bin/fence status %n"/></instance_attributes></primitive>)");
-    cluster->configure("constraints", R"(<rsc_location id="home" rsc="r" node="n3" score="100"/>)");
     cluster->primitive("r");
     ASSERT_TRUE(cluster->settle());
+    cluster->configure("constraints", R"(<rsc_location id="home" rsc="r" node="n3" score="100"/>)");
+    ASSERT_TRUE(cluster->settle());
     ASSERT_EQ(cluster->where("r"), Names{"n3"});
+    cluster->ran.clear();
     for (const char* name : {"n1", "n2", "n3", "n4", "n5"}) serve(name);
   }
   void TearDown() override {
@@ -160,6 +162,20 @@ TEST_F(FencingRequestsTest, BesideAnOlderDaemonATargetThatSurvivesItsTestLeaves)
   fire("n4");
   cluster->run_for(Seconds(10));
   EXPECT_EQ(cluster->node("n1").view().members.size(), 4U);
+}
+
+TEST_F(FencingRequestsTest, AnAttemptIsListedOnceIfItsTargetRejoinsBeforeTheNewsOfItsSuccess) {
+  cluster->crash("n2");
+  while (cluster->fenced.empty()) ASSERT_TRUE(cluster->loop.step());
+  cluster->run_for(cluster->fencing_takes);
+  cluster->boot("n2");
+  cluster->run_for(Seconds(1));
+  for (const char* on : {"n1", "n4"}) {
+    const ipc::Response history = ask(on, of_kind(ipc::FenceRequest::HISTORY));
+    ASSERT_EQ(history.fencing_size(), 1) << on;
+    EXPECT_TRUE(history.fencing(0).succeeded());
+    EXPECT_EQ(cluster->node(on).fencer().history().size(), 2U) << "no failure has crossed the success";
+  }
 }
 
 TEST_F(FencingRequestsTest, EveryMemberListsAWaitingRequestForClientsThatAskForIt) {

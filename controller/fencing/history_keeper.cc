@@ -106,10 +106,10 @@ void HistoryKeeper::refresh() {
     const stonith::Outcome* success =
         crossed_success(outcomes, i, 2 * longest_detection(node_.config().totem));
     // A node that survived is rightly fenced again, and that may fail.
-    if (success != nullptr && !survived(*success))
-      changed |= history_.withdraw(outcomes[i].completed, to_event(outcomes[i]));
-    else
+    if (success == nullptr || survived(*success))
       changed |= history_.add(outcomes[i].completed, to_event(outcomes[i]));
+    else if (success->completed != outcomes[i].completed)  // Otherwise the history has one key for both.
+      changed |= history_.withdraw(outcomes[i].completed, to_event(outcomes[i]));
   }
   if (changed) store();
 }
