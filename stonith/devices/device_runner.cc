@@ -16,7 +16,10 @@ constexpr Milliseconds kTurnMost{60000};
 constexpr std::size_t kMostPlugins = 1024;
 
 std::string words_of(const ProcessResult& result) {
-  std::string said = lrmd::printable(result.errors.empty() ? result.output : result.errors, 300);
+  std::string_view text = result.errors.empty() ? result.output : result.errors;
+  // Fence agents mark their error so. What comes before it may be a warning of their interpreter.
+  if (const auto mark = text.find("ERROR: "); mark != std::string_view::npos) text.remove_prefix(mark);
+  std::string said = lrmd::printable(text, 300);
   while (!said.empty() && said.back() == '\n') said.pop_back();
   switch (result.end) {
     case ProcessResult::End::kExited:

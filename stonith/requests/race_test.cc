@@ -245,6 +245,16 @@ TEST(HeadStart, EndsWhenTheOtherNodeReadsAsOffAndSoDoTheDelays) {
   }
 }
 
+TEST(Fencing, ReportsTheAgentsErrorAndNotAWarningBeforeIt) {
+  TestCluster c(2, device("bmc", {}));
+  c.plant.devices["bmc"] = {.fails = 9,
+                            .complaint = "agent:5: DeprecationWarning\n12:00 ERROR: Connection timed out\n"};
+  ms_after_loss(c, 1);
+  c.time.run(Seconds(5));
+  EXPECT_NE(c.answers.at(0).reason.find("ended with 1: ERROR: Connection timed out"), std::string::npos)
+      << c.answers[0].reason;
+}
+
 TEST(Fencing, ASilentDeviceIsRetriedOnlyIfThatIsConfiguredOrNoLevelFollows) {
   const struct {
     std::string devices;

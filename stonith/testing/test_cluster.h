@@ -99,11 +99,12 @@ class FakeRandom : public Random {
 // What a device does, by the value of its parameter "name".
 struct Behaviour {
   Duration time = Milliseconds(100);
-  bool lies = false;   // Says yes and does nothing.
-  bool hangs = false;  // Power actions never end.
-  int fails = 0;       // So many power actions end with 1 before the first works.
-  Duration late{};     // Added to power actions.
-  std::string list;    // Answer to the action list.
+  bool lies = false;                       // Says yes and does nothing.
+  bool hangs = false;                      // Power actions never end.
+  int fails = 0;                           // So many power actions end with 1 before the first works.
+  Duration late{};                         // Added to power actions.
+  std::string list;                        // Answer to the action list.
+  std::string complaint = "out of order";  // Of a power action that fails.
 };
 
 struct Plant {
@@ -197,7 +198,7 @@ class FakeProcesses : public Processes {
     if (b.hangs) return;
     if (b.fails > 0) {
       --b.fails;
-      return exit_after(id, b.time, 1, "out of order");
+      return exit_after(id, b.time, 1, b.complaint);
     }
     const std::string feed = o["name"] + " " + target;
     running_[id].timer = time_.after(b.time + b.late, [this, id, &b, action, feed] {
