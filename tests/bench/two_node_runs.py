@@ -33,10 +33,15 @@ class Product:
     software: str | None
     log: str
     delay: str  # Matches the log's line about a device's delay; the groups are its number and unit.
+    unlogged: tuple  # What it drew if its log names no delay.
+
+    def drawn(self, log):
+        return tuple(int(number) / (1000 if unit == "ms" else 1) for number, unit in re.findall(self.delay, log)) or self.unlogged
 
 
-SYSTOLE = Product("Systole", None, "systole", r"configured delay of (\d+) (ms)")
-PACEMAKER = Product("Pacemaker", "pacemaker", "pacemaker/pacemaker", r"Delaying '\w+' action targeting .*? for (\d+)(s)")
+# In a race of two nodes Systole draws nothing. Pacemaker draws whole seconds, and does not log a draw of 0.
+SYSTOLE = Product("Systole", None, "systole", r"configured delay of (\d+) (ms)", ())
+PACEMAKER = Product("Pacemaker", "pacemaker", "pacemaker/pacemaker", r"Delaying '\w+' action targeting .*? for (\d+)(s)", (0,))
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,10 +57,9 @@ class Row:
     def random(self):
         return RANDOM_DELAY in SETTINGS[self.setting].n1
 
-    @property
-    def lottery(self):
-        """Both nodes live and can fence, and a random delay decides which does."""
-        return self.random and self.fault in ("cable", "split")
+    def won_by_luck(self, run):
+        """The node with the fault has fenced the other, because its random delay was the shorter."""
+        return bool(run.drawn) and run.survivors == [self.node]
 
     @property
     def fencing(self):
@@ -90,7 +94,7 @@ class Runner:
     def runs(self, row, product):
         """One run. A race that a random delay decides is repeated until the holder loses it, so that the service moves."""
         runs = [self._run(row, product, 1)]
-        while row.lottery and runs[-1].survivors == [row.node] and len(runs) < DRAWS:
+        while row.won_by_luck(runs[-1]) and len(runs) < DRAWS:
             runs.append(self._run(row, product, len(runs) + 1))
         return runs
 
@@ -120,13 +124,12 @@ class Runner:
         while not pair.served(pair.peer) and pair.peer in pair.survivors() and time.time() < pair.began + self.patience:
             self._pause(0.2)
         self._pause(AFTERMATH)
-        log, orders = pair.lab.log(pair.peer, product.log), pair.power.orders(pair.began)
-        if THROTTLED in log:
+        orders = pair.power.orders(pair.began)
+        if THROTTLED in pair.lab.log(pair.peer, product.log):
             raise LabError(f"{product.name} held its actions back because of this machine's load; use fewer --jobs")
         run = Run(_served(pair), pair.survivors(), pair.active_twice(), orders[0].time - pair.began if orders else None, dc=dc)
-        if row.random and run.served:
-            found = re.findall(product.delay, log) or [(0, "s")]  # A draw of 0 is not logged.
-            run.drawn = tuple(int(number) / (1000 if unit == "ms" else 1) for number, unit in found)
+        if row.random and len(run.survivors) == 1:
+            run.drawn = product.drawn(pair.lab.log(run.survivors[0], product.log))
         return run
 
     def _keep_logs(self, lab, product, title):

@@ -32,7 +32,7 @@ class Comparison:
     @property
     def undecided(self):
         """The holder won every draw of a random race on one product, so there is no recovery to compare."""
-        return self.row.lottery and [self.row.node] in (self.ours[-1].survivors, self.peers[-1].survivors)
+        return any(self.row.won_by_luck(runs[-1]) for runs in (self.ours, self.peers))
 
     @property
     def compared(self):
@@ -62,7 +62,7 @@ class Comparison:
                 yield f"{name}: ACTIVE TWICE"
             if any(not run.survivors for run in runs):
                 yield f"{name}: BOTH OFF"
-            if runs[-1].drawn:
+            if runs[-1].drawn and runs[-1].served:
                 yield f"{name} drew {' and '.join(map(_figure, runs[-1].drawn))} s and took {runs[-1].served:.1f} s"
             if len(runs) > 1:
                 yield f"{name}: {self.row.node} won {sum(run.survivors == [self.row.node] for run in runs)} of {len(runs)} races"

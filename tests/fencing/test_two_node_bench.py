@@ -29,13 +29,13 @@ def verdicts(suite):
     good = row(4, 10)
     with suite.step("one row that is not shorter misses a target, and so does a median above a half"):
         expect(not missed(good), missed(good))
-        for bad in (row(10, 10), row(None, 10), row(5, 0)):
+        for bad in (row(10, 10), row(None, 10), row(None, 10, "delay-max"), row(5, 0)):
             expect("every" in missed(good, good, bad) and "NOT SHORTER" in bad.line(), bad.line())
         expect("median" in missed(good, row(6, 10), row(7, 10)), "a median of 0.6 passes")
     with suite.step("a race that only Pacemaker lost does not improve the median"):
         expect(median_ratio([row(6, 10), row(5, None), row(0, 10)]) == 0.6, "it does")
     with suite.step("a row without a recovery on either side is not compared"):
-        for same in (row(None, None), row(0, 0), row(5, None, "delay-max"), row(None, 5, "delay-max")):
+        for same in (row(None, None), row(0, 0), row(5, Run(None, ["n1"], drawn=(3,)), "delay-max")):
             expect(not missed(good, same) and "not compared" in same.line(), same.line())
     with suite.step("a lucky draw of a random delay does not decide a row"):
         lucky = row(Run(12, ["n2"], drawn=(1,)), Run(24, ["n2"], drawn=(14,)), "delay-max", "hang")
@@ -49,7 +49,7 @@ def real_row(suite):
     if os.geteuid() != 0:
         suite.skip("a row of the benchmark", "Pacemaker needs root")
         return
-    with suite.step("n2 hangs: both products recover on n1, and the random delays are found in their logs"):
+    with suite.step("n2 hangs: both products recover on n1, after their order to the BMC"):
         with tempfile.NamedTemporaryFile("r") as figures:
             done = subprocess.run([sys.executable, f"{TESTS}/bench/two_nodes.py", "--setting", "delay-max", "--fault", "hang",
                                    "--node", "n2", "--json", figures.name], text=True, capture_output=True, check=False)
@@ -59,8 +59,6 @@ def real_row(suite):
             (run,) = results[0][product]
             expect(run["survivors"] == ["n1"] and not run["active_twice"], f"{product}: {run}")
             expect(sum(run["drawn"]) < run["first_order"] < run["served"], f"{product}: {run}")
-        # Pacemaker draws whole seconds, and so often 0.
-        expect(any(results[0]["systole"][0]["drawn"]), "Systole's log names no delay")
 
 
 if __name__ == "__main__":
