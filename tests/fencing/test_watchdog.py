@@ -230,7 +230,7 @@ def shared_disk(suite):
         with suite.step("systemd starts sbd with Systole, and sbd keeps the watchdog"):
             lab.shell("n1", f"sbd -d {DISK} -1 {HARDWARE_TIMEOUT} -4 {2 * HARDWARE_TIMEOUT} create")
             lab.on_each(SET_UP_SBD + "systemctl start systole\nsystemctl is-active sbd")
-            # Of two nodes, n1 has the first turn at fencing.
+            # Of two nodes, n1 has the head start at fencing.
             configure(lab, f"primitive disk stonith:fence_sbd params devices={DISK} power_timeout=50 op start timeout=120s",
                       "location on-n2 ticker 1000: n2")
         with suite.step("fence_sbd resets a holder whose daemon hangs, and the service moves"):

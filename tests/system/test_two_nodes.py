@@ -165,7 +165,7 @@ def slow_switch(suite):
         with suite.step("when they lose each other, only n2 is switched off"):
             lab.cut("n1", "n2")
             wait_for(lambda: os.path.exists(lab.shared("order.n2")), 30, "the order to switch n2 off")
-            wait_for(lambda: "to avoid a fence race" in lab.log("n2"), 30, "n2 waiting for its turn")
+            wait_for(lambda: "to avoid a fence race" in lab.log("n2"), 30, "n2 giving n1 the head start")
             time.sleep(2)
             lab.power("off", "n2")
             wait_for(lambda: "n2 is confirmed down" in lab.log("n1"), 30, "n2 confirmed down", last=lambda: lab.log("n1")[-2000:])
