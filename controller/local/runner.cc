@@ -6,8 +6,6 @@
 #include "controller/records/configured.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
-#include "pengine/analysis/left_alone.h"
-#include "pengine/observed/stop_records.h"
 
 namespace systole::controller {
 namespace {
@@ -131,7 +129,8 @@ void Runner::run(const wire::Action& action, const std::string& key) {
   if (is_device(action)) return run_device(job);
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
   if (is_probe(action) || changes_state(action.task()))
-    job->accepts = refreshed_.erase(action.resource()) > 0 && is_probe(action) && started_.differs(action);
+    job->accepts =
+        left_alone_.take_refresh(action.resource()) && is_probe(action) && started_.differs(action);
   job->call_id = executor_.execute(to_operation(job->accepts ? action : started_.fitted(action), key),
                                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
   if (ReloadRules::concerns(action)) reload_rules_.learn(action);
@@ -284,23 +283,8 @@ void Runner::erase(const std::string& resource) {
 }
 
 void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
-  std::vector<std::string> running;
-  for (const std::string& resource : resources) {
-    history_.erase(resource);
-    refreshed_.erase(resource);
-    if (started_.contains(resource)) running.push_back(resource);
-  }
-  refreshed_.merge(pengine::left_alone(replica_.document(), now, name_, running));
-  note_left_alone(now);
-}
-
-// Only with a record does it count that a resource is idle, and a record is older than the boot.
-void Runner::note_left_alone(LocalTime now) {
-  std::vector<std::string> suspects;
-  for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(replica_.document()))
-    if (record.failure.node == name_) suspects.push_back(record.failure.resource);
-  for (const std::string& resource : pengine::left_alone(replica_.document(), now, name_, suspects))
-    started_.remember_left_alone(resource);
+  for (const std::string& resource : resources) history_.erase(resource);
+  left_alone_.cleaned_up(resources, replica_.document(), now);
 }
 
 void Runner::failures_erased(const std::string& resource) {

@@ -18,6 +18,7 @@
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
+#include "controller/local/left_alone.h"
 #include "controller/local/reload_rules.h"
 #include "controller/local/started.h"
 #include "controller/messages.pb.h"
@@ -67,7 +68,7 @@ class Runner {
   void look_for_leftovers();
   // What is unmanaged or in maintenance may be started by hand, so until the next boot this node does not
   // vouch that it is idle. For each new configuration.
-  void note_left_alone(LocalTime now);
+  void note_left_alone(LocalTime now) { left_alone_.note(replica_.document(), now); }
 
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && started_.empty(); }
@@ -150,9 +151,9 @@ class Runner {
   std::map<std::string, std::set<OpId>> recurring_;  // Of the executor, by resource.
   std::map<OpId, Watched> watched_;
   Started started_;
+  LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
-  std::set<std::string> doubtful_;   // An agent ran, and did not say that the resource is inactive.
-  std::set<std::string> refreshed_;  // Cleaned up while left alone, and not acted on since.
+  std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;
   unsigned refusals_ = 0;

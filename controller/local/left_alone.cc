@@ -1,0 +1,28 @@
+#include "controller/local/left_alone.h"
+
+#include "pengine/analysis/left_alone.h"
+#include "pengine/observed/stop_records.h"
+
+namespace systole::controller {
+
+// Only with a record does it count that a resource is idle, and a record is older than the boot.
+void LeftAlone::note(const cib::Document& document, LocalTime now) {
+  std::vector<std::string> suspects;
+  for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(document))
+    if (record.failure.node == node_) suspects.push_back(record.failure.resource);
+  for (const std::string& resource : pengine::left_alone(document, now, node_, suspects))
+    started_.remember_left_alone(resource);
+}
+
+void LeftAlone::cleaned_up(const std::vector<std::string>& resources, const cib::Document& document,
+                           LocalTime now) {
+  std::vector<std::string> running;
+  for (const std::string& resource : resources) {
+    refreshed_.erase(resource);
+    if (started_.contains(resource)) running.push_back(resource);
+  }
+  refreshed_.merge(pengine::left_alone(document, now, node_, running));
+  note(document, now);
+}
+
+}  // namespace systole::controller
