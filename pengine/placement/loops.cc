@@ -53,8 +53,11 @@ class LoopCloser {
 
   // Nothing is given back, so this ends.
   void run() {
-    for (const Link* link : skipped_links(board_))
-      link->binds() ? keep_together(*link, true) : keep_apart(*link, true);
+    for (const Link* link : skipped_links(board_)) {
+      // A group moves as a whole, so one member cannot be sent to another.
+      const bool proposes = config_[link->dependent].top != config_[link->primary].top;
+      link->binds() ? keep_together(*link, proposes) : keep_apart(*link, proposes);
+    }
     while (!diminished_.empty()) {
       const std::set<ResourceId> tops = std::exchange(diminished_, {});
       for (const Link& link : board_.links().all())
@@ -64,7 +67,7 @@ class LoopCloser {
   }
 
  private:
-  void keep_together(const Link& link, bool skipped) {
+  void keep_together(const Link& link, bool proposes) {
     const End dependent = dependent_of(link);
     std::vector<NodeId> places;
     ResourceId missing;
@@ -86,7 +89,7 @@ class LoopCloser {
       revoke(id, dependent, link, places.empty() ? missing : ResourceId());
       lost.push_back(node);
     }
-    if (lost.empty() || !skipped) return;
+    if (lost.empty() || !proposes) return;
     // The primary may lack a node only because of those that the dependent had taken.
     if (places.empty()) return ban(dependent, link, [&](NodeId node) { return is_among(lost, node, link); });
     if (const NodeId node = hold_primary(link)) places = {node};
@@ -94,7 +97,7 @@ class LoopCloser {
   }
 
   // The dependent gives way, unless the primary could then not run either.
-  void keep_apart(const Link& link, bool skipped) {
+  void keep_apart(const Link& link, bool proposes) {
     End yielding = dependent_of(link), keeping = primary_of(link);
     if (needs(link.primary, link.dependent)) std::swap(yielding, keeping);
     std::vector<NodeId> places;
@@ -112,7 +115,7 @@ class LoopCloser {
           lost = true;
         }
       }
-    if (!lost || !skipped) return;
+    if (!lost || !proposes) return;
     if (const NodeId node = yielding.resource == link.dependent ? hold_primary(link) : NodeId())
       places = {node};
     ban(yielding, link, [&](NodeId node) { return is_among(places, node, link); });
@@ -186,7 +189,7 @@ class LoopCloser {
   NodeId hold_primary(const Link& link) {
     const ResourceId primary = head_of(config_, link.primary), dependent = head_of(config_, link.dependent);
     const ResourceId top = config_[primary].top, other = config_[dependent].top;
-    if (top == other || has_instances(config_[top]) || has_instances(config_[other])) return {};
+    if (has_instances(config_[top]) || has_instances(config_[other])) return {};
     if (!standing_) standing_.emplace(board_.cluster(), no_options_);
     const NodeId home = home_of(board_.cluster(), primary);
     const bool may_stay = home && standing_->usable(home) && standing_->sheet(primary)[home] >= 0 &&

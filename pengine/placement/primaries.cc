@@ -137,10 +137,12 @@ class Follower {
     each_primitive(config_, link_.primary, [&](ResourceId id) {
       const ResourceState& state = board_.cluster().observed[id];
       if (state.managed || state.active.size() < 2) return;
+      const ResourceState& own = board_.cluster().observed[subject_];
+      const bool restarts = own.failed || own.active.size() > 1;
       for (const Activity& stays : state.active)
         for (const NodeId node : amounts.ids())
           if ((link_.primary_role == Role::kUnknown || link_.primary_role == stays.role) &&
-              at(node, {stays.node}) && board_.cluster().observed[subject_].on(node) == nullptr)
+              at(node, {stays.node}) && (restarts || own.on(node) == nullptr))
             amounts[node] = -kInfinity;
     });
     sheet_.add(term_, amounts);
