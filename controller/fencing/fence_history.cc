@@ -97,11 +97,15 @@ std::set<std::pair<std::string, std::string>> FenceHistory::miswired() const {
 
 bool FenceHistory::add(WallTime completed, const ipc::FenceOutcome& event) {
   const Key key = key_of(completed, event);
-  if (is_removed(key)) return false;
+  // An event that keeps a device out of use does not age, or the failures that it causes would push it out.
+  const auto ages = [](const ipc::FenceOutcome& each) { return each.miswired().empty(); };
+  if (ages(event) ? is_removed(key) : removed_.contains(key)) return false;
   const auto [place, added] = events_.try_emplace(key, event);
   if (!added) return complete_event(place->second, event);
   place->second.set_completed(epoch_seconds(completed));
-  if (events_.size() > kMostEvents) remove(Key(events_.begin()->first));
+  if (events_.size() <= kMostEvents) return true;
+  const auto oldest = std::ranges::find_if(events_, [&](const auto& entry) { return ages(entry.second); });
+  remove(Key((oldest != events_.end() ? oldest : events_.begin())->first));
   return true;
 }
 

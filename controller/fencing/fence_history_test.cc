@@ -75,6 +75,20 @@ TEST(FenceHistoryTest, MiswiredDevicesMergeInAnyOrderAndGoWithTheirEvent) {
   EXPECT_TRUE(here.miswired().empty());
 }
 
+TEST(FenceHistoryTest, OnlyACleanupRemovesAnEventWithMiswiredDevices) {
+  FenceHistory here, restarted;
+  ipc::FenceOutcome event;
+  event.set_target("n2");
+  add_miswired(event, "n2", "pdu");
+  here.add(WallTime(Seconds(1)), event);
+  for (std::size_t i = 2; i <= 3000; ++i) add_fencing_at(here, i, "n2");
+  ASSERT_TRUE(restarted.merge(here.text()));
+  EXPECT_EQ(restarted.events().size(), FenceHistory::kMostEvents);
+  EXPECT_EQ(restarted.miswired().size(), 1U);
+  restarted.clean("n2");
+  EXPECT_TRUE(restarted.miswired().empty());
+}
+
 // A node that survived long ago must not lose its fencing device by an upgrade.
 TEST(FenceHistoryTest, AnEarlierReleasesHistoryOpensWholeAndNamesNoDeviceAsMiswired) {
   const std::string stored =
