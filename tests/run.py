@@ -47,8 +47,8 @@ def scripts_in(directory: str) -> list[str]:
 def suite_jobs(preset: str, wanted: Filter) -> Iterable[Job]:
     sanitized = preset != "release"
     # Debian 12's sanitizers need a fixed address-space layout on newer kernels. Properties (RapidCheck) are tried a hundred
-    # times in the release build, and twenty times in the slow ones.
-    prefix = ["setarch", "-R", "env", "RC_PARAMS=max_success=20"] if sanitized else []
+    # times in the release build, and twenty times in the slow ones. They are seeded, so that a run can be repeated.
+    prefix = ["setarch", "-R", "env", "RC_PARAMS=seed=2 max_success=20"] if sanitized else ["env", "RC_PARAMS=seed=1"]
     for suite in sorted(suites.suites_of(preset), key=lambda suite: suite.name not in LONG):
         if not wanted(suite.name):
             continue
