@@ -85,6 +85,8 @@ void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {
   state_->origin.ask(std::move(request), std::move(done));
 }
 
+bool Fencer::withdraw(const std::string& target) { return state_->origin.withdraw(target); }
+
 void Fencer::confirm(const std::string& target, const std::string& who) {
   State& s = *state_;
   Request request;

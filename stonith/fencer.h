@@ -160,6 +160,9 @@ class Fencer {
   // device has the whole of `request.timeout`, or its own; each member that can run the devices tries in
   // turn, for attempt_time() at most. One of two nodes first waits for its start (requests/race.h).
   void fence(Request request, std::function<void(const Outcome&)> done);
+  // Takes back this node's request for `target` if it has a grace, still waits, and nobody else has asked for
+  // the same. `done` is then never called, and there is no outcome. False: there is no such request.
+  bool withdraw(const std::string& target);
   // An administrator's word that the node is off: recorded as success by "manual confirmation".
   void confirm(const std::string& target, const std::string& who);
 

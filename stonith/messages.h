@@ -65,6 +65,7 @@ struct TakesTurns {
   bool knows_head_start = false;  // It keeps to requests/head_start.h if the other node does.
 };
 // A request waits, for at most `time` from now. It is only shown, and older versions ignore it.
+// Wait::kNone: it is withdrawn.
 struct Waiting {
   RequestId id;
   RingId view;

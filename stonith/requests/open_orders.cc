@@ -18,6 +18,7 @@ const OpenOrders::Entry* OpenOrders::admit(const Order& order) {
 }
 
 void OpenOrders::note(const Waiting& waiting) {
+  if (waiting.wait == Wait::kNone) return close(waiting.id);
   notices_[waiting.id] = {waiting.request, waiting.wait, context_.now() + waiting.time, since(waiting.id)};
 }
 

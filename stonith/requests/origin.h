@@ -40,6 +40,7 @@ class Origin {
   RequestId next_id() { return {parts_.context.self, next_number_++}; }
 
   void ask(Request request, Done done);
+  bool withdraw(const std::string& target);
   void on_view();  // After the other parts have it.
   // An order was admitted. Returns what the executor should know, if the request is this node's.
   Executions::Terms on_order(const RequestId& id, bool merged);

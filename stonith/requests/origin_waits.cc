@@ -101,6 +101,22 @@ void Origin::announce(Pending& p, Wait wait, Time until) {
     parts_.context.send(Waiting{p.id, view.id, p.request, wait, left});
 }
 
+bool Origin::withdraw(const std::string& target) {
+  const auto found = std::ranges::find_if(pending_, [&](const auto& entry) {
+    const Pending& p = entry.second;
+    return p.request.target == target && p.request.grace.kind != Grace::Kind::kNone && p.attempt == 0 &&
+           !p.started && p.done.size() == 1;
+  });
+  if (found == pending_.end()) return false;
+  Pending& p = found->second;
+  const membership::View& view = parts_.roster.view();
+  if (view.members.size() > 1) parts_.context.send(Waiting{p.id, view.id, p.request, Wait::kNone, {}});
+  parts_.context.log.info("The waiting request to fence {} is withdrawn", target);
+  p.done.clear();
+  close(found->first, {});
+  return true;
+}
+
 // Only the DC's request knows which of two nodes priority-fencing-delay favours, and the other node counts on
 // it.
 void Origin::adopt_priorities(Key key, const Request& request) {
