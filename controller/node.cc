@@ -1,11 +1,9 @@
-// Node: the wiring of one node, its joining and its leaving.
+// Node: the wiring of one node.
 #include "controller/node.h"
 
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
-#include "base/os/loop_watch.h"
-#include "controller/dc/cluster_properties.h"
 #include "controller/failure_log.h"
 #include "controller/fencing/device_rules.h"
 #include "controller/fencing/fence_reaction.h"
@@ -15,24 +13,11 @@
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
-#include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
 namespace {
 
 constexpr const char* kFencingTimesRecord = "fencing-times";
-
-// A stopping node that sees no DC for this long stops its resources by itself, and then in no order with
-// those of other nodes. A member whose main loop hangs keeps a DC from coming until it gives up its place.
-constexpr Duration kNoDcPatience = LoopWatch::kGiveUpAfter + Seconds(5);
-constexpr Duration kShutdownLook = Seconds(1);  // So often a node that is to stop looks for a DC.
-// And in any case after shutdown-escalation, once no stop is under way that still has time.
-constexpr Duration kStopHere = Seconds(60);
-constexpr Duration kStopFenced = Seconds(10);  // When the others wait for it, or take it for dead already.
-constexpr Duration kGivePower = Seconds(20);   // So long a node that leaves is at it at most.
-constexpr Milliseconds kRetry{100};
-// A node that survives its fencing stays in the ring this long, so that its report of that is delivered.
-constexpr Milliseconds kReportSurvival{500};
 
 // With two_node, both nodes together have a majority, but each keeps quorum when they lose each other.
 bool has_sole_quorum(const membership::Quorum& quorum) { return excludes_others(quorum) && !quorum.two_node; }
@@ -71,7 +56,7 @@ Node::State::State(Parts p)
                [this](const cib::Change& c) { on_change(c); },
                [this](const membership::View& v, const std::vector<NodeId>& joined) { on_synced(v, joined); },
                [this](NodeId member, Bytes m) { bus.tell(Channel::kCib, member, std::move(m)); },
-               [this](const std::string& why) { go_unasked(why.c_str(), true); },
+               [this](const std::string& why) { shutdown.go_unasked(why.c_str(), true); },
                [this](const Bytes& m) {
                  wire::Message message;
                  message.set_history(m.data(), m.size());
@@ -117,7 +102,7 @@ Node::State::State(Parts p)
                 if (const auto sent = send(message); !sent)
                   log.warning("Could not tell the DC that an action is waiting: {}", sent.error().message);
               },
-              [this] { return attributes(); },
+              [this] { return joining.attributes(); },
               [this](const Recorded& op) {
                 for (const auto& observer : operation_observers) observer(op);
               }}),
@@ -132,9 +117,14 @@ Node::State::State(Parts p)
               [this](stonith::Request r, std::function<void(const stonith::Outcome&)> done) {
                 fencer.fence(std::move(r), std::move(done));
               },
+              [this](const std::string& target) { return fencer.withdraw(target); },
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
       watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
-                parts.membership, &bus, &replica, [this] { return parts.local_now(); }}) {
+                parts.membership, &bus, &replica, [this] { return parts.local_now(); }}),
+      joining({parts.ports, log, parts.paths, parts.self, name, *parts.membership, replica, runner}),
+      shutdown({parts.ports, log, name, parts.config, replica, runner, [this] { return parts.local_now(); },
+                [this] { return has_dc(); }, [this] { leave_ring(); },
+                [this] { return fencer.gives_power(); }, parts.stopped}) {
   fencer.set_fallback(&watchdog);
   bus.receive(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_message(s, m); });
   bus.receive_told(Channel::kCib, [this](NodeId s, ByteView m) { replica.on_told(s, m); });
@@ -165,15 +155,20 @@ Result<void> Node::State::send(const wire::Message& message, membership::Deliver
 // --- Views and changes ------------------------------------------------------------------------------------
 
 void Node::State::on_view(const membership::View& installed, const membership::Quorum& judged) {
-  if (left) return;
+  if (shutdown.left()) return;
   bus.set_level(installed.level);
-  if (attributes_known && replica.synced()) save_attributes();
+  const membership::RingStatus ring = parts.membership->status();
+  joining.on_view();
+  for (const NodeLife& life : ring.crashed) {
+    if (std::ranges::count(view.members, life) == 0 || std::ranges::count(installed.members, life) > 0)
+      continue;
+    engine.on_crash(life);
+    doubt_crash(life, parts.ports.clock->now() + Graces::kRestart);
+  }
   view = installed;
-  view_is_new = true;
-  other_fenced = false;
-  if (view.members.size() > 1) shared = false;
+  majority.on_view(view, ring.said_goodbye);
   const bool lost_quorum = std::exchange(quorum, judged).quorate && !judged.quorate;
-  had_quorum |= quorum.quorate;
+  joining.note_quorum(quorum.quorate);
   idle_queries.clear();  // Asked again once synced.
   std::vector<std::string> names;
   for (const NodeLife& member : view.members) {
@@ -186,10 +181,10 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   watchdog.on_view(view, quorum);
   engine.on_view(view, quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
-  const std::uint64_t late = parts.membership->status().delays;
-  fencer.on_view(view, names, std::exchange(delays, late) != late);
+  fencer.on_view(view, names, std::exchange(delays, ring.delays) != ring.delays);
   early_query.on_view(view, names);
-  replica.on_view(view, has_majority());
+  replica.on_view(view, majority.held(quorum));
+  replica.set_changes_count(majority.held_for_changes(quorum));
   dampener.on_view(view);
   for (const auto& observer : view_observers) observer(view);
 }
@@ -199,42 +194,57 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
 void Node::State::forget_old_delays(std::uint64_t count) {
   const Duration patience = std::max<Duration>(parts.membership->status().patience, Seconds(5));
   parts.ports.timers->after(patience, [this, watch = alive, count] {
-    if (!*watch || left) return;
+    if (!*watch || shutdown.left()) return;
     delays = std::max(delays, count);
     forget_old_delays(parts.membership->status().delays);
   });
 }
 
+// A firewall can close a port too. That is a cut, and the node behind it may be fencing this one.
+void Node::State::doubt_crash(NodeLife life, Time until) {
+  parts.ports.timers->after(Milliseconds(100), [this, watch = alive, life, until] {
+    if (!*watch || shutdown.left() || parts.ports.clock->now() >= until) return;
+    const membership::RingStatus ring = parts.membership->status();
+    const bool heard = std::ranges::count(ring.peers, life, &membership::RingStatus::Peer::life) > 0 &&
+                       std::ranges::count(ring.crashed, life) == 0;
+    if (heard) return engine.on_no_crash(life);
+    doubt_crash(life, until);
+  });
+}
+
 void Node::State::on_quorum(const membership::Quorum& judged) {
   if (std::exchange(quorum, judged).quorate != judged.quorate) log_quorum(log, quorum);
-  had_quorum |= quorum.quorate;
+  joining.note_quorum(quorum.quorate);
   watchdog.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   engine.on_quorum(quorum);
-  replica.on_quorum(has_majority());
+  replica.on_quorum(majority.held(quorum));
+  replica.set_changes_count(majority.held_for_changes(quorum));
 }
 
 // On a later turn: what is submitted from within would be sent twice.
 void Node::State::on_synced(const membership::View& at, const std::vector<NodeId>& joined) {
-  shared |= at.members.size() > 1;
-  const bool joins = std::ranges::find(joined, parts.self.node) != joined.end();
-  if (std::exchange(view_is_new, false) && joins) attributes_known = false;
+  majority.on_synced();
+  joining.on_synced(joined);
   parts.ports.timers->post([this, watch = alive, at, joined] {
-    if (!*watch || left || at != view || !replica.synced()) return;
-    fencer.configure(replica.document());
-    watchdog.configure();
-    runner.note_left_alone(parts.local_now());
-    runner.look_for_leftovers();
-    early_query.on_change();
+    if (!*watch || shutdown.left() || at != view || !replica.synced()) return;
+    configure_parts();
     engine.on_synced(view, joined);
-    check_join();
+    joining.report_if_asked();
     for (const auto& [id, unused] : waiting_idle) ask_idle(id);
   });
 }
 
+void Node::State::configure_parts() {
+  fencer.configure(replica.document());
+  watchdog.configure();
+  runner.note_left_alone(parts.local_now());
+  if (replica.synced()) runner.look_for_leftovers();
+  early_query.on_change();
+}
+
 void Node::State::on_change(const cib::Change& change) {
-  if (!attributes_known && change.status && change.op != nullptr && change.op->client != clients::kJoin)
-    (void)cib::apply(saved, *change.op);  // What is about others may find nothing there.
+  joining.on_change(change);
   if (change.op != nullptr && change.op->client == clients::kCleanup) {
     std::vector<std::string> forgotten;
     for (const auto& [resource, whole] : erased_histories(change.patch, parts.self.node)) {
@@ -246,18 +256,14 @@ void Node::State::on_change(const cib::Change& change) {
   if (change.op != nullptr && change.op->when != WallTime{} && change.op->origin != name &&
       parts.config.find(change.op->origin) != nullptr)
     clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
-  if (change.configuration) fencer.configure(replica.document());
-  if (change.configuration) watchdog.configure();
-  if (change.configuration) runner.note_left_alone(parts.local_now());
-  if (change.configuration && replica.synced()) runner.look_for_leftovers();
+  if (change.configuration) configure_parts();
   dampener.on_cib_change();
-  if (change.configuration) early_query.on_change();
   if (engine.acting() && change.op != nullptr && change.op->client == clients::kResult)
     log_failures_of_others(log, change.op->xml, name);
   engine.on_change(change);
   if (change.status) {
-    check_join();
-    check_shutdown();
+    joining.report_if_asked();
+    shutdown.on_status_change();
   }
   for (const auto& observer : change_observers) observer(change);
 }
@@ -269,11 +275,11 @@ void Node::State::on_outcome(const stonith::Outcome& outcome) {
 
 void Node::State::believe(const stonith::Outcome& outcome) {
   engine.on_outcome(outcome);
-  const bool of_two = quorum.two_node && shared && view.members.size() == 1 &&
-                      outcome.request.target != name && parts.config.find(outcome.request.target) != nullptr;
-  if (of_two && outcome.succeeded && outcome.request.action != "on") {
-    other_fenced = true;
-    replica.on_quorum(has_majority());
+  const bool of_other =
+      outcome.request.target != name && parts.config.find(outcome.request.target) != nullptr;
+  if (of_other && outcome.succeeded && outcome.request.action != "on") {
+    majority.on_other_fenced();
+    if (quorum.two_node) replica.on_quorum(majority.held(quorum));
   }
   const bool me = outcome.succeeded && outcome.request.action != "on" &&
                   outcome.request.life.node == parts.self.node &&
@@ -284,116 +290,8 @@ void Node::State::believe(const stonith::Outcome& outcome) {
       "cluster; check the fencing device",
       outcome.request.origin, outcome.device);
   panic_if_configured(replica.document(), parts.local_now(), *parts.ports.processes, log);
-  // Its services start elsewhere in a moment: they have no order here any more.
-  stop_here("this node counts as down", kStopFenced, true, {}, kReportSurvival);
+  shutdown.go_fenced();
 }
-
-// --- Joining ----------------------------------------------------------------------------------------------
-
-// This node's <transient_attributes>.
-pugi::xml_node Node::State::attributes() const {
-  const cib::Document& document = attributes_known && replica.synced() ? replica.document() : saved;
-  return node_state(document, parts.self.node).child("transient_attributes");
-}
-
-// Another partition's document does not know them.
-void Node::State::save_attributes() {
-  const pugi::xml_node present = attributes();
-  cib::Document document = cib::Document::empty();
-  pugi::xml_node state = document.section("status").append_child("node_state");
-  state.append_attribute("id") = std::to_string(raw(parts.self.node)).c_str();
-  state.append_attribute("uname") = name.c_str();
-  if (present) state.append_copy(present);
-  saved = std::move(document);
-}
-
-void Node::State::check_join() {
-  if (refreshing || left || !replica.synced()) return;
-  const pugi::xml_node own = node_state(replica.document(), parts.self.node);
-  if (std::string_view(own.attribute("join").value()) != "pending" ||
-      std::to_string(raw(parts.self.incarnation)) != own.attribute("incarnation").value()) {
-    return;
-  }
-  refreshing = true;
-  if (attributes_known) save_attributes();
-  attributes_known = false;
-  const pugi::xml_node present = attributes();
-  cib::Op op = own_state(name, parts.self, feature_set(parts.membership->status().levels.newest), had_quorum,
-                         runner.history().to_lrm(std::to_string(raw(parts.self.node)), own.child("lrm")),
-                         present ? cib::to_xml(present) : std::string());
-  op.when = parts.ports.clock->wall();
-  std::vector<std::string> told;
-  for (const pugi::xml_node set : present.children("instance_attributes"))
-    for (const pugi::xml_node pair : set.children("nvpair"))
-      told.emplace_back(pair.attribute("name").value());
-  replica.submit(std::move(op), [this, watch = alive, told](const Result<cib::Applied>& applied) {
-    if (!*watch) return;
-    refreshing = false;
-    if (applied) return restore_attributes(told);
-    log.warning("Could not report this node's resource state; retrying: {}", applied.error().message);
-    parts.ports.timers->after(kRetry, [this, watch] {
-      if (*watch) check_join();
-    });
-  });
-}
-
-// What was set while this node's node_state was on its way has been overwritten by it.
-void Node::State::restore_attributes(const std::vector<std::string>& told) {
-  const std::string id = std::to_string(raw(parts.self.node));
-  pugi::xml_document change;
-  pugi::xml_node state = change.append_child("status").append_child("node_state");
-  state.append_attribute("id") = id.c_str();
-  state.append_attribute("uname") = name.c_str();
-  for (const pugi::xml_node set : attributes().children("instance_attributes")) {
-    for (const pugi::xml_node pair : set.children("nvpair")) {
-      const std::string attribute = pair.attribute("name").value(), value = pair.attribute("value").value();
-      if (attribute_value(replica.document(), name, attribute, false) != value)
-        append_attribute(state, id, attribute, value, is_private_pair(pair),
-                         node_state(replica.document(), parts.self.node).child("transient_attributes"));
-    }
-  }
-  const std::string gone = deleted_meanwhile(told);
-  attributes_known = true;
-  cib::Op op;
-  op.section = "status";
-  if (state.first_child()) {
-    op.kind = cib::Op::Kind::kModify;
-    op.xml = cib::to_xml(change.first_child());
-    op.allow_create = true;
-    submit_attributes(std::move(op));
-  }
-  if (gone.empty()) return;
-  op = {};
-  op.kind = cib::Op::Kind::kDeleteAll;
-  op.section = "status";
-  op.xpath = gone;
-  submit_attributes(std::move(op));
-}
-
-// The paths of those that were told and have been deleted since.
-std::string Node::State::deleted_meanwhile(const std::vector<std::string>& told) const {
-  const pugi::xml_node there = node_state(replica.document(), parts.self.node).child("transient_attributes");
-  std::string paths;
-  for (const std::string& attribute : told) {
-    const pugi::xml_node stale = find_pair(there, attribute);
-    if (!stale || find_pair(attributes(), attribute)) continue;
-    paths += fmt::format(
-        "{}/cib/status/node_state[@id='{}']/transient_attributes/instance_attributes/nvpair[@id='{}']",
-        paths.empty() ? "" : " | ", raw(parts.self.node), stale.attribute("id").value());
-  }
-  return paths;
-}
-
-void Node::State::submit_attributes(cib::Op op) {
-  op.user = "hacluster";
-  op.client = clients::kAttributes;
-  op.when = parts.ports.clock->wall();
-  replica.submit(std::move(op), [this, watch = alive](const Result<cib::Applied>& applied) {
-    if (*watch && !applied) log.error("Could not record this node's attributes: {}", applied.error().message);
-  });
-}
-
-// --- Leaving ----------------------------------------------------------------------------------------------
 
 bool Node::State::has_dc() const {
   return replica.synced() && !dc_name().empty() &&
@@ -409,115 +307,10 @@ std::string Node::State::dc_name() const {
   return node != nullptr ? node->name : std::string();
 }
 
-void Node::State::shutdown() {
-  if (std::exchange(stopping, true)) return;
-  log.notice("Shutdown requested: the DC will move this node's resources");
-  stop_asked = dc_seen = parts.ports.clock->now();
-  ask_to_stop();
-  // Nothing ever ran here, and nobody is there to ask: nothing to wait for.
-  if (!has_dc() && runner.ran_nothing()) return leave();
-  watch_shutdown();
-}
-
-void Node::State::ask_to_stop() {
-  const std::string when = std::to_string(epoch_seconds(parts.ports.clock->wall()));
-  auto op = attribute_op(replica.document(), parts.config, name, "shutdown", when, false);
-  if (!op) return;
-  op->when = parts.ports.clock->wall();
-  replica.submit(std::move(*op), [this, watch = alive](const Result<cib::Applied>& applied) {
-    if (*watch && !applied) log.error("Could not record the shutdown request: {}", applied.error().message);
-  });
-}
-
-// Somebody asked for it from another node.
-void Node::State::check_shutdown() {
-  if (stopping || left || !replica.synced()) return;
-  const auto asked = attribute_value(replica.document(), name, "shutdown", false);
-  if (!asked || *asked == "0" || !has_dc()) return;
-  stopping = true;
-  log.notice("Shutdown requested from another node: the DC will move this node's resources");
-  stop_asked = dc_seen = parts.ports.clock->now();
-  watch_shutdown();
-}
-
-void Node::State::watch_shutdown() {
-  if (stopping_here || left) return;
-  const Time now = parts.ports.clock->now();
-  // While this node stood still it could not see whether there was one.
-  const bool stood_still = now - shutdown_watched > 2 * kShutdownLook;
-  shutdown_watched = now;
-  if (has_dc() || stood_still) dc_seen = now;
-  if (now - dc_seen > kNoDcPatience) return go_unasked("there is no DC");
-  const Milliseconds most = pengine::ClusterProperties(replica.document().root(), parts.local_now())
-                                .duration("shutdown-escalation");
-  if (most > Milliseconds::zero() && now - stop_asked > most && !runner.stopping())
-    return go_unasked("the DC did not confirm the shutdown in time");
-  // The document that had the wish may have given way to another one.
-  const auto wish = attribute_value(replica.document(), name, "shutdown", false);
-  if (replica.synced() && (!wish || *wish == "0")) ask_to_stop();
-  parts.ports.timers->after(kShutdownLook, [this, watch = alive] {
-    if (*watch) watch_shutdown();
-  });
-}
-
-// In maintenance mode nothing is touched, not even now; nor is what is not managed.
-void Node::State::go_unasked(const char* why, bool at_once) {
-  if (!property_is(replica.document(), "maintenance-mode", false, parts.local_now()))
-    return stop_here(why, at_once ? kStopFenced : kStopHere, at_once, unmanaged());
-  log.warning(
-      "This node is leaving ({}); its resources keep running because the cluster is in maintenance mode",
-      why);
-  leave();
-}
-
-// What runs here and is to be left alone, by the names that histories have.
-std::set<std::string> Node::State::unmanaged() const {
-  std::set<std::string> names;
-  const std::function<void(const pengine::ResourceStatus&)> look = [&](const pengine::ResourceStatus& r) {
-    std::ranges::for_each(r.children, look);
-    if (r.kind != pengine::ResourceStatus::Kind::kPrimitive || !r.left_alone ||
-        std::ranges::find(r.nodes, name) == r.nodes.end())
-      return;
-    names.insert({r.id, r.shown_id});
-  };
-  const WallTime now = parts.ports.clock->wall();
-  const LocalTime here = parts.zone != nullptr ? parts.zone(now) : LocalTime(now);
-  std::ranges::for_each(pengine::cluster_status(replica.document(), here).resources, look);
-  return names;
-}
-
-void Node::State::stop_here(const char* why, Duration deadline, bool at_once,
-                            const std::set<std::string>& kept, Duration linger) {
-  if (stopping_here && (!at_once || in_a_hurry)) return;
-  stopping_here = true;
-  in_a_hurry = at_once;
-  log.warning("Stopping this node's resources without the DC: {}", why);
-  runner.stop_all(deadline, at_once, kept, [this, watch = alive, linger] {
-    if (!*watch) return;
-    if (linger == Duration::zero()) return leave();
-    parts.ports.timers->after(linger, [this, watch] {
-      if (*watch) leave();
-    });
-  });
-}
-
-void Node::State::leave() {
-  if (std::exchange(left, true)) return;
-  log.notice("this node leaves the cluster");
+void Node::State::leave_ring() {
   fencer.on_quorum(false);  // It has no say any more: others take over what it is at.
   watchdog.leave(runner.anything_active());
   parts.membership->leave();
-  end(parts.ports.clock->now() + kGivePower);
-}
-
-// A node that was rebooted from here would stay off if the daemon ended before it has power again.
-void Node::State::end(Time latest) {
-  const bool wait = fencer.gives_power() && parts.ports.clock->now() < latest;
-  parts.ports.timers->after(wait ? kRetry : Milliseconds(0), [this, watch = alive, wait, latest] {
-    if (!*watch) return;
-    if (wait) return end(latest);
-    if (parts.stopped) parts.stopped();
-  });
 }
 
 // --- Node -------------------------------------------------------------------------------------------------
@@ -537,10 +330,10 @@ Result<void> Node::start() {
   handler.view = [&s](const membership::View& v, const membership::Quorum& q) { s.on_view(v, q); };
   handler.quorum = [&s](const membership::Quorum& q) { s.on_quorum(q); };
   handler.message = [&s](NodeId sender, ByteView m) {
-    if (!s.left) s.bus.on_message(sender, m);
+    if (!s.shutdown.left()) s.bus.on_message(sender, m);
   };
   handler.told = [&s](NodeId sender, ByteView m) {
-    if (!s.left) s.bus.on_told(sender, m);
+    if (!s.shutdown.left()) s.bus.on_told(sender, m);
   };
   handler.silent = [&s](const membership::Silence& silence) {
     for (const auto& observer : s.silence_observers) observer(silence);
@@ -561,7 +354,7 @@ Result<void> Node::start() {
   return {};
 }
 
-void Node::shutdown() { state_->shutdown(); }
+void Node::shutdown() { state_->shutdown.request(); }
 void Node::reload_ring(RingChanges::Done done) { state_->ring_changes.reload(std::move(done)); }
 void Node::check_files(std::function<void(const FilesOnDisk&)> done) {
   state_->ring_changes.check_files(std::move(done));
@@ -598,8 +391,19 @@ void Node::name_node(NodeId id, const std::string& name) {
 
 NodeStatus Node::status() const {
   const State& s = *state_;
-  return {s.dc_name(), s.stopping ? "S_STOPPING" : s.engine.state(), s.replica.synced(), s.stopping,
-          s.clocks.ahead()};
+  return {s.dc_name(), s.shutdown.requested() ? "S_STOPPING" : s.engine.state(), s.replica.synced(),
+          s.shutdown.requested(), s.clocks.ahead()};
+}
+
+Result<void> Node::check_invariants() const {
+  const State& s = *state_;
+  if (s.engine.acting() && dc_of(s.view) != s.parts.self.node)
+    return fail(Errc::kCorrupt, "it acts as DC in a view that has another one");
+  if (!s.idle_queries.empty() && dc_of(s.view) != s.parts.self.node)
+    return fail(Errc::kCorrupt, "it holds questions that only the DC can answer");
+  return s.joining.check_invariants().and_then([&] { return s.shutdown.check_invariants(); }).and_then([&] {
+    return s.fencer.check_invariants();
+  });
 }
 
 void Node::set_attribute(const std::string& node, const std::string& attribute, const std::string& value,

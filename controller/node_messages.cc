@@ -96,6 +96,8 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
       return engine.recheck("it was requested");
     case wire::Message::kWatchdog:
       return watchdog.on_message(sender, message.watchdog());
+    case wire::Message::kGraces:
+      return engine.on_graces(message.graces());
     case wire::Message::BODY_NOT_SET:
       return;
   }
@@ -139,7 +141,7 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
   }
   beginning.apply(replica, log);
   engine.on_delivered(batch);
-  if (told_to_go) leave();
+  if (told_to_go) shutdown.leave();
 }
 
 void Node::State::on_cleanup(NodeId sender, const wire::Cleanup& what) {

@@ -1,10 +1,9 @@
-// Node::State: the wiring of one node, see node.h. In a header only because node.cc (life and wiring) and
+// Node::State: the wiring of one node, see node.h. In a header only because node.cc (wiring) and
 // node_messages.cc (what controllers say to each other) share it.
 #pragma once
 
 #include <map>
 #include <memory>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -14,9 +13,12 @@
 #include "controller/dc/dc.h"
 #include "controller/dc/engine.h"
 #include "controller/fencing/watchdog_fencing.h"
+#include "controller/joining.h"
 #include "controller/local/runner.h"
+#include "controller/majority.h"
 #include "controller/node.h"
 #include "controller/ring_changes.h"
+#include "controller/shutdown.h"
 #include "stonith/power/early_query.h"
 
 namespace systole::controller {
@@ -28,12 +30,8 @@ struct Node::State {
   // From the membership.
   void on_view(const membership::View& installed, const membership::Quorum& judged);
   void forget_old_delays(std::uint64_t count);
+  void doubt_crash(NodeLife life, Time until);
   void on_quorum(const membership::Quorum& judged);
-  // Also the half of two nodes that has fenced the other: that one cannot go on by itself, as it waits for
-  // all, and must not undo what was configured meanwhile when it is back.
-  bool has_majority() const {
-    return excludes_others(quorum) || (other_fenced && quorum.quorate && quorum.wait_for_all);
-  }
   // From the replica.
   void on_synced(const membership::View& at, const std::vector<NodeId>& joined);
   void on_change(const cib::Change& change);
@@ -50,29 +48,15 @@ struct Node::State {
   Result<void> send(const wire::Message& message,
                     membership::Delivery delivery = membership::Delivery::kAgreed);
   void configure(const membership::ClusterConfig& config);
+  void configure_parts();  // From the CIB.
   void tell_nodelist();
   stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
-  pugi::xml_node attributes() const;
-  void save_attributes();
-  void check_join();
-  void restore_attributes(const std::vector<std::string>& told);
-  std::string deleted_meanwhile(const std::vector<std::string>& told) const;
-  void submit_attributes(cib::Op op);
   void answer_idle();
   void ask_idle(std::uint64_t id);
 
   bool has_dc() const;
   std::string dc_name() const;
-  void shutdown();
-  void ask_to_stop();
-  void check_shutdown();
-  void watch_shutdown();
-  void go_unasked(const char* why, bool at_once = false);
-  std::set<std::string> unmanaged() const;
-  void stop_here(const char* why, Duration deadline, bool at_once, const std::set<std::string>& kept = {},
-                 Duration linger = {});
-  void leave();
-  void end(Time latest);
+  void leave_ring();
 
   Parts parts;
   std::string name;
@@ -88,27 +72,18 @@ struct Node::State {
   Dampener dampener;
   Engine engine;
   WatchdogFencing watchdog;
+  Joining joining;
+  Shutdown shutdown;
+  Majority majority;
   stonith::EarlyQuery early_query{parts.ports, parts.log.named("stonith"), name, early_query_effects()};
 
   membership::View view;
   membership::Quorum quorum;
-  bool had_quorum = false;                                      // In this life.
   std::uint64_t delays = 0;                                     // RingStatus::delays at the last view.
-  bool refreshing = false;                                      // Our own node_state is on its way.
   std::uint64_t next_id = 1;                                    // Of what this node asks the others.
   std::map<std::uint64_t, std::function<void()>> waiting_idle;  // Ours.
   std::map<std::uint64_t, std::function<void(Result<void>)>> waiting_cleanup;  // Ours.
   std::vector<std::pair<NodeId, std::uint64_t>> idle_queries;                  // Of all, answered by the DC.
-
-  // Whether the document has the transient attributes of this node's present life. Until it does, they are in
-  // a small document of their own: as they were before the last view, and all changes since.
-  bool attributes_known = false, view_is_new = false;
-  bool other_fenced = false;  // Of two nodes, in this view.
-  bool shared = false;        // Both have had one document, since both were last in a view.
-  cib::Document saved = cib::Document::empty();
-
-  bool stopping = false, stopping_here = false, in_a_hurry = false, left = false;
-  Time dc_seen{}, stop_asked{}, shutdown_watched{};
 
   std::vector<std::function<void(const cib::Change&)>> change_observers;
   std::vector<std::function<void(const membership::View&)>> view_observers;

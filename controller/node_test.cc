@@ -374,17 +374,17 @@ TEST_F(ClusterTest, ANodeThatNeverSawTheOthersDoesNotActAloneAndCanBeStopped) {
   EXPECT_FALSE(cluster->up("n1"));
 }
 
-TEST_F(ClusterTest, NodesNeverSeenAreFencedOnlyAfterTheStartsGrace) {
+TEST_F(ClusterTest, NodesNeverSeenAreFencedOnlyAfterDcDeadtime) {
   cluster = std::make_unique<TestCluster>(3);
   cluster->boot("n1");
   cluster->boot("n2");
   cluster->run_for(Seconds(1));
   configure_fencing(true);
   cluster->primitive("r");
-  cluster->run_for(Seconds(3));
+  cluster->run_for(Seconds(18));
   EXPECT_TRUE(cluster->fenced.empty());
   EXPECT_TRUE(cluster->where("r").empty());
-  cluster->run_for(kStartGrace);
+  cluster->run_for(Seconds(2));
   EXPECT_EQ(cluster->fenced, std::vector<std::string>{"n3"});
   ASSERT_TRUE(cluster->settle());
   EXPECT_EQ(cluster->where("r"), Names{"n1"});

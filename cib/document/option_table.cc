@@ -37,7 +37,8 @@ constexpr Option kClusterOptions[] = {
     {"cluster-recheck-interval", kDuration, "15min", "Longest time between two scheduler runs; 0: no limit"},
     {"concurrent-fencing", kBoolean, "true", "Whether several nodes may be fenced at once"},
     {"dc-deadtime", kDuration, "20s",
-     "How long a node that starts without quorum waits before it acts as DC"},
+     "How long a starting cluster waits for absent nodes before it fences them, and a node without quorum "
+     "before it acts as DC"},
     {"enable-acl", kBoolean, "false", "Whether ACLs restrict users other than root and hacluster"},
     {"enable-startup-probes", kBoolean, "true", "Whether resources are probed on a node that joins"},
     {"fence-reaction", kChoice, "stop",

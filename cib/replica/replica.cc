@@ -97,8 +97,8 @@ void Replica::State::on_op(const OpMessage& message) {
 Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* message) {
   const Version before = document.version();
   Op op_here = op;
-  op_here.quorum_view =
-      has_majority ? fmt::format("{}.{}", view.id.sequence, raw(view.id.representative)) : "";
+  const bool counts = has_majority || changes_count;
+  op_here.quorum_view = counts ? fmt::format("{}.{}", view.id.sequence, raw(view.id.representative)) : "";
   Result<Applied> result = cib::apply(document, op_here);
   stamped.reset();
   if (!result) {
@@ -107,7 +107,7 @@ Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* messag
   }
   if (!result->changed_configuration && !result->changed_status) return result;
   remember();
-  if (result->changed_configuration && has_majority) mark_majority();
+  if (result->changed_configuration && counts) mark_majority();
   if (result->changed_configuration) {
     keeper.changed(op_here, *result, author_of(op),
                    message == nullptr ? Journal::Word{} : word_for(*message));
@@ -220,6 +220,7 @@ void Replica::on_quorum(bool majority) {
   state_->mark_majority();
   state_->keep_mark();
 }
+void Replica::set_changes_count(bool count) { state_->changes_count = count; }
 // Less than most of the view's members do not speak for its majority any more, whatever they still make of
 // it: another part of the view may make something else.
 void Replica::on_transitional(const membership::View& surviving) {

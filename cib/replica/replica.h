@@ -69,6 +69,8 @@ class Replica {
   // `majority`: the members hold a real majority of the votes (not two_node's lone half).
   void on_view(const membership::View& view, bool majority = false);
   void on_quorum(bool majority);
+  // Without a majority: changes of the configuration count as a majority's all the same, until the view ends.
+  void set_changes_count(bool count);
   // The view ends: what it still delivers reaches only these of it.
   void on_transitional(const membership::View& surviving);
   void on_message(NodeId sender, ByteView message);

@@ -122,7 +122,7 @@ struct Replica::State {
   membership::View view;
   std::uint32_t round = 0;
   bool in_view = false, synced = false;
-  bool has_majority = false;
+  bool has_majority = false, changes_count = false;
   std::map<NodeId, unsigned> votes;  // Of all configured nodes.
   MajorityMark mark;                 // Of this life; the document's own is in cib/@update-quorum.
   SyncId sync_id() const { return {view.id, round}; }

@@ -42,6 +42,7 @@ void Replica::State::keep_mark() {
 void Replica::State::on_view(const membership::View& v, bool majority_of_votes) {
   view = v;
   has_majority = majority_of_votes;
+  changes_count = false;
   in_view = true;
   queue.clear();  // The senders send them again.
   channel.new_view();

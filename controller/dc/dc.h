@@ -6,10 +6,8 @@
 #include <vector>
 
 #include "base/ids.h"
-#include "base/local_time.h"
 #include "base/time.h"
 #include "cib/document.h"
-#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::controller {
@@ -17,9 +15,6 @@ namespace systole::controller {
 // A node that has not yet been in a quorate view acts as DC only after this time from its start (Pacemaker's
 // dc-deadtime): until then the others are probably starting too.
 constexpr Duration kDcDeadtime = Seconds(20);
-// After quorum (or after kDcDeadtime without it) configured nodes that this cluster has never seen get this
-// long to appear before startup-fencing takes them for unclean. Nothing is started meanwhile.
-constexpr Duration kStartGrace = Seconds(5);
 // How long the DC waits for a member to say what runs on it. One that does not is unclean: nobody knows what
 // it holds, so it is fenced before anything of it is recovered.
 constexpr Duration kJoinPatience = Seconds(20);
@@ -47,10 +42,6 @@ inline bool excludes_others(const membership::Quorum& quorum) {
   return quorum.quorate && (2 * quorum.votes > quorum.expected_votes || decided);
 }
 
-// Names of configured nodes of which the document knows nothing.
-std::vector<std::string> unseen_nodes(const cib::Document& document, const membership::ClusterConfig& config);
-// Whether unseen nodes would be fenced: stonith-enabled and startup-fencing, both true by default.
-bool startup_fencing(const cib::Document& document, LocalTime now = {});
 // Names of members that the document says are joining (join="pending").
 std::vector<std::string> joining_nodes(const cib::Document& document);
 

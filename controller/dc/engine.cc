@@ -45,10 +45,13 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
                         effects_.submit(as_dc(std::move(op)), std::move(done));
                       },
                       [this] { poke(); }}),
+      graces_(ports.clock->now()),
       runner_(ports, log_, self.node, config, view_, replica, fencing_,
               {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
-               effects_.send, effects_.fence, effects_.local_now, [this] { return next_activation(); },
-               [this] { poke(); }, [this] { recheck("a node has yet to be fenced"); }}),
+               effects_.send, effects_.fence,
+               [this](const std::string& target) { return *alive_ && effects_.withdraw_fencing(target); },
+               effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
+               [this] { recheck("a node has yet to be fenced"); }}),
       reporter_(log_, self, replica, scheduler,
                 {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
                  [this] { return acting_; }, effects_.local_now}),
@@ -62,6 +65,7 @@ Engine::~Engine() {
 }
 
 void Engine::on_view(const membership::View& view, const membership::Quorum& quorum) {
+  tell_graces(view);
   if (!departure_at_ && !std::ranges::includes(view.members, view_.members))
     departure_at_ = ports_.clock->now();
   if (dc_of(view) != self_.node) departure_at_.reset();
@@ -73,12 +77,30 @@ void Engine::on_view(const membership::View& view, const membership::Quorum& quo
   if (!mutation("old-dc-acts")) resign();
 }
 
+void Engine::on_no_crash(NodeLife life) {
+  graces_.forget_crash(life);
+  recheck("a daemon that seemed to have crashed was heard again");
+}
+
+// By the lowest of those who come from this node's last view. It is sent before this node's part in syncing
+// the CIB, so a new DC has it before it plans.
+void Engine::tell_graces(const membership::View& next) {
+  const auto stayed = std::ranges::find_first_of(next.members, view_.members);
+  if (stayed == next.members.end() || *stayed != self_ || std::ranges::includes(view_.members, next.members))
+    return;
+  wire::Message message;
+  *message.mutable_graces() = graces_.to_wire(ports_.clock->now());
+  if (const auto sent = effects_.send(message, membership::Delivery::kAgreed); !sent)
+    log_.warning("Could not tell the new members which nodes are waited for: {}", sent.error().message);
+}
+
 void Engine::note_quorum(const membership::Quorum& quorum) {
   if (quorum.overtaken > quorum_.overtaken)
     fencing_.superseded();  // They may have come back since, to others.
   quorum_ = quorum;
   if (!quorum_.quorate) return;
   if (!seen_.quorate_since) seen_.quorate_since = ports_.clock->now();
+  graces_.note_quorum(*seen_.quorate_since);
   // Of a view that broke up before its members had one document some have never heard.
   if (synced_) tokens_.note_quorate_view(view_.id.sequence);
 }
@@ -234,6 +256,7 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
       !mutation("older-life-confirmed"))
     return;
   tokens_.note_fencing();
+  graces_.note_fenced(request.life.node);
   fencing_.succeeded(request.target, request.life);
   if (acting_) confirm_down(request.target, request.life);
 }
@@ -353,8 +376,7 @@ Time Engine::may_plan_at() const {
   return std::max(earliest, *idle_plan_at_ + kPace);
 }
 
-// Whether it is too early to plan: members have not said yet what runs on them, or nodes that nobody has seen
-// since the cluster started may be about to appear.
+// Whether it is too early to plan: members have not said yet what runs on them.
 bool Engine::hold() {
   const Time now = ports_.clock->now();
   const cib::Document& document = replica_.document();
@@ -374,12 +396,6 @@ bool Engine::hold() {
     return true;
   }
   waited_ = {};
-  const Time appeared = may_act_at(seen_) + kStartGrace;
-  if (now < appeared && startup_fencing(document, effects_.local_now()) &&
-      !unseen_nodes(document, config_).empty()) {
-    wake_at(appeared);
-    return true;
-  }
   return false;
 }
 
@@ -450,8 +466,40 @@ void Engine::begin(pengine::Plan plan) {
   }
   const TransitionLimits limits =
       transition_limits(plan.graph, replica_.document(), effects_.local_now(), cores_);
-  runner_.begin(std::move(plan.graph), limits, why_);
+  const TransitionRunner::Awaited awaited = awaited_nodes(plan.graph);
+  runner_.begin(std::move(plan.graph), limits, why_, awaited);
   if (due_) runner_.abort("the cluster changed while it was planned");
+}
+
+// The absent nodes that may be about to join. A crashed daemon is awaited also where fencing is off, but
+// nothing puts off what no-quorum-policy asks for.
+TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) const {
+  const Time now = ports_.clock->now();
+  const cib::Document& document = replica_.document();
+  std::set<std::string> to_fence;
+  for (const pengine::Action& action : graph.actions)
+    if (action.task == "stonith") to_fence.insert(action.node);
+  TransitionRunner::Awaited awaited;
+  for (const std::string& name : to_fence) {
+    if (node_state(document, std::string_view(name))) continue;
+    awaited[name] = graces_.to_boot(duration_property("dc-deadtime"), now);
+  }
+  for (const membership::ConfiguredNode& node : config_.nodes) {
+    if (member_named(node.name, view_, config_) || !(quorum_.quorate || to_fence.contains(node.name)))
+      continue;
+    const pugi::xml_node state = node_state(document, node.id);
+    if (!state) continue;
+    awaited[node.name] = graces_.to_restart(node.id, state, now);
+    const Graces::Refusal refusal = graces_.refusal(node.id, state, now);
+    if (refusal == Graces::Refusal::kCrashLoop)
+      log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
+                   node.name, Graces::kLoopCrashes, Graces::kLoopTime.count());
+    if (refusal == Graces::Refusal::kInterruptedAction)
+      log_.warning("Not waiting for the daemon of {} to restart: it crashed during a resource action",
+                   node.name);
+  }
+  std::erase_if(awaited, [](const auto& entry) { return entry.second.kind == stonith::Grace::Kind::kNone; });
+  return awaited;
 }
 
 void Engine::complete() {

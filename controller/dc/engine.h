@@ -18,6 +18,7 @@
 #include "base/ports.h"
 #include "cib/replica/replica.h"
 #include "controller/dc/dc.h"
+#include "controller/dc/graces.h"
 #include "controller/dc/plan_reporter.h"
 #include "controller/dc/settling.h"
 #include "controller/dc/stop_failure_recorder.h"
@@ -34,6 +35,7 @@ class Engine {
     std::function<void(cib::Op, cib::Replica::Done)> submit;
     std::function<Result<void>(const wire::Message&, membership::Delivery)> send;
     std::function<void(stonith::Request, std::function<void(const stonith::Outcome&)>)> fence;
+    std::function<bool(const std::string& target)> withdraw_fencing;  // stonith::Fencer::withdraw()
     std::function<void()> idle;  // The cluster has become stable; may be said again.
     std::function<LocalTime()> local_now;
   };
@@ -56,15 +58,20 @@ class Engine {
   void on_result(const wire::ActionResult& result);  // Of an action without history.
   void on_waiting(const wire::Waiting& waiting) {
     runner_.on_waiting(waiting);
-  }                                                  // An action that cannot begin yet.
+  }  // An action that cannot begin yet.
+  void on_graces(const wire::Graces& told) { graces_.learn(told, ports_.clock->now()); }
   void on_outcome(const stonith::Outcome& outcome);  // Of a fencing, whoever asked.
   void recheck(const char* why);
+  // The daemon of a member has ended on a host that lives: before the view that is without it.
+  void on_crash(NodeLife life) { graces_.note_crash(life, ports_.clock->now()); }
+  void on_no_crash(NodeLife life);  // That incarnation has been heard since.
 
   bool acting() const { return acting_; }
   bool idle() const;
   const char* state() const;
 
  private:
+  void tell_graces(const membership::View& next);
   void try_to_act();
   void resign();
   void write_view(const std::vector<NodeId>& joined);
@@ -89,6 +96,7 @@ class Engine {
   void planned(std::uint64_t generation, pengine::Plan plan);
   void replan(std::uint64_t generation);
   void begin(pengine::Plan plan);
+  TransitionRunner::Awaited awaited_nodes(const pengine::Graph& graph) const;
   void set_recheck(const pengine::Graph& graph);
 
   void note_quorum(const membership::Quorum& quorum);
@@ -111,6 +119,7 @@ class Engine {
   membership::Quorum quorum_;
   bool synced_ = false, acting_ = false;
   Seen seen_;
+  Graces graces_;
   Duration waited_{};  // For members to say what runs there, since all had last done so.
   Time waited_at_{};
   std::vector<NodeId> joined_;

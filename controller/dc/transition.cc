@@ -75,6 +75,7 @@ Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
 bool Transition::has_room(const pengine::Action& a) const {
   if (limits_.batch > 0 && in_flight_ >= static_cast<std::size_t>(limits_.batch)) return false;
   if (a.kind != pengine::Action::Kind::kResource) return true;
+  if (resources_held_) return false;
   const auto count_on = [&a](const std::map<std::string, int>& counts) {
     const auto found = counts.find(a.node);
     return found == counts.end() ? 0 : found->second;
@@ -144,6 +145,12 @@ void Transition::abort(int priority, std::string why) {
   if (priority <= abort_priority_) return;
   abort_priority_ = priority;
   abort_reason_ = std::move(why);
+}
+
+void Transition::take_back(int i) {
+  if (!in_flight(i)) return;
+  progress(i) = Progress::kWaiting;
+  count(action(i), -1);
 }
 
 int Transition::index_of(int action_id) const {

@@ -39,6 +39,10 @@ class Transition {
   // Nothing of a synapse with a lower priority starts any more.
   void abort(int priority, std::string why);
 
+  // An action in flight has not begun after all, and never will. Only after an abort.
+  void take_back(int action);
+  void hold_resources(bool held) { resources_held_ = held; }  // Meanwhile no resource action starts.
+
   int index_of(int action_id) const;  // By Action::id; -1: not in this graph.
   bool in_flight(int action) const { return state_[static_cast<std::size_t>(action)] == Progress::kInFlight; }
   std::size_t in_flight() const { return in_flight_; }
@@ -76,7 +80,7 @@ class Transition {
   std::size_t in_flight_ = 0;
   int abort_priority_ = 0;
   std::string abort_reason_;
-  bool failed_ = false;
+  bool failed_ = false, resources_held_ = false;
 };
 
 }  // namespace systole::controller

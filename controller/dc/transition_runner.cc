@@ -72,14 +72,42 @@ TransitionRunner::~TransitionRunner() {
   drop();
 }
 
-void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why) {
+void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why,
+                             const Awaited& awaited) {
   check(!transition_ && patience_.empty(), "one transition runs at a time");
   begun_ = ports_.clock->now();
   transition_.emplace(++transition_id_, std::move(graph), limits);
   log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
               why);
   note_owed(notifications_.begin(transition_->graph(), replica_.document(), effects_.local_now()));
+  for (const auto& [node, grace] : awaited) wait_for(node, grace);
   run();
+}
+
+void TransitionRunner::wait_for(const std::string& node, stonith::Grace grace) {
+  log_.notice("Waiting up to {:.1f} s for {} {}; no resource is started or stopped meanwhile",
+              std::chrono::duration<double>(grace.time).count(), node,
+              grace.kind == stonith::Grace::Kind::kBoot ? "to boot (dc-deadtime)" : "to restart its daemon");
+  const Timers::Id timer = ports_.timers->after(grace.time, [this, node] {
+    end_wait(node);
+    run();
+  });
+  waits_[node] = {grace.kind, ports_.clock->now() + grace.time, timer};
+  transition_->hold_resources(true);
+}
+
+void TransitionRunner::end_wait(const std::string& node) {
+  if (const auto wait = waits_.extract(node)) ports_.timers->cancel(wait.mapped().timer);
+  transition_->hold_resources(!waits_.empty());
+}
+
+// The node may have joined, or an administrator has switched fencing off. If it is still to be fenced, the
+// next plan asks again, with the time that is left.
+void TransitionRunner::withdraw_waits() {
+  for (const auto& [node, wait] : std::exchange(waits_, {})) {
+    ports_.timers->cancel(wait.timer);
+    if (wait.fencing >= 0 && effects_.withdraw_fencing(node)) transition_->take_back(wait.fencing);
+  }
 }
 
 void TransitionRunner::rest(bool held) {
@@ -94,7 +122,12 @@ void TransitionRunner::note_owed(std::optional<cib::Op> change) {
 }
 
 void TransitionRunner::abort(std::string why) {
-  if (transition_) transition_->abort(Transition::kAbortAll, std::move(why));
+  if (!transition_) return;
+  transition_->abort(Transition::kAbortAll, std::move(why));
+  if (waits_.empty()) return;
+  withdraw_waits();
+  transition_->hold_resources(false);
+  run();  // Notifications that an abort does not stop.
 }
 
 void TransitionRunner::run() {
@@ -208,7 +241,13 @@ void TransitionRunner::dispatch_fencing(int index) {
     transition_->confirm(index, true);
     return;
   }
-  log_.warning("fencing {} ({})", request.target, request.action);
+  if (const auto wait = waits_.find(action.node); wait != waits_.end()) {
+    request.grace = {wait->second.kind,
+                     std::chrono::ceil<Milliseconds>(wait->second.until - ports_.clock->now())};
+    wait->second.fencing = index;
+  } else {
+    log_.warning("fencing {} ({})", request.target, request.action);
+  }
   effects_.fence(std::move(request),
                  [this, alive = alive_, index, id = transition_->id()](const stonith::Outcome& outcome) {
                    if (*alive) fenced(id, index, outcome);
@@ -221,6 +260,7 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
   // on_outcome() came before this, so the document is on its way to say it: what follows in the graph comes
   // after.
   if (outcome.succeeded) {
+    end_wait(outcome.request.target);
     if (outcome.request.action == "on")
       note_unfenced(transition_->graph().actions[static_cast<std::size_t>(index)]);
     return confirm(index, true);
@@ -385,6 +425,7 @@ bool TransitionRunner::runs_agent_at(std::string_view patch) const {
 void TransitionRunner::drop() {
   for (const auto& [index, timer] : patience_) ports_.timers->cancel(timer);
   patience_.clear();
+  withdraw_waits();
   transition_.reset();
 }
 

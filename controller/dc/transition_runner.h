@@ -30,11 +30,15 @@ class TransitionRunner {
     std::function<void(cib::Op, const char* what, bool wait)> submit;  // wait: no plan before it is applied.
     std::function<Result<void>(const wire::Message&, membership::Delivery)> send;
     std::function<void(stonith::Request, std::function<void(const stonith::Outcome&)>)> fence;
+    std::function<bool(const std::string& target)> withdraw_fencing;  // stonith::Fencer::withdraw()
     std::function<LocalTime()> local_now;
     std::function<std::uint64_t()> next_activation;
     std::function<void()> finished;  // Nothing is in flight any more; may be said again.
     std::function<void()> retry_fencing;
   };
+  // Absent nodes that may be about to join, by name. Until each has had its time or is fenced, no resource is
+  // touched: the plan takes for lost what they may still run.
+  using Awaited = std::map<std::string, stonith::Grace>;
   struct Ending {
     bool aborted;
     bool failed;
@@ -58,7 +62,8 @@ class TransitionRunner {
   // Whether an agent of the transition is running on a node whose status `patch` changes.
   bool runs_agent_at(std::string_view patch) const;
 
-  void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why);
+  void begin(pengine::Graph graph, const TransitionLimits& limits, const std::string& why,
+             const Awaited& awaited);
   void rest(bool held);         // Instead, for a plan that is not carried out.
   void abort(std::string why);  // Starts no further action.
   Ending complete();            // Once finished().
@@ -69,6 +74,15 @@ class TransitionRunner {
   void on_delivered(const wire::ActionBatch& batch);
 
  private:
+  struct Wait {
+    stonith::Grace::Kind kind;
+    Time until;
+    Timers::Id timer = 0;
+    int fencing = -1;  // The action that has asked the fencer.
+  };
+  void wait_for(const std::string& node, stonith::Grace grace);
+  void end_wait(const std::string& node);
+  void withdraw_waits();
   void note_owed(std::optional<cib::Op> change);
   void run();
   void send(wire::ActionBatch batch);
@@ -101,6 +115,7 @@ class TransitionRunner {
   NotificationLedger notifications_;
   Time begun_{};
   std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
+  std::map<std::string, Wait> waits_;   // For awaited nodes.
   bool fence_retry_ = false;
   std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };

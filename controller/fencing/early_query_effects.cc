@@ -36,7 +36,8 @@ stonith::EarlyQuery::Effects Node::State::early_query_effects() {
   effects.enabled = [this] {
     // An absent node may be switched off at any time, and with swapped outlets a member would then read as
     // off.
-    if (left || !quorum.quorate || view.members.size() < parts.config.nodes.size() || !replica.synced())
+    if (shutdown.left() || !quorum.quorate || view.members.size() < parts.config.nodes.size() ||
+        !replica.synced())
       return false;
     const pengine::ClusterProperties properties(replica.document().root(), parts.local_now());
     return properties.flag("stonith-early-query") && properties.flag("stonith-enabled") &&

@@ -75,7 +75,6 @@ TEST(ViewUpdate, MembersOfAnEmptyDocumentAreEnteredAsJoining) {
   EXPECT_STREQ(d.root().attribute("have-quorum").value(), "1");
   EXPECT_STREQ(d.root().attribute("dc-uuid").value(), "1");
   EXPECT_EQ(joining_nodes(d), (std::vector<std::string>{"n1", "n3"}));
-  EXPECT_EQ(unseen_nodes(d, three()), std::vector<std::string>{"n2"});
 }
 
 TEST(ViewUpdate, AMemberThatSpokeForItselfStaysOneAndNothingChangesTwice) {
@@ -161,7 +160,7 @@ TEST(ConfirmedDown, EntersANodeThatNobodyHasSeen) {
   ASSERT_TRUE(needs_confirmation(d, {NodeId{3}, Incarnation{0}}, "n3"));
   make(d, confirmed_down(d, "n3", NodeId{3}));
   EXPECT_EQ(attribute(d, "n3", "crmd"), "offline");
-  EXPECT_TRUE(unseen_nodes(d, three()).size() == 2);
+  EXPECT_FALSE(node_state(d, "n1") || node_state(d, "n2"));
 }
 
 // A configuration of Pacemaker's has the host's name where corosync.conf has none.
@@ -245,7 +244,6 @@ TEST(Properties, AreReadWithTheBootstrapSetFirst) {
   EXPECT_EQ(property(*d, "y"), "2");
   EXPECT_FALSE(property(*d, "z"));
   EXPECT_FALSE(property_is(*d, "stonith-enabled", true));
-  EXPECT_FALSE(startup_fencing(*d));
 }
 
 TEST(Properties, AreReadWithRulesScoresAndAliases) {
@@ -257,8 +255,8 @@ TEST(Properties, AreReadWithRulesScoresAndAliases) {
       R"(<nvpair id="b" name="fencing-enabled" value="false"/></cluster_property_set>)"
       R"(</crm_config><nodes/><resources/><constraints/></configuration><status/></cib>)");
   ASSERT_TRUE(d);
-  EXPECT_FALSE(startup_fencing(*d, WallTime(Seconds(1'500'000'000))));  // 2017
-  EXPECT_TRUE(startup_fencing(*d, WallTime(Seconds(1'700'000'000))));   // 2023
+  EXPECT_FALSE(property_is(*d, "stonith-enabled", true, WallTime(Seconds(1'500'000'000))));  // 2017
+  EXPECT_TRUE(property_is(*d, "stonith-enabled", false, WallTime(Seconds(1'700'000'000))));  // 2023
 }
 
 TEST(Properties, IntervalsInAllTheirSpellings) {

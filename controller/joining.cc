@@ -1,0 +1,203 @@
+#include "controller/joining.h"
+
+#include "controller/dc/cluster_properties.h"
+#include "controller/records/attributes.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+#include "controller/records/results.h"
+#include "pengine/analysis/watchdogs.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr Milliseconds kReportAgain{100};
+
+// Below /run, so a boot removes it.
+std::string joined_path(const Paths& paths) { return paths.run + "/joined"; }
+std::string joined_record(Incarnation incarnation) {
+  return fmt::format("systole-joined 1\n{}\n", raw(incarnation));
+}
+
+std::vector<pugi::xml_node> pairs_of(pugi::xml_node transient_attributes) {
+  std::vector<pugi::xml_node> pairs;
+  for (const pugi::xml_node set : transient_attributes.children("instance_attributes"))
+    for (const pugi::xml_node pair : set.children("nvpair")) pairs.push_back(pair);
+  return pairs;
+}
+
+}  // namespace
+
+Joining::Joining(Parts parts) : parts_(std::move(parts)) {
+  if (const auto record = parts_.ports.files->read(joined_path(parts_.paths)))
+    predecessor_.assign(record->begin(), record->end());
+}
+
+pugi::xml_node Joining::own_state_in(const cib::Document& document) const {
+  return node_state(document, parts_.self.node);
+}
+
+pugi::xml_node Joining::attributes() const {
+  const bool in_cib = phase_ == Phase::kReported && parts_.replica.synced();
+  return own_state_in(in_cib ? parts_.replica.document() : saved_).child("transient_attributes");
+}
+
+void Joining::on_view() {
+  if (phase_ == Phase::kReported && parts_.replica.synced()) save_attributes();
+  view_is_new_ = true;
+}
+
+void Joining::on_synced(const std::vector<NodeId>& joined) {
+  const bool joins = std::exchange(view_is_new_, false) && std::ranges::count(joined, parts_.self.node) > 0;
+  if (joins && phase_ == Phase::kReported) phase_ = Phase::kUnreported;
+  if (predecessor_ == joined_record(known_life(parts_.replica.document(), parts_.name).incarnation))
+    inherit_attributes();
+}
+
+void Joining::on_change(const cib::Change& change) {
+  if (phase_ != Phase::kReported && change.status && change.op != nullptr &&
+      change.op->client != clients::kJoin)
+    (void)cib::apply(saved_, *change.op);  // What is about others may find nothing there.
+}
+
+void Joining::save_attributes() {
+  const pugi::xml_node present = attributes();
+  cib::Document document = cib::Document::empty();
+  pugi::xml_node state = document.section("status").append_child("node_state");
+  state.append_attribute("id") = std::to_string(raw(parts_.self.node)).c_str();
+  state.append_attribute("uname") = parts_.name.c_str();
+  if (present) state.append_copy(present);
+  saved_ = std::move(document);
+}
+
+// The daemon has restarted and the host has not, so its services still run. Without their promotion scores,
+// or the attributes that location rules ask for, they would be demoted or moved.
+void Joining::inherit_attributes() {
+  predecessor_.clear();
+  const auto op = copy_attributes(own_state_in(parts_.replica.document()).child("transient_attributes"),
+                                  saved_, [this](pugi::xml_node pair) {
+                                    const std::string name = pair.attribute("name").value();
+                                    return name != "shutdown" && name != pengine::kWatchdogAttribute &&
+                                           !find_pair(attributes(), name);
+                                  });
+  if (!op) return;
+  if (const auto applied = cib::apply(saved_, *op); !applied)
+    parts_.log.warning("Could not keep the node attributes of the previous daemon: {}",
+                       applied.error().message);
+}
+
+void Joining::note_joined() {
+  predecessor_.clear();
+  if (std::exchange(has_joined_, true)) return;
+  const auto written = parts_.ports.files->write_atomic(
+      joined_path(parts_.paths), as_bytes(joined_record(parts_.self.incarnation)), 0600);
+  if (!written)
+    parts_.log.warning("A restart of the daemon will lose this node's transient attributes: {}",
+                       written.error().message);
+}
+
+void Joining::report_if_asked() {
+  if (phase_ == Phase::kReporting || !parts_.replica.synced()) return;
+  const pugi::xml_node own = own_state_in(parts_.replica.document());
+  if (std::string_view(own.attribute("join").value()) != "pending" ||
+      std::to_string(raw(parts_.self.incarnation)) != own.attribute("incarnation").value()) {
+    return;
+  }
+  if (phase_ == Phase::kReported) save_attributes();
+  phase_ = Phase::kReporting;
+  const pugi::xml_node present = attributes();
+  cib::Op op =
+      own_state(parts_.name, parts_.self, feature_set(parts_.membership.status().levels.newest), had_quorum_,
+                parts_.runner.history().to_lrm(std::to_string(raw(parts_.self.node)), own.child("lrm")),
+                present ? cib::to_xml(present) : std::string());
+  op.when = parts_.ports.clock->wall();
+  std::vector<std::string> told;
+  for (const pugi::xml_node pair : pairs_of(present)) told.emplace_back(pair.attribute("name").value());
+  parts_.replica.submit(std::move(op), [this, alive = alive_, told](const Result<cib::Applied>& applied) {
+    if (!*alive) return;
+    if (applied) {
+      note_joined();
+      return restore_attributes(told);
+    }
+    phase_ = Phase::kUnreported;
+    parts_.log.warning("Could not report this node's resource state; retrying: {}", applied.error().message);
+    parts_.ports.timers->after(kReportAgain, [this, alive] {
+      if (*alive) report_if_asked();
+    });
+  });
+}
+
+// What was set while the report was on its way has been overwritten by it.
+void Joining::restore_attributes(const std::vector<std::string>& told) {
+  const cib::Document& document = parts_.replica.document();
+  auto changed = copy_attributes(attributes(), document, [&](pugi::xml_node pair) {
+    return attribute_value(document, parts_.name, pair.attribute("name").value(), false) !=
+           pair.attribute("value").value();
+  });
+  const std::string gone = deleted_meanwhile(told);
+  phase_ = Phase::kReported;
+  if (changed) submit_attributes(std::move(*changed));
+  if (gone.empty()) return;
+  cib::Op op;
+  op.kind = cib::Op::Kind::kDeleteAll;
+  op.section = "status";
+  op.xpath = gone;
+  submit_attributes(std::move(op));
+}
+
+// The change of `to` that gives this node the wanted ones of the attributes `from`; nothing if none is.
+std::optional<cib::Op> Joining::copy_attributes(pugi::xml_node from, const cib::Document& to,
+                                                const std::function<bool(pugi::xml_node)>& wanted) const {
+  const std::string id = std::to_string(raw(parts_.self.node));
+  pugi::xml_document change;
+  pugi::xml_node state = change.append_child("status").append_child("node_state");
+  state.append_attribute("id") = id.c_str();
+  state.append_attribute("uname") = parts_.name.c_str();
+  for (const pugi::xml_node pair : pairs_of(from)) {
+    if (wanted(pair))
+      append_attribute(state, id, pair.attribute("name").value(), pair.attribute("value").value(),
+                       is_private_pair(pair), own_state_in(to).child("transient_attributes"));
+  }
+  if (!state.first_child()) return std::nullopt;
+  cib::Op op;
+  op.kind = cib::Op::Kind::kModify;
+  op.section = "status";
+  op.xml = cib::to_xml(change.first_child());
+  op.allow_create = true;
+  return op;
+}
+
+// The paths of those that were told and have been deleted since.
+std::string Joining::deleted_meanwhile(const std::vector<std::string>& told) const {
+  const pugi::xml_node there = own_state_in(parts_.replica.document()).child("transient_attributes");
+  std::string paths;
+  for (const std::string& attribute : told) {
+    const pugi::xml_node stale = find_pair(there, attribute);
+    if (!stale || find_pair(attributes(), attribute)) continue;
+    paths += fmt::format(
+        "{}/cib/status/node_state[@id='{}']/transient_attributes/instance_attributes/nvpair[@id='{}']",
+        paths.empty() ? "" : " | ", raw(parts_.self.node), stale.attribute("id").value());
+  }
+  return paths;
+}
+
+void Joining::submit_attributes(cib::Op op) {
+  op.user = "hacluster";
+  op.client = clients::kAttributes;
+  op.when = parts_.ports.clock->wall();
+  parts_.replica.submit(std::move(op), [this, alive = alive_](const Result<cib::Applied>& applied) {
+    if (*alive && !applied)
+      parts_.log.error("Could not record this node's attributes: {}", applied.error().message);
+  });
+}
+
+Result<void> Joining::check_invariants() const {
+  if (view_is_new_ && parts_.replica.synced())
+    return fail(Errc::kCorrupt, "the CIB is synced, and the joining has not heard of it");
+  if (phase_ == Phase::kReported && !has_joined_)
+    return fail(Errc::kCorrupt, "the attributes are taken from the CIB before this incarnation has joined");
+  if (has_joined_ && !predecessor_.empty())
+    return fail(Errc::kCorrupt, "an incarnation that has joined could still inherit older attributes");
+  return {};
+}
+
+}  // namespace systole::controller

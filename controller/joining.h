@@ -1,0 +1,74 @@
+// Joining: a node's report of its own state whenever the DC has entered it as joining, and its transient
+// attributes, which must outlast that.
+//
+// The CIB of another partition does not know these attributes. Until the report has been applied they are
+// in a small document of their own: as they were before the last view, and all changes since.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/log.h"
+#include "base/paths.h"
+#include "base/ports.h"
+#include "cib/replica/replica.h"
+#include "controller/local/runner.h"
+#include "membership/membership.h"
+
+namespace systole::controller {
+
+class Joining {
+ public:
+  struct Parts {
+    Ports ports;
+    Logger log;
+    const Paths& paths;
+    NodeLife self;
+    std::string name;
+    const membership::Membership& membership;
+    cib::Replica& replica;
+    const Runner& runner;
+  };
+  explicit Joining(Parts parts);
+  ~Joining() { *alive_ = false; }
+  Joining(const Joining&) = delete;
+  Joining& operator=(const Joining&) = delete;
+
+  void on_view();  // Before the replica hears of it.
+  void note_quorum(bool quorate) { had_quorum_ |= quorate; }
+  void on_synced(const std::vector<NodeId>& joined);
+  void on_change(const cib::Change& change);
+  void report_if_asked();  // When the CIB is synced, and after each change of its status.
+
+  pugi::xml_node attributes() const;  // This node's <transient_attributes>.
+  Result<void> check_invariants() const;
+
+ private:
+  enum class Phase : std::uint8_t {
+    kUnreported,  // The attributes are in `saved_`.
+    kReporting,   // Likewise, and the report is on its way.
+    kReported,    // They are in the CIB.
+  };
+  void save_attributes();
+  void inherit_attributes();
+  void note_joined();
+  void restore_attributes(const std::vector<std::string>& told);
+  std::optional<cib::Op> copy_attributes(pugi::xml_node from, const cib::Document& to,
+                                         const std::function<bool(pugi::xml_node pair)>& wanted) const;
+  std::string deleted_meanwhile(const std::vector<std::string>& told) const;
+  void submit_attributes(cib::Op op);
+  pugi::xml_node own_state_in(const cib::Document& document) const;
+
+  Parts parts_;
+  Phase phase_ = Phase::kUnreported;
+  bool view_is_new_ = false;  // Its CIB is not synced yet.
+  bool had_quorum_ = false;   // In this incarnation.
+  bool has_joined_ = false;   // Likewise.
+  std::string predecessor_;   // The record of the last incarnation that joined since this host booted.
+  cib::Document saved_ = cib::Document::empty();
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace systole::controller

@@ -1,0 +1,151 @@
+#include "controller/shutdown.h"
+
+#include "base/os/loop_watch.h"
+#include "controller/records/attributes.h"
+#include "controller/records/properties.h"
+#include "controller/records/results.h"
+#include "pengine/analysis/cluster_status.h"
+
+namespace systole::controller {
+namespace {
+
+// A stopping node that sees no DC for this long stops its resources by itself, and then in no order with
+// those of other nodes. A member whose main loop hangs keeps a DC from coming until it gives up its place.
+constexpr Duration kNoDcPatience = LoopWatch::kGiveUpAfter + Seconds(5);
+constexpr Duration kShutdownLook = Seconds(1);  // So often a node that is to stop looks for a DC.
+constexpr Duration kStopInOrder = Seconds(60);  // For all stops without the DC.
+constexpr Duration kStopAtOnce = Seconds(10);   // When the others wait for it, or take it for dead already.
+constexpr Duration kGivePower = Seconds(20);    // So long a node that leaves is at it at most.
+constexpr Milliseconds kPowerLook{100};
+// A node that survives its fencing stays in the ring this long, so that its report of that is delivered.
+constexpr Milliseconds kReportSurvival{500};
+
+}  // namespace
+
+void Shutdown::note_request() {
+  requested_ = true;
+  requested_at_ = dc_seen_ = parts_.ports.clock->now();
+  phase_ = std::max(phase_, Phase::kWaitingForDc);
+}
+
+void Shutdown::request() {
+  if (requested_) return;
+  parts_.log.notice("Shutdown requested: the DC will move this node's resources");
+  note_request();
+  ask_dc();
+  // Nothing ever ran here, and nobody is there to ask: nothing to wait for.
+  if (!parts_.has_dc() && parts_.runner.ran_nothing()) return leave();
+  watch();
+}
+
+void Shutdown::on_status_change() {
+  if (requested_ || left() || !parts_.replica.synced() || !is_asked_in_cib() || !parts_.has_dc()) return;
+  parts_.log.notice("Shutdown requested from another node: the DC will move this node's resources");
+  note_request();
+  watch();
+}
+
+bool Shutdown::is_asked_in_cib() const {
+  return attribute_value(parts_.replica.document(), parts_.name, "shutdown", false).value_or("0") != "0";
+}
+
+void Shutdown::ask_dc() {
+  const WallTime now = parts_.ports.clock->wall();
+  auto op = attribute_op(parts_.replica.document(), parts_.config, parts_.name, "shutdown",
+                         std::to_string(epoch_seconds(now)), false);
+  if (!op) return;
+  op->when = now;
+  parts_.replica.submit(std::move(*op), [this, alive = alive_](const Result<cib::Applied>& applied) {
+    if (*alive && !applied)
+      parts_.log.error("Could not record the shutdown request: {}", applied.error().message);
+  });
+}
+
+void Shutdown::watch() {
+  watch_timer_ = 0;
+  if (phase_ != Phase::kWaitingForDc) return;
+  const Time now = parts_.ports.clock->now();
+  // While this node stood still it could not see whether there was one.
+  const bool stood_still = now - std::exchange(watched_, now) > 2 * kShutdownLook;
+  if (parts_.has_dc() || stood_still) dc_seen_ = now;
+  if (now - dc_seen_ > kNoDcPatience) return go_unasked("there is no DC");
+  const Milliseconds most = pengine::ClusterProperties(parts_.replica.document().root(), parts_.local_now())
+                                .duration("shutdown-escalation");
+  if (most > Milliseconds::zero() && now - requested_at_ > most && !parts_.runner.stopping())
+    return go_unasked("the DC did not confirm the shutdown in time");
+  // The document that had the request may have given way to another one.
+  if (parts_.replica.synced() && !is_asked_in_cib()) ask_dc();
+  watch_timer_ = parts_.ports.timers->after(kShutdownLook, [this, alive = alive_] {
+    if (*alive) watch();
+  });
+}
+
+void Shutdown::go_unasked(const char* why, bool at_once) {
+  if (!property_is(parts_.replica.document(), "maintenance-mode", false, parts_.local_now()))
+    return stop_here(why, at_once, unmanaged());
+  parts_.log.warning(
+      "This node is leaving ({}); its resources keep running because the cluster is in maintenance mode",
+      why);
+  leave();
+}
+
+// Its services start elsewhere in a moment: they have no order here any more.
+void Shutdown::go_fenced() { stop_here("this node counts as down", true, {}, kReportSurvival); }
+
+// What runs here and is to be left alone, by the names that histories have.
+std::set<std::string> Shutdown::unmanaged() const {
+  std::set<std::string> names;
+  const std::function<void(const pengine::ResourceStatus&)> look = [&](const pengine::ResourceStatus& r) {
+    std::ranges::for_each(r.children, look);
+    if (r.kind != pengine::ResourceStatus::Kind::kPrimitive || !r.left_alone ||
+        std::ranges::find(r.nodes, parts_.name) == r.nodes.end())
+      return;
+    names.insert({r.id, r.shown_id});
+  };
+  std::ranges::for_each(pengine::cluster_status(parts_.replica.document(), parts_.local_now()).resources,
+                        look);
+  return names;
+}
+
+void Shutdown::stop_here(const char* why, bool at_once, const std::set<std::string>& kept, Duration linger) {
+  const Phase next = at_once ? Phase::kHurrying : Phase::kStoppingHere;
+  if (phase_ >= next) return;
+  phase_ = next;
+  parts_.log.warning("Stopping this node's resources without the DC: {}", why);
+  parts_.runner.stop_all(at_once ? kStopAtOnce : kStopInOrder, at_once, kept, [this, alive = alive_, linger] {
+    if (!*alive) return;
+    if (linger == Duration::zero()) return leave();
+    parts_.ports.timers->after(linger, [this, alive] {
+      if (*alive) leave();
+    });
+  });
+}
+
+void Shutdown::leave() {
+  if (std::exchange(phase_, Phase::kLeft) == Phase::kLeft) return;
+  parts_.log.notice("this node leaves the cluster");
+  parts_.leave_ring();
+  end(parts_.ports.clock->now() + kGivePower);
+}
+
+// A node that was rebooted from here would stay off if the daemon ended before it has power again.
+void Shutdown::end(Time latest) {
+  const bool wait = parts_.gives_power() && parts_.ports.clock->now() < latest;
+  parts_.ports.timers->after(wait ? kPowerLook : Milliseconds(0), [this, alive = alive_, wait, latest] {
+    if (!*alive) return;
+    if (wait) return end(latest);
+    if (parts_.stopped) parts_.stopped();
+  });
+}
+
+Result<void> Shutdown::check_invariants() const {
+  if (requested_ && phase_ == Phase::kRunning)
+    return fail(Errc::kCorrupt, "a shutdown was requested, and nothing follows from it");
+  if (phase_ == Phase::kWaitingForDc && (!requested_ || watch_timer_ == 0))
+    return fail(Errc::kCorrupt, "the node waits for the DC without a request, or without a deadline");
+  if (phase_ == Phase::kRunning && watch_timer_ != 0)
+    return fail(Errc::kCorrupt, "a shutdown is watched that nobody has requested");
+  return {};
+}
+
+}  // namespace systole::controller

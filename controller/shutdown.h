@@ -1,0 +1,71 @@
+// Shutdown: how a node leaves the cluster, with the DC's help or without it.
+//
+//   running ──▶ waiting for the DC ──▶ stopping here ──▶ hurrying ──▶ left
+//
+// A phase may be skipped, but none comes again.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <set>
+#include <string>
+
+#include "base/local_time.h"
+#include "base/log.h"
+#include "base/ports.h"
+#include "cib/replica/replica.h"
+#include "controller/local/runner.h"
+#include "membership/config/config.h"
+
+namespace systole::controller {
+
+class Shutdown {
+ public:
+  struct Parts {
+    Ports ports;
+    Logger log;
+    std::string name;
+    const membership::ClusterConfig& config;
+    cib::Replica& replica;
+    Runner& runner;
+    std::function<LocalTime()> local_now;
+    std::function<bool()> has_dc;       // There is one, and it has taken this node in.
+    std::function<void()> leave_ring;   // Called once.
+    std::function<bool()> gives_power;  // stonith::Fencer::gives_power()
+    std::function<void()> stopped;      // The program may exit. May be empty.
+  };
+  explicit Shutdown(Parts parts) : parts_(std::move(parts)) {}
+  ~Shutdown() { *alive_ = false; }
+  Shutdown(const Shutdown&) = delete;
+  Shutdown& operator=(const Shutdown&) = delete;
+
+  void request();           // Asks the DC to stop everything here.
+  void on_status_change();  // It may have been requested from another node.
+  // Without the DC. What is not managed keeps running. `at_once`: the stops have no order.
+  void go_unasked(const char* why, bool at_once = false);
+  void go_fenced();  // The others take this node for dead.
+  void leave();
+
+  bool requested() const { return requested_; }
+  bool left() const { return phase_ == Phase::kLeft; }
+  Result<void> check_invariants() const;
+
+ private:
+  enum class Phase : std::uint8_t { kRunning, kWaitingForDc, kStoppingHere, kHurrying, kLeft };
+  void note_request();
+  bool is_asked_in_cib() const;
+  void ask_dc();
+  void watch();
+  std::set<std::string> unmanaged() const;
+  void stop_here(const char* why, bool at_once, const std::set<std::string>& kept, Duration linger = {});
+  void end(Time latest);
+
+  Parts parts_;
+  Phase phase_ = Phase::kRunning;
+  bool requested_ = false;
+  Time requested_at_{}, dc_seen_{}, watched_{};
+  Timers::Id watch_timer_ = 0;
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+};
+
+}  // namespace systole::controller
