@@ -58,6 +58,7 @@ constexpr CheckerName kNames[] = {
     {"S20 one survivor", "two nodes never switch each other off with devices that act within their timeout"},
     {"S21 verified plans", "the verifier finds no harm in any plan, with orders and colocations too"},
     {"S22 live migration", "a virtual machine that is only ever moved is booted once"},
+    {"S23 invariants", "after every event, the state of each node passes its own check_invariants()"},
     {"N no-quorum-policy", "nothing starts without quorum, and what runs stops where the policy says so"},
     {"S15 fencing storm",
      "a minority shoots no more nodes in 10 s than it has members, a majority none of its members but where "
@@ -178,6 +179,16 @@ Checkers::Checkers(Cluster& cluster, const Workload& workload) : bench_{cluster,
     story(event);
     for (auto& checker : checkers_) checker->happened(event);
   });
+  cluster.world().checker = [this](const Host* host) { check_invariants(host); };
+}
+
+// An event of one host changes no other host's node.
+void Checkers::check_invariants(const Host* host) {
+  for (const auto& m : bench_.cluster.machines()) {
+    if ((host != nullptr && m->host != host) || !m->alive()) continue;
+    if (const auto holds = m->node->check_invariants(); !holds)
+      bench_.violated("S23 invariants", fmt::format("{}: {}", m->name, holds.error().message));
+  }
 }
 
 Checkers::~Checkers() { bench_.cluster.forget_observers(); }

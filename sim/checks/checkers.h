@@ -90,6 +90,7 @@ class Checkers {
 
  private:
   void story(const ClusterWorld::Event& event);
+  void check_invariants(const Host* host);  // Null: on all hosts.
 
   Bench bench_;
   std::vector<std::unique_ptr<Checker>> checkers_;

@@ -10,6 +10,8 @@ namespace {
 constexpr FaultKind kKinds[] = {
     {"crash-host", 6, "a host loses its power for 2 to 40 s", &Injector::crash_host},
     {"crash-daemon", 5, "kill -9 of a daemon; it is back in 50 ms to 20 s", &Injector::crash_daemon},
+    {"crash-restart", 0, "a daemon crashes, and systemd restarts it", &Injector::crash_restart},
+    {"crash-loop", 0, "the same three to eight times in a row", &Injector::crash_loop},
     {"crash-at", 8, "a host or daemon dies after its next 1 to 400 events: at any point where code waits",
      &Injector::crash_at},
     {"crash-in-sync", 3, "a host or daemon dies while its disk writes: the write is torn",
@@ -214,6 +216,14 @@ void draw_power_faults(SeededRandom& random, Workload& w) {
   std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
+// Likewise.
+void draw_restarts(SeededRandom& random, Workload& w) {
+  for (const auto& [kind, often] : {std::pair{"crash-restart", 0.4}, std::pair{"crash-loop", 0.1}}) {
+    if (random.chance(often)) w.faults.push_back({kind, random.between({}, w.faults_end), random.next()});
+  }
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
 // Likewise. After some, nothing else happens for so long that the stack has to be up again.
 void draw_stack_faults(SeededRandom& random, Workload& w) {
   const char* const kinds[] = {"member-fails", "member-sticks", "node-breaks", "switchover",
@@ -259,6 +269,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   if (broken.chance(0.1)) draw_broken_resource(broken, w);
   SeededRandom power(seed ^ 0x706f776572ULL);
   draw_power_faults(power, w);
+  SeededRandom restarts(seed ^ 0x72657374617274ULL);
+  draw_restarts(restarts, w);
   if (w.shape != Shape::kNone) draw_stack_faults(shapes, w);
   SeededRandom versions(seed ^ 0x76657273696f6eULL);
   if (versions.chance(0.25)) w.older = versions.next();

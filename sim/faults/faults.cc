@@ -78,6 +78,24 @@ void Injector::crash_daemon(Machine& m, SeededRandom& random) {
   cluster_.boot_after(m, random.between(Milliseconds(50), Seconds(20)));
 }
 
+// systemd starts the daemon again 1 s after its end.
+void Injector::crash_restart(Machine& m, SeededRandom& random) {
+  if (!m.alive()) return;
+  cluster_.crash_daemon(m);
+  cluster_.boot_after(m, Seconds(1) + random.between({}, Milliseconds(500)));
+}
+
+void Injector::crash_loop(Machine& m, SeededRandom& random) {
+  const Duration lives = random.between(Milliseconds(100), Seconds(random.chance(0.5) ? 2 : 15));
+  Duration when{};
+  for (std::uint64_t i = 3 + random.below(6); i > 0; --i, when += lives + Milliseconds(1500)) {
+    world_.after(when, [this, &m, draw = random.next(), round = flapping_] {
+      SeededRandom own(draw);
+      if (round == flapping_) crash_restart(m, own);
+    });
+  }
+}
+
 void Injector::crash_at(Machine& m, SeededRandom& random) {
   const bool host = random.chance(0.4);
   const Duration back = random.between(Milliseconds(50), Seconds(20));

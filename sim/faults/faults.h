@@ -44,6 +44,8 @@ class Injector : public Cluster::Observer {
   // The kinds.
   void crash_host(Cluster::Machine&, SeededRandom&);
   void crash_daemon(Cluster::Machine&, SeededRandom&);
+  void crash_restart(Cluster::Machine&, SeededRandom&);
+  void crash_loop(Cluster::Machine&, SeededRandom&);
   void crash_at(Cluster::Machine&, SeededRandom&);
   void crash_in_sync(Cluster::Machine&, SeededRandom&);
   void die_young(Cluster::Machine&, SeededRandom&);
@@ -181,7 +183,7 @@ class Injector : public Cluster::Observer {
   std::multiset<std::pair<NodeId, std::string>> questions_;  // Who was asked what.
   RingFiles::Conf conf_;                                     // The newest corosync.conf.
   Time adding_until_{};                                      // A node; then it is tried again.
-  unsigned flapping_ = 0;                                    // Ends flapping of an earlier calm.
+  unsigned flapping_ = 0;                                    // A calm ends flapping and crash loops.
   unsigned lossy_ = 0;                                       // Likewise, of a network that loses datagrams.
   Time frozen_until_{};
   bool put_right_ =

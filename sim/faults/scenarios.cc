@@ -295,6 +295,18 @@ constexpr Scenario kScenarios[] = {
        for (int i = 1; i <= 8; ++i) add(w, random, "migrate", kUp + Seconds(40 * i));
      },
      Shape::kMachines},
+    {{"daemon-restarts", "daemons crash and are restarted, one or several at a time, and at last in a loop"},
+     2,
+     5,
+     [](SeededRandom& random, Workload& w) {
+       for (int i = 0; i < 2; ++i) {
+         const Duration at = kUp + Seconds(40 * (i + 1));
+         add(w, random, "crash-restart", at);
+         if (random.chance(0.3)) add(w, random, "crash-restart", at + random.between({}, Seconds(2)));
+       }
+       add_judged(w, random, "crash-loop");
+     },
+     Shape::kPostgres},
     {{"cold-start", "all hosts lose power at once, several times, some while they still start"},
      2,
      8,

@@ -355,7 +355,7 @@ void World::run(Heap& heap, Time at) {
   if (event.host != nullptr && event.host->countdown_ > 0 && --event.host->countdown_ == 0) {
     after(Duration::zero(), std::exchange(event.host->counted_, nullptr));
   }
-  if (checker) checker();
+  if (checker) checker(event.host);
 }
 
 bool World::step() {

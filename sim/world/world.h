@@ -156,8 +156,8 @@ class World {
   void at(Time when, std::function<void()> what);
   void after(Duration delay, std::function<void()> what) { at(now_ + delay, std::move(what)); }
   void after_ring(Duration delay, std::function<void()> what);  // The same on ring time.
-  // Called after every event: the checkers.
-  std::function<void()> checker;
+  // Called after every event, with the host that it ran on; null: it was the world's own.
+  std::function<void(const Host*)> checker;
 
   NetworkFaults network;
   std::map<std::string, NetworkFaults> network_to;  // By the receiver's address, instead of `network`.

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Three nodes, fencing on: whoever dies, and however, the service answers from another node, and only there."""
+import time
+
 from harness import FENCING, Cluster, Watch, deadline, expect, main, wait_for
 
 VIP = "10.77.0.100"
@@ -66,12 +68,46 @@ def deaths(suite):
                 expect("n2" in text and "n3" in text, f"{node}: {text}")
 
 
+def expect_no_fencing(lab, cluster, since):
+    offs = [e["node"] for e in lab.events() if e["what"] == "off" and e["time"] >= since]
+    expect(not offs, f"switched off: {offs}")
+    expect("Failed Fencing" not in cluster.text("n2"), cluster.text("n2"))
+
+
 def daemon_killed(suite):
     with suite.laboratory(3, token=1000) as lab, Watch(lab, VIP) as ping:
         cluster = Cluster(lab)
         with suite.step("three nodes for a daemon's death"):
             configure(lab, cluster)
-        survive(suite, lab, cluster, ping, "n3", "a daemon killed by SIGKILL, its resources left running", lab.kill_daemon)
+        with suite.step("the DC's daemon crashes and is restarted: it keeps its power, its services and its attributes"):
+            settle_on(cluster, "n1")
+            lab.exec("n1", "crm_attribute", "--lifetime", "reboot", "--name", "kept", "--update", "yes", check=True)
+            began = time.time()
+            lab.kill_daemon("n1")
+            time.sleep(1)  # RestartSec
+            lab.start("n1")
+            cluster.wait_online(*lab.names)
+            cluster.idle("n1")
+            last = lab.exec("n2", "cibadmin", "-Q", "--xpath", "//node_state[@uname='n1']//lrm_rsc_op[@id='app_last_0']").stdout
+            expect('operation="monitor"' in last, f"the service was not just found running: {last}")
+            expect(cluster.view("n2").running_on("app") == ["n1"] and cluster.holders(VIP) == ["n1"], cluster.text("n2"))
+            expect(lab.exec("n2", "crm_attribute", "-N", "n1", "-l", "reboot", "-n", "kept", "-Gq").stdout.strip() == "yes",
+                   "the transient attribute is lost")
+            expect_no_fencing(lab, cluster, began)
+        survive(suite, lab, cluster, ping, "n3", "a daemon killed by SIGKILL and not restarted", lab.kill_daemon)
+        with suite.step("after a stop of all nodes, one that starts 6 s after the others keeps its power"):
+            began = time.time()
+            for node in reversed(lab.names):
+                lab.stop(node)
+            lab.start("n1")
+            lab.start("n2")
+            wait_for(lambda: "for n3 to boot" in lab.log("n1"), 20, "the wait for n3", last=lambda: lab.log("n1"))
+            time.sleep(6)
+            expect(not cluster.holders(VIP), "the address was started while n3 was awaited")
+            lab.start("n3")
+            cluster.wait_online(*lab.names)
+            cluster.wait_running("app")
+            expect_no_fencing(lab, cluster, began)
 
 
 def device_fails(suite):

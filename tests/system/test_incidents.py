@@ -101,7 +101,7 @@ def join_and_die(suite):
         with suite.step("three of five nodes serve an address"):
             for node in survivors:
                 lab.start(node)
-            serve(cluster, survivors)
+            serve(cluster, survivors, "property dc-deadtime=1s")
         began = time.time()
         with suite.step("the others join and die at 24 moments or more: one view of the three, answers for all clients"):
             with Asking(lab, survivors) as asking:

@@ -1,0 +1,68 @@
+// Which changes remain when two nodes meet that have each been alone.
+#include "controller/records/properties.h"
+#include "sim/testing/service_cluster.h"
+
+namespace systole::sim {
+namespace {
+
+// The node that is stopped first, and the other.
+class LoneChanges : public ServiceCluster,
+                    public testing::WithParamInterface<std::pair<std::string, std::string>> {
+ protected:
+  void SetUp() override {
+    run({.nodes = 2, .home = "n1"});
+    stop(first());
+  }
+  static std::string first() { return GetParam().first; }
+  static std::string last() { return GetParam().second; }
+  void restart_first_alone() {
+    stop(last());
+    start(first());
+    pass(Seconds(30));
+    ASSERT_FALSE(node(first()).quorum().quorate);
+  }
+  void expect_to_remain(const std::string& value) {
+    start(last());
+    pass(Seconds(10));
+    for (const std::string& name : {first(), last()})
+      EXPECT_EQ(controller::property(node(name).cib().document(), "mark"), value) << name;
+  }
+};
+
+TEST_P(LoneChanges, OneMadeWithQuorumOutranksSeveralMadeWithout) {
+  set_property(last(), "mark", "with quorum");
+  restart_first_alone();
+  for (const char* value : {"without", "still without"}) set_property(first(), "mark", value);
+  expect_to_remain("with quorum");
+}
+
+TEST_P(LoneChanges, TheLastNodeToStopOutranksNothingIfItHasChangedNothing) {
+  restart_first_alone();
+  set_property(first(), "mark", "without");
+  expect_to_remain("without");
+}
+
+TEST_P(LoneChanges, ThoseOfANodeThatWasToldToGoOnAloneRemain) {
+  for (const char* value : {"old", "still old"}) set_property(last(), "mark", value);
+  restart_first_alone();
+  ASSERT_TRUE(machine(first()).ring->cancel_wait_for_all());
+  node(first()).fencer().confirm(last(), "root");
+  pass(Seconds(5));
+  set_property(first(), "mark", "new");
+  expect_to_remain("new");
+}
+
+TEST_P(LoneChanges, GoingOnAloneWithoutAChangeDropsNone) {
+  set_property(last(), "mark", "with quorum");
+  restart_first_alone();
+  ASSERT_TRUE(machine(first()).ring->cancel_wait_for_all());
+  node(first()).fencer().confirm(last(), "root");
+  pass(Seconds(5));
+  expect_to_remain("with quorum");
+}
+
+INSTANTIATE_TEST_SUITE_P(EitherOrder, LoneChanges,
+                         testing::Values(std::pair{"n1", "n2"}, std::pair{"n2", "n1"}));
+
+}  // namespace
+}  // namespace systole::sim
