@@ -494,6 +494,9 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
     if (refusal == Graces::Refusal::kCrashLoop)
       log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
                    node.name, Graces::kLoopCrashes, Graces::kLoopTime.count());
+    if (refusal == Graces::Refusal::kNoProbes)
+      log_.warning("Not waiting for the daemon of {} to restart: not all resources would be probed there",
+                   node.name);
     if (refusal == Graces::Refusal::kInterruptedAction)
       log_.warning("Not waiting for the daemon of {} to restart: it crashed during a resource action",
                    node.name);

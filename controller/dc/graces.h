@@ -23,7 +23,7 @@ class Graces {
   static constexpr std::chrono::minutes kLoopTime{10};
 
   // Why a node whose daemon has just crashed is not waited for.
-  enum class Refusal : std::uint8_t { kNone, kCrashLoop, kInterruptedAction };
+  enum class Refusal : std::uint8_t { kNone, kCrashLoop, kInterruptedAction, kNoProbes };
 
   explicit Graces(Time started) : started_(started) {}
 

@@ -46,8 +46,10 @@ TEST_P(RestartWaitOf, TheNewDaemonTakesItsServicesOver) {
 TEST_P(RestartWaitOf, ADaemonThatDoesNotComeBackIsFenced) {
   crash(victim());
   const Duration took = time_until_fenced();
-  EXPECT_GE(took, Seconds(5));
-  EXPECT_LT(took, Milliseconds(5500) + (is_first_of_two() ? Seconds(5) : Seconds(0))) << "its head start";
+  // Of two nodes, the second adds the head start, and the first lets the second go ahead.
+  const Seconds due(GetParam().first > 2 ? 5 : is_first_of_two() ? 10 : 15);
+  EXPECT_GE(took, due);
+  EXPECT_LT(took, due + Milliseconds(500));
   EXPECT_EQ(actions_, Names{});
   pass(Seconds(2));
   ASSERT_EQ(real().where("web").size(), 1U);
@@ -77,6 +79,18 @@ TEST_F(RestartWait, CrashesThatAreFarApartAreNoLoop) {
     pass(std::chrono::minutes(6));
   }
   expect_nothing_happens();
+}
+
+TEST_F(RestartWait, IsNotGrantedWhereNoProbeWouldFindWhatStillRuns) {
+  run({.constraints = R"(<rsc_location id="q" rsc="web" node="n3" score="1" resource-discovery="never"/>)"});
+  crash("n3");
+  EXPECT_LT(time_until_fenced(), Seconds(1));
+}
+
+TEST_F(RestartWait, IsNotGrantedWithoutStartupProbes) {
+  run({.properties = {{"enable-startup-probes", "false"}}});
+  crash("n3");
+  EXPECT_LT(time_until_fenced(), Seconds(1));
 }
 
 TEST_F(RestartWait, WhatDependsOnItsServicesOrNeedsNoFencingStaysToo) {

@@ -10,6 +10,7 @@ PowerWatch::PowerWatch(const Context& context, DevicePool& devices, const Reques
   const Plan plan = devices.plan(task_of(request, context.name));
   for (const PlannedLevel& level : plan) {
     const auto conclusive = [&](const Step& step) {
+      if (devices.runner().is_miswired(target_, step.device)) return false;
       const Device& device = devices.registry().devices.at(step.device);
       const AgentFacts& facts = devices.runner().known_facts(device);
       // A node that a later level shows as cut off from its storage still runs, and the first would hit it.

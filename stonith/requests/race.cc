@@ -148,8 +148,11 @@ Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
   const Turns turns =
       two_node_turns(devices_.usual_plan(peer, context_.name), devices_.usual_plan(context_.name, peer),
                      context_.self.node < roster_.id_of(peer));
-  // An older release grants no grace, so the turns count from the request.
-  const Time origin = began_.value_or(context_.now());
+  // An older release grants no grace to a crashed daemon, so the turns count from the request. The first
+  // node grants none either, because it would miss its turn.
+  const bool restart = request.grace.kind == Grace::Kind::kRestart;
+  if (restart && turns.first_start == Milliseconds::zero()) ready = context_.now();
+  const Time origin = began_.value_or(restart ? context_.now() : ready);
   Duration earliest = std::max(ready, exposed_.by_turns) - origin;
   // The request's delay passes here, because the other node cannot know it and leaves no room for it.
   if (!missed) earliest = std::max<Duration>(earliest, context_.now() - origin + request.delay);
@@ -173,7 +176,7 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   const Time now = context_.now();
   // The other node may grant the same grace, as when a firewall refuses the packets of both.
   const bool late = ready == now && lost_at_ && now - *lost_at_ > kPromptRequest;
-  if (!began_ || (!late && !attempted_ && !missed)) began_ = late ? *lost_at_ : ready;
+  if (!began_ || (!attempted_ && !missed)) began_ = late ? *lost_at_ : ready;
   const Time usual = *began_ + place.start;
   const auto at = [](Time time, Wait wait) { return Start{time, wait, true, true}; };
   const Wait plain = place.by_delays ? Wait::kConfiguredDelay : Wait::kHeadStart;
@@ -185,7 +188,11 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   const bool may_yield = !place.by_delays || place.start + place.period <= delays.most();
   const bool unplugged = may_yield && lacks_carrier_ && lacks_carrier_();
   Time earliest = ready;
-  if (place.first && (stood_still_ || unplugged)) earliest = std::max(earliest, *began_ + place.period);
+  // If a firewall has closed the port for this node only, the other grants no grace, and is that much ahead.
+  const bool overtaken = request.grace.kind == Grace::Kind::kRestart && ready > now &&
+                         place.lead < ready - now + (place.period - place.lead);
+  if (place.first && (stood_still_ || unplugged || overtaken))
+    earliest = std::max(earliest, *began_ + place.period);
   const bool exposed = exposed_.by_head_start > std::max(earliest, usual);
   if (exposed) earliest = exposed_.by_head_start;
   const Time next = *began_ + next_start(place, earliest - *began_);

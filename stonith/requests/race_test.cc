@@ -310,16 +310,41 @@ TEST(Waits, EveryMemberShowsAGraceAndThenTheConfiguredDelay) {
   for (const unsigned node : {1U, 2U}) EXPECT_TRUE(c.nodes[node]->fencer->open_requests().empty());
 }
 
-// Both nodes see a closed port when a firewall refuses their packets.
-TEST(Waits, TheHeadStartFollowsAGrace) {
-  for (const unsigned node : {1U, 2U}) {
+// A firewall that refuses packets looks like a crash, to one node or to both. A node that sees only silence
+// notices the loss 3 s later.
+TEST(Waits, OrdersStayAHeadStartApartWhicheverNodeGrantsAGrace) {
+  const auto order_at = [](unsigned node, bool grace) {
     TestCluster c(2, device("pdu", {}));
     c.view({node});
     Request request = c.request(fmt::format("n{}", 3 - node));
-    request.grace = {Grace::Kind::kRestart, Seconds(4)};
+    if (grace) request.grace = {Grace::Kind::kRestart, Seconds(5)};
     c.fence(node, request);
-    EXPECT_EQ(ms_to_order(c), node == 1 ? 4000 : 9000);
+    return ms_to_order(c) + (grace ? 0 : 3000);
+  };
+  EXPECT_EQ(order_at(1, false), 3000);
+  EXPECT_EQ(order_at(2, false), 8000);
+  EXPECT_EQ(order_at(2, true), 10000);
+  EXPECT_EQ(order_at(1, true), 15000);
+}
+
+TEST(Waits, AGraceDoesNotCostTheFirstNodeItsTurn) {
+  for (const auto& [kind, wait] :
+       {std::pair(Grace::Kind::kRestart, 0), std::pair(Grace::Kind::kBoot, 5000)}) {
+    TestCluster c(2, device("pdu", {}));
+    c.take_turns();
+    c.view({1});
+    Request request = c.request("n2");
+    request.grace = {kind, Seconds(5)};
+    c.fence(1, request);
+    EXPECT_EQ(ms_to_order(c), wait);
   }
+}
+
+TEST(Waits, AreNotEndedByADeviceThatIsMiswired) {
+  TestCluster c(2, device("a", {}) + device("b", {}));
+  c.plant.off.insert("a n1");
+  c.nodes[2]->fencer->set_miswired({{"n1", "a"}});
+  EXPECT_EQ(ms_after_loss(c, 2), 5000);
 }
 
 TEST(Waits, ANodeThatJoinsDuringItsGraceKeepsItsPower) {
