@@ -115,6 +115,13 @@ std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::str
   return events;
 }
 
+bool fenced_since(const std::vector<FenceEvent>& events, const std::string& node, const std::string& action,
+                  std::int64_t since) {
+  return std::ranges::any_of(events, [&](const FenceEvent& e) {
+    return e.succeeded && !e.survived && e.target == node && e.action == action && e.completed >= since;
+  });
+}
+
 const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node) {
   const auto found = std::ranges::find_if(events, [&](const FenceEvent& event) {
     return event.pending() && event.target == node && event.action != "on";

@@ -15,6 +15,10 @@ std::string history_json(const std::vector<FenceEvent>& events);
 // Those of one node; "*" or an empty name: all.
 std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::string& node);
 
+// Whether `action` has succeeded for `node` since then (Unix seconds), and the node did not survive it.
+bool fenced_since(const std::vector<FenceEvent>& events, const std::string& node, const std::string& action,
+                  std::int64_t since);
+
 // The open request to cut off `node`, or null.
 const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node);
 

@@ -75,5 +75,13 @@ TEST(FenceEventsTest, AMiswiredDeviceIsWrongWhateverHappenedLater) {
   EXPECT_THAT(findings[0].remedy, testing::EndsWith("crm fencing cleanup n2"));
 }
 
+TEST(FenceEventsTest, AFencingThatItsTargetSurvivedIsNotARecentOne) {
+  FenceEvent event{.target = "n1", .action = "off", .succeeded = true, .completed = 100};
+  EXPECT_TRUE(fenced_since({event}, "n1", "off", 100));
+  EXPECT_FALSE(fenced_since({event}, "n1", "off", 101));
+  event.survived = true;
+  EXPECT_FALSE(fenced_since({event}, "n1", "off", 100));
+}
+
 }  // namespace
 }  // namespace systole::cli

@@ -128,11 +128,7 @@ Result<void> fence(Context& context, Session& session, const Parsed& parsed, con
   if (*tolerance > Milliseconds(0)) {
     const auto events = session.fence_history();
     if (!events) return fail(events.error());
-    const std::int64_t since = epoch_seconds(context.now() - *tolerance);
-    const bool done = std::ranges::any_of(*events, [&](const FenceEvent& e) {
-      return e.succeeded && e.target == node && e.action == action && e.completed >= since;
-    });
-    if (done) return {};
+    if (fenced_since(*events, node, action, epoch_seconds(context.now() - *tolerance))) return {};
   }
   const FenceAsker asker = parsed.has("tag") ? FenceAsker::kProgram : FenceAsker::kPerson;
   if (*delay != Milliseconds(0) || asker == FenceAsker::kProgram)

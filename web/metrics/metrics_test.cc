@@ -79,5 +79,13 @@ TEST(Metrics, OnlyALocalDirectorHasServers) {
   EXPECT_THAT(out.text(), testing::Not(testing::HasSubstr("10.0.0.9")));
 }
 
+TEST(Metrics, ANodeThatWentDownInPlaceOfAnotherIsNoFailedFencing) {
+  Exposition out;
+  collect_fencing(out, {{.target = "n1", .action = "off", .completed = 100},
+                        {.target = "n3", .action = "off", .completed = 100, .instead_of = "n2"}});
+  expect_samples(out, {R"(systole_fencing_last_timestamp_seconds{result="failed",target="n1"} 100)"});
+  EXPECT_THAT(out.text(), testing::Not(testing::HasSubstr("n3")));
+}
+
 }  // namespace
 }  // namespace systole::web

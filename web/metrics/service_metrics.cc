@@ -87,7 +87,8 @@ void collect_availability(Exposition& out, const ipc::Availability& record) {
 void collect_fencing(Exposition& out, const std::vector<cli::FenceEvent>& history) {
   std::map<std::pair<std::string, std::string>, std::int64_t> latest;
   for (const cli::FenceEvent& event : history) {
-    if (event.completed == 0 || event.called_off || event.action == "on") continue;
+    if (event.completed == 0 || event.called_off || event.action == "on" || !event.instead_of.empty())
+      continue;
     std::int64_t& time = latest[{event.target, event.succeeded ? "succeeded" : "failed"}];
     time = std::max(time, event.completed);
   }
