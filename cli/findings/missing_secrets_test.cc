@@ -18,7 +18,8 @@ constexpr const char* kSecretsCib = R"(<cib><configuration><resources>
 <primitive id="bmc3" template="bmc"><instance_attributes id="own"><nvpair id="q" name="password" value="plain"/>
 </instance_attributes></primitive>
 <group id="g"><primitive id="app" class="ocf" type="Dummy"><instance_attributes id-ref="login"/></primitive></group>
-</resources></configuration><status/></cib>)";
+</resources><constraints><rsc_location id="ban" rsc="bmc2" node="n4" score="-INFINITY"/></constraints>
+</configuration><status/></cib>)";
 
 // Its member n2 has every secret, and n3 is absent.
 class SecretsSession : public DocumentSession {
@@ -31,6 +32,7 @@ class SecretsSession : public DocumentSession {
     *response.add_answers() = n1;
     response.add_answers()->set_node("n2");
     response.add_answers()->set_state(ipc::NodeAnswer::ABSENT);
+    response.MergeFrom(more);
     return response;
   }
   std::vector<Finding> findings() {
@@ -38,6 +40,7 @@ class SecretsSession : public DocumentSession {
   }
 
   ipc::NodeAnswer n1;
+  ipc::Response more;
   std::vector<std::string> asked;
 };
 
@@ -67,6 +70,32 @@ TEST(MissingSecretsTest, ASilentMemberEndsTheCheckWithANote) {
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_THAT(findings[0].text, HasSubstr("not checked"));
   EXPECT_EQ(session.asked.size(), 1U);
+}
+
+TEST(MissingSecretsTest, AnOldMemberDoesNotHideWhatAnotherLacks) {
+  SecretsSession session;
+  session.n1.set_state(ipc::NodeAnswer::FAILED);
+  session.more.add_answers()->set_state(ipc::NodeAnswer::OLD_DAEMON);
+  const std::vector<Finding> findings = session.findings();
+  ASSERT_EQ(findings.size(), 2U);
+  EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);
+  EXPECT_THAT(findings[1].text, HasSubstr("not checked"));
+}
+
+TEST(MissingSecretsTest, NoHolderIsNamedIfValuesDiffer) {
+  SecretsSession session;
+  session.n1.set_state(ipc::NodeAnswer::FAILED);
+  session.more.add_items("n1");
+  EXPECT_EQ(
+      session.findings().at(0).remedy,
+      "the members' values differ, so store the right one again: crm resource secret bmc2 set password");
+}
+
+TEST(MissingSecretsTest, ANodeThatIsBannedFromTheDeviceIsOnlyANote) {
+  SecretsSession session;
+  session.n1.set_node("n4");
+  session.n1.set_state(ipc::NodeAnswer::FAILED);
+  EXPECT_EQ(session.findings().at(0).grade, Finding::Grade::kNote);
 }
 
 }  // namespace

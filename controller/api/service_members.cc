@@ -31,18 +31,23 @@ void handle_secret(Processes& processes, const Paths& paths, const ipc::SecretRe
   });
 }
 
-// Digests do not leave the daemons: a password can be guessed from one.
+// Digests do not leave the daemons: a password can be guessed from one. Response.items names the members
+// whose value differs from this node's, or from the first one if this node has none.
 Response summarize_answers(const MemberPoll::Answers& answers, const std::string& local) {
-  const auto own =
-      std::ranges::find(answers, local, [](const auto& answer) { return answer.summary.node(); });
-  const std::string digest = own == answers.end() ? "" : own->response.text();
+  const auto has_value = [](const MemberPoll::Answer& answer) {
+    return answer.summary.state() == ipc::NodeAnswer::DONE && !answer.response.text().empty();
+  };
+  auto model = std::ranges::find(answers, local, [](const auto& answer) { return answer.summary.node(); });
+  if (model == answers.end() || !has_value(*model)) model = std::ranges::find_if(answers, has_value);
+  const std::string digest = model == answers.end() ? "" : model->response.text();
   Response response;
   for (const MemberPoll::Answer& answer : answers) {
     ipc::NodeAnswer& summary = *response.add_answers() = answer.summary;
     if (summary.state() != ipc::NodeAnswer::DONE || digest.empty() || answer.response.text() == digest)
       continue;
     summary.set_state(ipc::NodeAnswer::FAILED);
-    summary.set_message(fmt::format("its value differs from the one on {}", local));
+    summary.set_message(fmt::format("its value differs from the one on {}", model->summary.node()));
+    response.add_items(summary.node());
   }
   return response;
 }
