@@ -176,6 +176,8 @@ std::string target_text(const FenceCheck& check, const FenceCheck::Target& targe
     text += fmt::format("  watchdog   armed; fences within {}\n", tenths_text(target.watchdog_ms()));
   if (const std::string outage = outage_text(check, target); !outage.empty())
     text += fmt::format("  expected   {}\n", outage);
+  if (const std::string why = why_no_recovery(check, target); !why.empty() && has_a_way(target))
+    return printable_lines(text + fmt::format("  expected   no recovery: {}\n", why));
   if (!has_a_way(target))
     return printable_lines(text + "  worst case no recovery without stonith_admin --confirm\n");
   return printable_lines(text +

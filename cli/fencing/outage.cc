@@ -54,6 +54,13 @@ std::string outage_text(const ipc::FenceCheck& check, const ipc::FenceCheck::Tar
                               : ", and the devices' time, which is not measured yet");
 }
 
+std::string why_no_recovery(const ipc::FenceCheck& check, const ipc::FenceCheck::Target& target) {
+  const bool daemon_forecasts = check.usual_detection_ms() > 0;
+  if (!check.enabled() || !daemon_forecasts || !target.member() || expected_outage(check, target)) return {};
+  return target.has_forecast() ? "no other member can fence it"
+                               : "the remaining members would have no quorum";
+}
+
 std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target, const std::string& area) {
   const ipc::FenceCheck::Forecast& forecast = target.forecast();
   if (!forecast.too_slow()) return std::nullopt;
@@ -71,6 +78,10 @@ std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target
 std::vector<Finding> outage_findings(const ipc::FenceCheck& check) {
   std::vector<Finding> findings;
   for (const ipc::FenceCheck::Target& target : check.targets()) {
+    if (const std::string why = why_no_recovery(check, target); !why.empty())
+      findings.push_back({Finding::Grade::kNote, "outage",
+                          printable(fmt::format("if {} is lost, no recovery starts: {}", target.node(), why)),
+                          ""});
     const std::string text = outage_text(check, target);
     if (text.empty()) continue;
     findings.push_back({Finding::Grade::kGood, "outage",

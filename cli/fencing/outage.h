@@ -20,6 +20,8 @@ std::optional<ExpectedOutage> expected_outage(const ipc::FenceCheck& check,
                                               const ipc::FenceCheck::Target& target);
 // "9.1 s until recovery starts: 3.6 s to notice, ...". Empty where there is no expected outage.
 std::string outage_text(const ipc::FenceCheck& check, const ipc::FenceCheck::Target& target);
+// Why no recovery would start if this member were lost. Empty if one would, or if the daemon does not say.
+std::string why_no_recovery(const ipc::FenceCheck& check, const ipc::FenceCheck::Target& target);
 // What every expected outage leaves out.
 inline constexpr const char* kOutageExcludes = "starting the resources comes on top";
 

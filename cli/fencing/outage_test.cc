@@ -73,5 +73,20 @@ TEST_F(OutageTest, ASlowDeviceIsANoteWithTheRemedyInHealthAndCheck) {
   }
 }
 
+TEST_F(OutageTest, WhereNoRecoveryWouldStartTheReasonReplacesTheFigure) {
+  target.set_member(true);
+  target.set_fencing_ms(60'000);
+  forecast.Clear();
+  EXPECT_EQ(outage_findings(check).at(0).text,
+            "if n1 is lost, no recovery starts: no other member can fence it");
+  target.clear_forecast();
+  ASSERT_EQ(outage_findings(check).size(), 1U);
+  EXPECT_EQ(outage_findings(check)[0].grade, Finding::Grade::kNote);
+  EXPECT_THAT(check_text(check, {}), HasSubstr("no recovery: the remaining members would have no quorum"));
+  EXPECT_THAT(check_text(check, {}), testing::Not(HasSubstr("until recovery starts")));
+  check.clear_usual_detection_ms();
+  EXPECT_TRUE(outage_findings(check).empty()) << "an older daemon";
+}
+
 }  // namespace
 }  // namespace systole::cli

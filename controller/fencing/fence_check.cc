@@ -191,14 +191,41 @@ void add_watchdog(Node& node, Check::Target& target, NodeLife life, const std::s
     target.add_conflicts(time.error().message);
 }
 
-void add_forecast(const stonith::Fencer& fencer, Check::Target& target) {
-  const stonith::Forecast forecast = fencer.forecast(target.node());
+// The node that wins a tie among the members; 0: none does.
+NodeId tie_breaking_member(const membership::QuorumOptions& options, const std::vector<NodeLife>& members) {
+  using TieBreaker = membership::QuorumOptions::TieBreaker;
+  if (!options.auto_tie_breaker || members.empty()) return {};
+  if (options.tie_breaker == TieBreaker::kLowest) return members.front().node;
+  if (options.tie_breaker == TieBreaker::kHighest) return members.back().node;
+  const auto listed = std::ranges::find_first_of(options.tie_breaker_nodes, members, {}, {}, &NodeLife::node);
+  return listed != options.tie_breaker_nodes.end() ? *listed : NodeId{};
+}
+
+// Empty if no other member has a device for the target.
+std::string executing_member(Node& node, const std::string& target, const std::string& action) {
+  for (const NodeLife& member : node.view().members) {
+    const auto* configured = node.config().find(member.node);
+    if (configured != nullptr && configured->name != target &&
+        !node.fencer().plan(target, action, configured->name).empty())
+      return configured->name;
+  }
+  return {};
+}
+
+// There is none if the others would lack quorum, and it has no executor if none of them can use a device.
+void add_forecast(Node& node, Check::Target& target, const membership::ConfiguredNode& lost,
+                  const std::string& action) {
+  if (!node.fencer().registry().ignores_quorum &&
+      !quorum_outlasts(lost, node.view().members, node.quorum(), node.config().quorum))
+    return;
+  const stonith::Forecast forecast = node.fencer().forecast(target.node());
   Check::Forecast& out = *target.mutable_forecast();
   const auto is_usable = [](const Check::Level& level) {
     return std::ranges::none_of(level.devices(), &Check::Device::miswired);
   };
   if (std::ranges::none_of(target.levels(), is_usable)) return;
-  out.set_executor(forecast.executor);
+  out.set_executor(executing_member(node, target.node(), action));
+  if (out.executor().empty()) return;
   out.set_wait(wire_wait(forecast.wait));
   out.set_least_ms(check_ms(forecast.least));
   out.set_most_ms(check_ms(forecast.most));
@@ -209,6 +236,18 @@ void add_forecast(const stonith::Fencer& fencer, Check::Target& target) {
 }
 
 }  // namespace
+
+bool quorum_outlasts(const membership::ConfiguredNode& lost, const std::vector<NodeLife>& members,
+                     const membership::Quorum& quorum, const membership::QuorumOptions& options) {
+  if (!quorum.quorate) return false;
+  if (!options.enabled || std::ranges::count(members, lost.id, &NodeLife::node) == 0) return true;
+  if (members.size() == 1) return false;
+  if (quorum.device_casts && options.device.master_wins) return true;
+  const unsigned votes = quorum.votes - std::min(quorum.votes, lost.votes);
+  if (votes >= quorum.threshold) return true;
+  const NodeId winner = tie_breaking_member(options, members);
+  return 2 * votes == quorum.expected_votes && winner != NodeId{} && winner != lost.id;
+}
 
 std::vector<std::string> timeout_conflicts(const stonith::Device& device, const stonith::Step& step,
                                            const std::string& target, Milliseconds priority_delay) {
@@ -274,7 +313,7 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
     target.set_member(member != members.end());
     add_levels(node, target, check.action(), answers);
     add_watchdog(node, target, target.member() ? *member : NodeLife{configured.id, {}}, check.action());
-    add_forecast(node.fencer(), target);
+    add_forecast(node, target, configured, check.action());
     target.set_fencing_ms(check_ms(longest_by_devices(node, configured, check.action())) +
                           target.watchdog_ms());
   }

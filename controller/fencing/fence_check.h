@@ -14,6 +14,10 @@ void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& reque
 // `only`: a node's name; empty: all. Without `answers` it has no readings.
 ipc::FenceCheck assemble_check(Node& node, const std::string& only, const MemberPoll::Answers& answers);
 
+// Whether the other members would have quorum without `lost`. A quorum device is taken to keep its vote.
+bool quorum_outlasts(const membership::ConfiguredNode& lost, const std::vector<NodeLife>& members,
+                     const membership::Quorum& quorum, const membership::QuorumOptions& options);
+
 // Each contradiction among the times that apply to one device, with its inequality.
 std::vector<std::string> timeout_conflicts(const stonith::Device& device, const stonith::Step& step,
                                            const std::string& target, Milliseconds priority_delay);
