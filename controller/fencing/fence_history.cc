@@ -99,7 +99,8 @@ bool FenceHistory::add(WallTime completed, const ipc::FenceOutcome& event) {
   const Key key = key_of(completed, event);
   // An event that keeps a device out of use does not age, or the failures that it causes would push it out.
   const auto ages = [](const ipc::FenceOutcome& each) { return each.miswired().empty(); };
-  if (ages(event) ? is_removed(key) : removed_.contains(key)) return false;
+  if (rewired_.contains(key) || (ages(event) && is_removed(key))) return false;
+  if (removed_.contains(key)) return note_rewired(key);
   const auto [place, added] = events_.try_emplace(key, event);
   if (!added) return complete_event(place->second, event);
   place->second.set_completed(epoch_seconds(completed));
@@ -121,8 +122,16 @@ bool FenceHistory::is_removed(const Key& key) const {
   return removed_.contains(key) || (removed_.size() >= kMostRemoved && key < *removed_.begin());
 }
 
+bool FenceHistory::note_rewired(const Key& key) {
+  const bool erased = events_.erase(key) > 0, added = rewired_.insert(key).second;
+  if (rewired_.size() > kMostRewired) rewired_.erase(rewired_.begin());
+  return erased || (added && rewired_.contains(key));
+}
+
 bool FenceHistory::remove(const Key& key) {
-  const bool erased = events_.erase(key) > 0;
+  const auto found = events_.find(key);
+  const bool miswired = found != events_.end() && !found->second.miswired().empty();
+  const bool erased = miswired ? note_rewired(key) : events_.erase(key) > 0;
   if (is_removed(key)) return erased;
   removed_.insert(key);
   if (removed_.size() > kMostRemoved) removed_.erase(removed_.begin());
@@ -148,8 +157,10 @@ std::string FenceHistory::write(std::size_t first, std::size_t count) const {
     node.append_attribute("action") = key.action.c_str();
     return node;
   };
-  if (first == 0)
+  if (first == 0) {
     for (const Key& key : removed_) append("removed", key);
+    for (const Key& key : rewired_) append("rewired", key);
+  }
   auto event = std::next(events_.begin(), static_cast<std::ptrdiff_t>(first));
   for (; event != events_.end() && count > 0; ++event, --count)
     write_event(append("event", event->first), event->second);
@@ -173,10 +184,12 @@ Result<bool> FenceHistory::merge(std::string_view text) {
   if (const auto known = kFenceHistoryFormat.check("record", root.attribute("format").as_ullong()); !known)
     return fail(known.error());
   bool changed = false;
-  for (const auto node : root.children("removed")) {
-    changed |= remove({node.attribute("completed").as_llong(), node.attribute("target").value(),
-                       node.attribute("action").value()});
-  }
+  const auto read_key = [](pugi::xml_node node) {
+    return Key{node.attribute("completed").as_llong(), node.attribute("target").value(),
+               node.attribute("action").value()};
+  };
+  for (const auto node : root.children("removed")) changed |= remove(read_key(node));
+  for (const auto node : root.children("rewired")) changed |= note_rewired(read_key(node));
   for (const auto node : root.children("event"))
     changed |= add(WallTime(Duration(node.attribute("completed").as_llong())), read_event(node));
   return changed;

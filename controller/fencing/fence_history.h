@@ -18,7 +18,7 @@ void add_miswired(ipc::FenceOutcome& event, const std::string& node, const std::
 
 class FenceHistory {
  public:
-  static constexpr std::size_t kMostEvents = 500, kMostRemoved = 2000;
+  static constexpr std::size_t kMostEvents = 500, kMostRemoved = 2000, kMostRewired = 200;
 
   // These three return whether anything changed.
   bool add(WallTime completed, const ipc::FenceOutcome& event);
@@ -42,11 +42,14 @@ class FenceHistory {
   };
   static Key key_of(WallTime completed, const ipc::FenceOutcome& event);
   bool remove(const Key& key);
+  bool note_rewired(const Key& key);
   bool is_removed(const Key& key) const;
   std::string write(std::size_t first, std::size_t count) const;
 
   std::map<Key, ipc::FenceOutcome> events_;
   std::set<Key> removed_;  // When it is full, everything older counts as removed too.
+  // Removed events that named miswired devices: their age does not tell that they were removed.
+  std::set<Key> rewired_;
 };
 
 }  // namespace systole::controller

@@ -136,5 +136,46 @@ TEST(FenceCheckTest, NamesEachContradictionWithItsInequality) {
   EXPECT_NE(found[2].find(">= priority-fencing-delay (15 s)"), std::string::npos);
 }
 
+TEST(FenceHistoryTest, ACleanedEventWithMiswiredDevicesStaysAwayHoweverOldItIs) {
+  for (const std::size_t cleaned_at : {2U, 3000U}) {
+    FenceHistory here, away, restarted;
+    ipc::FenceOutcome event;
+    event.set_target("n2");
+    add_miswired(event, "n2", "pdu");
+    for (FenceHistory* history : {&here, &away}) history->add(WallTime(Seconds(1)), event);
+    for (std::size_t i = 2; i <= 3000; ++i) {
+      add_fencing_at(here, i, "n1");
+      if (i == cleaned_at) here.clean("n2");
+    }
+    ASSERT_TRUE(restarted.merge(here.text()));
+    merge_pages(restarted, away);
+    merge_pages(away, here);
+    EXPECT_TRUE(restarted.miswired().empty()) << cleaned_at;
+    EXPECT_EQ(away.text(), restarted.text()) << cleaned_at;
+  }
+}
+
+TEST(FenceCheckTest, QuorumOutlastsALossByMajorityByTwoNodeOrByTheTieBreaker) {
+  const std::vector<NodeLife> pair{{NodeId{1}, {}}, {NodeId{2}, {}}};
+  membership::Quorum quorum{.quorate = true, .votes = 2, .expected_votes = 2, .threshold = 2};
+  membership::QuorumOptions options;
+  const auto outlasts = [&](unsigned id) {
+    return quorum_outlasts({.id = NodeId{id}}, pair, quorum, options);
+  };
+  EXPECT_FALSE(outlasts(2));
+  options.auto_tie_breaker = true;
+  EXPECT_FALSE(outlasts(1));
+  EXPECT_TRUE(outlasts(2));
+  options.tie_breaker = membership::QuorumOptions::TieBreaker::kList;
+  options.tie_breaker_nodes = {NodeId{7}, NodeId{2}};
+  EXPECT_TRUE(outlasts(1));
+  EXPECT_FALSE(outlasts(2));
+  quorum.expected_votes = 3;
+  EXPECT_FALSE(outlasts(1)) << "one of three is down";
+  quorum.expected_votes = 2;
+  quorum.threshold = 1;
+  EXPECT_TRUE(outlasts(2)) << "two_node";
+}
+
 }  // namespace
 }  // namespace systole::controller
