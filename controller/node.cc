@@ -115,7 +115,7 @@ Node::State::State(Parts p)
              {[this](cib::Op op, cib::Replica::Done done) { replica.submit(std::move(op), std::move(done)); },
               [this](const wire::Message& m, membership::Delivery d) { return send(m, d); },
               [this](stonith::Request r, std::function<void(const stonith::Outcome&)> done) {
-                fencer.fence(std::move(r), std::move(done));
+                fence_for_dc(std::move(r), std::move(done));
               },
               [this](const std::string& target) { return fencer.withdraw(target); },
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
@@ -270,11 +270,28 @@ void Node::State::on_change(const cib::Change& change) {
 
 void Node::State::on_outcome(const stonith::Outcome& outcome) {
   for (const auto& observer : fencing_observers) observer(outcome);
-  if (!holds_outcome || !holds_outcome(outcome)) believe(outcome);
+  if (holds_outcome && holds_outcome(outcome))
+    held_fencings.try_emplace(outcome.request.target);
+  else
+    believe(outcome);
+}
+
+// The request may be merged with a test. Then it ends with what believe() is given later, which is a failure
+// if the test's success turns out to be false.
+void Node::State::fence_for_dc(stonith::Request request, std::function<void(const stonith::Outcome&)> done) {
+  fencer.fence(std::move(request), [this, done = std::move(done)](const stonith::Outcome& outcome) {
+    const auto held = held_fencings.find(outcome.request.target);
+    if (held == held_fencings.end() || outcome.request.action == "on") return done(outcome);
+    held->second.push_back(done);
+  });
 }
 
 void Node::State::believe(const stonith::Outcome& outcome) {
   engine.on_outcome(outcome);
+  if (outcome.request.action != "on") {
+    if (const auto held = held_fencings.extract(outcome.request.target))
+      for (const auto& done : held.mapped()) done(outcome);
+  }
   const bool of_other =
       outcome.request.target != name && parts.config.find(outcome.request.target) != nullptr;
   if (of_other && outcome.succeeded && outcome.request.action != "on") {

@@ -119,7 +119,7 @@ TEST_F(ClusterTest, ANodeThatWasFencedAndIsAliveStopsAllThatItCanAtOnce) {
   cluster->run_for(Seconds(1));
   EXPECT_EQ(cluster->running("n1"), Names{"r3"});
   EXPECT_TRUE(cluster->up("n1"));
-  cluster->run_for(Seconds(10));
+  cluster->run_for(Seconds(12));  // It gives the stop up after 10 s, and then reports its survival.
   EXPECT_FALSE(cluster->up("n1"));
   cluster->twice = false;  // So it is with a device that lies.
 }

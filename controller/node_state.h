@@ -38,6 +38,7 @@ struct Node::State {
   // From the fencer.
   void on_outcome(const stonith::Outcome& outcome);
   void believe(const stonith::Outcome& outcome);
+  void fence_for_dc(stonith::Request request, std::function<void(const stonith::Outcome&)> done);
   // From other controllers, and from this one: the same on every member.
   void on_message(NodeId sender, ByteView bytes);
   void on_actions(NodeId sender, const wire::ActionBatch& batch);
@@ -89,6 +90,8 @@ struct Node::State {
   std::vector<std::function<void(const membership::View&)>> view_observers;
   std::vector<std::function<void(const stonith::Outcome&)>> fencing_observers;
   std::function<bool(const stonith::Outcome&)> holds_outcome;
+  // Targets whose success is held back, with the DC's requests that it has ended.
+  std::map<std::string, std::vector<std::function<void(const stonith::Outcome&)>>> held_fencings;
   std::vector<std::function<void(const Recorded&)>> operation_observers;
   std::vector<std::function<void()>> view_end_observers;
   std::vector<std::function<void(const membership::Silence&)>> silence_observers;

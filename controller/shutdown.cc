@@ -17,8 +17,9 @@ constexpr Duration kStopInOrder = Seconds(60);  // For all stops without the DC.
 constexpr Duration kStopAtOnce = Seconds(10);   // When the others wait for it, or take it for dead already.
 constexpr Duration kGivePower = Seconds(20);    // So long a node that leaves is at it at most.
 constexpr Milliseconds kPowerLook{100};
-// A node that survives its fencing stays in the ring this long, so that its report of that is delivered.
-constexpr Milliseconds kReportSurvival{500};
+// A node that survives its fencing stays in the ring this long, so that its report of that is delivered. It
+// makes that report once it has outlasted the reserve of its power supply (fencing/wiring_watch.cc).
+constexpr Milliseconds kReportSurvival{2500};
 
 }  // namespace
 

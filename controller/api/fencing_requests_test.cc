@@ -13,6 +13,25 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 
+// The timers of a Service, which stop when its node's daemon ends.
+class DaemonTimers : public Timers {
+ public:
+  DaemonTimers(TestCluster& cluster, std::string name)
+      : cluster_(cluster), name_(std::move(name)), life_(cluster.node(name_).self()) {}
+  Id after(Duration delay, std::function<void()> fire) override {
+    return cluster_.loop.after(delay, [this, fire = std::move(fire)] {
+      if (cluster_.up(name_) && cluster_.node(name_).self() == life_) fire();
+    });
+  }
+  void cancel(Id id) override { cluster_.loop.cancel(id); }
+  void post(std::function<void()> task) override { after(Duration::zero(), std::move(task)); }
+
+ private:
+  TestCluster& cluster_;
+  std::string name_;
+  NodeLife life_;
+};
+
 // Five nodes, so that quorum outlasts two of them. The resource r runs on n3.
 class FencingRequestsTest : public ClusterTest {
  protected:
@@ -37,7 +56,8 @@ class FencingRequestsTest : public ClusterTest {
   }
 
   void serve(const std::string& name) {
-    const Ports ports{.clock = &cluster->loop, .timers = &cluster->loop, .random = random.get()};
+    Timers& own = timers.try_emplace(name, *cluster, name).first->second;
+    const Ports ports{.clock = &cluster->loop, .timers = &own, .random = random.get()};
     services[name] =
         std::make_unique<Service>(ports, Logger(), cluster->node(name),
                                   [this](std::uint64_t, const ipc::Response& r) { answers[r.id()] = r; });
@@ -82,7 +102,17 @@ class FencingRequestsTest : public ClusterTest {
     for (const char* on : {"n1", "n3", "n5"}) EXPECT_EQ(miswired(on), (Names{"n2", "n3"})) << on;
   }
 
+  // The device of the running test has the order, and takes five seconds.
+  void begin_slow_test(const std::string& target) {
+    cluster->fencing_takes = Seconds(5);
+    ipc::FenceRequest body = of_kind(ipc::FenceRequest::FENCE, target);
+    body.set_test(true);
+    send("n1", body);
+    while (cluster->fenced.empty()) ASSERT_TRUE(cluster->loop.step());
+  }
+
   std::unique_ptr<Random> random = system_random();
+  std::map<std::string, DaemonTimers> timers;
   std::map<std::string, std::unique_ptr<Service>> services;
   std::map<std::uint64_t, ipc::Response> answers;
   std::uint64_t last = 0;
@@ -91,7 +121,7 @@ class FencingRequestsTest : public ClusterTest {
 TEST_F(FencingRequestsTest, ATestCountsOnceItsTargetHasLeft) {
   cluster->fence_lies = true;  // The ring notices the loss only after the outcome.
   EXPECT_EQ(fire("n3").error(), 0);
-  // A node without power tells nobody of its survival.
+  cluster->run_for(Seconds(1));  // On the reserve of its power supply.
   cluster->crash("n3");
   cluster->run_for(Seconds(60));
   EXPECT_THAT(cluster->fenced, ElementsAre("n3"));
@@ -202,6 +232,106 @@ TEST_F(FencingRequestsTest, AForecastAsksNoDeviceAndNamesNone) {
   EXPECT_FALSE(check.targets(2).forecast().executor().empty());
   EXPECT_FALSE(check.targets(2).forecast().measured());
   EXPECT_EQ(check.targets(2).levels_size(), 0);
+}
+
+TEST_F(FencingRequestsTest, TheDcDoesNotGetTheFalseSuccessOfATestThatItHasJoined) {
+  cluster->fence_lies = true;
+  begin_slow_test("n3");
+  cluster->fails_next("n3", "r", "stop", 1);
+  cluster->configure("constraints", R"(<rsc_location id="away" rsc="r" node="n3" score="-INFINITY"/>)");
+  cluster->run_for(Seconds(60));
+  EXPECT_EQ(count("n3 r stop"), 1U);
+  EXPECT_EQ(cluster->where("r"), Names{"n3"});
+  EXPECT_THAT(cluster->fenced, ElementsAre("n3"));
+  EXPECT_EQ(miswired("n1"), Names{"n3"});
+
+  cluster->fence_lies = false;
+  ask("n1", of_kind(ipc::FenceRequest::CLEAN_HISTORY));
+  cluster->run_for(Seconds(120));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n3", "n3")) << "the DC has stopped trying";
+  EXPECT_EQ(cluster->where("r").size(), 1U);
+}
+
+TEST_F(FencingRequestsTest, ARequestThatJoinsATestFailsIfTheTargetStays) {
+  cluster->fence_lies = true;
+  begin_slow_test("n4");
+  EXPECT_THAT(ask("n2", of_kind(ipc::FenceRequest::FENCE, "n4")).message(), HasSubstr("did not confirm"));
+}
+
+TEST_F(FencingRequestsTest, ARequestThatJoinsATestSucceedsOnceTheTargetHasLeft) {
+  cluster->fence_lies = true;
+  begin_slow_test("n4");
+  const std::uint64_t id = send("n2", of_kind(ipc::FenceRequest::FENCE, "n4"));
+  cluster->run_for(Seconds(6));
+  EXPECT_FALSE(answers.contains(id));
+  cluster->crash("n4");
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(answers.at(id).error(), 0);
+}
+
+TEST_F(FencingRequestsTest, NodesThatATestCutsOffDoNotBlameTheDevices) {
+  cluster->fence_lies = true;
+  begin_slow_test("n4");
+  cluster->partition({{"n1", "n2", "n3"}, {"n4", "n5"}});
+  cluster->run_for(Seconds(3));
+  for (const char* on : {"n4", "n5"}) EXPECT_THAT(miswired(on), IsEmpty()) << on;
+}
+
+TEST_F(FencingRequestsTest, ALossDuringTheTestOfADeviceThatProvesNothingIsNoMiswiring) {
+  cluster->configure(
+      "resources",
+      R"(<primitive id="fencing" class="stonith" type="fence_test"><instance_attributes id="fi">)"
+      R"(<nvpair id="fr" name="pcmk_status_action" value="monitor"/></instance_attributes></primitive>)");
+  ASSERT_TRUE(cluster->settle());
+  begin_slow_test("n4");
+  cluster->crash("n2");
+  cluster->run_for(Seconds(30));
+  EXPECT_THAT(miswired("n1"), IsEmpty());
+}
+
+TEST_F(FencingRequestsTest, ACleanShutdownDuringATestIsNoMiswiring) {
+  begin_slow_test("n4");
+  cluster->node("n5").shutdown();
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(cluster->node("n1").view().members.size(), 4U);
+  cluster->run_for(Seconds(30));
+  EXPECT_THAT(miswired("n1"), IsEmpty());
+}
+
+TEST_F(FencingRequestsTest, ALossBeforeADeviceHasTheOrderIsNoMiswiring) {
+  ipc::FenceRequest delayed = of_kind(ipc::FenceRequest::FENCE, "n4");
+  delayed.set_test(true);
+  delayed.set_delay_ms(20'000);
+  send("n1", delayed);
+  cluster->run_for(Seconds(5));
+  cluster->crash("n2");
+  cluster->run_for(Seconds(60));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n2", "n4"));
+  EXPECT_THAT(miswired("n1"), IsEmpty());
+}
+
+TEST_F(FencingRequestsTest, AForecastCountsOnlyOnMembersAndOnTheirQuorum) {
+  const auto of_n3 = [this] {
+    return ask("n2", of_kind(ipc::FenceRequest::FORECAST)).fence_check().targets(2);
+  };
+  cluster->crash("n1");
+  cluster->run_for(Seconds(10));
+  EXPECT_EQ(of_n3().forecast().executor(), "n2");
+  cluster->crash("n5");
+  cluster->run_for(Seconds(10));
+  EXPECT_FALSE(of_n3().has_forecast());
+}
+
+TEST_F(FencingRequestsTest, WithoutATestATargetIsBlamedOnlyIfItOutlastsItsPowerReserve) {
+  cluster->fence_lies = true;
+  ask("n1", of_kind(ipc::FenceRequest::FENCE, "n4"));
+  cluster->run_for(Seconds(1));
+  cluster->crash("n4");
+  cluster->run_for(Seconds(10));
+  ask("n1", of_kind(ipc::FenceRequest::FENCE, "n5"));
+  cluster->run_for(Seconds(60));
+  EXPECT_THAT(cluster->fenced, ElementsAre("n4", "n5"));
+  EXPECT_EQ(miswired("n1"), Names{"n5"});
 }
 
 }  // namespace

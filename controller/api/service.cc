@@ -102,6 +102,9 @@ void Service::State::observe() {
       for (const NodeLife& member : view.members) event.add_items(std::to_string(raw(member.node)));
     });
   });
+  node.on_view_end([weak] {
+    if (const auto self = weak.lock()) self->wiring.on_view_end();
+  });
   node.on_fencing([weak](const stonith::Outcome& outcome) {
     const auto self = weak.lock();
     if (!self) return;

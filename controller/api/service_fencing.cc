@@ -61,8 +61,8 @@ void Service::State::query_device(const ipc::FenceRequest& body, const Reply& re
                       });
 }
 
-void Service::State::ask_fencer(stonith::Request request, const Reply& reply) {
-  node.fencer().fence(std::move(request), [reply](const stonith::Outcome& outcome) {
+void Service::State::ask_fencer(stonith::Request request, bool test, const Reply& reply) {
+  const auto answer = [reply](const stonith::Outcome& outcome) {
     Response with;
     add_outcome(with, outcome);
     if (!outcome.succeeded) {
@@ -70,7 +70,9 @@ void Service::State::ask_fencer(stonith::Request request, const Reply& reply) {
                                                    outcome.reason)});
     }
     reply(std::move(with));
-  });
+  };
+  // Whoever runs a test gets the device's word at once, and watches the membership.
+  node.fencer().fence(std::move(request), test ? WiringWatch::Done(answer) : wiring.screened(answer));
 }
 
 // The members are asked first whether they watch tests: an older daemon would believe a success at once.
@@ -88,7 +90,7 @@ void Service::State::test_fencing(stonith::Request request, const Reply& reply) 
              const auto announced = wiring.announce_test(request, ports.clock->wall(),
                                                          agreed ? std::optional(view) : std::nullopt);
              if (!announced) return reply(announced);
-             ask_fencer(request, reply);
+             ask_fencer(request, true, reply);
            });
 }
 
@@ -113,7 +115,7 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       request.by_administrator = body.by_person();
       reply.arm();
       if (body.test() && request.action != "on") return test_fencing(std::move(request), reply);
-      return ask_fencer(std::move(request), reply);
+      return ask_fencer(std::move(request), false, reply);
     }
     case ipc::FenceRequest::CONFIRM:
       // One that was taken out of corosync.conf after it was lost has yet to be confirmed.

@@ -114,7 +114,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void agent(const ipc::AgentRequest& body, const Reply& reply);
   bool is_member(const std::string& name) const;
   void fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply);
-  void ask_fencer(stonith::Request request, const Reply& reply);
+  void ask_fencer(stonith::Request request, bool test, const Reply& reply);
   void test_fencing(stonith::Request request, const Reply& reply);
   void query_device(const ipc::FenceRequest& body, const Reply& reply);
   void secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply);

@@ -5,10 +5,14 @@
 #include <algorithm>
 
 #include "controller/fencing/detection.h"
+#include "controller/records/properties.h"
 #include "stonith/power/switches.h"
 
 namespace systole::controller {
 namespace {
+
+// A machine may run this long on what its power supply has stored.
+constexpr Seconds kPowerReserve{2};
 
 struct WiredLevel {
   std::string name;  // As Outcome::device has it.
@@ -56,11 +60,19 @@ std::vector<std::string> devices_of_same_kind(const stonith::Fencer& fencer, con
 }  // namespace
 
 WiringWatch::~WiringWatch() {
+  *alive_ = false;
+  timers_.cancel(reserve_);
   for (const auto& [target, watch] : watches_) timers_.cancel(watch.end);
 }
 
 bool WiringWatch::is_member(const NodeLife& life) const {
   return std::ranges::count(node_.view().members, life) != 0;
+}
+
+bool WiringWatch::left_cleanly(const NodeLife& life) const {
+  const std::string_view expected =
+      node_state(node_.cib().document(), life.node).attribute("expected").value();
+  return expected == "down" || std::ranges::count(node_.membership().status().said_goodbye, life) != 0;
 }
 
 Result<void> WiringWatch::announce_test(const stonith::Request& request, WallTime now,
@@ -89,32 +101,65 @@ void WiringWatch::on_message(NodeId sender, Shared kind, ByteView body) {
       test.action(), test.origin(), *life, WallTime(Duration(test.began_ns())), view.members, sender};
   if (test.view_sequence() == view.id.sequence)
     watch.held_levels.assign(test.held_levels().begin(), test.held_levels().end());
-  if (const auto levels = wired_levels(node_.fencer(), test.target(), test.action()); !levels.empty())
+  if (const auto levels = wired_levels(node_.fencer(), test.target(), test.action()); !levels.empty()) {
     watch.devices = levels.front().devices;
+    watch.proves_power_off = levels.front().proves_power_off;
+  }
+}
+
+WiringWatch::Done WiringWatch::screened(Done done) {
+  return [this, alive = alive_, done = std::move(done)](const stonith::Outcome& outcome) {
+    if (!*alive) return;
+    const auto found = watches_.find(outcome.request.target);
+    if (found == watches_.end() || !found->second.held || outcome.request.action == "on")
+      return done(outcome);
+    found->second.waiting.push_back(done);
+  };
 }
 
 bool WiringWatch::on_outcome(const stonith::Outcome& outcome) {
   const stonith::Request& request = outcome.request;
   if (request.action == "on" || !is_member(request.life)) return false;
   const WiredLevel level = level_used(node_.fencer(), outcome);
-  if (outcome.succeeded && request.life == node_.self()) record_survival(outcome, true);
   if (outcome.succeeded && level.proves_power_off)
     watches_.try_emplace(request.target, Watch{request.action, request.origin, request.life,
                                                outcome.completed, node_.view().members});
+  const bool own_success = outcome.succeeded && request.life == node_.self();
+  if (own_success) await_own_end(outcome);
   const auto found = watches_.find(request.target);
   if (found == watches_.end()) return false;
   Watch& watch = found->second;
-  const std::vector<std::string> held_levels = std::exchange(watch.held_levels, {});
+  const bool to_hold = std::ranges::count(std::exchange(watch.held_levels, {}), outcome.device) != 0;
   end_soon(request.target, watch);
+  watch.ordered |= outcome.succeeded || !outcome.attempts.empty();
   if (!outcome.succeeded) return false;
   watch.devices = level.devices;
-  watch.success = level.proves_power_off ? std::optional(outcome) : std::nullopt;
+  // The tester may know more of the agents than this node does.
+  watch.proves_power_off = level.proves_power_off || to_hold;
+  watch.success = watch.proves_power_off ? std::optional(outcome) : std::nullopt;
   record_others_lost(request.target, watch);
   // A member that came later has not heard of the test, and believes the outcome. Then all must.
   const auto heard = [&watch](const NodeLife& life) { return std::ranges::count(watch.members, life) != 0; };
-  watch.held = std::ranges::count(held_levels, outcome.device) != 0 &&
-               std::ranges::all_of(node_.view().members, heard);
+  watch.held = to_hold && std::ranges::all_of(node_.view().members, heard);
+  if (!watch.held)
+    for (const Done& done : std::exchange(watch.waiting, {})) done(outcome);
   return watch.held;
+}
+
+// This node has heard that its power is off.
+void WiringWatch::await_own_end(const stonith::Outcome& outcome) {
+  timers_.cancel(reserve_);
+  reserve_ = timers_.after(kPowerReserve, [this, outcome] { record_survival(outcome, true); });
+}
+
+// The fencer forgets its orders with the view.
+void WiringWatch::on_view_end() {
+  if (watches_.empty()) return;
+  for (const stonith::OpenRequest& open : node_.fencer().open_requests()) {
+    const auto found = watches_.find(open.request.target);
+    if (found != watches_.end() && !open.executor.empty() && open.wait == stonith::Wait::kNone)
+      found->second.ordered = true;
+  }
 }
 
 void WiringWatch::on_view() {
@@ -124,23 +169,38 @@ void WiringWatch::on_view() {
   for (const std::string& target : over) end(target);
 }
 
+void WiringWatch::note_losses(const std::string& target, Watch& watch) {
+  for (const NodeLife& life : watch.members) {
+    const auto* configured = node_.config().find(life.node);
+    if (life == watch.life || is_member(life) || configured == nullptr) continue;
+    if (watch.tester == life.node) end_soon(target, watch);  // No outcome may come.
+    if (watch.ordered && !left_cleanly(life)) watch.others_lost.insert(configured->name);
+  }
+  std::erase_if(watch.members, [this](const NodeLife& life) { return !is_member(life); });
+}
+
 bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
   const bool stays = is_member(watch.life);
   // Without a test, nodes that are lost together may have one fault in common.
   if (!stays && !watch.tester) return true;
-  for (const NodeLife& life : watch.members) {
-    const auto* configured = node_.config().find(life.node);
-    if (life == watch.life || is_member(life) || configured == nullptr) continue;
-    watch.others_lost.insert(configured->name);
-    if (watch.tester == life.node) end_soon(target, watch);  // No outcome may come.
+  note_losses(target, watch);
+  if (watch.others_lost.empty()) {
+    if (!stays && watch.held && watch.success && !history_.survived(*watch.success))
+      release(watch, *watch.success);
+    return !stays;
   }
+  // Without quorum, it may be this node that is cut off.
+  if (!node_.quorum().quorate) watch.others_lost.clear();
   record_others_lost(target, watch);
   // It has helped to form this view, after its success was announced.
   if (stays && watch.success) record_survival(*watch.success, false);
-  if (!stays && watch.held && watch.success && watch.others_lost.empty() &&
-      !history_.survived(*watch.success))
-    node_.believe_fencing(*watch.success);
   return !stays || watch.success.has_value();
+}
+
+void WiringWatch::release(Watch& watch, const stonith::Outcome& verdict) {
+  watch.held = false;
+  node_.believe_fencing(verdict);
+  for (const Done& done : std::exchange(watch.waiting, {})) done(verdict);
 }
 
 void WiringWatch::record_survival(const stonith::Outcome& outcome, bool tell) {
@@ -156,6 +216,8 @@ void WiringWatch::record_survival(const stonith::Outcome& outcome, bool tell) {
 }
 
 void WiringWatch::record_others_lost(const std::string& target, const Watch& watch) {
+  // A node whose network is fenced sees all the others leave. So the target is told, and does not judge.
+  if (!watch.proves_power_off || watch.life == node_.self()) return;
   for (const std::string& lost : watch.others_lost) {
     ipc::FenceOutcome event;
     event.set_target(lost);
@@ -168,18 +230,30 @@ void WiringWatch::record_others_lost(const std::string& target, const Watch& wat
     for (const std::string& device : devices_of_same_kind(node_.fencer(), lost, watch.devices))
       add_miswired(event, lost, device);
     log_.error("{}; these devices are not used for the two until crm fencing cleanup", event.reason());
-    history_.record(watch.began, event, false);
+    history_.record(watch.began, event, true);
   }
 }
 
-// Long enough for the ring to notice a node that the device has switched off by now.
+// Long enough for the ring to notice a node that the device has switched off by now, and for a target
+// to tell that it is alive.
 void WiringWatch::end_soon(const std::string& target, Watch& watch) {
   timers_.cancel(watch.end);
-  watch.end = timers_.after(2 * longest_detection(node_.config().totem), [this, target] { end(target); });
+  const Duration time = std::max<Duration>(2 * longest_detection(node_.config().totem), 2 * kPowerReserve);
+  watch.end = timers_.after(time, [this, target] { end(target); });
 }
 
 void WiringWatch::end(const std::string& target) {
-  if (const auto watch = watches_.extract(target)) timers_.cancel(watch.mapped().end);
+  const auto ended = watches_.extract(target);
+  if (!ended) return;
+  Watch& watch = ended.mapped();
+  timers_.cancel(watch.end);
+  if (!watch.held || !watch.success) return;
+  stonith::Outcome failure = *watch.success;
+  failure.succeeded = false;
+  failure.reason =
+      fmt::format("{} reported success in a test, but the membership did not confirm that {} went down",
+                  failure.device, target);
+  release(watch, failure);
 }
 
 }  // namespace systole::controller

@@ -2,8 +2,8 @@
 // puts that into the history, which keeps the fencer from using the device again for the nodes concerned.
 //
 // There are two proofs. A node is still running after its power was read back as off. Or another member goes
-// down while a healthy one is fenced as a test, or while the fenced one stays. Every member draws these
-// conclusions from the same ordered messages and views, before the DC can ask for the next fencing.
+// down while a healthy one's power is cut as a test, or while the fenced one stays. Every member with quorum
+// but the target draws the latter conclusion, before the DC can ask for the next fencing.
 //
 // The success of a test is held back from the DC and the target until the target, and no other node, has left
 // the membership. With wrong cables the target so keeps its resources, and they start nowhere else.
@@ -18,6 +18,8 @@ namespace systole::controller {
 
 class WiringWatch {
  public:
+  using Done = std::function<void(const stonith::Outcome&)>;
+
   WiringWatch(Timers& timers, Logger log, Node& node, HistoryKeeper& history)
       : timers_(timers), log_(std::move(log)), node_(node), history_(history) {}
   ~WiringWatch();
@@ -29,8 +31,12 @@ class WiringWatch {
   Result<void> announce_test(const stonith::Request& request, WallTime now,
                              std::optional<std::uint64_t> agreed_in);
 
-  // True: the outcome is held back, and may go to Node::believe_fencing() later.
+  // For Fencer::fence(): `done` does not get a success while that is held back.
+  Done screened(Done done);
+
+  // True: the outcome is held back. It goes to Node::believe_fencing() later, as a failure if it was false.
   bool on_outcome(const stonith::Outcome& outcome);
+  void on_view_end();
   void on_view();
   void on_message(NodeId sender, Shared kind, ByteView body);
 
@@ -40,17 +46,24 @@ class WiringWatch {
     std::string action, origin;
     NodeLife life;
     WallTime began;
-    std::vector<NodeLife> members;              // When it began.
+    std::vector<NodeLife> members;              // When it began, less those who have left.
     std::optional<NodeId> tester{};             // Who announced it as a test.
     std::vector<std::string> held_levels{};     // FenceTest.held_levels, until the test has its outcome.
     std::vector<std::string> devices{};         // That fenced it; until that is known, the first level.
     std::optional<stonith::Outcome> success{};  // Only one that proves that the power is off.
+    bool proves_power_off = false;              // Of `devices`.
+    bool ordered = false;                       // A device has had the order.
     bool held = false;
+    std::vector<Done> waiting{};  // For the verdict on a held success.
     std::set<std::string> others_lost{};
     Timers::Id end = 0;
   };
 
   bool is_member(const NodeLife& life) const;
+  bool left_cleanly(const NodeLife& life) const;
+  void note_losses(const std::string& target, Watch& watch);
+  void release(Watch& watch, const stonith::Outcome& verdict);
+  void await_own_end(const stonith::Outcome& outcome);
   // Whether it is over.
   bool judge_view(const std::string& target, Watch& watch);
   void record_survival(const stonith::Outcome& outcome, bool tell);
@@ -63,6 +76,8 @@ class WiringWatch {
   Node& node_;
   HistoryKeeper& history_;
   std::map<std::string, Watch> watches_;  // By target.
+  Timers::Id reserve_ = 0;                // Runs from the news that this node's power is off.
+  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
 };
 
 }  // namespace systole::controller

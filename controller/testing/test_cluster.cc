@@ -136,10 +136,18 @@ class TestCluster::Ring {
       const membership::View view{{++sequence_, lives.front().node}, lives};
       const membership::Quorum quorum =
           quorum_of(static_cast<unsigned>(lives.size()), nodes_, nodes_ / 2 + 1);
-      for (Member* m : group) m->view_ = view;
-      loop_.post([this, group = group, view, quorum] {
+      std::map<Member*, membership::View> surviving;
+      for (Member* m : group) {
+        surviving[m] = std::exchange(m->view_, view);
+        std::erase_if(surviving[m].members,
+                      [&](const NodeLife& life) { return std::ranges::count(lives, life) == 0; });
+      }
+      loop_.post([this, group = group, view, quorum, surviving] {
         for (Member* m : group) {
-          if (alive(m) && m->view_ == view) m->handler_.view(view, quorum);
+          if (!alive(m) || m->view_ != view) continue;
+          if (m->handler_.transitional && !surviving.at(m).members.empty())
+            m->handler_.transitional(surviving.at(m));
+          m->handler_.view(view, quorum);
         }
       });
     }
