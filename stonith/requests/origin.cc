@@ -317,7 +317,8 @@ std::map<RequestId, OpenRequest> Origin::open_requests() const {
 }
 
 Result<void> Origin::check_invariants() const {
-  for (const auto& [key, p] : pending_) {
+  for (const auto& item : pending_) {
+    const Pending& p = item.second;
     const auto broken = [&](std::string_view how) {
       return fail(Errc::kCorrupt, "the request to fence {} {}", p.request.target, how);
     };

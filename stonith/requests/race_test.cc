@@ -385,8 +385,7 @@ TEST(Fencing, ThatCostsTheQuorumIsASuccessOnlyIfTheTargetReadsAsOff) {
 TEST(DeviceTimes, KeepTheLastThreeOfEachNodeThroughTheirText) {
   DeviceTimes times, again;
   for (const int second : {9, 2, 4, 3})
-    EXPECT_TRUE(times.merge(
-        {{WallTime(Seconds(times.entries().size() + 10 - second)), "n 1", "a,b", Seconds(second)}}));
+    EXPECT_TRUE(times.merge({{WallTime(Seconds(10 - second)), "n 1", "a,b", Seconds(second)}}));
   EXPECT_FALSE(times.merge(std::vector(times.entries())));
   ASSERT_TRUE(again.load(times.text()));
   EXPECT_EQ(again.entries(), times.entries());
