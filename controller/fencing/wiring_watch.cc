@@ -59,11 +59,8 @@ std::vector<std::string> devices_of_same_kind(const stonith::Fencer& fencer, con
 
 }  // namespace
 
-WiringWatch::~WiringWatch() {
-  *alive_ = false;
-  timers_.cancel(reserve_);
-  for (const auto& [target, watch] : watches_) timers_.cancel(watch.end);
-}
+// A request that is still open may keep this alive for longer than the timers, so none is cancelled here.
+WiringWatch::~WiringWatch() { *alive_ = false; }
 
 bool WiringWatch::is_member(const NodeLife& life) const {
   return std::ranges::count(node_.view().members, life) != 0;
@@ -149,7 +146,9 @@ bool WiringWatch::on_outcome(const stonith::Outcome& outcome) {
 // This node has heard that its power is off.
 void WiringWatch::await_own_end(const stonith::Outcome& outcome) {
   timers_.cancel(reserve_);
-  reserve_ = timers_.after(kPowerReserve, [this, outcome] { record_survival(outcome, true); });
+  reserve_ = timers_.after(kPowerReserve, [this, alive = alive_, outcome] {
+    if (*alive) record_survival(outcome, true);
+  });
 }
 
 // The fencer forgets its orders with the view.
@@ -239,7 +238,9 @@ void WiringWatch::record_others_lost(const std::string& target, const Watch& wat
 void WiringWatch::end_soon(const std::string& target, Watch& watch) {
   timers_.cancel(watch.end);
   const Duration time = std::max<Duration>(2 * longest_detection(node_.config().totem), 2 * kPowerReserve);
-  watch.end = timers_.after(time, [this, target] { end(target); });
+  watch.end = timers_.after(time, [this, alive = alive_, target] {
+    if (*alive) end(target);
+  });
 }
 
 void WiringWatch::end(const std::string& target) {
