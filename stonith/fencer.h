@@ -110,13 +110,13 @@ struct OpenRequest {
 
 // What would happen if a node were lost with its power on.
 struct Forecast {
-  std::string executor;  // Empty: no other node has a device for it.
+  std::string executor;  // A member if possible. Empty: no other node has a device for it.
   Wait wait = Wait::kNone;
   // From the request until the first device is told to switch, an agent's own `delay` included. They differ
   // where the wait is drawn at random or depends on the resources' priorities.
   Milliseconds least{0}, most{0};
   std::optional<Milliseconds> device_time;  // What the devices took when they last fenced this node.
-  // Only if the target is the second of two nodes: the time that it leaves the executor's order to act.
+  // Only in a race of two nodes: the time that the executor's order has before the target may give its own.
   std::optional<Milliseconds> lead;
   bool too_slow = false;  // `device_time` does not fit into `lead`, so both nodes may end up off.
 };

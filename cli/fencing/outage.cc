@@ -64,15 +64,13 @@ std::string why_no_recovery(const ipc::FenceCheck& check, const ipc::FenceCheck:
 std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target, const std::string& area) {
   const ipc::FenceCheck::Forecast& forecast = target.forecast();
   if (!forecast.too_slow()) return std::nullopt;
-  return Finding{Finding::Grade::kNote, printable(area),
-                 printable(fmt::format("fencing {0} took {1}, which is too long for the {2} that {0} waits "
-                                       "before it fences {3}: if the two lose "
-                                       "contact, both may end up off",
-                                       target.node(), tenths_text(forecast.device_ms()),
-                                       tenths_text(forecast.lead_ms()), forecast.executor())),
+  const std::string text = fmt::format(
+      "fencing {0} took {1}, but the fencing orders of {0} and {3} can be as little as {2} apart: if the two "
+      "lose contact, both may end up off",
+      target.node(), tenths_text(forecast.device_ms()), tenths_text(forecast.lead_ms()), forecast.executor());
+  return Finding{Finding::Grade::kNote, printable(area), printable(text),
                  "set the cluster property stonith-head-start to auto, to a longer duration or to turns; "
-                 "where fencing delays "
-                 "are configured, lengthen those"};
+                 "where fencing delays are configured, lengthen those"};
 }
 
 std::vector<Finding> outage_findings(const ipc::FenceCheck& check) {

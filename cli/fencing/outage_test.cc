@@ -67,8 +67,10 @@ TEST_F(OutageTest, ASlowDeviceIsANoteWithTheRemedyInHealthAndCheck) {
   forecast.set_too_slow(true);
   EXPECT_FALSE(any_wrong(outage_findings(check)));
   for (const std::vector<Finding>& findings : {outage_findings(check), check_findings(check)}) {
-    EXPECT_THAT(findings.back().text,
-                HasSubstr("fencing n1 took 7.0 s, which is too long for the 5.0 s that n1 waits"));
+    EXPECT_THAT(
+        findings.back().text,
+        HasSubstr(
+            "fencing n1 took 7.0 s, but the fencing orders of n1 and n2 can be as little as 5.0 s apart"));
     EXPECT_THAT(findings.back().remedy, HasSubstr("stonith-head-start"));
   }
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "controller/dc/transition_runner.h"
 #include "controller/fencing/detection.h"
 #include "controller/fencing/history_keeper.h"
 #include "controller/records/properties.h"
@@ -201,20 +202,8 @@ NodeId tie_breaking_member(const membership::QuorumOptions& options, const std::
   return listed != options.tie_breaker_nodes.end() ? *listed : NodeId{};
 }
 
-// Empty if no other member has a device for the target.
-std::string executing_member(Node& node, const std::string& target, const std::string& action) {
-  for (const NodeLife& member : node.view().members) {
-    const auto* configured = node.config().find(member.node);
-    if (configured != nullptr && configured->name != target &&
-        !node.fencer().plan(target, action, configured->name).empty())
-      return configured->name;
-  }
-  return {};
-}
-
 // There is none if the others would lack quorum, and it has no executor if none of them can use a device.
-void add_forecast(Node& node, Check::Target& target, const membership::ConfiguredNode& lost,
-                  const std::string& action) {
+void add_forecast(Node& node, Check::Target& target, const membership::ConfiguredNode& lost) {
   if (!node.fencer().registry().ignores_quorum &&
       !quorum_outlasts(lost, node.view().members, node.quorum(), node.config().quorum))
     return;
@@ -224,8 +213,8 @@ void add_forecast(Node& node, Check::Target& target, const membership::Configure
     return std::ranges::none_of(level.devices(), &Check::Device::miswired);
   };
   if (std::ranges::none_of(target.levels(), is_usable)) return;
-  out.set_executor(executing_member(node, target.node(), action));
-  if (out.executor().empty()) return;
+  if (!member_named(forecast.executor, node.view(), node.config())) return;
+  out.set_executor(forecast.executor);
   out.set_wait(wire_wait(forecast.wait));
   out.set_least_ms(check_ms(forecast.least));
   out.set_most_ms(check_ms(forecast.most));
@@ -313,7 +302,7 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
     target.set_member(member != members.end());
     add_levels(node, target, check.action(), answers);
     add_watchdog(node, target, target.member() ? *member : NodeLife{configured.id, {}}, check.action());
-    add_forecast(node, target, configured, check.action());
+    add_forecast(node, target, configured);
     target.set_fencing_ms(check_ms(longest_by_devices(node, configured, check.action())) +
                           target.watchdog_ms());
   }

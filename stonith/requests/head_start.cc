@@ -30,13 +30,13 @@ Place place_in_race(const Delays& mine, const Delays& theirs, bool lower_id, Mil
   place.by_delays = most > Milliseconds::zero();
   place.lead = place.by_delays ? std::clamp(head_start, least, most) : head_start;
   place.start = first.least() + (place.first ? Milliseconds::zero() : place.lead);
-  place.period = place.lead + head_start;
+  place.head_start = head_start;
   return place;
 }
 
 Duration next_start(const Place& place, Duration earliest) {
   if (earliest <= place.start) return place.start;
-  return place.start + ((earliest - place.start - Duration(1)) / place.period + 1) * place.period;
+  return place.start + ((earliest - place.start - Duration(1)) / place.period() + 1) * place.period();
 }
 
 }  // namespace systole::stonith

@@ -28,10 +28,12 @@ Delays delays_of(const Plan& plan, Milliseconds priority = {});
 // One node's place in the race.
 struct Place {
   bool first = true;
-  bool by_delays = false;  // The configured delays decide the race, and nothing is added to them.
-  Milliseconds start{};    // From the request to the order, all delays included.
-  Milliseconds lead{};     // From the first node's order to the second's.
-  Milliseconds period{};   // A node that misses its start has the next so much later.
+  bool by_delays = false;     // The configured delays decide the race, and nothing is added to them.
+  Milliseconds start{};       // From the request to the order, all delays included.
+  Milliseconds lead{};        // From the first node's order to the second's.
+  Milliseconds head_start{};  // From the second node's order to the first's next start.
+  // A node that misses its start has the next so much later.
+  Milliseconds period() const { return lead + head_start; }
 };
 
 // The node with the shorter delays goes first; if they are equal, the lower node id. Where pcmk_delay_max

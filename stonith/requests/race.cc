@@ -164,6 +164,18 @@ Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
   return {origin + next_turn(turns, earliest), Wait::kTurn, true};
 }
 
+// Whether the first node lets the second go ahead. `grace`: what is left of the request's.
+bool Race::yields(const Request& request, const Place& place, const Delays& delays, Duration grace) const {
+  // The second node's schedule has run on meanwhile.
+  if (stood_still_) return true;
+  // If a firewall has closed the port for this node only, the other grants no grace, and is that much ahead.
+  const bool restart = request.grace.kind == Grace::Kind::kRestart && grace > Duration::zero();
+  if (restart && place.lead < grace + place.head_start) return true;
+  // A node without a cable is of no use to the clients, but it does not wait longer than its delays allow.
+  const bool delays_allow = !place.by_delays || place.start + place.period() <= delays.most();
+  return delays_allow && lacks_carrier_ && lacks_carrier_();
+}
+
 Start Race::start_by_head_start(const Request& request, Time ready, bool missed) {
   const std::string& peer = request.target;
   const Plan mine = devices_.usual_plan(peer, context_.name),
@@ -184,15 +196,9 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   // The other node has had its chance. Only the configured delays pass again.
   if (attempted_ && !missed) return at(std::max(usual, configured), plain);
 
-  // A first node that cannot keep to the schedule, or that has lost its own cable, lets the other go ahead.
-  const bool may_yield = !place.by_delays || place.start + place.period <= delays.most();
-  const bool unplugged = may_yield && lacks_carrier_ && lacks_carrier_();
   Time earliest = ready;
-  // If a firewall has closed the port for this node only, the other grants no grace, and is that much ahead.
-  const bool overtaken = request.grace.kind == Grace::Kind::kRestart && ready > now &&
-                         place.lead < ready - now + (place.period - place.lead);
-  if (place.first && (stood_still_ || unplugged || overtaken))
-    earliest = std::max(earliest, *began_ + place.period);
+  if (place.first && yields(request, place, delays, ready - now))
+    earliest = std::max(ready, *began_ + place.period());
   const bool exposed = exposed_.by_head_start > std::max(earliest, usual);
   if (exposed) earliest = exposed_.by_head_start;
   const Time next = *began_ + next_start(place, earliest - *began_);
@@ -203,15 +209,18 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   return at(next, exposed ? Wait::kEarlierOrder : Wait::kHeadStart);
 }
 
+// The member with the lowest id that has a device for the target; if there is none, the lowest such node.
+std::string Race::likely_executor(const std::string& target) const {
+  std::map<std::pair<bool, NodeId>, std::string> able;
+  for (const auto& [node, id] : devices_.registry().nodes)
+    if (node != target && !devices_.usual_plan(target, node).empty())
+      able[{!roster_.is_member(node), id}] = node;
+  return able.empty() ? std::string() : able.begin()->second;
+}
+
 Forecast Race::forecast(const std::string& target) const {
-  Forecast forecast;
-  std::optional<NodeId> lowest;
-  for (const auto& [node, id] : devices_.registry().nodes) {
-    if (node == target || (lowest && *lowest < id) || devices_.usual_plan(target, node).empty()) continue;
-    lowest = id;
-    forecast.executor = node;
-  }
-  if (!lowest) return forecast;
+  Forecast forecast{.executor = likely_executor(target)};
+  if (forecast.executor.empty()) return forecast;
   const Plan plan = devices_.usual_plan(target, forecast.executor);
   const Delays delays = delays_of(plan);
   forecast.device_time = times_.longest(target, plan);
@@ -258,7 +267,7 @@ void Race::forecast_race(const std::string& target, const Plan& plan, Forecast& 
     if (wait > forecast.most) forecast.wait = place.first || place.by_delays ? Wait::kNone : Wait::kHeadStart;
     forecast.most = std::max(forecast.most, wait);
     // The first node may miss its start, and then has the next one.
-    const Milliseconds lead = place.first ? place.lead : place.period - place.lead;
+    const Milliseconds lead = place.first ? place.lead : place.head_start;
     if (place.first || !place.by_delays) forecast.lead = std::min(forecast.lead.value_or(lead), lead);
   }
 }

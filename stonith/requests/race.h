@@ -66,7 +66,9 @@ class Race {
   std::optional<Milliseconds> wait_of_oldest_release(const Request& request) const;
   Start start_by_quorum(const Request& request, Time ready) const;
   Start start_by_turns(const Request& request, Time ready, bool missed);
+  bool yields(const Request& request, const Place& place, const Delays& delays, Duration grace) const;
   Start start_by_head_start(const Request& request, Time ready, bool missed);
+  std::string likely_executor(const std::string& target) const;
   void forecast_race(const std::string& target, const Plan& plan, Forecast& forecast) const;
   void tick();
   void note_standstill();

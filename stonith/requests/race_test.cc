@@ -66,7 +66,8 @@ TEST(HeadStart, BothNodesAgreeOnTheirPlacesAndStayWithinTheConfiguredDelays) {
     const Delays a{some(), some(), some()}, b{some(), some(), some()};
     const Place one = place_in_race(a, b, true, Seconds(5)), two = place_in_race(b, a, false, Seconds(5));
     ASSERT_NE(one.first, two.first);
-    ASSERT_EQ(std::tie(one.by_delays, one.lead, one.period), std::tie(two.by_delays, two.lead, two.period));
+    ASSERT_EQ(std::tuple(one.by_delays, one.lead, one.period()),
+              std::tuple(two.by_delays, two.lead, two.period()));
     const Milliseconds at_one = one.start, at_two = two.start;
     ASSERT_EQ(one.first ? at_two - at_one : at_one - at_two, one.lead);
     ASSERT_TRUE(one.lead > Milliseconds::zero() && at_one >= a.least() && at_two >= b.least());
@@ -87,6 +88,13 @@ TEST(HeadStart, IsNotMultipliedByATopologyOrAFailedAttempt) {
   ASSERT_FALSE(c.answers[0].succeeded);
   c.fence(2, c.request("n1"));
   EXPECT_EQ(ms_to_order(c), 0);
+}
+
+TEST(Forecasts, NameAMemberAsTheExecutorIfOneCan) {
+  TestCluster c(3, device("pdu", {}));
+  EXPECT_EQ(c.nodes[2]->fencer->forecast("n3").executor, "n1");
+  c.view({2, 3});
+  EXPECT_EQ(c.nodes[2]->fencer->forecast("n3").executor, "n2");
 }
 
 TEST(HeadStart, ThePropertySetsIt) {
