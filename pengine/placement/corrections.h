@@ -8,6 +8,9 @@
 
 namespace systole::pengine::engine {
 
+// For each resource, one that stands for its circle: all that colocations tie it to.
+Table<ResourceId, ResourceId> circles_of(const Configuration& config);
+
 // A way to run a resource that is placed nowhere, or to promote a clone of which no instance is: all that it
 // must be with is sent to one node.
 struct Rescue {

@@ -139,10 +139,10 @@ class LoopCloser {
     return std::ranges::any_of(places, [&](NodeId place) { return meet(node, place, link); });
   }
 
-  // Whether it is healthy, and has its node and the role already.
+  // Whether it is healthy, has its node and the role already, and keeps them without a restart.
   bool stays(ResourceId id, const End& end) const {
     const Activity* at = observed_[id].on(board_[id].node);
-    return at != nullptr && !observed_[id].failed && end.counts(at->role);
+    return at != nullptr && !observed_[id].failed && at->change != Change::kRestart && end.counts(at->role);
   }
 
   // Whether a chain of colocations binds the one to the other, in whichever role it has.

@@ -14,22 +14,6 @@ namespace {
 
 bool is_optional(const Colocation& colocation) { return std::abs(colocation.score) < kInfinity; }
 
-// For each resource, one that stands for all that colocations tie it to.
-Table<ResourceId, ResourceId> circles_of(const Configuration& config) {
-  Table<ResourceId, ResourceId> leader;
-  for (const ResourceId id : config.resources.ids()) leader.add(config[id].top);
-  const auto find = [&](ResourceId id) {
-    while (leader[id] != id) id = leader[id] = leader[leader[id]];
-    return id;
-  };
-  for (const Colocation& colocation : config.colocations) {
-    const ResourceId one = find(colocation.dependent);
-    leader[one] = find(colocation.primary);
-  }
-  for (const ResourceId id : leader.ids()) leader[id] = find(id);
-  return leader;
-}
-
 // The nodes that count for one end of a colocation: one for each copy that is placed in the role.
 std::vector<NodeId> places(const Configuration& config, const Placement& placement, ResourceId resource,
                            Role role) {
@@ -102,6 +86,21 @@ std::map<ResourceId, std::int64_t> satisfaction(const Board& standing, const Pla
 }  // namespace
 }  // namespace placing
 
+Table<ResourceId, ResourceId> circles_of(const Configuration& config) {
+  Table<ResourceId, ResourceId> leader;
+  for (const ResourceId id : config.resources.ids()) leader.add(config[id].top);
+  const auto find = [&](ResourceId id) {
+    while (leader[id] != id) id = leader[id] = leader[leader[id]];
+    return id;
+  };
+  for (const Colocation& colocation : config.colocations) {
+    const ResourceId one = find(colocation.dependent);
+    leader[one] = find(colocation.primary);
+  }
+  for (const ResourceId id : leader.ids()) leader[id] = find(id);
+  return leader;
+}
+
 std::vector<Correction> against_moves(const Cluster& cluster, const Placement& placement) {
   const Configuration& config = cluster.config;
   std::vector<Correction> corrections;
@@ -117,7 +116,7 @@ std::vector<Correction> against_moves(const Cluster& cluster, const Placement& p
       corrections.push_back({id, stay, true});
   }
   if (corrections.empty()) return {};
-  const Table<ResourceId, ResourceId> circles = placing::circles_of(config);
+  const Table<ResourceId, ResourceId> circles = circles_of(config);
   const std::set<ResourceId> doubtful = placing::doubtful_circles(config, placement, circles, corrections);
   std::erase_if(corrections,
                 [&](const Correction& each) { return !doubtful.contains(circles[each.resource]); });
@@ -127,7 +126,7 @@ std::vector<Correction> against_moves(const Cluster& cluster, const Placement& p
 std::vector<Correction> against_losses_in_loops(const Cluster& cluster, const Placement& placement) {
   if (placement.proposals.empty()) return {};
   const Configuration& config = cluster.config;
-  const Table<ResourceId, ResourceId> circles = placing::circles_of(config);
+  const Table<ResourceId, ResourceId> circles = circles_of(config);
   std::set<ResourceId> loops, losing;
   for (const Correction& proposal : placement.proposals) loops.insert(circles[proposal.resource]);
   Table<DefinitionId, Role> reached(config.definitions.size(), Role::kStopped);
@@ -154,7 +153,7 @@ std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& m
                                       const Placement& staying, std::vector<Correction> corrections) {
   const PlacementOptions options;
   const placing::Board standing(cluster, options);
-  const Table<ResourceId, ResourceId> circles = placing::circles_of(cluster.config);
+  const Table<ResourceId, ResourceId> circles = circles_of(cluster.config);
   auto moved = placing::satisfaction(standing, moving, circles),
        stayed = placing::satisfaction(standing, staying, circles);
   // A tie is no reason for a switchover.
