@@ -108,6 +108,27 @@ TEST(Fencer, AHangingFirstLevelLeavesTimeForTheSecond) {
   EXPECT_EQ(c.answers[0].device, "pdu");
 }
 
+TEST(Fencer, AnAgentThatReadsMayLogOutBeforeAnOrderAndOneThatSwitchesIsKilledAtOnce) {
+  for (const bool stubborn : {false, true}) {
+    TestCluster c(3, device("ipmi", {}));
+    c.plant.ignores_sigterm = stubborn;
+    c.plant.devices["ipmi"].time = Seconds(5);
+    c.plant.devices["ipmi"].hangs = true;
+    c.view({1, 2});
+    c.nodes[1]->fencer->query("ipmi", "status", "n3", Seconds(20), [](const DeviceReply&) {});
+    c.time.run(Seconds(1));
+    c.fence(1, c.request("n3"));
+    c.time.run(Milliseconds(stubborn ? 300 : 100));
+    EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n1 ipmi off n3"});
+    EXPECT_EQ(c.plant.signals, (stubborn ? std::vector{SIGTERM, SIGKILL} : std::vector{SIGTERM}));
+    c.plant.signals.clear();
+    c.view({1, 2, 3});
+    c.time.run(Milliseconds(10));
+    ASSERT_FALSE(c.plant.signals.empty());
+    EXPECT_EQ(c.plant.signals.front(), SIGKILL);
+  }
+}
+
 TEST(Fencer, AnAgentWhoseMetadataHangsIsHeldToTheStandardActions) {
   Plant plant;
   plant.metadata_hangs = true;

@@ -14,6 +14,8 @@ namespace {
 // A check waits so long for its turn, beyond its own time, as the DC does for its result.
 constexpr Milliseconds kTurnMost{60000};
 constexpr std::size_t kMostPlugins = 1024;
+// For an agent that only reads to log out of its device. An order may be waiting behind it.
+constexpr Milliseconds kLogout{200};
 
 std::string words_of(const ProcessResult& result) {
   std::string_view text = result.errors.empty() ? result.output : result.errors;
@@ -48,7 +50,10 @@ DeviceRunner::~DeviceRunner() {
   *alive_ = false;
   for (auto& [id, job] : jobs_) ports_.timers->cancel(job->timer);
   for (auto& [device, lane] : lanes_) {
-    for (auto& job : lane.running) agents_.kill(job->process, SIGKILL);
+    for (auto& job : lane.running) {
+      ports_.timers->cancel(job->kill_timer);
+      agents_.kill(job->process, SIGKILL);
+    }
   }
 }
 
@@ -99,11 +104,21 @@ void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
   job->timer = ports_.timers->after(time, [this, job, time] {
     job->timer = 0;
     const bool runs = job->process != 0;
-    if (runs) agents_.kill(job->process, SIGKILL);
+    if (runs) end_agent(job);
     answer(job, {Answer::Kind::kTimedOut, 0, "",
                  runs ? fmt::format("did not answer within {} ms", time.count())
                       : fmt::format("was not run within {} ms: the device was busy", time.count())});
   });
+}
+
+// A BMC has few sessions, and keeps that of a killed agent for a minute. An agent that switches power gets no
+// time, because it could still give its order.
+void DeviceRunner::end_agent(const JobPtr& job) {
+  const bool reads = job->rank == Rank::kCheck || job->action == "status";
+  if (!reads) return agents_.kill(job->process, SIGKILL);
+  if (job->kill_timer != 0) return;
+  agents_.kill(job->process, SIGTERM);
+  job->kill_timer = ports_.timers->after(kLogout, [this, job] { agents_.kill(job->process, SIGKILL); });
 }
 
 void DeviceRunner::cancel(Id id) {
@@ -111,7 +126,7 @@ void DeviceRunner::cancel(Id id) {
   if (found == jobs_.end()) return;
   const JobPtr job = found->second;
   job->done = nullptr;
-  if (job->process != 0) agents_.kill(job->process, SIGKILL);
+  if (job->process != 0) end_agent(job);
   answer(job, {});
 }
 
@@ -144,7 +159,7 @@ bool DeviceRunner::make_room(Lane& lane, const Job& job) {
     running->set_aside = true;
     if (running->rank == Rank::kCheck && jobs_.count(running->id) != 0)
       give_time(running, running->timeout + kTurnMost);
-    agents_.kill(running->process, SIGKILL);
+    end_agent(running);
     break;
   }
   return false;  // Its end will call next().
@@ -173,6 +188,7 @@ void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
   Lane& lane = lanes_[device];
   std::erase(lane.running, job);
   job->process = 0;
+  ports_.timers->cancel(std::exchange(job->kill_timer, 0));
   const bool waiting_for_it = jobs_.count(job->id) != 0;
   if (job->set_aside && waiting_for_it) {
     enqueue(lane, job);

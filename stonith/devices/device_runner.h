@@ -40,7 +40,7 @@ class DeviceRunner {
   Id query(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
            Done done);
   Id refuse(std::string why, Done done);      // Fails in the same way, without running anything.
-  void cancel(Id id);                         // Kills it if it runs.
+  void cancel(Id id);                         // Ends its agent if it runs.
   bool has(const std::string& action) const;  // Running or waiting.
 
   void metadata(const std::string& type, std::function<void(Result<std::string>)> done);
@@ -64,7 +64,7 @@ class DeviceRunner {
     Rank rank = Rank::kAction;
     bool set_aside = false;
     Processes::Id process = 0;
-    Timers::Id timer = 0;
+    Timers::Id timer = 0, kill_timer = 0;
     Milliseconds timeout{};
   };
   using JobPtr = std::shared_ptr<Job>;
@@ -77,6 +77,7 @@ class DeviceRunner {
             Milliseconds timeout, Done done);
   static void enqueue(Lane& lane, const JobPtr& job);
   void give_time(const JobPtr& job, Milliseconds time);
+  void end_agent(const JobPtr& job);
   void next(const std::string& device);
   bool make_room(Lane& lane, const Job& job);
   void start(Lane& lane, const JobPtr& job);

@@ -112,7 +112,8 @@ struct Plant {
   std::set<std::string> off;                      // "pdu n3": what has no power from that device.
   std::vector<std::string> calls;                 // "n1 pdu off n3", power actions only
   std::map<std::string, std::string> last_order;  // The agent's options for the last of these.
-  bool metadata_hangs = false;
+  bool metadata_hangs = false, ignores_sigterm = false;
+  std::vector<int> signals;         // That the agents got.
   std::vector<std::string> others;  // The same of status, monitor, list.
 };
 
@@ -136,7 +137,9 @@ class FakeProcesses : public Processes {
     return id;
   }
   void kill(Id id, int signal) override {
-    if (running_.count(id) == 0 || signal != SIGKILL) return;
+    if (running_.count(id) == 0) return;
+    plant_.signals.push_back(signal);
+    if (signal != SIGKILL && plant_.ignores_sigterm) return;
     time_.cancel(running_[id].timer);
     ProcessResult result;
     result.end = ProcessResult::End::kKilledByUs;
