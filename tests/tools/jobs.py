@@ -128,8 +128,8 @@ class Runner:
         print(f"{'FAIL' if counts.failed else 'ok  '} {job.name:<34} {cases:<34} {seconds:6.1f} s", flush=True)
         if counts.failed and not self.interrupted:
             log = self.log_of(job.name)
-            print(f"---- {job.name}: {ending}; the end of {os.path.relpath(log, ROOT)}")
-            print("\n".join(log.read_text(errors="replace").splitlines()[-60:]), flush=True)
+            print(f"---- {job.name}: {ending}; from {os.path.relpath(log, ROOT)}")
+            print("\n".join(results.excerpt(log)), flush=True)
 
     def show_progress(self) -> None:
         with self.lock:

@@ -15,6 +15,16 @@ class Counts:
         return f"{self.passed} passed, {self.failed} failed, {len(self.skipped)} skipped"
 
 
+def excerpt(log: pathlib.Path) -> list[str]:
+    """What to show of a failed job: its first failed step with what follows, and the end of its log."""
+    lines = log.read_text(errors="replace").splitlines()
+    end = max(0, len(lines) - 60)
+    first = next((number for number, line in enumerate(lines[:end]) if line.startswith("FAIL ")), None)
+    if first is None:
+        return lines[end:]
+    return lines[first:] if first + 30 >= end else lines[first:first + 30] + ["..."] + lines[end:]
+
+
 def of_build(succeeded: bool, _log: pathlib.Path) -> Counts:
     """A build is not a test case, but its failure counts as one."""
     return Counts(failed=int(not succeeded))
