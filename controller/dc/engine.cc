@@ -48,7 +48,11 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
       graces_(ports.clock->now()),
       runner_(ports, log_, self.node, config, view_, replica, fencing_,
               {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
-               effects_.send, effects_.fence,
+               effects_.send,
+               [this](stonith::Request request, auto done) {
+                 request.ends_crash_loop = graces_.loops(request.life, ports_.clock->now());
+                 effects_.fence(std::move(request), std::move(done));
+               },
                [this](const std::string& target) { return *alive_ && effects_.withdraw_fencing(target); },
                effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
                [this] { recheck("a node has yet to be fenced"); }}),

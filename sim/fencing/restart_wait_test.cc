@@ -35,6 +35,14 @@ class RestartWaitOf : public RestartWait,
   void SetUp() override { run({.nodes = GetParam().first, .home = victim()}); }
   static std::string victim() { return GetParam().second; }
   static bool is_first_of_two() { return GetParam().first == 2 && victim() == "n1"; }
+  unsigned crashes_until_fenced(Duration apart) {
+    unsigned crashes = 0;
+    for (; fenced_.empty() && crashes < 20; ++crashes) {
+      crash_and_restart(victim());
+      pass(apart);
+    }
+    return crashes;
+  }
 };
 
 TEST_P(RestartWaitOf, TheNewDaemonTakesItsServicesOver) {
@@ -57,15 +65,14 @@ TEST_P(RestartWaitOf, ADaemonThatDoesNotComeBackIsFenced) {
 }
 
 TEST_P(RestartWaitOf, ACrashLoopIsFenced) {
-  unsigned crashes = 0;
-  for (; fenced_.empty() && crashes < 20; ++crashes) {
-    crash_and_restart(victim());
-    pass(Seconds(3));
-  }
+  EXPECT_EQ(crashes_until_fenced(Seconds(3)), 3U);
   EXPECT_EQ(fenced_, Names{victim()});
-  // The first of two nodes is back within its head start, until the ring keeps it out for longer.
-  EXPECT_LE(crashes, is_first_of_two() ? 9U : 3U);
-  EXPECT_GE(crashes, 3U);
+}
+
+TEST_P(RestartWaitOf, ASlowCrashLoopIsFencedOnceAndTheServiceRecovers) {
+  EXPECT_EQ(crashes_until_fenced(Seconds(120)), 3U);
+  EXPECT_EQ(fenced_, Names{victim()});
+  EXPECT_EQ(real().where("web").size(), 1U);
 }
 
 INSTANTIATE_TEST_SUITE_P(EachNode, RestartWaitOf,

@@ -113,6 +113,7 @@ void Origin::renew(Key key) {
       p.lacks_priorities = parts_.devices.registry().priority_delay > Milliseconds::zero();
     }
   }
+  follow_crash_loop(p);
   if (!known.attempts.empty()) parts_.context.send(Details{{std::move(known)}});
   if (p.with_fallback) announce(p, p.wait, p.wait_until);
   issue(key);
