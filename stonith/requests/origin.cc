@@ -47,8 +47,14 @@ void Origin::ask(Request request, Done done) {
                     request.action, request.target));
   }
   if (pending_.size() >= kMostPending) return refuse("too many fencing requests are open");
+  // An administrator's "off" takes the place of a "reboot" that waits, and must not begin its delays anew.
+  const bool overtakes =
+      request.by_administrator && std::ranges::any_of(pending_, [&](const auto& other) {
+        return other.second.start && !other.second.started && covers(request, other.second.request);
+      });
   const RequestId id = next_id();
   Pending& p = pending_[id.number];
+  if (overtakes) p.start = Start::without_delays(context.now());
   p.id = id;
   p.request = std::move(request);
   p.grounds = parts_.roster.grounds(p.request);

@@ -152,7 +152,7 @@ void Origin::follow_crash_loop(Pending& p) {
                             p.request.target);
   p.request.life = *back;
   p.grounds = parts_.roster.grounds(p.request);
-  p.start = Start{parts_.context.now(), Wait::kNone, true, true};
+  p.start = Start::without_delays(parts_.context.now());
   parts_.context.ports.timers->cancel(p.hold_timer);
 }
 
