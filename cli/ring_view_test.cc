@@ -240,6 +240,12 @@ TEST_F(Health, AllIsWell) {
   EXPECT_TRUE(text.starts_with("ok     ring     OPERATIONAL, view 45.1, DC beta\n")) << text;
 }
 
+TEST_F(Health, ACrashedDaemonWhoseLinksStillCountAsUpIsNoNetworkFault) {
+  input.info.nodes[1].member = false;
+  input.fencing = {{.target = "beta", .action = "reboot", .wait = FenceWait::kRestart}};
+  EXPECT_TRUE(has(found().at(0), "WRONG nodes the daemon of beta (2) has ended")) << found()[0];
+}
+
 TEST_F(Health, ANodeThatShutDownIsStoppedNotLost) {
   input.info.nodes[1].member = input.info.peers[0].heard = false;
   pugi::xml_node state = document.section("status").append_child("node_state");

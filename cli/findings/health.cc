@@ -191,6 +191,7 @@ void Checks::check_nodes() {
   for (const auto& node : info_.nodes) {
     const std::string name = node_name(info_, node.id);
     const auto* seen = peer(node.id);
+    const FenceEvent* fencing = node.member ? nullptr : pending_fencing(in_.fencing, node.name);
     if (seen != nullptr && seen->quarantine_ms > 0) {
       wrong(fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
                         (seen->quarantine_ms + 999) / 1000),
@@ -204,19 +205,23 @@ void Checks::check_nodes() {
     } else if (const auto* refused = refused_of(node)) {
       const RefusalWords words = refusal_words(refused->reason);
       wrong(fmt::format("{} is kept out, its frames are refused: {}", name, words.what), words.remedy);
+    } else if (fencing != nullptr && fencing->wait == FenceWait::kRestart) {
+      // Its links still count as up for some seconds.
+      wrong(fmt::format("the daemon of {} has ended, and the node is fenced unless it restarts", name),
+            "see its log; the entries on fencing below give the time left");
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us && twin) {
       wrong(fmt::format("{} ignores this node, because another host uses this node's id", name),
             refusal_words("twin").remedy);
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us) {
       wrong(fmt::format("{} reaches this node, but does not receive this node's traffic", name),
             "look at the firewall for UDP in its direction, and at its log for refused frames");
-    } else if (!node.member && seen != nullptr && seen->heard) {
+    } else if (!node.member && seen != nullptr && seen->heard && info_.nodes.size() > 2) {
       wrong(fmt::format("{} is running and reachable from this node, but another node cannot reach one of "
                         "the two, so they cannot share a membership",
                         name),
             "check the network between it and the other nodes; this node's log names the two that cannot "
             "reach each other");
-    } else if (!node.member && pending_fencing(in_.fencing, node.name) != nullptr) {
+    } else if (fencing != nullptr) {
       wrong(fmt::format("{} {}, and is being fenced", name, absence(node)),
             "see the entries on fencing below");
     } else if (!node.member && shut_down_cleanly(node)) {
