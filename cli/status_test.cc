@@ -61,6 +61,16 @@ TEST_F(Status, ShowsAWaitingFencingRequestAndKeepsPacemakersXml) {
   EXPECT_TRUE(has(shown(StatusFormat::kJson), R"("time_left_ms": 2000)"));
 }
 
+TEST_F(Status, DoesNotListACancelledFencingRequestAsFailed) {
+  const cib::Document document = cib::Document::parse(cib("", "", "")).value();
+  const StatusInput input{
+      .document = &document,
+      .fencing = {{.target = "node1", .action = "reboot", .completed = 1'700'000'000, .called_off = true}}};
+  const std::string text = render_status(input, {});
+  EXPECT_TRUE(has(text, "Fencing History:\n  * reboot of node1 cancelled")) << text;
+  EXPECT_FALSE(has(text, "Failed Fencing"));
+}
+
 TEST_F(Status, ShowsAnEmptyClusterAsClientsExpect) {
   Bench bench(cib("", "", ""));
   const Outcome got = bench.run({"crm_mon", "-1", "-r"});

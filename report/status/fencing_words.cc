@@ -52,14 +52,14 @@ std::string pending_text(const FenceEvent& event) {
                      progress.empty() ? "" : ": ", progress);
 }
 
-std::string event_headline(const FenceEvent& event) {
+std::string event_headline(const FenceEvent& event, const char* outcome) {
   if (!event.instead_of.empty())
     return fmt::format("{} went down in place of {}", event.target, event.instead_of);
   const std::string action = event.action == "off"  ? "turn off"
                              : event.action == "on" ? "turn on"
                                                     : event.action;
-  return fmt::format("{} of {} {}", action, event.target,
-                     event.succeeded ? "successful" : event_status(event));
+  if (outcome == nullptr) outcome = event.succeeded ? "successful" : event_status(event);
+  return fmt::format("{} of {} {}", action, event.target, outcome);
 }
 
 const char* event_status(const FenceEvent& event) {

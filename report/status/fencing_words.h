@@ -16,7 +16,8 @@ std::string progress_text(const FenceEvent& event);
 // The same as a clause of its own: "fencing of n1 (reboot) is pending: waiting ...".
 std::string pending_text(const FenceEvent& event);
 // "reboot of n1 successful", "turn off of n1 pending".
-std::string event_headline(const FenceEvent& event);
+// `outcome` replaces its last word.
+std::string event_headline(const FenceEvent& event, const char* outcome = nullptr);
 const char* event_status(const FenceEvent& event);  // As Pacemaker's XML has it: pending, success or failed.
 // The attributes wait, time_left_ms and since of a pending request. Pacemaker's schema does not allow them.
 void set_wait(pugi::xml_node element, const FenceEvent& event);

@@ -322,9 +322,9 @@ class Text {
 
   void fencing() {
     fencing_part("Failed Fencing Actions",
-                 [](const FenceEvent& e) { return !e.succeeded && e.completed != 0; });
+                 [](const FenceEvent& e) { return !e.succeeded && !e.called_off && e.completed != 0; });
     fencing_part("Pending Fencing Actions", [](const FenceEvent& e) { return e.completed == 0; });
-    fencing_part("Fencing History", [](const FenceEvent& e) { return e.succeeded; });
+    fencing_part("Fencing History", [](const FenceEvent& e) { return e.succeeded || e.called_off; });
   }
 
   template <typename Which>
@@ -339,7 +339,7 @@ class Text {
   }
 
   static std::string event(const FenceEvent& e) {
-    std::string text = printable(event_headline(e));
+    std::string text = printable(event_headline(e, e.called_off ? "cancelled" : nullptr));
     const std::string remark = event_remark(e), aside = remark.empty() ? "" : " (" + printable(remark) + ")";
     if (e.pending()) return fmt::format("{}: origin={}{}", text, printable(e.origin), aside);
     text += aside;

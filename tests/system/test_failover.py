@@ -71,7 +71,8 @@ def deaths(suite):
 def expect_no_fencing(lab, cluster, since):
     offs = [e["node"] for e in lab.events() if e["what"] == "off" and e["time"] >= since]
     expect(not offs, f"switched off: {offs}")
-    expect("Failed Fencing" not in cluster.text("n2"), cluster.text("n2"))
+    status = cluster.text("n2")
+    expect("Failed Fencing" not in status and " cancelled" not in status, status)
 
 
 def daemon_killed(suite):
