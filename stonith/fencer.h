@@ -120,7 +120,8 @@ struct Forecast {
   std::optional<Milliseconds> device_time;  // What the devices took when they last fenced this node.
   // Only in a race of two nodes: the time that the executor's order has before the target may give its own.
   std::optional<Milliseconds> lead;
-  bool too_slow = false;  // `device_time` does not fit into `lead`, so both nodes may end up off.
+  // Both nodes may end up off: `device_time` does not fit into `lead`, or is unknown and `lead` is short.
+  bool too_slow = false;
 };
 
 class Fencer {

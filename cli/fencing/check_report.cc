@@ -156,6 +156,18 @@ class CheckJudge {
   std::vector<Finding> findings_;
 };
 
+// The daemon's forecast takes the configured devices to work. The readings may have shown that they do not.
+FenceCheck as_read(FenceCheck check) {
+  const auto asked = [](const ipc::NodeAnswer& member) { return member.state() == ipc::NodeAnswer::DONE; };
+  if (!std::ranges::all_of(check.members(), asked)) return check;
+  for (FenceCheck::Target& target : *check.mutable_targets()) {
+    std::set<std::string> able = able_members(target);
+    able.erase(target.node());
+    if (target.has_forecast() && !target.levels().empty() && able.empty()) target.mutable_forecast()->Clear();
+  }
+  return check;
+}
+
 bool has_a_way(const FenceCheck::Target& target) { return target.fencing_ms() > 0; }
 
 std::string target_text(const FenceCheck& check, const FenceCheck::Target& target) {
@@ -235,7 +247,8 @@ bool any_wrong(const std::vector<Finding>& findings) {
   return std::ranges::count(findings, Finding::Grade::kWrong, &Finding::grade) > 0;
 }
 
-std::string check_text(const ipc::FenceCheck& check, const std::vector<Finding>& findings) {
+std::string check_text(const ipc::FenceCheck& given, const std::vector<Finding>& findings) {
+  const FenceCheck check = as_read(given);
   std::string text;
   for (const FenceCheck::Target& target : check.targets()) text += target_text(check, target);
   const auto has_outage = [&check](const FenceCheck::Target& target) {
@@ -243,10 +256,19 @@ std::string check_text(const ipc::FenceCheck& check, const std::vector<Finding>&
   };
   if (std::ranges::any_of(check.targets(), has_outage))
     text += fmt::format("Expected times are for a node that hangs or is cut off; {}.\n", kOutageExcludes);
-  return text + "\n" + health_text(findings) + (any_wrong(findings) ? "" : "No problems found.\n");
+  const auto any_forecast = [&check](auto has) {
+    return std::ranges::any_of(check.targets(), has, &FenceCheck::Target::forecast);
+  };
+  if (any_forecast([](const FenceCheck::Forecast& forecast) { return forecast.lead_ms() > 0; }))
+    text +=
+        "A node that is cut off but still reaches the fencing devices can win the race and keep the "
+        "resources.\n";
+  const bool sound = !any_wrong(findings) && !any_forecast(&FenceCheck::Forecast::too_slow);
+  return text + "\n" + health_text(findings) + (sound ? "No problems found.\n" : "");
 }
 
-std::string check_json(const ipc::FenceCheck& check, const std::vector<Finding>& findings) {
+std::string check_json(const ipc::FenceCheck& given, const std::vector<Finding>& findings) {
+  const FenceCheck check = as_read(given);
   std::vector<std::string> not_asked;
   for (const ipc::NodeAnswer& member : check.members())
     if (member.state() != ipc::NodeAnswer::DONE) not_asked.push_back(member.node());

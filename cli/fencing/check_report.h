@@ -8,8 +8,8 @@ namespace systole::cli {
 
 // A finding's area is the node that it is about, or "cluster".
 std::vector<Finding> check_findings(const ipc::FenceCheck& check);
-std::string check_text(const ipc::FenceCheck& check, const std::vector<Finding>& findings);
-std::string check_json(const ipc::FenceCheck& check, const std::vector<Finding>& findings);
+std::string check_text(const ipc::FenceCheck& given, const std::vector<Finding>& findings);
+std::string check_json(const ipc::FenceCheck& given, const std::vector<Finding>& findings);
 bool any_wrong(const std::vector<Finding>& findings);
 
 }  // namespace systole::cli

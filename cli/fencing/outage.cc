@@ -65,9 +65,12 @@ std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target
   const ipc::FenceCheck::Forecast& forecast = target.forecast();
   if (!forecast.too_slow()) return std::nullopt;
   const std::string text = fmt::format(
-      "fencing {0} took {1}, but the fencing orders of {0} and {3} can be as little as {2} apart: if the two "
-      "lose contact, both may end up off",
-      target.node(), tenths_text(forecast.device_ms()), tenths_text(forecast.lead_ms()), forecast.executor());
+      "fencing {0} {1} the fencing orders of {0} and {3} can be as little as {2} apart: if the two lose "
+      "contact, both may end up off",
+      target.node(),
+      forecast.measured() ? fmt::format("took {}, but", tenths_text(forecast.device_ms()))
+                          : "has not been timed yet, and",
+      tenths_text(forecast.lead_ms()), forecast.executor());
   return Finding{Finding::Grade::kNote, printable(area), printable(text),
                  "set the cluster property stonith-head-start to auto, to a longer duration or to turns; "
                  "where fencing delays are configured, lengthen those"};
@@ -76,6 +79,7 @@ std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target
 std::vector<Finding> outage_findings(const ipc::FenceCheck& check) {
   std::vector<Finding> findings;
   for (const ipc::FenceCheck::Target& target : check.targets()) {
+    if (!target.member()) continue;  // It is lost already, and other findings tell how its fencing goes.
     if (const std::string why = why_no_recovery(check, target); !why.empty())
       findings.push_back({Finding::Grade::kNote, "outage",
                           printable(fmt::format("if {} is lost, no recovery starts: {}", target.node(), why)),

@@ -25,7 +25,7 @@ std::string why_no_recovery(const ipc::FenceCheck& check, const ipc::FenceCheck:
 // What every expected outage leaves out.
 inline constexpr const char* kOutageExcludes = "starting the resources comes on top";
 
-// A note if the target's devices were measured to be slower than the head start.
+// A note if the target's devices are, or may be, slower than the head start.
 std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target, const std::string& area);
 // For `crm cluster health`: the expected outage for each node, and slow devices.
 std::vector<Finding> outage_findings(const ipc::FenceCheck& check);

@@ -15,6 +15,7 @@ class OutageTest : public testing::Test {
     check.set_enabled(true);
     check.set_usual_detection_ms(3000);
     target.set_node("n1");
+    target.set_member(true);
     forecast.set_executor("n2");
     forecast.set_wait(ipc::FenceWait::HEAD_START);
     forecast.set_least_ms(5000);
@@ -45,7 +46,7 @@ TEST_F(OutageTest, AddsItsPartsAndSaysWhatIsNotMeasured) {
 
 TEST_F(OutageTest, WithoutADeviceOnlyAWatchdogGivesOne) {
   forecast.Clear();
-  EXPECT_TRUE(outage_findings(check).empty());
+  EXPECT_EQ(outage_text(check, target), "");
   target.set_watchdog_ms(10'000);
   EXPECT_THAT(outage_text(check, target), testing::StartsWith("13.0 s until recovery starts"));
 }
@@ -75,8 +76,29 @@ TEST_F(OutageTest, ASlowDeviceIsANoteWithTheRemedyInHealthAndCheck) {
   }
 }
 
+TEST_F(OutageTest, AShortLeadIsNotCalledFreeOfProblems) {
+  forecast.set_lead_ms(1000);
+  EXPECT_THAT(check_text(check, {}), HasSubstr("can win the race"));
+  EXPECT_THAT(check_text(check, {}), HasSubstr("No problems found"));
+  forecast.set_too_slow(true);
+  EXPECT_THAT(outage_findings(check).back().text, HasSubstr("fencing n1 has not been timed yet, and the"));
+  EXPECT_THAT(check_text(check, {}), testing::Not(HasSubstr("No problems found")));
+}
+
+TEST_F(OutageTest, ThereIsNoneForANodeThatIsLostOrWhoseDeviceFails) {
+  target.set_fencing_ms(60'000);
+  ipc::FenceCheck::Reading& reading = *target.add_levels()->add_devices()->add_readings();
+  reading.set_from("n2");
+  reading.set_state(ipc::FenceCheck::Reading::ON);
+  EXPECT_THAT(check_text(check, {}), HasSubstr("at least 8.0 s"));
+  reading.set_state(ipc::FenceCheck::Reading::FAILED);
+  EXPECT_THAT(check_text(check, {}), HasSubstr("no recovery: no other member can fence it"));
+  EXPECT_THAT(check_json(check, {}), HasSubstr(R"("expected":null)"));
+  target.set_member(false);
+  EXPECT_TRUE(outage_findings(check).empty());
+}
+
 TEST_F(OutageTest, WhereNoRecoveryWouldStartTheReasonReplacesTheFigure) {
-  target.set_member(true);
   target.set_fencing_ms(60'000);
   forecast.Clear();
   EXPECT_EQ(outage_findings(check).at(0).text,

@@ -233,7 +233,8 @@ Forecast Race::forecast(const std::string& target) const {
     forecast.wait = Wait::kConfiguredDelay;
   }
   const auto time = time_to_stop(target, forecast.executor);
-  forecast.too_slow = forecast.lead && time && *time + kHeadStartMargin > *forecast.lead;
+  const Milliseconds needed = time ? *time + kHeadStartMargin : Milliseconds(kLeastHeadStart);
+  forecast.too_slow = forecast.lead && needed > *forecast.lead;
   return forecast;
 }
 

@@ -296,6 +296,33 @@ TEST(Waits, AnAdministratorDoesNotWaitAndEndsTheWaitOfOthers) {
   }
 }
 
+TEST(Waits, AnAdministratorsOffEndsTheConfiguredDelayOfAWaitingReboot) {
+  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "n1:20s"}}));
+  c.view({2});
+  Request request = c.request("n1");
+  request.action = "reboot";
+  c.fence(2, request);
+  c.time.run(Seconds(15));
+  request.action = "off";
+  request.by_administrator = true;
+  c.fence(2, request);
+  EXPECT_EQ(ms_to_order(c), 0);
+  c.time.run(Seconds(60));
+  EXPECT_EQ(c.plant.calls, Orders{"n2 pdu off n1"});
+  EXPECT_EQ(std::ranges::count(c.answers, true, &Outcome::succeeded), 2);
+}
+
+TEST(Forecasts, WarnOfAShortLeadBeforeAnyDeviceIsMeasured) {
+  for (const auto& [delay, warns] : {std::pair("n1:1s", true), {"n1:4s", true}, {"n1:5s", false}}) {
+    TestCluster c(2, device("pdu", {{"pcmk_delay_base", delay}}));
+    EXPECT_EQ(c.nodes[1]->fencer->forecast("n2").too_slow, warns) << delay;
+  }
+  TestCluster c(2, device("pdu", {}));
+  EXPECT_FALSE(c.nodes[1]->fencer->forecast("n2").too_slow);
+  c.set_property("stonith-head-start", "500ms");
+  EXPECT_TRUE(c.nodes[1]->fencer->forecast("n2").too_slow);
+}
+
 TEST(Waits, EveryMemberShowsAGraceAndThenTheConfiguredDelay) {
   TestCluster c(3, device("pdu", {{"pcmk_delay_base", "4s"}}));
   c.view({1, 2});
