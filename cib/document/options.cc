@@ -111,7 +111,9 @@ std::string Option::expected() const {
     case OptionType::kDuration:
       return "a duration such as 30s or 2min";
     case OptionType::kTimeout:
-      return "a duration above 0, such as 30s or 2min";
+      return words.empty()
+                 ? "a duration above 0, such as 30s or 2min"
+                 : fmt::format("{}, or a duration above 0, such as 30s", fmt::join(word_list(), ", "));
     case OptionType::kHostMap:
       return "NODE:PORT pairs such as n1:1;n2:2";
     case OptionType::kDelays:

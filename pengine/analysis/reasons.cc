@@ -51,7 +51,10 @@ std::string quorum_remedy(const Quorum& quorum) {
   const bool pair = quorum.present.size() == 1 && quorum.absent.size() == 1;
   return fmt::format("Bring {} back. To survive such a loss, add a node or a quorum device{}",
                      fmt::join(quorum.absent, quorum.absent.size() == 2 ? " or " : ", "),
-                     pair ? ", or set two_node: 1 in corosync.conf and use fencing" : "");
+                     pair
+                         ? ", or set two_node: 1 in corosync.conf and use fencing. If that is set, a node "
+                           "that has started alone waits for the other (wait_for_all): see crm cluster health"
+                         : "");
 }
 
 }  // namespace systole::pengine
