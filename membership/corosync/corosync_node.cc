@@ -80,7 +80,8 @@ struct CorosyncNode::State : GroupOutput {
   CorosyncMap map;
   RingId quorum_ring;  // As Corosync's quorum service told last.
   bool quorate = false;
-  std::map<NodeId, Incarnation> crashed;  // Their Corosync has said that the process ended.
+  std::map<NodeId, Incarnation> crashed;       // Their Corosync has said that the process ended.
+  std::map<NodeId, Incarnation> said_goodbye;  // They have left the group by CorosyncNode::leave().
 
   cpg_handle_t cpg = 0;
   quorum_handle_t quorum_handle = 0;
@@ -109,9 +110,10 @@ void on_members(cpg_handle_t handle, const cpg_name*, const cpg_address* members
                 const cpg_address* left, std::size_t left_count, const cpg_address*, std::size_t) {
   auto& s = state_of(handle);
   for (const cpg_address& gone : std::span(left, left_count)) {
-    if (gone.reason != CPG_REASON_PROCDOWN) continue;
+    if (gone.reason != CPG_REASON_PROCDOWN && gone.reason != CPG_REASON_LEAVE) continue;
+    auto& ended = gone.reason == CPG_REASON_LEAVE ? s.said_goodbye : s.crashed;
     for (const NodeLife& life : s.group.view().members)
-      if (life.node == NodeId{gone.nodeid}) s.crashed[life.node] = life.incarnation;
+      if (life.node == NodeId{gone.nodeid}) ended[life.node] = life.incarnation;
   }
   std::vector<GroupMember> list;
   for (std::size_t i = 0; i < count; ++i) list.push_back({NodeId{members[i].nodeid}, members[i].pid});
@@ -455,6 +457,8 @@ RingStatus CorosyncNode::status() const {
   status.links = state_->read_links();
   status.device = state_->read_device();
   for (const auto& [node, incarnation] : state_->crashed) status.crashed.push_back({node, incarnation});
+  for (const auto& [node, incarnation] : state_->said_goodbye)
+    status.said_goodbye.push_back({node, incarnation});
   status.patience = state_->map.patience();
   status.levels.newest = status.levels.oldest;  // Over a Corosync nobody says what he speaks.
   return status;

@@ -146,6 +146,36 @@ def waiting_ended_in_our_ring(suite):
         os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
 
 
+def lone_changes(suite):
+    """n2's daemon stands still while n1 leaves, so its next view no longer has the vote of n1's Corosync."""
+    with suite.laboratory(2, two_node=True, token=1000) as lab:
+        cluster = Cluster(lab)
+
+        def mark(node, *words):
+            return lab.exec(node, "crm_attribute", "-n", "mark", *words, check=True).stdout.strip()
+
+        with suite.step("a change after the other of two nodes has shut down outranks several that were made without quorum"):
+            cluster.wait_online(*lab.names)
+            cluster.load("n1", "property shutdown-escalation=500ms")
+            cluster.idle("n1")
+            lab.ask("signal", node="n2", number=int(signal.SIGSTOP))
+            lab.stop("n1")
+            wait_for(lambda: "Total votes:      1" in lab.exec("n2", "/usr/sbin/corosync-quorumtool", "-s").stdout, 20,
+                     "a ring without n1")
+            lab.ask("signal", node="n2", number=int(signal.SIGCONT))
+            cluster.wait("n2", lambda v: v.online == ["n2"] and v.quorate, 20, "n2 alone")
+            mark("n2", "-v", "with quorum")
+            lab.stop("n2")
+            lab.start("n1")
+            wait_for(lambda: lab.exec("n1", "crm_attribute", "-n", "mark", "-v", "without").returncode == 0, 30, "a change on n1")
+            for value in ("still without", "and again"):
+                mark("n1", "-v", value)
+            lab.start("n2")
+            cluster.wait_online(*lab.names)
+            values = [mark(node, "-G", "-q") for node in lab.names]
+            expect(values == ["with quorum"] * 2, f"the nodes have {values}")
+
+
 def a_daemon_hangs(suite):
     """The daemon stands still, and its Corosync keeps it in the group."""
     with suite.laboratory(3, token=1000) as lab:
@@ -197,6 +227,6 @@ if __name__ == "__main__":
         main("over-corosync", test_two_nodes.session, over_udpu(test_failover.deaths), over_udpu(test_failover.daemon_killed),
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
-             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, a_daemon_hangs, corosync_hangs)
+             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, a_daemon_hangs, corosync_hangs)
     else:
         main("over-corosync", absent)
