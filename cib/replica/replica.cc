@@ -75,7 +75,8 @@ void Replica::State::on_op(const OpMessage& message) {
   if (applied[message.from].contains(message.sequence)) return;  // Sent again after a view change.
   applied[message.from].insert(message.sequence);
   const auto mine = message.from == self ? pending.find(message.sequence) : pending.end();
-  Result<Applied> result = apply_here(message.op, &message);
+  const bool of_dc = mine != pending.end() && mine->second.op.of_dc;
+  Result<Applied> result = apply_here(message.op, &message, of_dc);
   // A change that finds all as it asks for rests on an earlier one, which may not be on the disks yet: it
   // waits too.
   const Version now = document.version(), configuration{now.admin_epoch, now.epoch, 0};
@@ -85,8 +86,7 @@ void Replica::State::on_op(const OpMessage& message) {
   if (message.from != self && result && (result->changed_configuration || rests_on_earlier))
     await(message.from.node, configuration, result->changed_configuration);
   if (mine == pending.end()) return;
-  const bool waits =
-      result && (result->changed_configuration || (rests_on_earlier && !mine->second.op.of_dc));
+  const bool waits = result && (result->changed_configuration || (rests_on_earlier && !of_dc));
   if (!waits || mutation("ack-before-disk")) return finish(message.sequence, std::move(result));
   mine->second.applied = true;
   mine->second.version = configuration;
@@ -94,10 +94,11 @@ void Replica::State::on_op(const OpMessage& message) {
   settle();
 }
 
-Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* message) {
+Result<Applied> Replica::State::apply_here(const Op& op, const OpMessage* message, bool of_dc) {
   const Version before = document.version();
   Op op_here = op;
-  const bool counts = has_majority || changes_count;
+  // Only a lone member has changes_count, so no other needs to know whose the change is.
+  const bool counts = has_majority || (changes_count && !of_dc);
   op_here.quorum_view = counts ? fmt::format("{}.{}", view.id.sequence, raw(view.id.representative)) : "";
   Result<Applied> result = cib::apply(document, op_here);
   stamped.reset();

@@ -38,7 +38,7 @@ struct Replica::State {
   void submit(Op op, Done done);
   void send_op(std::uint64_t sequence, const Pending& pending);
   void on_op(const OpMessage& message);
-  Result<Applied> apply_here(const Op& op, const OpMessage* message = nullptr);
+  Result<Applied> apply_here(const Op& op, const OpMessage* message = nullptr, bool of_dc = false);
   void finish(std::uint64_t sequence, Result<Applied> result);
   const Stamp& stamp();  // Of the document as it is.
   void remember();       // The digest of the current version, to be compared with others'.

@@ -194,7 +194,10 @@ void WatchdogFencing::publish_have_watchdog() {
   const auto states = document.section("status").children("node_state");
   const bool any = std::any_of(states.begin(), states.end(), pengine::has_armed_watchdog);
   if (!any && parts_.ports.clock->now() - view_since_ < kTimeToArm) return;
-  if (auto op = have_watchdog_update(document, any)) submit(std::move(*op));
+  auto op = have_watchdog_update(document, any);
+  if (!op) return;
+  op->of_dc = true;
+  submit(std::move(*op));
 }
 
 // What fails is found missing at the next tick.

@@ -61,6 +61,25 @@ TEST_P(LoneChanges, GoingOnAloneWithoutAChangeDropsNone) {
   expect_to_remain("with quorum");
 }
 
+TEST_P(LoneChanges, WhatTheDcWritesByItselfOutranksNothing) {
+  set_property(last(), "mark", "with quorum");
+  stop(last());
+  start(first());
+  pass(Seconds(10));
+  cib::Op op;
+  op.kind = cib::Op::Kind::kDeleteAll;
+  op.xpath = "//nvpair[@name='dc-version']";
+  op.user = "root";
+  node(first()).cib().submit(op, [](const Result<cib::Applied>& applied) { EXPECT_TRUE(applied); });
+  pass(Seconds(1));
+  ASSERT_FALSE(controller::property(node(first()).cib().document(), "dc-version"));
+  ASSERT_TRUE(machine(first()).ring->cancel_wait_for_all());
+  node(first()).fencer().confirm(last(), "root");
+  pass(Seconds(5));
+  ASSERT_TRUE(controller::property(node(first()).cib().document(), "dc-version"));
+  expect_to_remain("with quorum");
+}
+
 INSTANTIATE_TEST_SUITE_P(EitherOrder, LoneChanges,
                          testing::Values(std::pair{"n1", "n2"}, std::pair{"n2", "n1"}));
 
