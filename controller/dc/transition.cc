@@ -75,7 +75,7 @@ Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
 bool Transition::has_room(const pengine::Action& a) const {
   if (limits_.batch > 0 && in_flight_ >= static_cast<std::size_t>(limits_.batch)) return false;
   if (a.kind != pengine::Action::Kind::kResource) return true;
-  if (resources_held_) return false;
+  if (resources_held_ && !is_probe(a)) return false;
   const auto count_on = [&a](const std::map<std::string, int>& counts) {
     const auto found = counts.find(a.node);
     return found == counts.end() ? 0 : found->second;

@@ -41,7 +41,7 @@ class Transition {
 
   // An action in flight has not begun after all, and never will. Only after an abort.
   void take_back(int action);
-  void hold_resources(bool held) { resources_held_ = held; }  // Meanwhile no resource action starts.
+  void hold_resources(bool held) { resources_held_ = held; }  // Meanwhile only probes run.
 
   int index_of(int action_id) const;  // By Action::id; -1: not in this graph.
   bool in_flight(int action) const { return state_[static_cast<std::size_t>(action)] == Progress::kInFlight; }

@@ -44,6 +44,21 @@ void follow_known(Recorded& op, pugi::xml_node node_state) {
   }
 }
 
+// The scheduler lets the DC leave only after all fencing. The wait for a node to boot may take minutes, and
+// the next DC goes on with it.
+void let_shutdowns_pass_boot_waits(pengine::Graph& graph, const TransitionRunner::Awaited& awaited) {
+  const auto awaits_boot = [&](int index) {
+    const pengine::Action& action = graph.actions.at(static_cast<std::size_t>(index));
+    const auto wait = awaited.find(action.node);
+    return action.task == "stonith" && wait != awaited.end() &&
+           wait->second.kind == stonith::Grace::Kind::kBoot;
+  };
+  if (awaited.empty()) return;
+  for (pengine::Synapse& synapse : graph.synapses)
+    if (graph.actions.at(static_cast<std::size_t>(synapse.action)).task == "do_shutdown")
+      std::erase_if(synapse.inputs, awaits_boot);
+}
+
 }  // namespace
 
 std::optional<NodeId> member_named(const std::string& name, const membership::View& view,
@@ -76,6 +91,7 @@ void TransitionRunner::begin(pengine::Graph graph, const TransitionLimits& limit
                              const Awaited& awaited) {
   check(!transition_ && patience_.empty(), "one transition runs at a time");
   begun_ = ports_.clock->now();
+  let_shutdowns_pass_boot_waits(graph, awaited);
   transition_.emplace(++transition_id_, std::move(graph), limits);
   log_.notice("transition {} begins: {} actions ({})", transition_id_, transition_->graph().actions.size(),
               why);

@@ -81,6 +81,21 @@ TEST_F(BootWait, ItGoesOnWhenTheDcIsLost) {
   EXPECT_EQ(fenced_, (Names{"n1", "n5"}));
 }
 
+TEST_F(BootWait, NodesThatRunNothingLeaveAtOnceAndTheWaitGoesOn) {
+  cold_start({.nodes = 7, .properties = {{"dc-deadtime", "60s"}}}, {"n7"});
+  pass(Seconds(10));
+  for (const char* name : {"n2", "n1"}) {  // The second is the DC.
+    const Time began = world_.now();
+    stop(name);
+    EXPECT_LT(world_.now() - began, Seconds(3)) << name;
+  }
+  EXPECT_EQ(actions_, Names{});
+  EXPECT_GT(time_until_fenced(), Seconds(40));
+  pass(Seconds(5));
+  EXPECT_EQ(fenced_, Names{"n7"});
+  EXPECT_EQ(real().where("web").size(), 1U);
+}
+
 TEST_F(BootWait, AnAdministratorCanShortenIt) {
   cold_start({.properties = {{"dc-deadtime", "10min"}}}, {"n3"});
   pass(Seconds(30));
