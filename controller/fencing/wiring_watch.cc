@@ -98,9 +98,11 @@ void WiringWatch::on_message(NodeId sender, Shared kind, ByteView body) {
       test.action(), test.origin(), *life, WallTime(Duration(test.began_ns())), view.members, sender};
   if (test.view_sequence() == view.id.sequence)
     watch.held_levels.assign(test.held_levels().begin(), test.held_levels().end());
+  watch.only_witness = *life == node_.self() && view.members.size() == 2;
   if (const auto levels = wired_levels(node_.fencer(), test.target(), test.action()); !levels.empty()) {
-    watch.devices = levels.front().devices;
-    watch.proves_power_off = levels.front().proves_power_off;
+    const WiredLevel& first = levels.front();
+    watch.devices = first.devices;
+    watch.proves_power_off = first.proves_power_off || std::ranges::count(watch.held_levels, first.name) != 0;
   }
 }
 
@@ -188,8 +190,9 @@ bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
       release(watch, *watch.success);
     return !stays;
   }
-  // Without quorum, it may be this node that is cut off.
-  if (!node_.quorum().quorate) watch.others_lost.clear();
+  // Without quorum, it may be this node that is cut off. The only witness cannot leave it to others, and
+  // may yet get quorum from a device.
+  if (!node_.quorum().quorate && !watch.only_witness) watch.others_lost.clear();
   record_others_lost(target, watch);
   // It has helped to form this view, after its success was announced.
   if (stays && watch.success) record_survival(*watch.success, false);
@@ -215,8 +218,9 @@ void WiringWatch::record_survival(const stonith::Outcome& outcome, bool tell) {
 }
 
 void WiringWatch::record_others_lost(const std::string& target, const Watch& watch) {
-  // A node whose network is fenced sees all the others leave. So the target is told, and does not judge.
-  if (!watch.proves_power_off || watch.life == node_.self()) return;
+  // A node whose network is fenced sees all the others leave. So the target is told, and does not judge,
+  // unless no member is left to tell it.
+  if (!watch.proves_power_off || (watch.life == node_.self() && !watch.only_witness)) return;
   for (const std::string& lost : watch.others_lost) {
     ipc::FenceOutcome event;
     event.set_target(lost);

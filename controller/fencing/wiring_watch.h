@@ -3,7 +3,8 @@
 //
 // There are two proofs. A node is still running after its power was read back as off. Or another member goes
 // down while a healthy one's power is cut as a test, or while the fenced one stays. Every member with quorum
-// but the target draws the latter conclusion, before the DC can ask for the next fencing.
+// but the target draws the latter conclusion, before the DC can ask for the next fencing. The target of a
+// test draws it itself if it had only one other member: it would else fence that one, and cut its own power.
 //
 // The success of a test is held back from the DC and the target until the target, and no other node, has left
 // the membership. With wrong cables the target so keeps its resources, and they start nowhere else.
@@ -53,6 +54,7 @@ class WiringWatch {
     std::optional<stonith::Outcome> success{};  // Only one that proves that the power is off.
     bool proves_power_off = false;              // Of `devices`.
     bool ordered = false;                       // A device has had the order.
+    bool only_witness = false;                  // This node is the target of a test among two members.
     bool held = false;
     std::vector<Done> waiting{};  // For the verdict on a held success.
     std::set<std::string> others_lost{};

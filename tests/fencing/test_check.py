@@ -77,6 +77,39 @@ def swapped_reboot(suite):
         expect(site.switched_off() == ["n2"], f"switched off: {site.switched_off()}")
 
 
+def swapped_pair(suite):
+    with switch_lab(suite, 2, two_node=True, token=1000) as site:
+        with suite.step("of two nodes with swapped outlets the tester loses its power, and the target does not cut its own"):
+            site.load("n1", device("pdu", "n1 n2"), "primitive app ocf:pacemaker:Dummy", "location home app 100: n2",
+                      "primitive db ocf:pacemaker:Dummy", "location near db 100: n1")
+            site.wait_running("db", "n1")
+            site.idle("n1")
+            site.put("wire.pdu.n1", "n2")
+            site.put("wire.pdu.n2", "n1")
+            says(site, "n1", "crm -F fencing check --fire n2", succeeds=False)
+            wait_for(lambda: "n2" in site.switched_off() or "found miswired" in site.lab.log("n2"), PATIENCE,
+                     "an attempt to fence n1", every=0.2)
+            expect(site.switched_off() == ["n1"], f"switched off: {site.switched_off()}")
+            view = site.view("n2")
+            expect(view.running_on("app") == ["n2"] and "n2" not in view.running_on("db") and "UNCLEAN" in site.text("n2"),
+                   site.text("n2"))
+            says(site, "n2", "crm cluster health", "n1 went down in place of n2", "crm fencing cleanup n1", succeeds=False)
+        with suite.step("after the cables are corrected and a cleanup, it fences the tester and takes over"):
+            site.drop("wire.pdu.n1")
+            site.drop("wire.pdu.n2")
+            says(site, "n2", "crm fencing cleanup n1", succeeds=True)
+            wait_for(lambda: any(event["target"] == "n1" and event["status"] == "success" for event in site.history("n2")),
+                     PATIENCE, "the fencing of n1", every=0.2, last=lambda: str(site.history("n2")))
+            site.wait_running("db", seconds=PATIENCE, asking="n2")
+            expect(set(site.switched_off()) == {"n1"}, f"switched off: {site.switched_off()}")
+        with suite.step("with the right cables the same test passes, and no device is blamed"):
+            site.wait_online("n1", "n2", seconds=PATIENCE)
+            site.idle("n1")
+            says(site, "n1", "crm -F fencing check --fire n2", "no other node went down", succeeds=True)
+            site.wait_online("n1", "n2", seconds=PATIENCE)
+            says(site, "n2", "crm fencing check", "No problems found", succeeds=True)
+
+
 def empty_outlet(suite):
     with switch_lab(suite) as site, suite.step("--fire catches an outlet with nothing on it, and the node stays"):
         site.load("n1", device("pdu", "n1 n2 n3"))
@@ -198,4 +231,4 @@ def secrets(suite):
 
 
 if __name__ == "__main__":
-    main("fencing-check", check_and_fire, swapped_reboot, empty_outlet, two_nodes, history, secrets)
+    main("fencing-check", check_and_fire, swapped_reboot, swapped_pair, empty_outlet, two_nodes, history, secrets)

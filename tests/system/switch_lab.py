@@ -78,9 +78,9 @@ class SwitchLab(Cluster):
 
 
 @contextlib.contextmanager
-def switch_lab(suite, **description):
+def switch_lab(suite, count=3, **description):
     daemon = ["/usr/bin/env", "SYSTOLE_FENCE_DIR=/run/lab", f"{files.LAB_BIN}/systoled"]
-    with suite.laboratory(3, **({"daemon": daemon, "token": 3000} | description)) as lab:
+    with suite.laboratory(count, **({"daemon": daemon, "token": 3000} | description)) as lab:
         site = SwitchLab(lab)
         site.put("fence_switch", SWITCH)
         site.wait_online(*lab.names, seconds=90)
