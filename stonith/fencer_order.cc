@@ -46,9 +46,16 @@ void Fencer::State::on(NodeId, const Timings& timings) {
 
 void Fencer::State::on(NodeId, const Ended& message) {
   executions.on_heard(message.id);
-  if (message.outcome.succeeded) orders.note_success(message.outcome.request);
-  if (history.has_ended(message.id)) return;
+  const bool ended = history.has_ended(message.id);
+  if (message.outcome.succeeded) orders.note_success(message.outcome.request, !ended);
+  if (ended) return;
   const bool harmless = history.never_ordered(message.id);
+  // Its origin gave it up with the new view, while the news of its success was on the way.
+  if (!message.outcome.succeeded && !harmless && orders.has_succeeded(message.id, message.outcome.request)) {
+    history.take_details(message.id);
+    history.mark_ended(message.id);
+    return orders.close(message.id);
+  }
   const Outcome outcome = history.record(message).outcome;
   const Request& request = outcome.request;
   if (cuts(request.action)) {

@@ -111,6 +111,23 @@ class FencingRequestsTest : public ClusterTest {
     while (cluster->fenced.empty()) ASSERT_TRUE(cluster->loop.step());
   }
 
+  // Before the news of the success is delivered. Returns whether each outcome that n4 alerts is a success.
+  std::vector<bool> outcomes_if_the_target_rejoins_early() {
+    const auto told = std::make_shared<std::vector<bool>>();
+    cluster->node("n4").on_fencing([told](const stonith::Outcome& o) { told->push_back(o.succeeded); });
+    cluster->crash("n2");
+    while (cluster->fenced.empty() && cluster->loop.step()) {
+    }
+    cluster->run_for(cluster->fencing_takes);
+    cluster->boot("n2");
+    cluster->run_for(Seconds(1));
+    for (const char* on : {"n1", "n4"}) {
+      const ipc::Response history = ask(on, of_kind(ipc::FenceRequest::HISTORY));
+      EXPECT_TRUE(history.fencing_size() == 1 && history.fencing(0).succeeded()) << history.DebugString();
+    }
+    return *told;
+  }
+
   std::unique_ptr<Random> random = system_random();
   std::map<std::string, DaemonTimers> timers;
   std::map<std::string, std::unique_ptr<Service>> services;
@@ -194,18 +211,14 @@ TEST_F(FencingRequestsTest, BesideAnOlderDaemonATargetThatSurvivesItsTestLeaves)
   EXPECT_EQ(cluster->node("n1").view().members.size(), 4U);
 }
 
-TEST_F(FencingRequestsTest, AnAttemptIsListedOnceIfItsTargetRejoinsBeforeTheNewsOfItsSuccess) {
-  cluster->crash("n2");
-  while (cluster->fenced.empty()) ASSERT_TRUE(cluster->loop.step());
-  cluster->run_for(cluster->fencing_takes);
-  cluster->boot("n2");
-  cluster->run_for(Seconds(1));
-  for (const char* on : {"n1", "n4"}) {
-    const ipc::Response history = ask(on, of_kind(ipc::FenceRequest::HISTORY));
-    ASSERT_EQ(history.fencing_size(), 1) << on;
-    EXPECT_TRUE(history.fencing(0).succeeded());
-    EXPECT_EQ(cluster->node(on).fencer().history().size(), 2U) << "no failure has crossed the success";
-  }
+TEST_F(FencingRequestsTest, NoFailureIsToldAfterTheSuccessThatItHasCrossed) {
+  EXPECT_THAT(outcomes_if_the_target_rejoins_early(), ElementsAre(true));
+}
+
+TEST_F(FencingRequestsTest, NoFailureIsToldAfterTheSuccessOfAnotherExecutor) {
+  cluster->configure("constraints", R"(<rsc_location id="ban" rsc="fencing" node="n1" score="-INFINITY"/>)");
+  ASSERT_TRUE(cluster->settle());
+  EXPECT_THAT(outcomes_if_the_target_rejoins_early(), ElementsAre(true));
 }
 
 TEST_F(FencingRequestsTest, EveryMemberListsAWaitingRequestForClientsThatAskForIt) {
@@ -296,6 +309,17 @@ TEST_F(FencingRequestsTest, ACleanShutdownDuringATestIsNoMiswiring) {
   EXPECT_EQ(cluster->node("n1").view().members.size(), 4U);
   cluster->run_for(Seconds(30));
   EXPECT_THAT(miswired("n1"), IsEmpty());
+}
+
+TEST_F(FencingRequestsTest, ATargetJudgesItsTestIfNoThirdMemberCan) {
+  cluster->fence_lies = true;
+  for (const char* name : {"n2", "n4", "n5"}) cluster->node(name).shutdown();
+  cluster->run_for(Seconds(10));
+  ASSERT_EQ(cluster->node("n3").view().members.size(), 2U);
+  begin_slow_test("n3");
+  cluster->crash("n1");
+  cluster->run_for(Seconds(3));
+  EXPECT_EQ(miswired("n3"), (Names{"n1", "n3"}));
 }
 
 TEST_F(FencingRequestsTest, ALossBeforeADeviceHasTheOrderIsNoMiswiring) {

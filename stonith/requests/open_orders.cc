@@ -1,11 +1,13 @@
 #include "stonith/requests/open_orders.h"
 
+#include <algorithm>
+
 namespace systole::stonith {
 
 const OpenOrders::Entry* OpenOrders::admit(const Order& order) {
   // It crossed the news that it is done: a second shot would hit the target's next life.
   for (std::size_t i = order.successes; i < successes_.size(); ++i)
-    if (covers(successes_[i], order.request)) return nullptr;
+    if (covers(successes_[i].request, order.request)) return nullptr;
   Entry entry{order.request, order.attempt, std::nullopt, order.executor, since(order.id)};
   if (const auto known = entries_.find(order.id); known != entries_.end()) {
     if (known->second.merged || order.attempt <= known->second.attempt) return nullptr;
@@ -15,6 +17,12 @@ const OpenOrders::Entry* OpenOrders::admit(const Order& order) {
   }
   notices_.erase(order.id);
   return &(entries_[order.id] = std::move(entry));
+}
+
+bool OpenOrders::has_succeeded(const RequestId& id, const Request& request) const {
+  const auto last = std::find_if(successes_.rbegin(), successes_.rend(),
+                                 [&](const Success& success) { return covers(success.request, request); });
+  return !entries_.contains(id) && last != successes_.rend() && last->counts;
 }
 
 void OpenOrders::note(const Waiting& waiting) {

@@ -33,19 +33,27 @@ class OpenOrders {
   // The entry that `order` opens or takes to its next attempt. Null: it is a repetition, or done already.
   const Entry* admit(const Order& order);
   void note(const Waiting& waiting);
-  void note_success(const Request& request) { successes_.push_back(request); }
+  // `counts`: it is the first end of its request, and so ends all that it covers.
+  void note_success(const Request& request, bool counts) { successes_.push_back({request, counts}); }
+  // A success of this view has ended the request for its origin before the others knew it as `id`.
+  bool has_succeeded(const RequestId& id, const Request& request) const;
   void close(const RequestId& id);
   void clear();
 
   Result<void> check_invariants() const;
 
  private:
+  struct Success {
+    Request request;
+    bool counts = false;
+  };
+
   WallTime since(const RequestId& id) const;
 
   const Context& context_;
   std::map<RequestId, Entry> entries_;
   std::map<RequestId, Notice> notices_;  // Also of requests that have no order yet.
-  std::vector<Request> successes_;       // In their order.
+  std::vector<Success> successes_;       // In their order.
 };
 
 }  // namespace systole::stonith
