@@ -56,6 +56,13 @@ TEST(ColocationLoops, ARoleAndItsAddressFailOverTogether) {
             (Names{"stop ip n1", "demote db n1", "promote db n3", "start ip n3"}));
 }
 
+// An instance's promotion score counts only on nodes that have been probed.
+TEST(ColocationLoops, AMutualLoopFailsOverInOneTransition) {
+  Scenario s = mutual().runs("db", "1").record("db", '1', "promote").runs("ip", "1").only_on("ip", "3");
+  const Outline plan = s.plan();
+  EXPECT_TRUE(plan.has("promote db n3") && plan.has("start ip n3"));
+}
+
 TEST(ColocationLoops, OfTwoThatContradictEachOtherTheOneThatIsNeededRuns) {
   Scenario s = address_of_database().attribute('1', "rack", "a").attribute('2', "rack", "a");
   colocate(s, "dbs", "ip", "-INFINITY", R"(node-attribute="rack")");
@@ -96,6 +103,8 @@ class RandomLoop {
     if (count > 2 && pick(2) == 0) tie(0, 2);
     for (const char node : {'1', '2', '3'}) s_.attribute(node, "rack", pick(2) == 0 ? "a" : "b");
     if (pick(4) == 0) s_.attribute(any_node(), "standby", "on");
+    // An order restarts one of them.
+    if (pick(4) == 0) s_.add(s_.primitive("gate")).order("gate", fmt::format("r{}", pick(count)));
   }
   std::string xml() { return s_.xml(); }
 
@@ -151,7 +160,7 @@ TEST(ColocationLoops, AnyLoopIsKeptAndComesToRest) {
       if (std::ranges::all_of(plan.decisions, &Decision::blocked)) break;
       document = std::move(simulate(document, plan, {}).after);
     }
-    EXPECT_LT(plans, kMostPlans);
+    EXPECT_LT(plans, kMostPlans) << RandomLoop(seed).xml();
     busy += plans > 0 ? 1 : 0;
   }
   EXPECT_GT(busy, kSeeds / 2);

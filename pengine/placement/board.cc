@@ -189,11 +189,6 @@ void Board::revoke_role(ResourceId primitive, const Term& term) {
   if (options_.reasons) result_.accounts[primitive].promotion_terms.push_back(term);
 }
 
-void Board::tolerate(ResourceId primitive, bool role) {
-  Assignment& assignment = result_.resources[primitive];
-  (role ? assignment.role_tolerated : assignment.node_tolerated) = true;
-}
-
 Placement Board::finish() && {
   begin_turn({});
   for (const NodeId node : nodes_by_name_)

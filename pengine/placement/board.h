@@ -76,7 +76,7 @@ class Board {
   // For close_loops(). `blocker` is as in Assignment, or none. The capacity stays taken.
   void revoke_node(ResourceId primitive, const Term& term, ResourceId blocker);
   void revoke_role(ResourceId primitive, const Term& term);
-  void tolerate(ResourceId primitive, bool role);
+  void tolerate(const Correction& ban) { result_.tolerated.push_back(ban); }
   void propose(const Correction& correction) { result_.proposals.push_back(correction); }
   Placement finish() &&;
 

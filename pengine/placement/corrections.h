@@ -28,8 +28,9 @@ std::vector<Rescue> find_rescues(const Cluster& cluster, const Placement& placem
 // colocated resources in which the placement may have moved them in vain.
 std::vector<Correction> against_moves(const Cluster& cluster, const Placement& placement);
 // Corrections that would keep all that is healthy where it is, in each circle in which closing a loop has
-// cost a healthy resource its last node or its role.
-std::vector<Correction> against_losses_in_loops(const Cluster& cluster, const Placement& placement);
+// cost a healthy resource its last node or its role. A second way also keeps the unpromoted instances so.
+std::vector<std::vector<Correction>> against_losses_in_loops(const Cluster& cluster,
+                                                             const Placement& placement);
 // Those of the corrections in whose circles `staying`, which was made with them, meets more preferences.
 std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving,
                                       const Placement& staying, std::vector<Correction> corrections);

@@ -83,7 +83,7 @@ class LoopCloser {
       const NodeId node = board_[id].node;
       if (!observed_[id].managed || is_among(places, node, link)) continue;
       if (stays(id, dependent) && !primary_leaves(board_, link, node)) {
-        board_.tolerate(id, dependent.by_promotion());
+        tolerate(id, dependent, link);
         continue;
       }
       revoke(id, dependent, link, places.empty() ? missing : ResourceId());
@@ -108,8 +108,8 @@ class LoopCloser {
         if (!observed_[id].managed || !board_[kept].node || !meet(board_[id].node, board_[kept].node, link))
           continue;
         if (stays(id, yielding) && stays(kept, keeping)) {
-          board_.tolerate(id, yielding.by_promotion());
-          board_.tolerate(kept, keeping.by_promotion());
+          tolerate(id, yielding, link);
+          tolerate(kept, keeping, link);
         } else {
           revoke(id, yielding, link, {});
           lost = true;
@@ -165,6 +165,10 @@ class LoopCloser {
     if (end.resource == link.dependent)
       return {Term::Kind::kPrimary, node, -kInfinity, link.id, link.primary};
     return {Term::Kind::kDependent, node, -kInfinity, link.id, link.dependent};
+  }
+
+  void tolerate(ResourceId id, const End& end, const Link& link) {
+    board_.tolerate({id, term_against(end, link, board_[id].node), end.by_promotion()});
   }
 
   void revoke(ResourceId id, const End& end, const Link& link, ResourceId blocker) {

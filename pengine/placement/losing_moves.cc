@@ -123,7 +123,8 @@ std::vector<Correction> against_moves(const Cluster& cluster, const Placement& p
   return corrections;
 }
 
-std::vector<Correction> against_losses_in_loops(const Cluster& cluster, const Placement& placement) {
+std::vector<std::vector<Correction>> against_losses_in_loops(const Cluster& cluster,
+                                                             const Placement& placement) {
   if (placement.proposals.empty()) return {};
   const Configuration& config = cluster.config;
   const Table<ResourceId, ResourceId> circles = circles_of(config);
@@ -142,11 +143,16 @@ std::vector<Correction> against_losses_in_loops(const Cluster& cluster, const Pl
     const bool promoted = state.role == Role::kPromoted;
     if (role == Role::kStopped || (promoted && role != Role::kPromoted)) losing.insert(circles[id]);
     corrections.push_back({id, stay});
-    if (promoted) corrections.push_back({id, stay, true});
+    if (!config.promotable(id)) continue;
+    corrections.push_back({id, {stay.kind, stay.node, promoted ? kInfinity : -kInfinity}, true});
   }
   std::erase_if(corrections,
                 [&](const Correction& each) { return !losing.contains(circles[each.resource]); });
-  return corrections;
+  if (corrections.empty()) return {};
+  std::vector<Correction> lenient = corrections;
+  if (std::erase_if(lenient, [](const Correction& each) { return each.term.score < 0; }) == 0)
+    return {lenient};
+  return {lenient, corrections};
 }
 
 std::vector<Correction> worth_staying(const Cluster& cluster, const Placement& moving,

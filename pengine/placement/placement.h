@@ -80,8 +80,6 @@ struct Assignment {
   // It lacks the quorum that it requires. What no-quorum-policy stops or demotes has `node` and `role`
   // lowered already. What is not active keeps the node that it would get, but may not be started there.
   bool lacks_quorum = false;
-  // It breaks a mandatory colocation of a loop already. It may keep its node or role, but not take it anew.
-  bool node_tolerated = false, role_tolerated = false;
   Choice choice = Choice::kNone;
   int promotion_score = 0;  // In a promotable clone. Negative: it cannot be promoted.
   NodeSet enabled;          // The nodes that it is meant for: all, or those that an opt-in cluster names.
@@ -125,6 +123,9 @@ struct Placement {
   std::vector<Score> scores;            // With PlacementOptions::scores: final and promotion scores.
   // What a loop of colocations has cost its node or role may get another in a placement with these.
   std::vector<Correction> proposals;
+  // The bans that are not applied to primitives which break a mandatory colocation already. These may keep
+  // their node or role, but not take it anew.
+  std::vector<Correction> tolerated;
 
   const Assignment& operator[](ResourceId id) const { return resources[id]; }
 };

@@ -167,14 +167,19 @@ class Election {
            !config_.arrangement(link.dependent).interleave;
   }
 
-  // What is promoted without the other clone already stays so. If that clone runs nowhere, a promotion is
-  // planned and shown as blocked.
-  bool may_do_without(const Candidate& candidate, const Link& link, bool anywhere) const {
-    const bool promoted_here = any_primitive(config_, candidate.instance, [&](ResourceId id) {
+  // What is promoted without the other clone already may stay so. If that clone runs nowhere, a new promotion
+  // is planned and shown as blocked.
+  void do_without(Candidate& candidate, const Link& link, bool anywhere) const {
+    const Term ban{Term::Kind::kPrimary, candidate.node, -kInfinity, link.id, link.primary};
+    const auto is_promoted_here = [&](ResourceId id) {
       const Activity* at = board_.cluster().observed[id].on(candidate.node);
       return at != nullptr && at->role == Role::kPromoted;
-    });
-    return promoted_here ? !primary_leaves(board_, link, candidate.node) : !anywhere;
+    };
+    const bool promoted_here = any_primitive(config_, candidate.instance, is_promoted_here);
+    if (promoted_here ? primary_leaves(board_, link, candidate.node) : anywhere)
+      credit(candidate, ban, ban.score);
+    else if (promoted_here)
+      each_primitive(config_, candidate.instance, [&](ResourceId id) { board_.tolerate({id, ban, true}); });
   }
 
   void add_primary(Candidate& candidate, const Link& link) const {
@@ -192,7 +197,9 @@ class Election {
       credit(candidate, term, together ? -link.score : 0);
     else if (together)
       credit(candidate, term, shares_rating(link) ? 0 : link.score);
-    else if (link.binds() && (!shares_rating(link) || !may_do_without(candidate, link, anywhere)))
+    else if (shares_rating(link))
+      do_without(candidate, link, anywhere);
+    else if (link.binds())
       credit(candidate, term, -kInfinity);
   }
 

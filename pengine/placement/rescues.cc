@@ -77,8 +77,7 @@ class Rescuer {
       for (const Link* link : board_.links().primaries(part.resource)) {
         if (!link->binds() || (link->dependent_role == Role::kPromoted && !part.promoted)) continue;
         const Resource& top = config_[config_[link->primary].top];
-        if (is_bundle(top) || !link->attribute.empty() ||
-            (!link->influence && home_of(cluster_, link->primary)))
+        if (is_bundle(top) || !link->attribute.empty() || (!link->influence && keeps_a_node(link->primary)))
           return {};
         const auto parts = has_instances(top) ? std::vector{top.top} : config_.primitives(link->primary);
         for (const ResourceId primary : parts)
@@ -87,6 +86,13 @@ class Rescuer {
       }
     }
     return stack;
+  }
+
+  // Whether a part of it stays where it is active. What has to move or stop anyway loses nothing by a rescue.
+  bool keeps_a_node(ResourceId resource) const {
+    return any_primitive(config_, resource, [&](ResourceId id) {
+      return placement_[id].node && cluster_.observed[id].on(placement_[id].node) != nullptr;
+    });
   }
 
   // A cluster at rest is disturbed only if the resource is banned from the node of the promoted role.

@@ -171,6 +171,9 @@ class Hearing {
       const int score = best_at(board_, voice_, by_host ? board_.host(node) : node, link.attribute);
       amounts_[node] = only_likes && score < 0 ? 0 : weighted(score, weight);
     }
+    // Turned against it by a loop, the subject's own stickiness would drive it away in every plan.
+    if (speaker == subject_ && weight < 0)
+      if (const NodeId home = home_of(board_.cluster(), subject_)) amounts_[home] = 0;
   }
 
   void soften() {
