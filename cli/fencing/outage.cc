@@ -24,7 +24,7 @@ std::string tenths_text(std::uint64_t milliseconds) {
 
 std::optional<ExpectedOutage> expected_outage(const ipc::FenceCheck& check,
                                               const ipc::FenceCheck::Target& target) {
-  if (!check.enabled() || !target.has_forecast()) return std::nullopt;
+  if (!check.enabled() || !target.member() || !target.has_forecast()) return std::nullopt;
   const std::uint64_t notice = check.usual_detection_ms();
   if (by_watchdog(target)) {
     if (target.watchdog_ms() == 0) return std::nullopt;
@@ -79,7 +79,6 @@ std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target
 std::vector<Finding> outage_findings(const ipc::FenceCheck& check) {
   std::vector<Finding> findings;
   for (const ipc::FenceCheck::Target& target : check.targets()) {
-    if (!target.member()) continue;  // It is lost already, and other findings tell how its fencing goes.
     if (const std::string why = why_no_recovery(check, target); !why.empty())
       findings.push_back({Finding::Grade::kNote, "outage",
                           printable(fmt::format("if {} is lost, no recovery starts: {}", target.node(), why)),

@@ -15,7 +15,7 @@ struct ExpectedOutage {
   std::uint64_t least = 0, most = 0;
   bool complete = false;  // False: the devices' time is not measured yet, and comes on top.
 };
-// Nothing if the node would not be fenced, or if the daemon gives no forecast.
+// Nothing if the node is lost already or would not be fenced, or if the daemon gives no forecast.
 std::optional<ExpectedOutage> expected_outage(const ipc::FenceCheck& check,
                                               const ipc::FenceCheck::Target& target);
 // "9.1 s until recovery starts: 3.6 s to notice, ...". Empty where there is no expected outage.

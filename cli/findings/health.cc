@@ -224,6 +224,9 @@ void Checks::check_nodes() {
     } else if (fencing != nullptr) {
       wrong(fmt::format("{} {}, and is being fenced", name, absence(node)),
             "see the entries on fencing below");
+    } else if (!node.member && seen != nullptr && seen->heard && !shut_down_cleanly(node)) {
+      wrong(fmt::format("{} was heard a moment ago, but is not a member", name),
+            "check again in a few seconds; if this stays, read the logs of both nodes");
     } else if (!node.member && shut_down_cleanly(node)) {
       wrong(fmt::format("{} is stopped: it shut down cleanly", name), "run on that node: crm cluster start");
     } else if (!node.member) {

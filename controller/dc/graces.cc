@@ -85,30 +85,20 @@ stonith::Grace Graces::to_restart(NodeId node, pugi::xml_node state, Time now) c
 }
 
 Graces::Refusal Graces::refusal(NodeId node, pugi::xml_node state, Time now) const {
-  const Crash* crash = fresh_crash(node, state, now);
-  if (crash == nullptr) return Refusal::kNone;
-  if (loops(crash->life, now)) return Refusal::kCrashLoop;
+  if (fresh_crash(node, state, now) == nullptr) return Refusal::kNone;
+  const auto recent = std::ranges::count_if(
+      crashes_, [&](const Crash& crash) { return crash.life.node == node && now - crash.when <= kLoopTime; });
+  if (recent >= kLoopCrashes) return Refusal::kCrashLoop;
   if (skips_probes(state)) return Refusal::kNoProbes;
   return has_interrupted_action(state) ? Refusal::kInterruptedAction : Refusal::kNone;
-}
-
-bool Graces::loops(NodeLife life, Time now) const {
-  const auto recent = std::ranges::count_if(crashes_, [&](const Crash& crash) {
-    return crash.life.node == life.node && now - crash.when <= kLoopTime;
-  });
-  return recent >= kLoopCrashes && fresh_crash(life, now) != nullptr;
 }
 
 // None if the node is known to be down, or if a later incarnation has joined and was lost in another way.
 const Graces::Crash* Graces::fresh_crash(NodeId node, pugi::xml_node state, Time now) const {
   if (std::string_view(state.attribute("expected").value()) != "member") return nullptr;
-  return fresh_crash({node, Incarnation{state.attribute("incarnation").as_ullong()}}, now);
-}
-
-const Graces::Crash* Graces::fresh_crash(NodeLife known, Time now) const {
+  const Incarnation known{state.attribute("incarnation").as_ullong()};
   const auto found = std::ranges::find_if(crashes_, [&](const Crash& crash) {
-    return crash.life.node == known.node && crash.life.incarnation >= known.incarnation &&
-           now - crash.when < kRestart;
+    return crash.life.node == node && crash.life.incarnation >= known && now - crash.when < kRestart;
   });
   return found == crashes_.end() ? nullptr : &*found;
 }

@@ -40,8 +40,6 @@ class Graces {
   // For a node that is no member. `state` is its node_state.
   stonith::Grace to_restart(NodeId node, pugi::xml_node state, Time now) const;
   Refusal refusal(NodeId node, pugi::xml_node state, Time now) const;
-  // Whether this incarnation, or a later one, has just crashed as part of a loop.
-  bool loops(NodeLife life, Time now) const;
 
  private:
   struct Crash {
@@ -49,7 +47,6 @@ class Graces {
     Time when;
   };
   const Crash* fresh_crash(NodeId node, pugi::xml_node state, Time now) const;
-  const Crash* fresh_crash(NodeLife known, Time now) const;
 
   Time started_;
   std::optional<Time> first_quorum_;

@@ -344,8 +344,8 @@ class Text {
     if (e.pending()) return fmt::format("{}: origin={}{}", text, printable(e.origin), aside);
     text += aside;
     text += fmt::format(": delegate={}, device={}, origin={}, {}='{}'", printable(e.executed_by),
-                        printable(e.device), printable(e.origin), e.succeeded ? "completed" : "last-failed",
-                        ctime_text(e.completed));
+                        printable(e.device), printable(e.origin),
+                        e.succeeded || e.called_off ? "completed" : "last-failed", ctime_text(e.completed));
     return text;
   }
 

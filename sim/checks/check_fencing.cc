@@ -25,7 +25,6 @@ class Fencing : public Checker {
     born_[m.life] = bench_.world().now();
     aimed_[m.name].clear();
   }
-  void on_end(Machine& m) override { ends_[m.name].push_back(bench_.world().now()); }
   void on_view(Machine& m, const membership::View& view) override {
     views_[m.name].emplace_back(bench_.world().now(), view.members.size());
   }
@@ -62,7 +61,6 @@ class Fencing : public Checker {
  private:
   void power_lost(const Event& event) {
     off_[event.node] = bench_.world().now();
-    ends_[event.node].clear();
     if (bench_.workload.nodes != 2 || event.by == event.node) return;
     // The shooter was shot by this node, and had fired before. (A device that acts late may do that to
     // anybody.)
@@ -128,7 +126,7 @@ class Fencing : public Checker {
     }
   }
   // A majority may have to shoot many at once; but of its own members only those that could not stop
-  // something, run what a lost ticket's policy "fence" is for, or have just returned in a crash loop.
+  // something, or run what a lost ticket's policy "fence" is for.
   void harmless(const Event& event, const Machine& m) {
     const bool majority = bench_.majority(m);
     if (!majority || event.by == event.node) return;
@@ -139,16 +137,10 @@ class Fencing : public Checker {
     const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
     if (seen == m.view.members.end() || stop_failed_.contains(*seen)) return;
     const bool lost_ticket = without_ticket_ && bench_.world().now() - *without_ticket_ < kAttempts;
-    if ((lost_ticket && ticketed_.contains(*seen)) || in_crash_loop(event.node)) return;
+    if (lost_ticket && ticketed_.contains(*seen)) return;
     bench_.violated("S15 fencing storm",
                     fmt::format("{}, one of a majority, shoots {}, a member that has failed to stop nothing",
                                 event.by, event.node));
-  }
-  // Its daemon has ended three times within 10 minutes while the power stayed on, and the last end is recent.
-  bool in_crash_loop(const std::string& name) {
-    const std::vector<Time>& ends = ends_[name];
-    return ends.size() >= 3 && ends.back() - ends[ends.size() - 3] <= std::chrono::minutes(10) &&
-           bench_.world().now() - ends.back() < kAttempts;
   }
   const Machine* shooter_of(const std::string& name) {
     for (const auto& m : bench_.cluster.machines()) {
@@ -162,7 +154,6 @@ class Fencing : public Checker {
   std::map<NodeId, bool> revoked_;      // The ticket, by each node's document.
   std::optional<Time> without_ticket_;  // When a document last changed that says so, or said so until then.
   std::map<std::string, Time> off_;
-  std::map<std::string, std::vector<Time>> ends_;  // Of each node's daemon, since its power was last off.
   std::map<std::pair<std::string, std::string>, Time> fired_;  // (by, at)
   std::map<std::string, std::string> off_by_;
   RaceLimits limits_{bench_};

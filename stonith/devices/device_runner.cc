@@ -114,7 +114,7 @@ void DeviceRunner::give_time(const JobPtr& job, Milliseconds time) {
 // A BMC has few sessions, and keeps that of a killed agent for a minute. An agent that switches power gets no
 // time, because it could still give its order.
 void DeviceRunner::end_agent(const JobPtr& job) {
-  const bool reads = job->rank == Rank::kCheck || job->action == "status";
+  const bool reads = job->rank != Rank::kAction || job->action == "status";
   if (!reads) return agents_.kill(job->process, SIGKILL);
   if (job->kill_timer != 0) return;
   agents_.kill(job->process, SIGTERM);

@@ -233,8 +233,9 @@ Forecast Race::forecast(const std::string& target) const {
     forecast.wait = Wait::kConfiguredDelay;
   }
   const auto time = time_to_stop(target, forecast.executor);
-  const Milliseconds needed = time ? *time + kHeadStartMargin : Milliseconds(kLeastHeadStart);
-  forecast.too_slow = forecast.lead && needed > *forecast.lead;
+  if (!forecast.lead) return forecast;
+  if (time) forecast.too_slow = *time + kHeadStartMargin > *forecast.lead;
+  if (!forecast.device_time) forecast.too_slow = kLeastHeadStart > *forecast.lead;
   return forecast;
 }
 
