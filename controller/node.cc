@@ -118,6 +118,7 @@ Node::State::State(Parts p)
                 fence_for_dc(std::move(r), std::move(done));
               },
               [this](const std::string& target) { return fencer.withdraw(target); },
+              [this](NodeId node, Duration time) { parts.membership->keep_out(node, time); },
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
       watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
                 parts.membership, &bus, &replica, [this] { return parts.local_now(); }}),

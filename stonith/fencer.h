@@ -54,8 +54,6 @@ struct Request {
   // A person asks: only configured delays apply, and a waiting request for the same node stops waiting. Never
   // set for a program that may run on both sides of a split, such as an agent or DRBD's handler.
   bool by_administrator = false;
-  // The target's daemon crashes again and again. If it restarts while the request waits, it is fenced anyway.
-  bool ends_crash_loop = false;
   bool operator==(const Request&) const = default;
 };
 

@@ -48,11 +48,7 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
       graces_(ports.clock->now()),
       runner_(ports, log_, self.node, config, view_, replica, fencing_,
               {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
-               effects_.send,
-               [this](stonith::Request request, auto done) {
-                 request.ends_crash_loop = graces_.loops(request.life, ports_.clock->now());
-                 effects_.fence(std::move(request), std::move(done));
-               },
+               effects_.send, effects_.fence,
                [this](const std::string& target) { return *alive_ && effects_.withdraw_fencing(target); },
                effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
                [this] { recheck("a node has yet to be fenced"); }}),
@@ -498,6 +494,9 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
     if (refusal == Graces::Refusal::kCrashLoop)
       log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
                    node.name, Graces::kLoopCrashes, Graces::kLoopTime.count());
+    // Not beyond dc-deadtime: a node that has quorum alone fences the others after that.
+    if (refusal == Graces::Refusal::kCrashLoop && to_fence.contains(node.name))
+      effects_.keep_out(node.id, std::min<Duration>(Graces::kLoopKeptOut, duration_property("dc-deadtime")));
     if (refusal == Graces::Refusal::kNoProbes)
       log_.warning("Not waiting for the daemon of {} to restart: not all resources would be probed there",
                    node.name);

@@ -21,6 +21,9 @@ class Graces {
   // So many crashes within this time are a loop, which a restart will not end.
   static constexpr unsigned kLoopCrashes = 3;
   static constexpr std::chrono::minutes kLoopTime{10};
+  // A daemon that loops is back before a head start is over or a BMC has answered, which would cancel its
+  // fencing. So it is not admitted for this long.
+  static constexpr Seconds kLoopKeptOut{20};
 
   // Why a node whose daemon has just crashed is not waited for.
   enum class Refusal : std::uint8_t { kNone, kCrashLoop, kInterruptedAction, kNoProbes };

@@ -30,6 +30,10 @@ class Flaps {
     record.quarantine = std::min<Duration>(kFirst * (1U << doublings), kLongest);
     return record.quarantine;
   }
+  // A quarantine that somebody else has decided on. It does not lengthen an earlier one of its kind.
+  void hold(NodeId node, Duration time, Time now) {
+    if (Time& until = records_[node].held_until; until <= now) until = now + time;
+  }
   unsigned departures(NodeId node, Time now) const {
     const auto found = records_.find(node);
     return found == records_.end() ? 0 : remembered(found->second, now);
@@ -38,7 +42,8 @@ class Flaps {
   Duration quarantine(NodeId node, Time now) const {
     const auto found = records_.find(node);
     if (found == records_.end()) return {};
-    return std::max<Duration>(found->second.last + found->second.quarantine - now, Duration{});
+    const Record& record = found->second;
+    return std::max({record.last + record.quarantine, record.held_until, now}) - now;
   }
 
  private:
@@ -46,6 +51,7 @@ class Flaps {
     unsigned departures = 0;
     Time last;
     Duration quarantine{};
+    Time held_until;
   };
   static unsigned remembered(const Record& record, Time now) {
     return record.departures -

@@ -35,13 +35,16 @@ class RestartWaitOf : public RestartWait,
   void SetUp() override { run({.nodes = GetParam().first, .home = victim()}); }
   static std::string victim() { return GetParam().second; }
   static bool is_first_of_two() { return GetParam().first == 2 && victim() == "n1"; }
-  unsigned crashes_until_fenced(Duration apart) {
-    unsigned crashes = 0;
-    for (; fenced_.empty() && crashes < 20; ++crashes) {
-      crash_and_restart(victim());
+  void expect_the_third_crash_to_be_fenced(Duration apart) {
+    for (int crashes = 0; crashes < 3; ++crashes) {
       pass(apart);
+      EXPECT_EQ(fenced_, Names{});
+      crash_and_restart(victim());
     }
-    return crashes;
+    EXPECT_LT(time_until_fenced(), Milliseconds(is_first_of_two() ? 5500 : 500));
+    pass(Seconds(60));
+    EXPECT_EQ(fenced_, Names{victim()});
+    EXPECT_EQ(real().where("web").size(), 1U);
   }
 };
 
@@ -64,20 +67,23 @@ TEST_P(RestartWaitOf, ADaemonThatDoesNotComeBackIsFenced) {
   EXPECT_NE(real().where("web")[0], victim());
 }
 
-TEST_P(RestartWaitOf, ACrashLoopIsFenced) {
-  EXPECT_EQ(crashes_until_fenced(Seconds(3)), 3U);
-  EXPECT_EQ(fenced_, Names{victim()});
-}
+TEST_P(RestartWaitOf, ACrashLoopIsFenced) { expect_the_third_crash_to_be_fenced(Seconds(3)); }
 
-TEST_P(RestartWaitOf, ASlowCrashLoopIsFencedOnceAndTheServiceRecovers) {
-  EXPECT_EQ(crashes_until_fenced(Seconds(120)), 3U);
-  EXPECT_EQ(fenced_, Names{victim()});
-  EXPECT_EQ(real().where("web").size(), 1U);
-}
+TEST_P(RestartWaitOf, ASlowCrashLoopIsFencedToo) { expect_the_third_crash_to_be_fenced(Seconds(120)); }
 
 INSTANTIATE_TEST_SUITE_P(EachNode, RestartWaitOf,
                          testing::Values(std::pair{2U, "n1"}, std::pair{2U, "n2"}, std::pair{3U, "n1"},
                                          std::pair{3U, "n2"}, std::pair{3U, "n3"}));
+
+TEST_F(RestartWait, WithoutFencingACrashLoopIsNotKeptOut) {
+  run({.properties = {{"stonith-enabled", "false"}}});
+  for (int i = 0; i < 3; ++i) {
+    pass(Seconds(90));
+    crash_and_restart("n3");
+  }
+  pass(Seconds(3));
+  EXPECT_EQ(machine("n1").view.members.size(), 3U);
+}
 
 TEST_F(RestartWait, CrashesThatAreFarApartAreNoLoop) {
   run({});

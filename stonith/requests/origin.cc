@@ -54,7 +54,7 @@ void Origin::ask(Request request, Done done) {
       });
   const RequestId id = next_id();
   Pending& p = pending_[id.number];
-  if (overtakes) p.start = Start::without_delays(context.now());
+  if (overtakes) p.start = Start{.at = context.now(), .served_device_delays = true};
   p.id = id;
   p.request = std::move(request);
   p.grounds = parts_.roster.grounds(p.request);
@@ -119,7 +119,6 @@ void Origin::renew(Key key) {
       p.lacks_priorities = parts_.devices.registry().priority_delay > Milliseconds::zero();
     }
   }
-  follow_crash_loop(p);
   if (!known.attempts.empty()) parts_.context.send(Details{{std::move(known)}});
   if (p.with_fallback) announce(p, p.wait, p.wait_until);
   issue(key);

@@ -100,7 +100,6 @@ class Origin {
   void announce(Pending& p, Wait wait, Time until);
   void adopt_priorities(Key key, const Request& request);
   void hurry(Key key, std::string_view why);
-  void follow_crash_loop(Pending& p);
 
   Parts parts_;
   Fallback* fallback_ = nullptr;

@@ -142,18 +142,4 @@ void Origin::hurry(Key key, std::string_view why) {
   issue(key);
 }
 
-// A daemon restarts in less time than the head start of two nodes, and would escape every request. As a
-// member it hears the order, so there is no race to wait for.
-void Origin::follow_crash_loop(Pending& p) {
-  const NodeLife* back = parts_.roster.member(p.request.life.node);
-  if (!p.request.ends_crash_loop || p.attempt != 0 || back == nullptr) return;
-  if (back->incarnation <= p.request.life.incarnation) return;
-  parts_.context.log.notice("Fencing {} although it has rejoined, because its daemon keeps crashing",
-                            p.request.target);
-  p.request.life = *back;
-  p.grounds = parts_.roster.grounds(p.request);
-  p.start = Start::without_delays(parts_.context.now());
-  parts_.context.ports.timers->cancel(p.hold_timer);
-}
-
 }  // namespace systole::stonith

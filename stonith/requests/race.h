@@ -19,8 +19,6 @@ struct Start {
   Wait wait = Wait::kNone;
   bool served_delay = false;          // Request::delay has passed by then.
   bool served_device_delays = false;  // So have those of the first level's devices.
-
-  static Start without_delays(Time at) { return {at, Wait::kNone, true, true}; }
 };
 
 class Race {
