@@ -15,9 +15,9 @@ import subprocess
 import sys
 import tempfile
 
+from lab import packages
 from lab.client import LabError, binaries
 
-PEER = "/usr/sbin/crm_simulate"
 STATES = ("fresh", "running", "node-lost")
 SIZES = {"8x500": (8, 500), "8x2000": (8, 2000), "32x1000": (32, 1000), "16x2000": (16, 2000)}
 PARTS = [*SIZES, "large", "clones", "growth"]
@@ -62,10 +62,10 @@ def clones(nodes, count, changed=False):
             + f"</nodes><resources>{resources}</resources><constraints/></configuration><status>{states}</status></cib>")
 
 
-def _cpu(*command):
+def _cpu(*command, **variables):
     """CPU seconds and MiB of a process that must succeed."""
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True,
-                          env={**os.environ, "TZ": "UTC", "LC_ALL": "C"}) as child:
+                          env={**os.environ, "TZ": "UTC", "LC_ALL": "C", **variables}) as child:
         errors = child.stderr.read()
         _, status, usage = os.wait4(child.pid, 0)
         child.returncode = os.waitstatus_to_exitcode(status)
@@ -84,7 +84,11 @@ def _inside(path):
 class Bench:
     def __init__(self, options, directory):
         self.runs, self.directory, self.rows, self.missed = options.runs or 5, directory, [], []
-        self.peer = os.access(PEER, os.X_OK)
+        try:
+            self.peer = packages.unpacked("pacemaker")
+        except packages.PackageError as error:
+            self.peer = None
+            print(f"   Pacemaker is left out: {error}")
         self.baseline = options.baseline and f"{options.baseline}/crm_simulate"
         if self.baseline and not os.access(self.baseline, os.X_OK):
             raise LabError(f"--baseline: there is no program {self.baseline}")
@@ -118,7 +122,8 @@ class Bench:
                 before.append(_cpu(self.baseline, "--xml-file", path, "--run")[0])
             if with_peer and self.peer and sum(theirs) < PEER_ENOUGH:
                 self.progress(f"{name}: run {turn + 1} of the peer")
-                theirs.append(_cpu(PEER, "--xml-file", path, "--run")[0])
+                theirs.append(_cpu(f"{self.peer}/usr/sbin/crm_simulate", "--xml-file", path, "--run",
+                                   **packages.pacemaker_environment(self.peer))[0])
         self.progress(f"{name}: planning again and again")
         row = {"name": name, "mb": os.path.getsize(path) / 1e6, "ours": statistics.median(ours), "memory_mib": memory,
                **_inside(path)}
@@ -197,8 +202,6 @@ def measure(options):
         raise LabError(f"no such part: {' '.join(sorted(unknown))}; there are: {' '.join(PARTS)}")
     with tempfile.TemporaryDirectory(prefix="systole-bench-engine-") as directory:
         bench = Bench(options, directory)
-        if not bench.peer:
-            print(f"   {PEER} (pacemaker-cli-utils) is not installed: nothing to compare with")
         if set(parts) != {"growth"}:
             print(f"{'':24} {'document':>9} {'ours s':>8} {'parse':>8} {'plan':>8} {'reasons':>8} {'again':>11} {'memory':>11}"
                   f" {'actions':>7}{' baseline s' if bench.baseline else ''} {'peer s':>8} {'times':>7}")

@@ -53,9 +53,8 @@ class Shells:
                        "PATH": f"{self.pacemaker}/usr/sbin:/usr/sbin:/usr/bin:/bin"}
         argv = [f"{binaries()}/crm"]
         if shell == "crmsh":
-            libraries = [entry.path for entry in os.scandir(f"{self.pacemaker}/usr/lib") if "-linux-" in entry.name]
-            environment.update(LD_LIBRARY_PATH=":".join(libraries), PYTHONPATH=f"{self.crmsh}/usr/lib/python3/dist-packages",
-                               PCMK_schema_directory=f"{self.pacemaker}/usr/share/pacemaker")
+            environment.update(packages.pacemaker_environment(self.pacemaker),
+                               PYTHONPATH=f"{self.crmsh}/usr/lib/python3/dist-packages")
             # It insists on logging to /var/log/crmsh.
             argv = ["unshare", "--mount", "sh", "-c", 'mount -t tmpfs log /var/log && mkdir /var/log/crmsh && exec "$@"', "-",
                     packages.PYTHON, f"{self.crmsh}/usr/sbin/crm"]

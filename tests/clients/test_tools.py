@@ -25,9 +25,8 @@ OLD_NODES = ('<nodes><node id="2" uname="N1"><instance_attributes id="nodes-2"><
 def pacemakers(tool, *words, **variables):
     """Runs a tool of Pacemaker 2.1.5 on this host, on files only."""
     root = packages.unpacked("pacemaker")
-    libraries = ":".join(entry.path for entry in os.scandir(f"{root}/usr/lib") if "-linux-" in entry.name)
     done = subprocess.run([f"{root}/usr/sbin/{tool}", *words], text=True, capture_output=True, check=False, timeout=60,
-                          env={"LD_LIBRARY_PATH": libraries, "PCMK_schema_directory": f"{root}/usr/share/pacemaker", **variables})
+                          env=packages.pacemaker_environment(root) | variables)
     expect(done.returncode == 0, f"Pacemaker's {tool} ended with {done.returncode}:\n{done.stdout}{done.stderr}")
     return done.stdout
 

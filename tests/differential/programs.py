@@ -1,6 +1,5 @@
 """Runs the two crm_simulate programs: Systole's, and Debian's build of Pacemaker's, which is the reference."""
 import functools
-import glob
 import gzip
 import hashlib
 import json
@@ -13,6 +12,7 @@ import xml.etree.ElementTree as ET
 
 from documents import text_of
 from history import BEGINNING
+from lab.packages import pacemaker_environment
 from plans import Plan
 
 NOW = "2026-03-04 12:00:00Z"
@@ -85,9 +85,7 @@ class Ours(Program):
 class Reference(Program):
     def __init__(self, root, cache=None):
         """`root` holds the unpacked packages. Answers are kept in the directory `cache`."""
-        libraries = [f"{root}/usr/lib", *glob.glob(f"{root}/usr/lib/*-linux-*")]
-        super().__init__(f"{root}/usr/sbin/crm_simulate",
-                         {"LD_LIBRARY_PATH": ":".join(libraries), "PCMK_schema_directory": f"{root}/usr/share/pacemaker"})
+        super().__init__(f"{root}/usr/sbin/crm_simulate", pacemaker_environment(root))
         self.version, self.cache = self.says("--version").splitlines()[0], cache
 
     def run(self, text, output, *options):

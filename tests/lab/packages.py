@@ -83,6 +83,12 @@ def unpacked(name: str) -> str:
     return root
 
 
+def pacemaker_environment(root: str) -> dict[str, str]:
+    """The variables with which Pacemaker's tools, unpacked in `root`, run on this host."""
+    libraries = [f"{root}/usr/lib", *glob.glob(f"{root}/usr/lib/*-linux-*")]
+    return {"LD_LIBRARY_PATH": ":".join(libraries), "PCMK_schema_directory": f"{root}/usr/share/pacemaker"}
+
+
 def installed_files(*names: str) -> list[str]:
     """The files below /usr of those of the packages that this host has installed."""
     listed = subprocess.run(["dpkg-query", "--listfiles", *names], text=True, capture_output=True, check=False).stdout
