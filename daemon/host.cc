@@ -66,13 +66,16 @@ std::string host_name() {
 
 std::vector<membership::Interface> host_interfaces() { return interfaces_with(IFF_UP); }
 
-bool lacks_carrier(const std::vector<std::string>& addresses) {
-  const auto has_one = [&](unsigned flags) {
-    return std::ranges::any_of(interfaces_with(flags), [&](const membership::Interface& each) {
-      return std::ranges::count(addresses, each.address) != 0;
-    });
-  };
-  return has_one(0) && !has_one(IFF_UP | IFF_RUNNING);
+void Carriers::note_addresses() {
+  for (const membership::Interface& each : interfaces_with(0)) known_.insert(each.address);
+}
+
+bool Carriers::all_lost(const std::vector<std::string>& addresses) {
+  note_addresses();
+  return std::ranges::any_of(addresses, [this](const std::string& each) { return known_.contains(each); }) &&
+         std::ranges::none_of(interfaces_with(IFF_UP | IFF_RUNNING), [&](const membership::Interface& each) {
+           return std::ranges::count(addresses, each.address) != 0;
+         });
 }
 
 std::string program_beside(const std::string& name) {

@@ -118,6 +118,7 @@ class Daemon {
   std::unique_ptr<NodeServices> services_;
   std::unique_ptr<WorkerScheduler> scheduler_;
   std::unique_ptr<ConfigReader> config_reader_;
+  Carriers carriers_;
   NodeLife self_;
   std::unique_ptr<controller::Node> node_;
   std::unique_ptr<controller::Service> service_;
@@ -236,12 +237,13 @@ void Daemon::start_node() {
   parts.scheduler = scheduler_.get();
   parts.cores = processors();
   parts.zone = local_time;
-  parts.lacks_carrier = lacks_carrier;
+  parts.lacks_carrier = std::bind_front(&Carriers::all_lost, &carriers_);
   parts.watchdog = watchdog_;
   parts.ring_host.load = [this](ConfigReader::Done done) { config_reader_->read(std::move(done)); };
   parts.ring_host.digest = setup_.digest;
   parts.ring_host.configured = [this](const membership::ClusterConfig& config) {
     log_.set_level(level_of(config));
+    carriers_.note_addresses();
     read_certificates(config);
   };
   if (setup_.config.provider == membership::Provider::kRing) {

@@ -85,6 +85,10 @@ def lost_cable(suite):
         with case(suite, f"{node} loses its cable and still reaches the BMCs: it is the one that is fenced", node) as pair:
             pair.lose_cable()
             expect_fenced(pair, node)
+    with case(suite, "the same if a network manager removes n1's address with the carrier", "n1") as pair:
+        pair.lose_cable()
+        pair.lab.exec("n1", "ip", "address", "flush", "to", f"10.77.{SERVICE_NET}.1/32", check=True)
+        expect_fenced(pair, "n1")
 
 
 def configured_delays(suite):
