@@ -119,6 +119,7 @@ Node::State::State(Parts p)
               },
               [this](const std::string& target) { return fencer.withdraw(target); },
               [this](NodeId node, Duration time) { parts.membership->keep_out(node, time); },
+              [this](const std::string& target) { return fencer.forecast(target); },
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
       watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
                 parts.membership, &bus, &replica, [this] { return parts.local_now(); }}),

@@ -257,6 +257,7 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
     return;
   tokens_.note_fencing();
   graces_.note_fenced(request.life.node);
+  effects_.keep_out(request.life.node, {});
   fencing_.succeeded(request.target, request.life);
   if (acting_) confirm_down(request.target, request.life);
 }
@@ -494,9 +495,11 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
     if (refusal == Graces::Refusal::kCrashLoop)
       log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
                    node.name, Graces::kLoopCrashes, Graces::kLoopTime.count());
-    // Not beyond dc-deadtime: a node that has quorum alone fences the others after that.
-    if (refusal == Graces::Refusal::kCrashLoop && to_fence.contains(node.name))
-      effects_.keep_out(node.id, std::min<Duration>(Graces::kLoopKeptOut, duration_property("dc-deadtime")));
+    // A node that acts alone would run resources while it is kept out, or fence this one.
+    if (refusal == Graces::Refusal::kCrashLoop && to_fence.contains(node.name) &&
+        !starts_with_quorum(node.votes, quorum_) &&
+        property(document, "no-quorum-policy", effects_.local_now()) != "ignore")
+      effects_.keep_out(node.id, effects_.forecast_fencing(node.name).most + Graces::kLoopKeptOut);
     if (refusal == Graces::Refusal::kNoProbes)
       log_.warning("Not waiting for the daemon of {} to restart: not all resources would be probed there",
                    node.name);

@@ -22,7 +22,7 @@ class Graces {
   static constexpr unsigned kLoopCrashes = 3;
   static constexpr std::chrono::minutes kLoopTime{10};
   // A daemon that loops is back before a head start is over or a BMC has answered, which would cancel its
-  // fencing. So it is not admitted for this long.
+  // fencing. So it is not admitted until it is fenced, or for this long after the fencer's wait.
   static constexpr Seconds kLoopKeptOut{20};
 
   // Why a node whose daemon has just crashed is not waited for.

@@ -30,10 +30,8 @@ class Flaps {
     record.quarantine = std::min<Duration>(kFirst * (1U << doublings), kLongest);
     return record.quarantine;
   }
-  // A quarantine that somebody else has decided on. It does not lengthen an earlier one of its kind.
-  void hold(NodeId node, Duration time, Time now) {
-    if (Time& until = records_[node].held_until; until <= now) until = now + time;
-  }
+  // A quarantine that somebody else has decided on. It replaces an earlier one of its kind.
+  void hold(NodeId node, Duration time, Time now) { records_[node].held_until = now + time; }
   unsigned departures(NodeId node, Time now) const {
     const auto found = records_.find(node);
     return found == records_.end() ? 0 : remembered(found->second, now);

@@ -13,6 +13,12 @@ class RestartWait : public ServiceCluster {
     crash(name);
     cluster_->boot_after(machine(name), Milliseconds(1200));
   }
+  void crash_three_times(const std::string& name) {
+    for (int crashes = 0; crashes < 3; ++crashes) {
+      pass(Seconds(90));
+      crash_and_restart(name);
+    }
+  }
   void set_attribute(const std::string& on, const std::string& name, const std::string& value) {
     node(on).set_attribute(on, name, value, false, [](const Result<void>& set) { EXPECT_TRUE(set); });
   }
@@ -77,12 +83,47 @@ INSTANTIATE_TEST_SUITE_P(EachNode, RestartWaitOf,
 
 TEST_F(RestartWait, WithoutFencingACrashLoopIsNotKeptOut) {
   run({.properties = {{"stonith-enabled", "false"}}});
-  for (int i = 0; i < 3; ++i) {
-    pass(Seconds(90));
-    crash_and_restart("n3");
-  }
+  crash_three_times("n3");
   pass(Seconds(3));
   EXPECT_EQ(machine("n1").view.members.size(), 3U);
+}
+
+TEST_F(RestartWait, ANodeThatHasQuorumAloneIsNotKeptOut) {
+  run({.nodes = 2,
+       .home = "n2",
+       .properties = {{"startup-fencing", "false"}},
+       .quorum = {.wait_for_all = false}});
+  crash_three_times("n1");
+  pass(Seconds(3));
+  EXPECT_EQ(machine("n2").view.members.size(), 2U);
+  pass(Seconds(60));
+  EXPECT_EQ(actions_, Names{});
+}
+
+TEST_F(RestartWait, ANodeThatIgnoresQuorumIsNotKeptOut) {
+  run({.nodes = 2,
+       .home = "n2",
+       .properties = {{"startup-fencing", "false"}, {"no-quorum-policy", "ignore"}}});
+  crash_three_times("n1");
+  pass(Seconds(3));
+  EXPECT_EQ(machine("n2").view.members.size(), 2U);
+  pass(Seconds(60));
+  EXPECT_EQ(actions_, Names{});
+}
+
+TEST_F(RestartWait, ACrashLoopIsFencedAfterALongWaitToo) {
+  run({.nodes = 2, .home = "n2", .properties = {{"stonith-head-start", "40s"}}});
+  crash_three_times("n1");
+  EXPECT_LT(time_until_fenced(), Seconds(41));
+  EXPECT_EQ(fenced_, Names{"n1"});
+}
+
+TEST_F(RestartWait, ANodeThatWasFencedForACrashLoopMayJoinAtOnce) {
+  run({});
+  crash_three_times("n3");
+  ASSERT_LT(time_until_fenced(), Seconds(1));
+  ASSERT_LT(time_until([this] { return machine("n3").alive(); }), Seconds(15));
+  EXPECT_LT(time_until([this] { return machine("n1").view.members.size() == 3; }), Seconds(2));
 }
 
 TEST_F(RestartWait, CrashesThatAreFarApartAreNoLoop) {

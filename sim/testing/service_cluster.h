@@ -21,6 +21,7 @@ class ServiceCluster : public testing::Test {
     std::map<std::string, std::string> properties{};
     std::string resources{}, constraints{};
     bool newcomer = false;  // ClusterShape::newcomer
+    membership::QuorumOptions quorum{};
   };
 
   // All daemons have been started, and no time has passed.
@@ -34,6 +35,7 @@ class ServiceCluster : public testing::Test {
     shape.nodes = setup.nodes;
     shape.default_token = true;
     shape.newcomer = setup.newcomer;
+    shape.quorum = setup.quorum;
     shape.cib = fmt::format(
         R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>)"
         R"(<crm_config><cluster_property_set id="set">{}</cluster_property_set></crm_config><nodes>{}</nodes>)"
