@@ -6,6 +6,7 @@
 #include "controller/actions.h"
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/plan_settings.h"
+#include "controller/dc/stop_failure_changes.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
@@ -270,6 +271,9 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
   log_.notice("{} is confirmed down", target);
   for (cib::Op& mark : NotificationLedger::fenced(target, replica_.document()))
     submit(std::move(mark), "the notifications that are owed");
+  // No plan has recorded them if an administrator has fenced the node, and its history is about to be erased.
+  if (auto records = record_failed_stops(replica_.document(), {target}))
+    submit(std::move(*records), "the stops that have failed");
   submit(confirmed_down(replica_.document(), target, id), "a node's fencing", true);
 }
 

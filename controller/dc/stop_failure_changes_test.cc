@@ -192,6 +192,49 @@ TEST_F(StopFailures, AProbeThatFailsOnTheFencedNodeLeavesTheHealthyCopyAlone) {
   EXPECT_THAT(blocked()[0].remedy, HasSubstr("crm resource cleanup web"));
 }
 
+// `web` follows `fs` in a group, which must be with `disk`. `other` has nothing to do with them.
+class StopFailuresInAStack : public StopFailures {
+ protected:
+  void SetUp() override {
+    StopFailures::SetUp();
+    const auto dummy = [](const char* id) {
+      return fmt::format(R"(<primitive id="{}" class="ocf" provider="pacemaker" type="Dummy"/>)", id);
+    };
+    configure(fmt::format(R"(<clone id="disks">{}</clone><group id="g">{}{}</group>{})", dummy("disk"),
+                          dummy("fs"), web(), dummy("other")));
+    document_.section("constraints").append_buffer(kTie.data(), kTie.size());
+    prefer_n2();
+    recover_from_n2_on_n1();
+    for (const char* resource : {"disk", "fs", "other"}) ran(1, "start", 0, resource);
+    idle_since_boot_ = true;
+  }
+  std::vector<std::string> stopped_on_n2() const {
+    std::vector<std::string> all;
+    for (const pengine::Action& a : plan().graph.actions)
+      if (a.task == "stop" && a.node == "n2") all.push_back(a.resource);
+    return all;
+  }
+  static constexpr std::string_view kTie =
+      R"(<rsc_colocation id="c" rsc="g" with-rsc="disks" score="INFINITY"/>)";
+};
+
+TEST_F(StopFailuresInAStack, AllThatMustRunTogetherIsKeptOffTheBrokenNode) {
+  for (const char* resource : {"disk", "fs", "web", "other"}) ran(2, "monitor", 1, resource);
+  EXPECT_THAT(actions(), IsEmpty());
+  EXPECT_THAT(stopped_on_n2(), ElementsAre("other"));
+  ASSERT_EQ(blocked().size(), 3U);
+  EXPECT_THAT(blocked()[2].cause, HasSubstr("web failed to stop, and then the probe of fs failed there"));
+}
+
+TEST_F(StopFailuresInAStack, ItReturnsOnlyOnceAllProbesHaveSucceeded) {
+  idle_since_boot_ = false;
+  for (const char* resource : {"web", "fs", "disk"}) {
+    EXPECT_THAT(actions(), IsEmpty()) << resource;
+    ran(2, "monitor", 7, resource);
+  }
+  EXPECT_THAT(actions(), ElementsAre("stop@n1", "start@n2"));
+}
+
 TEST_F(StopFailures, TheResourceReturnsOnlyOnceItsProbeHasSucceeded) {
   prefer_n2();
   recover_from_n2_on_n1();

@@ -1,7 +1,10 @@
 #include "controller/local/left_alone.h"
 
+#include <algorithm>
+#include <iterator>
+
 #include "pengine/analysis/left_alone.h"
-#include "pengine/observed/stop_records.h"
+#include "pengine/analysis/stop_failures.h"
 
 namespace systole::controller {
 
@@ -9,7 +12,8 @@ namespace systole::controller {
 void LeftAlone::note(const cib::Document& document, LocalTime now) {
   std::vector<std::string> suspects;
   for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(document))
-    if (record.failure.node == node_) suspects.push_back(record.failure.resource);
+    if (record.failure.node == node_)
+      std::ranges::move(pengine::suspects_of(document, now, record), std::back_inserter(suspects));
   for (const std::string& resource : pengine::left_alone(document, now, node_, suspects))
     started_.remember_left_alone(resource);
 }

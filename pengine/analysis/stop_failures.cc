@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/config/basics.h"
+#include "pengine/observed/companions.h"
+#include "pengine/observed/counts.h"
 
 namespace systole::pengine {
 namespace {
@@ -34,24 +37,32 @@ BlockedStop explain_block(const FailedStop& failure, const FailedStop& earlier) 
                   engine::without_instance(failure.resource), failure.node)};
 }
 
-bool probe_fails(const cib::Document& document, const FailedStop& earlier) {
+// The resources whose probes have failed since the recorded fencing, and which are kept off the node for
+// that.
+std::vector<std::string> failed_probes(const cib::Document& document, LocalTime now,
+                                       const StopFailureRecord& record) {
   const pugi::xml_node state =
-      document.section("status").find_child_by_attribute("node_state", "uname", earlier.node.c_str());
-  const pugi::xml_node history = state.child("lrm")
-                                     .child("lrm_resources")
-                                     .find_child_by_attribute("lrm_resource", "id", earlier.resource.c_str());
-  return state.attribute("incarnation").value() != earlier.incarnation &&
-         !history.find_child(is_idle_since_boot).empty();
+      document.section("status").find_child_by_attribute("node_state", "uname", record.failure.node.c_str());
+  if (state.attribute("incarnation").value() == record.failure.incarnation) return {};
+  std::set<std::string> failed;
+  for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children("lrm_resource"))
+    if (history.find_child(is_idle_since_boot)) failed.insert(history.attribute("id").value());
+  if (failed.empty()) return {};
+  std::vector<std::string> suspects = suspects_of(document, now, record);
+  std::erase_if(suspects, [&](const std::string& name) { return !failed.contains(name); });
+  return suspects;
 }
 
-std::optional<BlockedStop> explain_ban(const cib::Document& document, const StopFailureRecord& record) {
-  const auto& [node, resource, incarnation] = record.failure;
-  const bool excluded = record.stage == StopFailureRecord::Stage::kExcluded;
-  if (!excluded && !probe_fails(document, record.failure)) return {};
+BlockedStop explain_ban(const StopFailureRecord& record, const std::string& resource) {
+  const auto& [node, unstopped, incarnation] = record.failure;
+  const bool own = resource == unstopped,
+             excluded = own && record.stage == StopFailureRecord::Stage::kExcluded;
+  const std::string probe =
+      own ? "its probe failed there" : fmt::format("the probe of {} failed there", resource);
   BlockedStop ban{
       node, resource,
-      fmt::format("Resource {0} is kept off {1}: {1} was fenced because {0} failed to stop, and then {2}",
-                  resource, node, excluded ? "it failed to stop there again" : "its probe failed there"),
+      fmt::format("Resource {0} is kept off {1}: {1} was fenced because {2} failed to stop, and then {3}",
+                  resource, node, unstopped, excluded ? "it failed to stop there again" : probe),
       fmt::format("Repair {}, then run: crm resource cleanup {}", node, engine::without_instance(resource)),
       excluded ? BlockedStop::Kind::kExcluded : BlockedStop::Kind::kProbeFails};
   if (excluded) ban.remedy += fmt::format("; crm node attribute {} delete {}", node, record.attribute_name());
@@ -59,6 +70,16 @@ std::optional<BlockedStop> explain_ban(const cib::Document& document, const Stop
 }
 
 }  // namespace
+
+std::vector<std::string> suspects_of(const cib::Document& document, LocalTime now,
+                                     const StopFailureRecord& record) {
+  const engine::Configuration config = engine::read_configuration(document, now);
+  std::vector<std::string> names{record.failure.resource};
+  for (const engine::ResourceId id : engine::companions_of(config, record))
+    if (const std::string& name = engine::tally_name(config, id); name != record.failure.resource)
+      names.push_back(name);
+  return names;
+}
 
 std::vector<BlockedStop> blocked_stops(const cib::Document& document, LocalTime now) {
   const std::vector<StopFailureRecord> records = stop_failure_records(document);
@@ -75,8 +96,15 @@ std::vector<BlockedStop> blocked_stops(const cib::Document& document, LocalTime 
         blocked.push_back(explain_block(failure, record->failure));
     }
   }
+  std::set<std::pair<std::string, std::string>> banned;
+  const auto add_ban = [&](const StopFailureRecord& record, const std::string& resource) {
+    if (banned.emplace(record.failure.node, resource).second)
+      blocked.push_back(explain_ban(record, resource));
+  };
   for (const StopFailureRecord& record : records)
-    if (auto ban = explain_ban(document, record)) blocked.push_back(std::move(*ban));
+    if (record.stage == StopFailureRecord::Stage::kExcluded) add_ban(record, record.failure.resource);
+  for (const StopFailureRecord& record : records)
+    for (const std::string& resource : failed_probes(document, now, record)) add_ban(record, resource);
   return blocked;
 }
 

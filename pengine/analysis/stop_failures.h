@@ -10,6 +10,10 @@
 
 namespace systole::pengine {
 
+// The resource of a record and its companions (pengine/observed/companions.h), as histories name them.
+std::vector<std::string> suspects_of(const cib::Document& document, LocalTime now,
+                                     const StopFailureRecord& record);
+
 struct BlockedStop {
   enum class Kind : std::uint8_t {
     kBlocked,     // It may be active on the node, and is left alone until a cleanup.

@@ -44,7 +44,7 @@ struct Setting {
   bool may_expire = true;    // False: failures stay, however old they are.
   bool stop_blocks = false;  // A failed stop blocks the resource instead of fencing the node.
   bool doomed = false;       // The node is to be fenced whatever this history says.
-  bool suspect = false;      // The node has been fenced because this resource failed to stop.
+  bool suspect = false;      // The node has been fenced because this resource or a companion failed to stop.
 };
 
 Presence fold(const Setting& setting, std::span<const Entry> entries);

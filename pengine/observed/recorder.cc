@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "pengine/observed/companions.h"
 #include "pengine/observed/consequences.h"
 #include "pengine/observed/membership.h"
 #include "pengine/observed/migrations.h"
@@ -77,6 +78,17 @@ std::optional<StopFailureRecord::Stage> Recorder::earlier_fencing(NodeId node, c
   return record->stage;
 }
 
+// The same, or because one of its companions failed to stop.
+bool Recorder::is_suspect(NodeId node, const History& history) const {
+  if (stop_records_.empty() || history.xml.find_child(is_idle_since_boot).empty()) return false;
+  if (earlier_fencing(node, history)) return true;
+  const FailedStop now = as_failed_stop(node, history);
+  return std::ranges::any_of(stop_records_, [&](const StopFailureRecord& record) {
+    return record.failure.node == now.node && record.failure.incarnation != now.incarnation &&
+           std::ranges::count(companions_of(config_, record), history.owner) > 0;
+  });
+}
+
 // A node that has left is fenced if a managed resource may still be active there.
 bool Recorder::is_doomed(NodeId node, ResourceId resource) const {
   const NodeState& state = observed_[node];
@@ -99,7 +111,7 @@ Setting Recorder::setting(NodeId node, const History& history) const {
           .may_expire = may_expire(history.owner),
           .stop_blocks = limited,
           .doomed = is_doomed(node, history.owner),
-          .suspect = earlier_fencing(node, history).has_value()};
+          .suspect = is_suspect(node, history)};
 }
 
 void Recorder::record(NodeId node, const History& history) {
@@ -376,7 +388,8 @@ void Recorder::enter_exclusions() {
     if (!node || !owner || config_[owner].removed) continue;
     if (config_.anonymous(owner)) owner = config_.find_resource(config_.definition(owner).id);
     const bool excluded = record.stage == StopFailureRecord::Stage::kExcluded;
-    if (!excluded && !awaits_probe(node, owner)) continue;
+    const auto unprobed = [&](ResourceId id) { return awaits_probe(node, id); };
+    if (!excluded && std::ranges::none_of(companions_of(config_, record), unprobed)) continue;
     const FailureId failure = observed_.failures.add(
         {.resource = owner,
          .node = node,

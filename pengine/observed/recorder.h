@@ -48,6 +48,7 @@ class Recorder {
   Setting setting(NodeId node, const History& history) const;
   FailedStop as_failed_stop(NodeId node, const History& history) const;
   std::optional<StopFailureRecord::Stage> earlier_fencing(NodeId node, const History& history) const;
+  bool is_suspect(NodeId node, const History& history) const;
   bool awaits_probe(NodeId node, ResourceId owner) const;
   bool is_doomed(NodeId node, ResourceId resource) const;
   ResourceId instance_for(ResourceId owner, NodeId node, bool active);

@@ -23,9 +23,9 @@ DATABASE = """#!/bin/sh
 echo "$1 $(hostname)" >>/run/lab/calls
 grep -qx "$(hostname)" /run/lab/broken 2>/dev/null && exit 4
 case $1 in
-start) touch /run/db ;;
-stop) rm -f /run/db ;;
-status) [ -e /run/db ] || exit 3 ;;
+start) touch "/run/${0##*/}" ;;
+stop) rm -f "/run/${0##*/}" ;;
+status) [ -e "/run/${0##*/}" ] || exit 3 ;;
 esac
 """
 
@@ -205,5 +205,27 @@ def broken_node(suite):
             expect(fencings(lab) == ["n2", "n2"], f"fenced: {fencings(lab)}")
 
 
+def broken_node_under_a_group(suite):
+    with suite.laboratory(2, two_node=True) as lab:
+        for node in lab.names:
+            for name in ("fs", "db"):
+                lab.write(node, f"/etc/init.d/{name}", DATABASE, 0o755)
+        cluster = start_cluster(lab)
+        cluster.load("n1", *(f"primitive {name} lsb:{name} op monitor interval=1s op stop on-fail=block" for name in ("fs", "db")),
+                     "group service fs db", "location home service 100: n2")
+        cluster.wait_running("db", "n2", seconds=PATIENCE)
+        with suite.step("a broken node with a blocked group is fenced by hand, and the whole group stays on the other"):
+            files.write(lab.shared("broken"), "n2\n")
+            wait_for(lambda: "(blocked)" in cluster.text("n1"), PATIENCE, "db blocked", last=lambda: cluster.text("n1"))
+            lab.exec("n1", "stonith_admin", "--fence", "n2", check=True)
+            cluster.wait_running("db", "n1", seconds=PATIENCE, asking="n1")
+            lab.start("n2")
+            wait_for(lambda: cluster.text("n1").count("is kept off n2") == 2, PATIENCE, "both kept off n2",
+                     last=lambda: cluster.text("n1"))
+            cluster.idle("n1", PATIENCE)
+            expect("stop n1" not in lab.exec("n1", "cat", "/run/lab/calls", check=True).stdout, "a healthy copy was stopped")
+            expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
+
+
 if __name__ == "__main__":
-    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop, broken_node)
+    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop, broken_node, broken_node_under_a_group)
