@@ -51,7 +51,7 @@ class Election {
   Election(Board& board, ResourceId clone)
       : board_(board), config_(board.config()), clone_(clone), top_(config_[clone].top) {}
 
-  void run() {
+  void run(const std::optional<Sheet>& impartial) {
     each_primitive(config_, clone_, [&](ResourceId id) {
       const ResourceState& state = board_.cluster().observed[id];
       if (state.ceiling == Role::kStopped && config_.anonymous(id)) halted_by_ = state.failure;
@@ -59,7 +59,7 @@ class Election {
     for (const ResourceId instance : board_.ranking(clone_))
       if (const NodeId node = board_[head_of(config_, instance)].node)
         candidates_.push_back(nominate(instance, node));
-    rate_nodes();
+    rate_candidates(impartial);
     std::ranges::stable_sort(candidates_, {}, [](const Candidate& candidate) {
       return std::tuple(!candidate.fixed, -candidate.score, !candidate.promoted_now);
     });
@@ -205,8 +205,7 @@ class Election {
 
   // The candidates' merits are added to the clone's own scores, and those that need the promoted role are
   // heard.
-  void rate_nodes() {
-    Sheet nodes = board_.sheet(clone_);
+  Sheet rate_nodes(Sheet nodes) const {
     for (const Candidate& candidate : candidates_)
       if (candidate.merit >= 0) nodes.add({.kind = Term::Kind::kPromotion}, candidate.node, candidate.merit);
     each_link(&Links::primaries, [&](const Link& link) {
@@ -216,7 +215,16 @@ class Election {
     each_link(&Links::dependents, [&](const Link& link) {
       if (link.primary_role == Role::kPromoted) add_wishes(board_, clone_, link, Force::kGentle, nodes);
     });
+    return nodes;
+  }
+
+  // What follows the unpromoted role would draw the promoted one to its node, and have to leave, in every
+  // plan. So its wishes count only where they keep the roles as they are.
+  void rate_candidates(const std::optional<Sheet>& impartial) {
+    const Sheet with = rate_nodes(board_.sheet(clone_)), without = impartial ? rate_nodes(*impartial) : with;
     for (Candidate& candidate : candidates_) {
+      const bool favoured = with[candidate.node] > without[candidate.node];
+      const Sheet& nodes = favoured == candidate.promoted_now ? with : without;
       const bool fixed = candidate.merit < 0 || candidate.fixed;
       candidate.score = fixed ? candidate.merit : nodes[candidate.node];
       if (fixed) continue;
@@ -287,6 +295,17 @@ int own_merit(const Board& board, ResourceId primitive, NodeId node) {
   return merit;
 }
 
-void promote(Board& board, ResourceId clone) { Election(board, clone).run(); }
+std::optional<Sheet> impartial_scores(const Board& board, ResourceId clone) {
+  const LinkList dependents = board.links().dependents(clone);
+  if (std::ranges::count(dependents, Role::kUnpromoted, &Link::primary_role) == 0) return std::nullopt;
+  Sheet sheet = board.sheet(clone);
+  for (const Link* link : dependents)
+    if (link->primary_role != Role::kUnpromoted) add_wishes(board, clone, *link, Force::kGentle, sheet);
+  return sheet;
+}
+
+void promote(Board& board, ResourceId clone, const std::optional<Sheet>& impartial) {
+  Election(board, clone).run(impartial);
+}
 
 }  // namespace systole::pengine::engine::placing

@@ -1,6 +1,8 @@
 // Promotion: which instances of a promotable clone get the promoted role.
 #pragma once
 
+#include <optional>
+
 #include "pengine/placement/board.h"
 
 namespace systole::pengine::engine::placing {
@@ -14,7 +16,11 @@ int best_promotion_score(const Board& board, ResourceId instance);
 // locations of the promoted role.
 int own_merit(const Board& board, ResourceId primitive, NodeId node);
 
+// The clone's scores without the wishes of those that are colocated with its unpromoted role; nothing if
+// there are none. To be asked before any wish is added to the clone's sheet.
+std::optional<Sheet> impartial_scores(const Board& board, ResourceId clone);
+
 // Gives the placed instances their roles. Of equal candidates, the earlier one in the clone's ranking wins.
-void promote(Board& board, ResourceId clone);
+void promote(Board& board, ResourceId clone, const std::optional<Sheet>& impartial);
 
 }  // namespace systole::pengine::engine::placing

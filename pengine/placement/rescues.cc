@@ -18,6 +18,7 @@ struct Requirement {
   ResourceId resource;  // A primitive, or a clone.
   bool promoted = false;
   const Link* link = nullptr;
+  bool influenced = true;  // No colocation on the way to it has influence=false.
 };
 
 class Rescuer {
@@ -82,13 +83,14 @@ class Rescuer {
         const auto parts = has_instances(top) ? std::vector{top.top} : config_.primitives(link->primary);
         for (const ResourceId primary : parts)
           if (seen.emplace(primary, link->primary_role).second)
-            stack.push_back({primary, link->primary_role == Role::kPromoted, link});
+            stack.push_back(
+                {primary, link->primary_role == Role::kPromoted, link, part.influenced && link->influence});
       }
     }
     return stack;
   }
 
-  // Whether a part of it stays where it is active. What has to move or stop anyway loses nothing by a rescue.
+  // Whether a part of it stays where it is active.
   bool keeps_a_node(ResourceId resource) const {
     return any_primitive(config_, resource, [&](ResourceId id) {
       return placement_[id].node && cluster_.observed[id].on(placement_[id].node) != nullptr;
@@ -116,6 +118,8 @@ class Rescuer {
   bool admits(const Requirement& part, NodeId node) const {
     if (board_.sheet(part.resource)[node] <= -kInfinity) return false;
     if (part.promoted && merit(part, node) < 0) return false;
+    // A worse replica may lack transactions, which is too high a price for a resource that is not critical.
+    if (part.promoted && !part.influenced && is_promoted_elsewhere(part.resource, node)) return false;
     if (is_placed_on(part.resource, node)) return true;
     return any_primitive(config_, part.resource, [&](ResourceId id) {
       return cluster_.observed[id].managed && !is_meant_to_stop(placement_[id]);
@@ -129,6 +133,14 @@ class Rescuer {
 
   bool is_placed_on(ResourceId resource, NodeId node) const {
     return any_primitive(config_, resource, [&](ResourceId id) { return placement_[id].node == node; });
+  }
+
+  bool is_promoted_elsewhere(ResourceId clone, NodeId node) const {
+    NodeSet promoted;
+    each_primitive(config_, clone, [&](ResourceId id) {
+      if (placement_[id].node && placement_[id].role == Role::kPromoted) promoted.insert(placement_[id].node);
+    });
+    return !promoted.empty() && !promoted.contains(node);
   }
 
   // Where the role is now, then the best replica, then the node that has the most of the stack already.

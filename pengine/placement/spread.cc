@@ -111,8 +111,9 @@ void route_connection(Board& board, const Replica& replica) {
 void spread_clone(Board& board, ResourceId clone) {
   std::vector<ResourceId> instances = board.config()[clone].children;
   std::erase_if(instances, [&](ResourceId id) { return board.decided(id); });  // Groups without members.
+  const std::optional<Sheet> impartial = impartial_scores(board, clone);
   seat_instances(board, clone, std::move(instances));
-  if (board.config().arrangement(clone).promotable) promote(board, clone);
+  if (board.config().arrangement(clone).promotable) promote(board, clone, impartial);
 }
 
 }  // namespace
