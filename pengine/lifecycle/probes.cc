@@ -57,10 +57,18 @@ class ProbePlanner {
   bool takes_probes(NodeId id) const {
     const NodeState& state = cluster_.observed[id];
     const Node& node = config_[id];
-    if (!state.probes || state.unclean || node.votes_only) return false;
+    if (!state.probes || node.votes_only) return false;
+    // A node that fences itself also stops what it runs, and the order of that depends on what else is
+    // active.
+    if (state.unclean) return state.cause == FenceCause::kNoQuorum && state.online && runs_anything(id);
     if (state.pending) return state.online;
     if (node.kind == Node::Kind::kGuest && node.container && !stays_up(node.container)) return false;
     return is_reachable(cluster_, placement_, out_, id);
+  }
+
+  bool runs_anything(NodeId node) const {
+    return std::ranges::any_of(cluster_.observed.resources,
+                               [&](const ResourceState& state) { return state.on(node) != nullptr; });
   }
 
   // Nothing runs in a container that is started anew.
