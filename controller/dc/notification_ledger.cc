@@ -77,6 +77,15 @@ bool has_unmanaged(const std::vector<pengine::ResourceStatus>& resources, const 
   });
 }
 
+// After a refresh, a plan does not know that a listener is active, so its late round would pass that one by.
+bool probes_a_listener(const pengine::Graph& graph, const Announcement& entry) {
+  return std::ranges::any_of(graph.actions, [&](const pengine::Action& action) {
+    return action.task == "monitor" && entry.listeners.contains(action.node) &&
+           is_same_primitive(action.resource, entry.instance) &&
+           action_number(action, "CRM_meta_interval", 0) == 0;
+  });
+}
+
 std::string entry_path(const std::string& id) {
   return fmt::format("/cib/status/{}/{}[@id='{}']", kAnnouncementList, kAnnouncementEntry, id);
 }
@@ -89,19 +98,25 @@ std::optional<cib::Op> NotificationLedger::begin(const pengine::Graph& graph, co
   round_of_.clear();
   const std::vector<Announcement> listed = pengine::engine::read_announcements(document);
   std::vector<Announcement> owed;
-  std::map<Claim, std::size_t> rounds;
-  for (std::size_t i = 0; i < graph.actions.size(); ++i) {
-    const auto claim = claim_of(graph.actions[i]);
-    if (!claim) continue;
-    const auto [round, is_new] = rounds.try_emplace(*claim, rounds_.size());
-    if (is_new) {
-      rounds_.emplace_back();
-      for (Announcement& entry : entries_for(*claim, listed, document))
-        rounds_.back().entries.push_back(add_entry(owed, std::move(entry)));
+  std::map<Claim, std::vector<std::size_t>> calls_by_claim;
+  for (std::size_t i = 0; i < graph.actions.size(); ++i)
+    if (const auto claim = claim_of(graph.actions[i])) calls_by_claim[*claim].push_back(i);
+  for (const auto& [claim, calls] : calls_by_claim) {
+    std::set<std::string> listeners;
+    for (const std::size_t call : calls) {
+      listeners.insert(graph.actions[call].node);
+      round_of_.emplace(static_cast<int>(call), rounds_.size());
     }
-    ++rounds_[round->second].calls;
-    round_of_.emplace(static_cast<int>(i), round->second);
+    Round& round = rounds_.emplace_back(Round{.calls = static_cast<unsigned>(calls.size())});
+    for (Announcement& entry : entries_for(claim, listed, document)) {
+      if (claim.late && probes_a_listener(graph, entry)) continue;
+      entry.listeners = listeners;
+      round.entries.push_back(add_entry(owed, std::move(entry)));
+    }
   }
+  for (const Announcement& entry : listed)
+    if (entry.progress == Announcement::Progress::kDone && probes_a_listener(graph, entry))
+      add_entry(owed, entry);
   // The plan may not ask for it again, for example while a fencing fails. It ends all the same.
   for (const Announcement& entry : listed)
     if (entry.progress == Announcement::Progress::kUnderWay && !has_same_change(owed, entry))

@@ -16,7 +16,7 @@ namespace systole::controller {
 class NotificationLedger {
  public:
   // `graph` was planned from `document` and begins now. Lists what its post-notifications announce, keeps
-  // what is still under way or waits for its clone to be managed again, and drops the rest.
+  // what is still under way or waits for its clone to be managed or probed again, and drops the rest.
   std::optional<cib::Op> begin(const pengine::Graph& graph, const cib::Document& document, LocalTime now);
   // An action of that graph has ended, in whatever way. The last call of a round removes the round's entries.
   std::optional<cib::Op> ended(int action);

@@ -193,6 +193,17 @@ TEST_F(OwedNotifications, TheyAreDeliveredAfterMaintenance) {
   expect_promotion_announced({"n1", "n2", "n3"});
 }
 
+TEST_F(OwedNotifications, AReplicaThatIsRefreshedMeanwhileIsToldAfterItsProbe) {
+  slow("promote");
+  score("l2", "1000");
+  run_until("promote");
+  cluster->crash("n3");  // The next transition waits for n2 to hear of that.
+  cluster->run_for(Seconds(4));
+  cluster->node("n4").cleanup("db", "n1", [](const Result<void>&) {});
+  settle();
+  EXPECT_EQ(called("post-promote").count("n1"), 1U);
+}
+
 TEST_F(OwedNotifications, TheyDoNotHoldBackFencing) {
   score("l2", "1000");
   run_until("promote");

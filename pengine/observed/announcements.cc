@@ -1,5 +1,9 @@
 #include "pengine/observed/announcements.h"
 
+#include <fmt/format.h>
+
+#include <sstream>
+
 namespace systole::pengine::engine {
 namespace {
 
@@ -47,6 +51,8 @@ std::vector<Announcement> read_announcements(const cib::Document& document) {
                         .after = entry.attribute("after").value(),
                         .fenced = entry.attribute("fenced").as_bool()};
     if (opposite(change.task) == change.task) continue;  // No change of role.
+    std::istringstream listeners(entry.attribute("listeners").value());
+    for (std::string node; listeners >> node;) change.listeners.insert(node);
     change.progress = progress_of(change, document);
     all.push_back(std::move(change));
   }
@@ -63,6 +69,7 @@ std::string announcements_xml(const std::vector<Announcement>& announcements) {
     entry.append_attribute("instance") = change.instance.c_str();
     entry.append_attribute("node") = change.node.c_str();
     if (!change.after.empty()) entry.append_attribute("after") = change.after.c_str();
+    entry.append_attribute("listeners") = fmt::format("{}", fmt::join(change.listeners, " ")).c_str();
     if (change.fenced) entry.append_attribute("fenced") = true;
   }
   return cib::to_xml(list);

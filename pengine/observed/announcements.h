@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,7 @@ struct Announcement {
   // The transition key of the instance's last result when the change was planned. That result is no evidence
   // of the change: a restart finds a start in the history before it has begun.
   std::string after;
+  std::set<std::string> listeners{};       // The nodes that were to be told.
   bool fenced = false;                     // The node has been fenced since.
   Progress progress = Progress::kNotDone;  // Not stored: what the history says.
 };
