@@ -32,6 +32,8 @@ struct Place {
   Milliseconds start{};       // From the request to the order, all delays included.
   Milliseconds lead{};        // From the first node's order to the second's.
   Milliseconds head_start{};  // From the second node's order to the first's next start.
+  // Where both nodes have the same delay, a wait is named after its longer part.
+  bool waits_for_delays() const { return by_delays || start > (first ? Milliseconds::zero() : 2 * lead); }
   // A node that misses its start has the next so much later.
   Milliseconds period() const { return lead + head_start; }
 };

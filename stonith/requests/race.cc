@@ -191,7 +191,7 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   if (!began_ || (!attempted_ && !missed)) began_ = late ? *lost_at_ : ready;
   const Time usual = *began_ + place.start;
   const auto at = [](Time time, Wait wait) { return Start{time, wait, true, true}; };
-  const Wait plain = place.by_delays ? Wait::kConfiguredDelay : Wait::kHeadStart;
+  const Wait plain = place.waits_for_delays() ? Wait::kConfiguredDelay : Wait::kHeadStart;
   const Time configured = ready + (place.by_delays ? place.start : delays.least());
   // The other node has had its chance. Only the configured delays pass again.
   if (attempted_ && !missed) return at(std::max(usual, configured), plain);
@@ -206,7 +206,8 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   // A request that is merely late has its configured delays, and its next start only if they allow that.
   const bool allowed = next >= ready + delays.least() && next <= ready + delays.most();
   if (undisturbed) return at(allowed ? next : configured, plain);
-  return at(next, exposed ? Wait::kEarlierOrder : Wait::kHeadStart);
+  if (exposed) return at(next, Wait::kEarlierOrder);
+  return at(next, next == usual ? plain : Wait::kHeadStart);
 }
 
 // The member with the lowest id that has a device for the target; if there is none, the lowest such node.
@@ -266,7 +267,7 @@ void Race::forecast_race(const std::string& target, const Plan& plan, Forecast& 
         place_in_race(delays, delays_of(theirs, rival), lower_id, head_start(target, executor));
     const Milliseconds wait = place.start;
     forecast.least = std::min(forecast.least, wait);
-    if (wait > forecast.most) forecast.wait = place.first || place.by_delays ? Wait::kNone : Wait::kHeadStart;
+    if (wait > forecast.most) forecast.wait = place.waits_for_delays() ? Wait::kNone : Wait::kHeadStart;
     forecast.most = std::max(forecast.most, wait);
     // The first node may miss its start, and then has the next one.
     const Milliseconds lead = place.first ? place.lead : place.head_start;

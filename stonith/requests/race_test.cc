@@ -97,6 +97,30 @@ TEST(Forecasts, NameAMemberAsTheExecutorIfOneCan) {
   EXPECT_EQ(c.nodes[2]->fencer->forecast("n3").executor, "n2");
 }
 
+TEST(Waits, ADelayAndAHeadStartAreNamedAfterTheLongerOfThem) {
+  for (const auto& [delay, wait] :
+       {std::pair("2s", Wait::kHeadStart), std::pair("30s", Wait::kConfiguredDelay)}) {
+    TestCluster c(2, device("pdu", {{"pcmk_delay_base", delay}}));
+    EXPECT_EQ(c.nodes[2]->fencer->forecast("n1").wait, wait) << delay;
+    c.view({2});
+    c.fence(2, c.request("n1"));
+    c.time.run(Seconds(1));
+    EXPECT_EQ(c.nodes[2]->fencer->open_requests().at(0).wait, wait) << delay;
+  }
+}
+
+TEST(Waits, ANodeThatWasToFenceItselfWithoutQuorumIsSparedByThoseWhoJoinIt) {
+  TestCluster c(3, device("pdu", {{"pcmk_delay_base", "5s"}}));
+  c.nodes[3]->fencer->on_quorum(false);
+  c.view({3});
+  c.fence(3, c.request("n3"));
+  c.time.run(Seconds(1));
+  c.view({1, 3});  // Only n1 knows yet that this view has quorum.
+  c.time.run(Seconds(60));
+  EXPECT_EQ(c.plant.calls, Orders{});
+  EXPECT_FALSE(c.answers.at(0).succeeded);
+}
+
 TEST(HeadStart, ThePropertySetsIt) {
   TestCluster c(2, device("pdu", {}));
   c.set_property("stonith-head-start", "12s");

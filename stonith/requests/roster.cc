@@ -69,7 +69,7 @@ bool Roster::faces(const std::string& target) const {
 }
 
 Grounds Roster::grounds(const Request& request) const {
-  return {majority(), !is_member(request.target), quorate_, false};
+  return {majority(), !is_member(request.target), quorate_, false, view_.members.size()};
 }
 
 // Who was missed and is back, in the same life or in a newer one, says itself what runs there: after a
@@ -87,6 +87,10 @@ std::string Roster::objection(const Request& request, const Grounds& had) const 
   // As under no-quorum-policy=suicide. If there is another reason to fence the member, the DC asks again.
   if (!had.quorate && quorate_ && !had.absent && !absent)
     return fmt::format("{} has regained quorum since it was asked to fence {}", name, request.target);
+  // The others may have a quorum device's vote before this node hears of it.
+  if (!had.quorate && !had.absent && !absent && view_.members.size() > had.members)
+    return fmt::format("{} had no quorum, and nodes have joined since it was asked to fence {}", name,
+                       request.target);
   if (!had.absent && absent && !quorate_)
     return fmt::format("{} has no quorum, and has lost contact with {} since it was asked to fence it", name,
                        request.target);

@@ -14,6 +14,7 @@ struct Grounds {
   bool absent = false;    // The target was no member.
   bool quorate = false;   // This view has quorum; a quorum device may take it away.
   bool own_wish = false;  // The target asked for it itself, as a DC that cannot stop a resource.
+  std::size_t members = 0;
 };
 
 class Roster {
