@@ -359,7 +359,7 @@ void Engine::wake_at(Time when) {
 void Engine::evaluate() {
   if (runner_.finished()) complete();
   if (!acting_ || scheduling_) return;
-  if (!runner_.active()) stop_failures_.revise(true);
+  if (!runner_.active()) stop_failures_.revise(true, ports_.clock->wall());
   if (stop_failures_.writing()) return;
   if (!due_) {
     if (idle() && departure_at_) {
@@ -533,7 +533,8 @@ void Engine::on_results(const cib::Op& op) {
   pugi::xml_document change;
   if (!change.load_buffer(op.xml.data(), op.xml.size())) return due(true, "a result could not be parsed");
   // Now, because the start that follows takes the stop's place in the history.
-  if (change.select_node("//lrm_rsc_op[@operation='stop']")) stop_failures_.revise(false);
+  if (change.select_node("//lrm_rsc_op[@operation='stop']"))
+    stop_failures_.revise(false, ports_.clock->wall());
   std::set<std::string> keys;
   bool unexpected = false;
   for (const pugi::xpath_node& found : change.select_nodes("//lrm_rsc_op")) {

@@ -166,14 +166,16 @@ std::optional<cib::Op> record_failed_stops(const cib::Document& document,
   return write_records(document, added);
 }
 
-std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions) {
+std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions,
+                                                   LocalTime now) {
   const std::vector<StopFailureRecord> records = pengine::stop_failure_records(document);
   if (records.empty()) return {};
   const ConfiguredResources configured(document.section("resources"));
   std::vector<StopFailureRecord> obsolete;
   std::vector<StopFailureRecord> recovered;
   for (const StopFailureRecord& record : records) {
-    if (is_obsolete(document, configured, record.failure, between_transitions))
+    if (is_obsolete(document, configured, record.failure, between_transitions) &&
+        !pengine::guards_a_companion(document, now, record))
       obsolete.push_back(record);
     else if (between_transitions && record.stage == Stage::kFenced &&
              runs_on_a_member(document, record.failure.resource))

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/local_time.h"
 #include "cib/document.h"
 #include "cib/ops/ops.h"
 
@@ -23,7 +24,8 @@ std::optional<cib::Op> record_failed_stops(const cib::Document& document,
 // Deletes the records of resources that have since stopped or started successfully on the record's node, and
 // of resources that no longer exist. Failing that, marks those that run on another node as recovered. A start
 // counts only if nothing has failed after it, and only `between_transitions`, when its first monitor has run.
-// Nothing if all records are up to date.
-std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions);
+// A record stays while it keeps a companion off the node. Nothing if all records are up to date.
+std::optional<cib::Op> revise_stop_failure_records(const cib::Document& document, bool between_transitions,
+                                                   LocalTime now);
 
 }  // namespace systole::controller

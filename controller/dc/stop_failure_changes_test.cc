@@ -82,7 +82,7 @@ class StopFailures : public testing::Test {
     boot(node);
   }
   void revise(bool between_transitions = true) {
-    apply(revise_stop_failure_records(document_, between_transitions));
+    apply(revise_stop_failure_records(document_, between_transitions, kNow));
   }
   std::size_t records() const { return pengine::stop_failure_records(document_).size(); }
   std::vector<pengine::BlockedStop> blocked() const { return pengine::blocked_stops(document_, kNow); }
@@ -235,6 +235,39 @@ TEST_F(StopFailuresInAStack, ItReturnsOnlyOnceAllProbesHaveSucceeded) {
   EXPECT_THAT(actions(), ElementsAre("stop@n1", "start@n2"));
 }
 
+// `other` is on the same disk, and prefers n2 as well.
+class StopFailuresOfSiblings : public StopFailuresInAStack {
+ protected:
+  void SetUp() override {
+    StopFailuresInAStack::SetUp();
+    const std::string_view xml = R"(<rsc_colocation id="o" rsc="other" with-rsc="disks" score="INFINITY"/>)"
+                                 R"(<rsc_location id="p" rsc="other" node="n2" score="100"/>)"
+                                 R"(<rsc_location id="q" rsc="other" node="n1" score="50"/>)";
+    document_.section("constraints").append_buffer(xml.data(), xml.size());
+  }
+  bool stops_anything() const {
+    return std::ranges::count(plan().graph.actions, "stop", &pengine::Action::task) > 0;
+  }
+};
+
+TEST_F(StopFailuresOfSiblings, NoneMovesBeforeTheProbes) { EXPECT_FALSE(stops_anything()); }
+
+TEST_F(StopFailuresOfSiblings, OneThatHasReturnedStaysAndTheOtherIsStillKeptOff) {
+  for (const char* resource : {"web", "fs"}) ran(1, "stop", 0, resource);
+  for (const char* resource : {"disk", "fs", "web"}) ran(2, "start", 0, resource);
+  revise();
+  EXPECT_FALSE(stops_anything());
+  ran(2, "monitor", 1, "other");
+  revise();
+  EXPECT_FALSE(stops_anything());
+  const pugi::xml_node history = state(2).select_node(".//lrm_resource[@id='other']").node();
+  history.parent().remove_child(history);
+  idle_since_boot_ = false;
+  ran(2, "monitor", 7, "other");
+  revise();
+  EXPECT_EQ(records(), 0U);
+}
+
 TEST_F(StopFailures, TheResourceReturnsOnlyOnceItsProbeHasSucceeded) {
   prefer_n2();
   recover_from_n2_on_n1();
@@ -322,10 +355,10 @@ TEST_F(StopFailures, ASuccessfulStopDeletesTheRecordAtOnceAndAStartAfterItsTrans
 TEST_F(StopFailures, NeitherAProbeNorAStartWhoseMonitorFailsIsASuccess) {
   fence_for_failed_stop(2);
   ran(2, "monitor", 0);
-  EXPECT_FALSE(revise_stop_failure_records(document_, true));
+  EXPECT_FALSE(revise_stop_failure_records(document_, true, kNow));
   ran(2, "start", 0);
   ran(2, "monitor", 1, "web", 10000);
-  EXPECT_FALSE(revise_stop_failure_records(document_, true));
+  EXPECT_FALSE(revise_stop_failure_records(document_, true, kNow));
 }
 
 TEST_F(StopFailures, TheRecordOfADeletedResourceStaysAsLongAsItsHistory) {

@@ -34,8 +34,9 @@ bool StopFailureRecorder::admit(const pengine::Plan& plan, WallTime now) {
   return true;
 }
 
-void StopFailureRecorder::revise(bool between_transitions) {
-  if (!writing()) write(revise_stop_failure_records(replica_.document(), between_transitions));
+void StopFailureRecorder::revise(bool between_transitions, WallTime now) {
+  if (!writing())
+    write(revise_stop_failure_records(replica_.document(), between_transitions, LocalTime(now)));
 }
 
 void StopFailureRecorder::on_change(const cib::Change& change) {

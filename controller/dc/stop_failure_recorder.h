@@ -29,7 +29,7 @@ class StopFailureRecorder {
   // writing() is false.
   bool admit(const pengine::Plan& plan, WallTime now);
   // See revise_stop_failure_records().
-  void revise(bool between_transitions);
+  void revise(bool between_transitions, WallTime now);
   void on_change(const cib::Change& change);
   void reset();  // This node stops acting as DC.
 

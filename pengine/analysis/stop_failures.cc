@@ -81,6 +81,13 @@ std::vector<std::string> suspects_of(const cib::Document& document, LocalTime no
   return names;
 }
 
+bool guards_a_companion(const cib::Document& document, LocalTime now, const StopFailureRecord& record) {
+  const auto is_other = [&](const std::string& name) { return name != record.failure.resource; };
+  if (std::ranges::any_of(failed_probes(document, now, record), is_other)) return true;
+  const engine::Cluster cluster = engine::read_cluster(document, now);
+  return !engine::held_for_probes(cluster.config, cluster.observed, record).empty();
+}
+
 std::vector<BlockedStop> blocked_stops(const cib::Document& document, LocalTime now) {
   const std::vector<StopFailureRecord> records = stop_failure_records(document);
   if (records.empty()) return {};

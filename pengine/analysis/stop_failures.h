@@ -13,6 +13,8 @@ namespace systole::pengine {
 // The resource of a record and its companions (pengine/observed/companions.h), as histories name them.
 std::vector<std::string> suspects_of(const cib::Document& document, LocalTime now,
                                      const StopFailureRecord& record);
+// Whether the record keeps one of the companions off its node.
+bool guards_a_companion(const cib::Document& document, LocalTime now, const StopFailureRecord& record);
 
 struct BlockedStop {
   enum class Kind : std::uint8_t {

@@ -1,8 +1,10 @@
 #include "pengine/observed/companions.h"
 
+#include <algorithm>
 #include <set>
 
 #include "pengine/observed/attribution.h"
+#include "pengine/observed/consequences.h"
 
 namespace systole::pengine::engine {
 
@@ -24,6 +26,30 @@ std::vector<ResourceId> companions_of(const Configuration& config, const StopFai
       if (!config.anonymous(id) || id == config.find_resource(config.definition(id).id))
         companions.push_back(id);
   return companions;
+}
+
+std::vector<ResourceId> held_for_probes(const Configuration& config, const Observed& observed,
+                                        const StopFailureRecord& record) {
+  const NodeId node = config.find_node(record.failure.node);
+  if (!node || !config.policy.probes || config[node].kind != Node::Kind::kCluster || !observed[node].online)
+    return {};
+  std::vector<ResourceId> held = companions_of(config, record);
+  const auto unsought = never_sought(config, node);
+  const auto is_unprobed = [&](ResourceId id) {
+    return !config[id].removed && !config[id].container && !unsought[id.index()] &&
+           !observed[id].known.contains(node);
+  };
+  if (std::ranges::none_of(held, is_unprobed)) return {};
+  const auto is_there = [&](ResourceId id) {
+    return std::ranges::any_of(config.primitives(config[id].top),
+                               [&](ResourceId part) { return observed[part].on(node) != nullptr; });
+  };
+  // A ban must drive nothing away that is there already, as that of a clone beneath it would.
+  const bool in_use = std::ranges::any_of(held, is_there);
+  std::erase_if(held, [&](ResourceId id) {
+    return config.anonymous(id) ? in_use : observed[id].active.empty() || is_there(id);
+  });
+  return held;
 }
 
 }  // namespace systole::pengine::engine

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "pengine/config/configuration.h"
+#include "pengine/observed/observed.h"
 #include "pengine/observed/stop_records.h"
 
 namespace systole::pengine::engine {
@@ -12,5 +12,10 @@ namespace systole::pengine::engine {
 // The record's own primitive, and those that groups and colocations of INFINITY tie to it, directly or not.
 // An anonymous clone is named by its first instance. Empty if the resource is not configured.
 std::vector<ResourceId> companions_of(const Configuration& config, const StopFailureRecord& record);
+
+// Those of them that may not move to the record's node yet, because one of them has not been probed there.
+// Their stop on a healthy node would not wait for the probe that may find this one still broken.
+std::vector<ResourceId> held_for_probes(const Configuration& config, const Observed& observed,
+                                        const StopFailureRecord& record);
 
 }  // namespace systole::pengine::engine

@@ -372,15 +372,6 @@ void Recorder::count_failures() {
         count_failures(node, owner, tally);
 }
 
-// The stop on a healthy node would not wait for the probe that may find this one still broken.
-bool Recorder::awaits_probe(NodeId node, ResourceId owner) const {
-  const ResourceState& state = observed_[owner];
-  const bool probed_there = config_.policy.probes && config_[node].kind == Node::Kind::kCluster &&
-                            !config_[owner].container && !never_sought(config_, node)[owner.index()];
-  return probed_there && observed_[node].online && !state.known.contains(node) &&
-         (!state.active.empty() || config_.anonymous(owner));
-}
-
 void Recorder::enter_exclusions() {
   for (const StopFailureRecord& record : stop_records_) {
     const NodeId node = config_.find_node(record.failure.node);
@@ -388,8 +379,9 @@ void Recorder::enter_exclusions() {
     if (!node || !owner || config_[owner].removed) continue;
     if (config_.anonymous(owner)) owner = config_.find_resource(config_.definition(owner).id);
     const bool excluded = record.stage == StopFailureRecord::Stage::kExcluded;
-    const auto unprobed = [&](ResourceId id) { return awaits_probe(node, id); };
-    if (!excluded && std::ranges::none_of(companions_of(config_, record), unprobed)) continue;
+    std::vector<ResourceId> banned = held_for_probes(config_, observed_, record);
+    if (excluded && std::ranges::count(banned, owner) == 0) banned.push_back(owner);
+    if (banned.empty()) continue;
     const FailureId failure = observed_.failures.add(
         {.resource = owner,
          .node = node,
@@ -399,7 +391,7 @@ void Recorder::enter_exclusions() {
                                     excluded ? "" : "; the node has not been probed since"),
          .policy = OnFail::kFence,
          .history_id = record.failure.resource});
-    observed_.resources[owner].bans.push_back({node, failure});
+    for (const ResourceId id : banned) observed_.resources[id].bans.push_back({node, failure});
   }
 }
 

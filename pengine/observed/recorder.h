@@ -49,7 +49,6 @@ class Recorder {
   FailedStop as_failed_stop(NodeId node, const History& history) const;
   std::optional<StopFailureRecord::Stage> earlier_fencing(NodeId node, const History& history) const;
   bool is_suspect(NodeId node, const History& history) const;
-  bool awaits_probe(NodeId node, ResourceId owner) const;
   bool is_doomed(NodeId node, ResourceId resource) const;
   ResourceId instance_for(ResourceId owner, NodeId node, bool active);
   void enter_failures(Visit& visit);
