@@ -500,7 +500,7 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
       log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
                    node.name, Graces::kLoopCrashes, Graces::kLoopTime.count());
     // A node that acts alone would run resources while it is kept out, or fence this one.
-    if (refusal == Graces::Refusal::kCrashLoop && to_fence.contains(node.name) &&
+    if (refusal == Graces::Refusal::kCrashLoop && to_fence.contains(node.name) && config_.quorum.enabled &&
         !starts_with_quorum(node.votes, quorum_) &&
         property(document, "no-quorum-policy", effects_.local_now()) != "ignore")
       effects_.keep_out(node.id, effects_.forecast_fencing(node.name).most + Graces::kLoopKeptOut);
