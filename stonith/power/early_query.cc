@@ -42,10 +42,13 @@ void EarlyQuery::on_view(const membership::View& view, const std::vector<std::st
       members_.back().silent_since = silence_.number;
   }
   ports_.timers->cancel(std::exchange(review_timer_, 0));
-  review_after(kSettle);
+  on_change();
 }
 
-void EarlyQuery::on_change() { review_after(kSettle); }
+void EarlyQuery::on_change() {
+  review_pause_ = kSettle;
+  review_after(kSettle);
+}
 
 EarlyQuery::Member* EarlyQuery::find(NodeLife life) {
   const auto found = std::ranges::find(members_, life, &Member::life);
@@ -99,7 +102,7 @@ void EarlyQuery::review_after(Duration delay) {
   review_at_ = at;
   review_timer_ = ports_.timers->after(delay, [this] {
     review_timer_ = 0;
-    review_after(kReviewEvery);
+    review_after(std::exchange(review_pause_, std::min(2 * review_pause_, kReviewEvery)));
     check_next();
   });
 }

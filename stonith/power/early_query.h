@@ -93,6 +93,7 @@ class EarlyQuery {
   bool checking_ = false;
   Timers::Id review_timer_ = 0;
   Time review_at_{};
+  Seconds review_pause_ = kSettle;  // Short after a change: the agents' metadata may not have been read yet.
   // Replaced with each view: answers and timers of an earlier one are ignored.
   std::shared_ptr<bool> in_view_ = std::make_shared<bool>(true);
 };
