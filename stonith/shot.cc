@@ -284,7 +284,7 @@ void Shot::use(const Device& device, Next next) {
     wait_delay(device, [this, &device, next](bool, const std::string&) {
       const Step due = step_of(device);
       const auto retries = device.retries.find(request_.action);
-      begin_step(due.action, due.timeout);
+      begin_step(due.action, time_for(device, due));
       act(device, retries == device.retries.end() ? kRetries : retries->second, next);
     });
   });
@@ -367,6 +367,19 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     begin_step("status", step.status_timeout);
     read_back(device, kReadBacks, next);
   });
+}
+
+// A device that has stopped answering with its host would use up its timeout, or ipmitool's half minute.
+Milliseconds Shot::time_for(const Device& device, const Step& step) {
+  const bool configured = device.timeouts.contains(request_.action) ||
+                          device.timeouts.contains(step.action) || device.retries.contains(request_.action);
+  const Milliseconds brief = world_.patience + step.agent_delay;
+  if (!cuts_power() || configured || level_ + 1 == levels_.size() || brief >= step.timeout ||
+      !world_.runner->take_silence(device.id))
+    return step.timeout;
+  world_.log.notice("Fencing {}: device {} has stopped answering, so the next level is tried after {} ms",
+                    request_.target, device.id, brief.count());
+  return brief;
 }
 
 // A BMC that has lost power with its host stays silent. The next level is there for that case, so it does not

@@ -1,7 +1,7 @@
 // Shot: one member's attempt to carry out a fencing request, through the levels of topology and the devices
-// of each (requests/plan.h). Each device has its whole timeout. A device's word is not enough where its agent
-// has the action status: after "off" the state is read back, and only "off" counts; of several devices once
-// more when the last is off.
+// of each (requests/plan.h). Each device has its whole timeout, unless it has fallen silent before. A
+// device's word is not enough where its agent has the action status: after "off" the state is read back, and
+// only "off" counts; of several devices once more when the last is off.
 //
 // reboot is done as off, read back, on, where the agent has all three and nothing else is configured, and
 // always where several devices feed a node: the node is safe, and the result given, before "on" begins. A
@@ -15,6 +15,7 @@
 #include "stonith/devices/device_runner.h"
 #include "stonith/devices/reach.h"
 #include "stonith/fencer.h"
+#include "stonith/requests/head_start.h"
 
 namespace systole::stonith {
 
@@ -38,6 +39,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
     std::function<bool()> outvoted;
     std::function<void(Milliseconds)> delayed;  // A configured delay begins.
     bool device_delays = true;  // False: those of the first level have passed already, the agents' own too.
+    Milliseconds patience = kPatience;  // With a device that has fallen silent, if another level follows.
   };
   Shot(World world, Registry registry, Lists lists, Request request, std::function<void(Result)> done);
 
@@ -88,6 +90,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void begin_step(const std::string& action, Milliseconds timeout);
   void run(const Device& device, DeviceRunner::Done done);
   void after(Duration delay, std::function<void()> then);
+  Milliseconds time_for(const Device& device, const Step& step);
   bool worth_repeating(const Device& device) const;
   void measure();
   void tick();

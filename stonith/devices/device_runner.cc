@@ -16,6 +16,7 @@ constexpr Milliseconds kTurnMost{60000};
 constexpr std::size_t kMostPlugins = 1024;
 // For an agent that only reads to log out of its device. An order may be waiting behind it.
 constexpr Milliseconds kLogout{200};
+constexpr Seconds kLeastSilence{2};
 
 std::string words_of(const ProcessResult& result) {
   std::string_view text = result.errors.empty() ? result.output : result.errors;
@@ -175,6 +176,7 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
   job->set_aside = false;
   if (job->rank != Rank::kQuery)
     give_time(job, job->timeout);  // That it had to wait is not the device's fault.
+  job->started = ports_.clock->now();
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
   job->process = agents_.start_device(job->device.id, std::move(*spec),
@@ -183,11 +185,34 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
                                       });
 }
 
+void DeviceRunner::note_pace(const Job& job, bool answered) {
+  if (job.action != "status") return;
+  const Duration took = ports_.clock->now() - job.started;
+  if (answered) {
+    paces_[job.device.id] = {.answered = took};
+  } else if (const auto pace = paces_.find(job.device.id); pace != paces_.end()) {
+    pace->second.unanswered = std::max(pace->second.unanswered, took);
+  }
+}
+
+bool DeviceRunner::take_silence(const std::string& device) {
+  if (const auto lane = lanes_.find(device); lane != lanes_.end())
+    for (const JobPtr& job : lane->second.running) note_pace(*job, false);
+  const auto pace = paces_.find(device);
+  if (pace == paces_.end() ||
+      pace->second.unanswered < std::max<Duration>(kLeastSilence, 3 * pace->second.answered))
+    return false;
+  paces_.erase(pace);
+  return true;
+}
+
 void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
   const std::string device = job->device.id;
   Lane& lane = lanes_[device];
   std::erase(lane.running, job);
   job->process = 0;
+  note_pace(*job, result.end == ProcessResult::End::kExited &&
+                      (result.code == kStatusOn || result.code == kStatusOff));
   ports_.timers->cancel(std::exchange(job->kill_timer, 0));
   const bool waiting_for_it = jobs_.count(job->id) != 0;
   if (job->set_aside && waiting_for_it) {

@@ -48,6 +48,10 @@ class DeviceRunner {
   void facts(const Device& device, std::function<void(const AgentFacts&)> done);
   const AgentFacts& known_facts(const Device& device) const;  // As far as they are here already.
 
+  // Whether the device has left a question for the power state unanswered for much longer than its last
+  // answer took. It says so only once, until the device has answered again.
+  bool take_silence(const std::string& device);
+
   // As Fencer has them.
   void set_miswired(std::set<std::pair<std::string, std::string>> pairs) { miswired_ = std::move(pairs); }
   bool is_miswired(const std::string& node, const std::string& device) const {
@@ -66,6 +70,11 @@ class DeviceRunner {
     Processes::Id process = 0;
     Timers::Id timer = 0, kill_timer = 0;
     Milliseconds timeout{};
+    Time started{};
+  };
+  struct Pace {
+    Duration answered{},
+        unanswered{};  // The last reading of the power state, and the longest failed one since.
   };
   using JobPtr = std::shared_ptr<Job>;
   struct Lane {
@@ -81,6 +90,7 @@ class DeviceRunner {
   void next(const std::string& device);
   bool make_room(Lane& lane, const Job& job);
   void start(Lane& lane, const JobPtr& job);
+  void note_pace(const Job& job, bool answered);
   void ended(const JobPtr& job, const ProcessResult& result);
   void answer(const JobPtr& job, const Answer& answer);
   void answer_later(const JobPtr& job, Answer answer);
@@ -94,6 +104,7 @@ class DeviceRunner {
   std::map<std::string, lrmd::MetadataCache> metadata_;
   std::map<std::string, AgentFacts> facts_;  // By type.
   std::map<std::string, Lane> lanes_;        // By device.
+  std::map<std::string, Pace> paces_;        // By device.
   std::map<Id, JobPtr> jobs_;
   std::set<std::pair<std::string, std::string>> miswired_;
   Id last_ = 0;

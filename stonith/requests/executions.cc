@@ -60,15 +60,15 @@ void Executions::execute(const Order& order, const Terms& terms, Milliseconds no
         request.target, not_before.count());
     request.delay = not_before;
   }
-  execution.shot = std::make_shared<Shot>(
-      world_of(key, !terms.served_device_delays, postponed ? Wait::kEarlierOrder : Wait::kConfiguredDelay),
-      devices_.registry(), devices_.lists(), std::move(request),
-      [this, key](const Shot::Result& result) { executed(key, result); });
+  execution.shot =
+      std::make_shared<Shot>(world_of(key, terms, postponed ? Wait::kEarlierOrder : Wait::kConfiguredDelay),
+                             devices_.registry(), devices_.lists(), std::move(request),
+                             [this, key](const Shot::Result& result) { executed(key, result); });
   execution.shot->begin();
 }
 
 // A shot is abandoned or has ended before its execution goes, and asks nothing after that.
-Shot::World Executions::world_of(Key key, bool device_delays, Wait wait) {
+Shot::World Executions::world_of(Key key, const Terms& terms, Wait wait) {
   return {context_.ports,
           context_.log,
           &devices_.runner(),
@@ -79,7 +79,8 @@ Shot::World Executions::world_of(Key key, bool device_delays, Wait wait) {
             const Execution& execution = running_.at(key);
             context_.send(Waiting{execution.latest, roster_.view().id, execution.request, wait, time});
           },
-          device_delays};
+          !terms.served_device_delays,
+          terms.patience};
 }
 
 void Executions::executed(Key key, const Shot::Result& result) {

@@ -16,6 +16,7 @@ class Executions {
     Grounds grounds;                    // That it had when it asked; they may be gone by now, if it slept.
     bool served_device_delays = false;  // Start::served_device_delays
     bool by_administrator = false;
+    Milliseconds patience = kPatience;  // Start::patience
   };
 
   Executions(const Context& context, const Roster& roster, DevicePool& devices)
@@ -53,7 +54,7 @@ class Executions {
   };
 
   bool joins(const Order& order);
-  Shot::World world_of(Key key, bool device_delays, Wait wait);
+  Shot::World world_of(Key key, const Terms& terms, Wait wait);
   void executed(Key key, const Shot::Result& result);
   std::vector<std::pair<Key, std::string>> objections() const;
   void wind_up(Key key, const std::string& why);

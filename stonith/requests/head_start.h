@@ -8,6 +8,10 @@
 
 namespace systole::stonith {
 
+// What a device gets that has fallen silent, if another level follows. One of two nodes adds the time until
+// its next start, so that the next level's order does not meet the other node's.
+constexpr Seconds kPatience{10};
+
 constexpr Seconds kLeastHeadStart{5};
 // Part of each head start: the nodes do not notice the loss, and ask for fencing, at the same moment.
 constexpr Seconds kHeadStartMargin{1};

@@ -164,7 +164,8 @@ Executions::Terms Origin::on_order(const RequestId& id, bool merged) {
     if (p.id != id) continue;
     p.ordered = true;
     p.merged |= merged;
-    return {p.grounds, p.start && p.start->served_device_delays, p.request.by_administrator};
+    const Start start = p.start.value_or(Start{});
+    return {p.grounds, start.served_device_delays, p.request.by_administrator, start.patience};
   }
   return {};
 }

@@ -190,7 +190,9 @@ Start Race::start_by_head_start(const Request& request, Time ready, bool missed)
   const bool late = ready == now && lost_at_ && now - *lost_at_ > kPromptRequest;
   if (!began_ || (!attempted_ && !missed)) began_ = late ? *lost_at_ : ready;
   const Time usual = *began_ + place.start;
-  const auto at = [](Time time, Wait wait) { return Start{time, wait, true, true}; };
+  const auto patience =
+      std::chrono::ceil<Milliseconds>(next_start(place, place.start + kPatience) - place.start);
+  const auto at = [patience](Time time, Wait wait) { return Start{time, wait, true, true, patience}; };
   const Wait plain = place.waits_for_delays() ? Wait::kConfiguredDelay : Wait::kHeadStart;
   const Time configured = ready + (place.by_delays ? place.start : delays.least());
   // The other node has had its chance. Only the configured delays pass again.

@@ -19,6 +19,7 @@ struct Start {
   Wait wait = Wait::kNone;
   bool served_delay = false;          // Request::delay has passed by then.
   bool served_device_delays = false;  // So have those of the first level's devices.
+  Milliseconds patience = kPatience;
 };
 
 class Race {

@@ -303,6 +303,49 @@ TEST(Fencing, ASilentDeviceIsRetriedOnlyIfThatIsConfiguredOrNoLevelFollows) {
   }
 }
 
+// The BMC answers n1 after `usual`, and then leaves a question open for 3 s, as that of the early power
+// query.
+void silence_bmc(TestCluster& c, Duration usual) {
+  const auto ask = [&](Duration takes, Duration wait) {
+    c.plant.devices["bmc"].time = takes;
+    c.nodes[1]->fencer->query("bmc", "status", "n2", Seconds(10), [](const DeviceReply&) {});
+    c.time.run(wait);
+  };
+  ask(usual, Seconds(5));
+  ask(Seconds(900), Seconds(3));
+}
+
+TEST(Fencing, ADeviceThatHasFallenSilentHoldsUpTheNextLevelOnlyBriefly) {
+  const struct {
+    std::string bmc;
+    std::int64_t usual_ms, rival_delay, expected;
+  } cases[] = {{device("bmc", {}), 100, 0, 10},
+               {device("bmc", {}), 100, 10, 15},  // After 10 s the other node may give its order.
+               {device("bmc", {}), 2000, 0, 20},  // It is always slow.
+               {device("bmc", {{"pcmk_off_timeout", "40s"}}), 100, 0, 40}};
+  for (const auto& [bmc, usual_ms, rival_delay, expected] : cases) {
+    TestCluster c(2, bmc + device("pdu", {}));
+    silence_bmc(c, Milliseconds(usual_ms));
+    ms_after_loss(c, 1, {}, Seconds(rival_delay));
+    EXPECT_EQ((ms_to_order(c) + 500) / 1000, expected) << bmc << usual_ms;
+    EXPECT_EQ(c.plant.calls, (Orders{"n1 bmc off n2", "n1 pdu off n2"}));
+  }
+}
+
+TEST(Fencing, ItHasItsWholeTimeoutIfNoOtherLevelWorks) {
+  for (const std::string& next : {std::string(), device("pdu", {})}) {
+    TestCluster c(2, device("bmc", {}) + next);
+    silence_bmc(c, Milliseconds(100));
+    c.plant.devices = {{"bmc", {.time = Seconds(15)}}, {"pdu", {.fails = 99}}};
+    ms_after_loss(c, 1);
+    c.time.run(Seconds(60));
+    EXPECT_EQ(c.answers.at(0).succeeded, next.empty());
+    c.fence(1, c.request("n2"));
+    c.time.run(Seconds(60));
+    EXPECT_TRUE(c.answers.at(1).succeeded);
+  }
+}
+
 TEST(Waits, AnAdministratorDoesNotWaitAndEndsTheWaitOfOthers) {
   for (const bool waiting : {false, true}) {
     TestCluster c(2, device("pdu", {}));
