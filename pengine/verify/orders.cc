@@ -155,9 +155,10 @@ class OrderCheck {
       };
       const NodeId host = host_of(timeline_, then.node, true);
       if (has_enough(rule, host, is_there)) continue;
-      // An order that is not symmetrical does not ask an interleaved instance to have a partner.
-      if (rule.same_node && !rule.symmetrical && !has_enough(rule, host, [](const Tenure&) { return true; }))
-        continue;
+      // An order that is not symmetrical does not ask an interleaved instance to have a partner. One that
+      // leaves is none.
+      const auto remains = [&](const Tenure& first) { return first.begin || !timeline_.ends(first); };
+      if (rule.same_node && !rule.symmetrical && !has_enough(rule, host, remains)) continue;
       report(rule, then.begin, {rule.first.named, {}, Level::kActive, {}, {}},
              fmt::format("{} need not be {} by then", config_[rule.first.named].id,
                          rule.first.task == Task::kPromote ? "promoted" : "active"));

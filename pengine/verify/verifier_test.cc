@@ -208,6 +208,18 @@ TEST(Constraints, AnInterleavedInstanceMindsItsOwnNode) {
   EXPECT_EQ(broken(right(s).rewire("start y n1", {"start x n2"})), Names{"order: start y n1"});
 }
 
+// Pacemaker 2.1.5 starts `y` on n2 as well.
+TEST(Constraints, WithoutSymmetryItWaitsOnlyForAPartnerThatComesUp) {
+  Scenario s;
+  s.add(Scenario::collection("clone", "c", s.primitive("x"), {{"clone-max", "2"}}))
+      .runs("x", "2")
+      .only_on("c", "1");
+  s.add(Scenario::collection("clone", "d", s.primitive("y"), {{"interleave", "true"}}));
+  s.order("c", "d", R"(kind="Mandatory" symmetrical="false")");
+  EXPECT_TRUE(s.plan().has("start y n2"));
+  EXPECT_EQ(broken(right(s).rewire("start y n1")), Names{"order: start y n1"});
+}
+
 TEST(Constraints, CloneMinAsksForANumber) {
   Scenario s;
   s.add(Scenario::collection("clone", "c", s.primitive("x"), {{"clone-min", "2"}}));
