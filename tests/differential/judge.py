@@ -1,6 +1,7 @@
 """Judges the difference between what Systole and the reference do with one CIB.
 
-Systole goes on until it has settled. If the first plans differ, so does the reference, and the two courses are compared.
+Systole goes on until it has settled. If the first plans differ, or its later ones change anything, so does the reference,
+and the two courses are compared.
 A difference is harmful unless its kind is in HARMLESS.
 """
 import collections
@@ -81,6 +82,10 @@ def compare_outcomes(configuration, before, members, ours, theirs):
     def preferences(outcome):
         return rules.preferences_met(configuration, before, outcome.roles, members)
 
+    def promotion_scores(outcome):
+        return sum(number(configuration.attributes[node].get(f"master-{member}", 0))
+                   for (member, node), role in outcome.roles.items() if role == "Promoted")
+
     if ours.breaches - theirs.breaches:
         return Difference("rule-broken", sorted(ours.breaches - theirs.breaches))
     if theirs.breaches - ours.breaches:
@@ -101,6 +106,8 @@ def compare_outcomes(configuration, before, members, ours, theirs):
         return Difference("restart-by-order", listed(extra))
     if extra:
         return Difference("move-by-preference" if preferences(ours) > preferences(theirs) else "needless-stop", listed(extra))
+    if promotion_scores(ours) < promotion_scores(theirs) and preferences(ours) < preferences(theirs):
+        return Difference("worse-replica", sorted(ours.changes ^ theirs.changes)[:6])
     if ours.changes != theirs.changes:
         return Difference("same-end" if ours.roles == theirs.roles else "other-node", sorted(ours.changes ^ theirs.changes)[:6])
     return None
@@ -164,7 +171,7 @@ def judge(cib, ours, reference):
         verdict.differences += compare_plans(configuration, cib, course.plans[0], theirs)
     if faults := own_faults(configuration, cib, course):
         verdict.differences += faults
-    elif not verdict.same_changes:
+    elif not verdict.same_changes or any(plan.changes for plan in course.plans[1:]):
         their_course = attempt(history.Course, reference, cib)
         if their_course and their_course.settles:
             verdict.differences += compare_courses(configuration, cib, course, their_course)
