@@ -69,7 +69,7 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   }
   s.race.on_view(before.size() > 1);
   s.orders.clear();
-  s.executions.on_view(s.race);
+  const std::set<RequestId> spared = s.executions.on_view(s.race);
   const auto stayed = [&](const NodeLife& member) { return std::ranges::count(before, member) != 0; };
   if (!std::ranges::all_of(view.members, stayed)) {
     const auto first = std::ranges::find_if(view.members, stayed);
@@ -77,7 +77,7 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
       for (Message& message : s.history.for_joiners()) s.context.send(std::move(message));
     if (view.members.size() > 1 && !s.times.entries().empty()) s.context.send(Timings{s.times.entries()});
   }
-  s.origin.on_view();
+  s.origin.on_view(spared);
 }
 
 void Fencer::fence(Request request, std::function<void(const Outcome&)> done) {

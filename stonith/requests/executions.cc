@@ -119,7 +119,8 @@ std::vector<std::pair<Executions::Key, std::string>> Executions::objections() co
   return found;
 }
 
-void Executions::on_view(const Race& race) {
+std::set<RequestId> Executions::on_view(const Race& race) {
+  std::set<RequestId> spared;
   // The other of two nodes has probably died of this order. If it lives, it has heard of it and waits.
   for (auto& [key, execution] : running_)
     if (execution.shot->has_ordered() && roster_.left_alone(execution.request, execution.grounds) &&
@@ -136,9 +137,12 @@ void Executions::on_view(const Race& race) {
     }
     // Who asked tells the others, or asks again when the race allows it.
     if (!races) context_.log.notice("Cancelled fencing of {}: {}", execution.request.target, why);
+    for (const auto& [id, attempt] : execution.answers)
+      if (back && attempt == 1 && !execution.shot->has_ordered()) spared.insert(id);
     execution.shot->stop();
     running_.erase(key);
   }
+  return spared;
 }
 
 void Executions::on_quorum_lost() {

@@ -29,8 +29,9 @@ class Executions {
   void execute(const Order& order, const Terms& terms, Milliseconds not_before);
   bool carries_out(const Request& request) const;
 
-  void on_view(const Race& race);  // After the roster has it.
-  void on_quorum_lost();           // In the same view.
+  // After the roster has it. Returns the requests whose target has rejoined before a device had the order.
+  std::set<RequestId> on_view(const Race& race);
+  void on_quorum_lost();  // In the same view.
   void on_heard(const RequestId& success);
   // The request is over: nobody waits for this node's part in it any more.
   void abandon(const RequestId& id, bool succeeded);

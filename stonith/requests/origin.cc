@@ -67,9 +67,10 @@ void Origin::ask(Request request, Done done) {
   issue(id.number);
 }
 
-void Origin::on_view() {
+void Origin::on_view(const std::set<RequestId>& spared) {
   const Roster& roster = parts_.roster;
-  for (const auto& [key, p] : pending_) {
+  for (auto& [key, p] : pending_) {
+    p.spared = spared.contains(p.id);
     const bool own = p.request.target == parts_.context.name && cuts(p.request.action);
     if (own && raw(p.executor.node) != 0 && roster.member(p.executor.node) == nullptr)
       parts_.race.expect(Race::Threat::kGoesOn, p.request, roster.name_of(p.executor.node));
@@ -282,7 +283,8 @@ void Origin::give_up(Key key, const std::string& why) {
   if (!p.failures.empty() && why.find(p.failures.back()) == std::string::npos)
     reason = fmt::format("{}: {}", why, fmt::join(p.failures, "; "));
   const bool called_off = !parts_.roster.rejoined(p.request, p.grounds).empty();
-  if (called_off || p.attempt == 0) context.send(Details{{{p.id, {}, called_off, p.attempt == 0}}});
+  if (called_off || p.attempt == 0)
+    context.send(Details{{{p.id, {}, called_off, p.attempt == 0 || p.spared}}});
   context.send(
       Ended{p.id, {p.request, false, "", "", lrmd::printable(reason, 1000), context.ports.clock->wall()}});
 }

@@ -41,7 +41,7 @@ class Origin {
 
   void ask(Request request, Done done);
   bool withdraw(const std::string& target);
-  void on_view();  // After the other parts have it.
+  void on_view(const std::set<RequestId>& spared);  // After the other parts; see Executions::on_view().
   // An order was admitted. Returns what the executor should know, if the request is this node's.
   Executions::Terms on_order(const RequestId& id, bool merged);
   void on_failed(NodeId sender, const Failed& failed);
@@ -73,6 +73,7 @@ class Origin {
     std::uint32_t attempt = 0;
     NodeLife executor{};     // Node 0: none named.
     bool ordered = false;    // The members have had the order for this attempt.
+    bool spared = false;     // The target has rejoined during the first attempt's delay.
     bool merged = false;     // Into another's request.
     std::set<NodeId> tried;  // In vain.
     std::vector<std::string> failures;

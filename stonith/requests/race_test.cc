@@ -121,6 +121,19 @@ TEST(Waits, ANodeThatWasToFenceItselfWithoutQuorumIsSparedByThoseWhoJoinIt) {
   EXPECT_FALSE(c.answers.at(0).succeeded);
 }
 
+TEST(Waits, ARequestThatWasCancelledInItsDelayHoldsUpNoLaterOne) {
+  TestCluster c(2, device("pdu", {{"pcmk_delay_base", "10s"}}));
+  c.take_turns();
+  c.view({1});
+  c.fence(1, c.request("n2"));
+  c.time.run(Seconds(5));
+  c.view({1, 2});
+  c.time.run(Seconds(1));
+  c.fence(1, c.request("n1"));
+  EXPECT_EQ(ms_to_order(c), 10000);
+  EXPECT_EQ(c.plant.calls, Orders{"n2 pdu off n1"});
+}
+
 TEST(HeadStart, ThePropertySetsIt) {
   TestCluster c(2, device("pdu", {}));
   c.set_property("stonith-head-start", "12s");
