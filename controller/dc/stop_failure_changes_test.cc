@@ -268,6 +268,18 @@ TEST_F(StopFailuresOfSiblings, OneThatHasReturnedStaysAndTheOtherIsStillKeptOff)
   EXPECT_EQ(records(), 0U);
 }
 
+TEST_F(StopFailures, WhatRunsInABundleIsNeverProbedOnItsHostAndHoldsNothingBack) {
+  configure(web() + R"(<bundle id="b"><podman image="i"/><network control-port="3121"/>)"
+                    R"(<primitive id="inner" class="ocf" provider="pacemaker" type="Dummy"/></bundle>)");
+  const std::string_view tie = R"(<rsc_colocation id="c" rsc="web" with-rsc="b" score="INFINITY"/>)";
+  document_.section("constraints").append_buffer(tie.data(), tie.size());
+  recover_from_n2_on_n1();
+  const pengine::StopFailureRecord record = pengine::stop_failure_records(document_).at(0);
+  EXPECT_TRUE(pengine::guards_a_companion(document_, kNow, record));
+  for (const char* resource : {"web", "b-podman-0", "b-0"}) ran(2, "monitor", 7, resource);
+  EXPECT_FALSE(pengine::guards_a_companion(document_, kNow, record));
+}
+
 TEST_F(StopFailures, TheResourceReturnsOnlyOnceItsProbeHasSucceeded) {
   prefer_n2();
   recover_from_n2_on_n1();

@@ -36,7 +36,8 @@ std::vector<ResourceId> held_for_probes(const Configuration& config, const Obser
   std::vector<ResourceId> held = companions_of(config, record);
   const auto unsought = never_sought(config, node);
   const auto is_unprobed = [&](ResourceId id) {
-    return !config[id].removed && !config[id].container && !unsought[id.index()] &&
+    const bool in_bundle = config[id].clone && config[config[id].top].kind == Resource::Kind::kBundle;
+    return !in_bundle && !config[id].removed && !config[id].container && !unsought[id.index()] &&
            !observed[id].known.contains(node);
   };
   if (std::ranges::none_of(held, is_unprobed)) return {};
