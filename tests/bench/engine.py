@@ -123,7 +123,7 @@ class Bench:
             if with_peer and self.peer and sum(theirs) < PEER_ENOUGH:
                 self.progress(f"{name}: run {turn + 1} of the peer")
                 theirs.append(_cpu(f"{self.peer}/usr/sbin/crm_simulate", "--xml-file", path, "--run",
-                                   **packages.pacemaker_environment(self.peer))[0])
+                                   CIB_shadow_dir=self.directory, **packages.pacemaker_environment(self.peer))[0])
         self.progress(f"{name}: planning again and again")
         row = {"name": name, "mb": os.path.getsize(path) / 1e6, "ours": statistics.median(ours), "memory_mib": memory,
                **_inside(path)}
