@@ -15,6 +15,8 @@ from . import accounts, files, kernel, software
 
 HOST_ROLE = "host"
 
+HOSTS_PACEMAKER_AGENTS = "/usr/lib/ocf/resource.d/pacemaker"
+
 
 def _mount_overlays(lab):
     """What the node writes into this host's folders stays in the node's memory."""
@@ -41,6 +43,8 @@ def _mount_disk(lab):
     if lab.get("state_size"):
         kernel.mount("tmpfs", files.DISK["systole"], "tmpfs", 0, f"mode=750,size={lab['state_size']}")
         accounts.give(_cluster_user(), [files.DISK["systole"]])
+    if not lab["software"] and os.path.isdir(HOSTS_PACEMAKER_AGENTS):  # They would be preferred to ours.
+        kernel.mount("tmpfs", HOSTS_PACEMAKER_AGENTS, "tmpfs", 0, "mode=755")
     alerts = os.path.join(os.path.dirname(lab["bin"]), "alerts")
     for source, target in ((lab["bin"], files.LAB_BIN), (lab["agents"], files.LAB_AGENTS), (alerts, files.LAB_ALERTS)):
         if os.path.isdir(source):

@@ -25,8 +25,8 @@ mount --make-rshared /  # systemd leaves this out if it finds the marks of a con
 mount -t tmpfs -o mode=700 tmpfs /root
 rm -rf /usr/sbin/policy-rc.d /var/lib/man-db/auto-update /etc/apt/sources.list /etc/apt/sources.list.d/*
 echo 'APT::Get::Assume-Yes "true"; Dpkg::Use-Pty "false";' >/etc/apt/apt.conf.d/90unattended
-present=$(dpkg-query -W -f '${Package}\\n' $UNWANTED 2>/dev/null || true)
-[ -z "$present" ] || dpkg --purge --force-depends $present
+present=$(dpkg-query -W -f '${db:Status-Status} ${Package}\\n' $UNWANTED 2>/dev/null | sed -n 's/^installed //p')
+[ -z "$present" ] || apt-get purge -qq $present  # With what depends on them, such as booth and DLM.
 rm -rf /var/lib/systole /var/lib/pacemaker /etc/corosync/authkey
 install -d -m 700 /root/.ssh
 install -m 600 /run/vmlab/share/key /root/.ssh/id_ed25519
@@ -36,7 +36,7 @@ echo "n?,10.77.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_h
 find /run/vmlab/share/ -maxdepth 1 -name '*.deb' -exec cp {} /root/ ';'
 systemctl start dbus ssh
 """
-CLUSTER_PACKAGES = "systole systole-compat systole-qnetd crmsh pacemaker pacemaker-cli-utils"
+CLUSTER_PACKAGES = "systole systole-compat systole-qnetd crmsh pacemaker pacemaker-cli-utils pacemaker-common pacemaker-resource-agents"
 
 
 def run(*command, check=True, timeout=PATIENCE, **options):

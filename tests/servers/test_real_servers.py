@@ -106,15 +106,18 @@ def page(lab):
     return lab.shell("host", f"curl --silent --noproxy '*' --max-time 2 http://{NETWORK}100/", check=False).stdout.strip()
 
 
+def follow_readme(suite, lab):
+    # Each server's page is its name. nginx runs, as it does after its package has been installed.
+    lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl enable --now nginx")
+    for hosts, command in readme_commands():
+        if hosts != ["build"]:
+            with suite.step(f"{','.join(hosts)}# {' '.join(command.split())[:90]}"):
+                lab.on_each(hosts, command.replace(README_NETWORK, NETWORK))
+
+
 def readme_web_server(suite):
-    built = build_packages()
-    with servers(suite, 2, built.values()) as lab:
-        # Each server's page is its name. nginx runs, as it does after its package has been installed.
-        lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl enable --now nginx")
-        for hosts, command in readme_commands():
-            if hosts != ["build"]:
-                with suite.step(f"{','.join(hosts)}# {' '.join(command.split())[:90]}"):
-                    lab.on_each(hosts, command.replace(README_NETWORK, NETWORK))
+    with servers(suite, 2, build_packages().values()) as lab:
+        follow_readme(suite, lab)
         with suite.step("a client gets the page from one node, and nginx does not run on the other"):
             lab.shell("n1", f"crm_resource --wait --timeout={PATIENCE}s")
             view = lab.wait("n1", lambda v: v.online == lab.names and v.running_on("nginx") == v.running_on("address") != [],
@@ -130,6 +133,33 @@ def readme_web_server(suite):
             requests = lab.power_requests()
             expect((holder, "off") in requests, f"{holder} was not switched off: {requests}")
             expect(all(node == holder for node, _ in requests), f"{survivor} was fenced: {requests}")
+
+
+def rebooted_nodes(suite):
+    with servers(suite, 2, build_packages().values(), options=("--root-disk", "512M")) as lab:
+        def serving(asked):
+            view = lab.wait(asked, lambda v: v.online == lab.names and v.running_on("nginx"), "both are online, and nginx runs")
+            wait_for(lambda: [page(lab)] == view.running_on("nginx"), PATIENCE, "the page", every=0.5)
+            expect(not view.failures, f"failed: {view.failures}")
+            return view.running_on("nginx")[0]
+
+        follow_readme(suite, lab)
+        with suite.step("a node that reboots hands its service over, is not fenced, and rejoins by itself"):
+            lab.shell("n1", f"crm configure rsc_defaults resource-stickiness=100; crm_resource --wait --timeout={PATIENCE}s")
+            holder = serving("n1")
+            lab.shell(holder, "touch /run/first-boot")
+            lab.shell(holder, "systemctl reboot", check=False)
+            wait_for(lambda: lab.succeeds(holder, "test ! -e /run/first-boot"), PATIENCE, f"the boot of {holder}", every=1)
+            expect(serving(holder) == lab.other(holder), "the service did not move")
+            expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
+        with suite.step("after a power cut of both, the cluster serves again, with the change that it acknowledged last"):
+            lab.on_each(lab.names, "sync")  # For the page and the packages; the change must do without it.
+            lab.shell("n1", "crm_attribute --name last-change --update kept")
+            for action in ("kill", "start"):
+                for name in lab.names:
+                    lab.vmlab(action, name)
+            serving("n1")
+            expect(lab.output("n2", "crm_attribute --name last-change --query --quiet") == "kept", "the change is lost")
 
 
 REDIS_CONF = "bind 0.0.0.0\nprotected-mode no\ndir /var/lib/redis\nlogfile /var/log/redis/cluster.log\n"
@@ -290,5 +320,5 @@ def needs_root(suite):
 if __name__ == "__main__":
     if os.geteuid() != 0:
         main("servers", needs_root)
-    main("servers", packages, another_prefix, readme_web_server, redis_without_pacemakers_tools, package_life_cycle,
-         web_console_as_a_unit)
+    main("servers", packages, another_prefix, readme_web_server, rebooted_nodes, redis_without_pacemakers_tools,
+         package_life_cycle, web_console_as_a_unit)
