@@ -4,16 +4,22 @@
 
 #include <string>
 
+#include "base/directories.h"
+
 namespace systole {
 
 struct Paths {
-  std::string conf = "/etc/corosync/corosync.conf";  // COROSYNC_MAIN_CONFIG_FILE, as Corosync has it
-  std::string authkey = "/etc/corosync/authkey";     // SYSTOLE_AUTHKEY
-  std::string state = "/var/lib/systole";            // SYSTOLE_STATE_DIR: journal.sqlite, ring state, history
+  std::string conf =
+      SYSTOLE_SYSCONFDIR "/corosync/corosync.conf";  // COROSYNC_MAIN_CONFIG_FILE, as Corosync has it
+  std::string authkey = SYSTOLE_SYSCONFDIR "/corosync/authkey";  // SYSTOLE_AUTHKEY
+  std::string state =
+      SYSTOLE_LOCALSTATEDIR "/lib/systole";    // SYSTOLE_STATE_DIR: journal.sqlite, ring state, history
   std::string run = "/run/systole";            // SYSTOLE_RUN_DIR: the socket `ipc`, the daemon's pid file
   std::string log;                             // SYSTOLE_LOG: a file; empty: standard error
-  std::string cib = "/var/lib/pacemaker/cib";  // SYSTOLE_CIB_DIR: exported cib.xml, shadow.*
-  std::string pengine = "/var/lib/pacemaker/pengine";  // SYSTOLE_PENGINE_DIR: pe-input-N.bz2
+  std::string cib =
+      SYSTOLE_LOCALSTATEDIR "/lib/pacemaker/cib";  // SYSTOLE_CIB_DIR: exported cib.xml, shadow.*
+  std::string pengine =
+      SYSTOLE_LOCALSTATEDIR "/lib/pacemaker/pengine";  // SYSTOLE_PENGINE_DIR: pe-input-N.bz2
   std::string ocf_root = "/usr/lib/ocf";               // OCF_ROOT
   std::string lsb = "/etc/init.d";                     // SYSTOLE_LSB_DIR
   std::string heartbeat = "/etc/ha.d/resource.d";      // SYSTOLE_HEARTBEAT_DIR

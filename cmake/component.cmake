@@ -1,33 +1,44 @@
 # component(), program(), benchmark() and fuzzer(): the four kinds of target that a folder declares.
 
-option(BUILD_TESTING "Build tests, benchmarks and fuzz targets; they need GoogleTest, RapidCheck and Google Benchmark" ON)
-
 # Our own code links this; generated and foreign code does not.
 add_library(options INTERFACE)
-target_compile_options(options INTERFACE -fPIE -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wno-missing-field-initializers -Werror
-                       $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess>)
+target_compile_options(options INTERFACE -fPIE -Wall -Wextra -Wpedantic -Wconversion -Wshadow -Wno-missing-field-initializers
+                       $<$<CXX_COMPILER_ID:GNU>:-fpch-preprocess -Wno-maybe-uninitialized>)
+# Clang takes the inside of libstdc++ 12's stable_sort for a deprecated call of ours. g++ reports the real ones.
+target_compile_options(options INTERFACE $<$<CXX_COMPILER_ID:Clang>:-Wno-deprecated-declarations>)
+if(SYSTOLE_QUICK_BUILD)
+  # g++ collects no garbage below this size (KiB).
+  add_compile_options($<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
+endif()
+# A program loads only the shared libraries that it calls: loading them is most of a tool's or an agent's start.
+if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
+  target_link_options(options INTERFACE -Wl,--as-needed -Wl,--gc-sections)
+endif()
 target_include_directories(options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 # One definition for the whole build: spdlog and fmt as compiled libraries, Asio without deprecated names.
 target_compile_definitions(options INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION)
 
-# Clang writes the checkout's path into a precompiled header, so the compiler cache would serve no other checkout.
-if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
-  set(CMAKE_DISABLE_PRECOMPILE_HEADERS ON)
-endif()
-file(WRITE ${CMAKE_BINARY_DIR}/empty.cc "")
-add_library(pch OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
-target_link_libraries(pch PRIVATE options fmt::fmt tl::expected)
-target_precompile_headers(pch PRIVATE <algorithm> <chrono> <cstdint> <deque> <functional> <map> <memory> <optional>
-                          <set> <span> <string> <string_view> <unordered_map> <utility> <variant> <vector>
-                          <fmt/format.h> <tl/expected.hpp>)
+# precompiled(name header...): a target whose precompiled headers others reuse.
+file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cc CONTENT "")
+function(precompiled name)
+  add_library(${name} OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
+  target_link_libraries(${name} PRIVATE options fmt::fmt tl::expected)
+  target_precompile_headers(${name} PRIVATE <cmake/precompiled.h> ${ARGN})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)
+    # Clang writes the checkout's path into the result. So that the compiler cache serves all checkouts, the result is not
+    # cached, and ccache reads this file in its place (pch_external_checksum). It still sees the headers themselves.
+    set_target_properties(${name} PROPERTIES CXX_COMPILER_LAUNCHER "")
+    file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/CMakeFiles/${name}.dir/cmake_pch.hxx.pch.sum CONTENT ${name})
+  endif()
+endfunction()
+precompiled(pch)
 if(BUILD_TESTING)
-  add_library(pch_test OBJECT ${CMAKE_BINARY_DIR}/empty.cc)
-  target_link_libraries(pch_test PRIVATE options fmt::fmt tl::expected GTest::gtest)
-  target_precompile_headers(pch_test PRIVATE <algorithm> <chrono> <deque> <functional> <map> <memory> <optional> <string>
-                            <variant> <vector> <fmt/format.h> <tl/expected.hpp> <gtest/gtest.h> <gmock/gmock.h>)
+  precompiled(pch_test <gtest/gtest.h> <gmock/gmock.h>)
+  target_link_libraries(pch_test PRIVATE GTest::gtest)
   # In every test program: whatever makes a plan, the verifier runs both checks, and a violation fails the test.
   add_library(failing_witness OBJECT ${PROJECT_SOURCE_DIR}/pengine/testing/failing_witness.cc)
   target_link_libraries(failing_witness PRIVATE options fmt::fmt tl::expected GTest::gtest PkgConfig::PUGIXML)
+  target_precompile_headers(failing_witness REUSE_FROM pch_test)
 endif()
 
 # In a header and not in the flags, so that the compiler's cache serves all checkouts but for the few that include it.
@@ -48,11 +59,11 @@ file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/mutations_built.h CONTENT [[
 # What the test programs need, and nothing else: all that a slow build is made for.
 add_custom_target(suites)
 
-# What has no hot path is optimised less, which takes a third less time: tests, programs' main functions, and these.
-set(seldom_run agents balancer_config balancer_director balancer_ipvs cli crm_language crm_shell daemon_parts
-               fence_plugins importers lvs_agents qdevice report_status stonith web_access web_console web_http web_server)
+# A quick build optimises fully only these components, where the time of a running cluster or simulation goes. The rest
+# compiles in a third less time.
+set(hot_components "balancer_checks|base|cib|membership|pengine.*|sim_ring|sim_world")
 function(optimise_less target)
-  if(CMAKE_CXX_FLAGS MATCHES "-O2")
+  if(SYSTOLE_QUICK_BUILD AND CMAKE_CXX_FLAGS MATCHES "-O2")
     # At -O1, GCC 12 reports overflows in std::string that cannot happen, depending on what it inlines.
     target_compile_options(${target} PRIVATE -O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict
                            -Wno-stringop-overflow -Wno-stringop-overread>)
@@ -62,7 +73,6 @@ endfunction()
 # Several sources are compiled as one: their headers and templates are most of a clean build. So names in anonymous
 # namespaces differ within a folder. Off in the presets for editing (dev) and for tools that look at single files.
 # A batch never spans directories, so that adding a source leaves the other directories' batches in the compiler cache.
-option(SYSTOLE_UNITY "Compile up to 10 sources of a directory as one" ON)
 function(compile_together target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY} UNITY_BUILD_MODE GROUP)
   get_target_property(sources ${target} SOURCES)
@@ -73,7 +83,7 @@ function(compile_together target)
       cmake_path(RELATIVE_PATH path BASE_DIRECTORY ${PROJECT_SOURCE_DIR})
       cmake_path(GET path PARENT_PATH directory)
       string(MAKE_C_IDENTIFIER ${directory} directory)
-      math(EXPR batch "(0${count_${directory}}) / 10")
+      math(EXPR batch "(0${count_${directory}}) / 24")
       math(EXPR count_${directory} "0${count_${directory}} + 1")
       set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${directory}_${batch})
     endif()
@@ -109,7 +119,7 @@ function(component name)
   target_link_libraries(${name} PUBLIC ${arg_USES} fmt::fmt tl::expected ${arg_LINKS} PRIVATE options)
   target_precompile_headers(${name} REUSE_FROM pch)
   compile_together(${name})
-  if(name IN_LIST seldom_run)
+  if(NOT name MATCHES "^(${hot_components})$")
     optimise_less(${name})
   endif()
   if(arg_TESTS AND BUILD_TESTING AND NOT SYSTOLE_FUZZ)
@@ -145,6 +155,14 @@ function(program name)
   optimise_less(${name})
 endfunction()
 
+# other_names(program name...): links beside the program.
+function(other_names program)
+  foreach(name ${ARGN})
+    add_custom_command(TARGET ${program} POST_BUILD
+      COMMAND ${CMAKE_COMMAND} -E create_symlink ${program} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${name})
+  endforeach()
+endfunction()
+
 # benchmark(name SOURCES x_bench.cc... USES component...): Google Benchmark; run by ./dev bench, never by ctest.
 function(microbench name)
   if(NOT BUILD_TESTING)
@@ -176,6 +194,7 @@ function(fuzzer name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;USES;LINKS")
   if(SYSTOLE_FUZZ)
     add_executable(${name} ${arg_SOURCES})
+    target_precompile_headers(${name} REUSE_FROM pch)
     target_link_options(${name} PRIVATE -fsanitize=fuzzer)
     add_dependencies(fuzzers ${name})
   else()
@@ -209,6 +228,7 @@ function(protocol name)
     DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${arg_FILE} VERBATIM)
   add_library(${name} STATIC ${out}.cc ${out}.h)
   target_compile_options(${name} PRIVATE -fPIE -w)
+  optimise_less(${name})
   target_include_directories(${name} SYSTEM PUBLIC ${PROJECT_BINARY_DIR})
   target_link_libraries(${name} PUBLIC protobuf::libprotobuf-lite)
 endfunction()

@@ -1,19 +1,27 @@
-# What `cmake --install` installs; docs/guide/install.md has the layout. The components are the Debian packages:
-# systole, qnetd and compat. compat takes the names of Pacemaker's tools, so it is installed only when asked for.
+# What `cmake --install` installs; docs/guide/building.md has the layout. The components are the packages: systole, qnetd and
+# compat. compat takes the names of Pacemaker's tools, so it is installed only when asked for.
 
-set(private_dir lib/systole/bin)  # Programs find each other and ../agents here (base/paths.cc).
-set(completion_dir share/bash-completion/completions)
+set(private_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/bin)  # Programs find each other and ../agents here (base/paths.cc).
+set(agents_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/agents)
+set(sbin_dir ${CMAKE_INSTALL_SBINDIR})
+set(man_dir ${CMAKE_INSTALL_MANDIR}/man8)
+set(completion_dir ${CMAKE_INSTALL_DATAROOTDIR}/bash-completion/completions)
 set(packaging_dir ${PROJECT_SOURCE_DIR}/packaging)
+set(in_systole COMPONENT systole)
+set(in_qnetd COMPONENT qnetd)
+set(in_compat COMPONENT compat EXCLUDE_FROM_ALL)
 
-install(CODE "include([[${packaging_dir}/install_steps.cmake]])" ALL_COMPONENTS)
+install(CODE "
+  set(PROGRAMS [[${private_dir}]])
+  set(ENVIRONMENT [[${environment_dir}]])
+  set(SYSCONFDIR [[${CMAKE_INSTALL_FULL_SYSCONFDIR}]])
+  set(LOCALSTATEDIR [[${CMAKE_INSTALL_FULL_LOCALSTATEDIR}]])
+  include([[${packaging_dir}/install_steps.cmake]])" ALL_COMPONENTS)
 
 # Runs a function of packaging/install_steps.cmake while installing, when the prefix is known.
 function(install_step component step)
   list(JOIN ARGN "]] [[" arguments)
-  if(component STREQUAL compat)
-    set(optional EXCLUDE_FROM_ALL)
-  endif()
-  install(CODE "${step}([[${arguments}]])" COMPONENT ${component} ${optional})
+  install(CODE "${step}([[${arguments}]])" ${in_${component}})
 endfunction()
 
 # Appends to the list `result` the executables that `target` depends on by add_dependencies(), at any depth.
@@ -29,103 +37,126 @@ function(collect_programs result target)
   list(REMOVE_DUPLICATES ${result})
   set(${result} ${${result}} PARENT_SCOPE)
 endfunction()
+collect_programs(all_programs programs)
 
-# Makes `program` of the private directory a command in PREFIX/sbin, with its manual page and completion.
-function(install_command component command program)
-  install_step(${component} install_link sbin/${command} ../${private_dir}/${program})
-  install_step(${component} install_manual ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${program} ${command})
-  install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME ${command}
-          COMPONENT ${component})
+# The programs print their manual pages and the CIB's schema. That is part of the build, so installing runs none of them.
+set(can_print ON)
+if(CMAKE_CROSSCOMPILING AND NOT CMAKE_CROSSCOMPILING_EMULATOR)
+  set(can_print OFF)
+  message(WARNING "Most manual pages, and the schema that crmsh reads, are left out: set CMAKE_CROSSCOMPILING_EMULATOR.")
+endif()
+add_custom_target(man ALL)
+add_dependencies(programs man)
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/man)
+
+# install_printed(component path program option [link...]): installs what `program option` prints, and compat's links to it.
+function(install_printed component path program option)
+  if(NOT can_print)
+    return()
+  endif()
+  cmake_path(GET path FILENAME name)
+  cmake_path(GET path PARENT_PATH directory)
+  set(file ${CMAKE_BINARY_DIR}/man/${name})
+  add_custom_command(OUTPUT ${file}
+    COMMAND ${CMAKE_CROSSCOMPILING_EMULATOR} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${program} ${option} > ${file}
+    DEPENDS ${all_programs} VERBATIM)
+  target_sources(man PRIVATE ${file})
+  install(FILES ${file} DESTINATION ${directory} ${in_${component}})
+  foreach(link ${ARGN})
+    install_step(compat install_link ${directory}/${link} ${path})
+  endforeach()
 endfunction()
 
-# Offers `program` under the name `command` that Pacemaker, Corosync or crmsh uses. `page` is its manual page.
-function(install_compat_command command program page)
-  install_step(compat install_link sbin/${command} ../${private_dir}/${program})
-  install_step(compat install_link share/man/man8/${command}.8 ${page}.8)
-  install_step(compat install_link ${completion_dir}/${command} systole)
+# install_command(component command program [page...]): makes `program` of the private directory a command, with its manual
+# page and completion. compat gives the page the further names.
+function(install_command component command program)
+  install_step(${component} install_link ${sbin_dir}/${command} ${private_dir}/${program})
+  install_printed(${component} ${man_dir}/${command}.8 ${program} --man ${ARGN})
+  install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME ${command} ${in_${component}})
+endfunction()
+
+# Offers a program of the private directory under the name that Pacemaker, Corosync or crmsh uses.
+function(install_compat_command command)
+  install_step(compat install_link ${sbin_dir}/${command} ${private_dir}/${command})
+  install_step(compat install_link ${completion_dir}/${command} ${completion_dir}/systole)
 endfunction()
 
 function(install_service component name)
-  install_step(${component} install_configured ${packaging_dir}/systemd/${name}.service.in lib/systemd/system/${name}.service)
-  install(FILES ${packaging_dir}/systemd/${name}.sysusers DESTINATION lib/sysusers.d RENAME ${name}.conf COMPONENT ${component})
+  install_step(${component} install_configured ${packaging_dir}/systemd/${name}.service.in ${SYSTOLE_UNIT_DIR}/${name}.service)
+  install(FILES ${packaging_dir}/systemd/${name}.sysusers DESTINATION lib/sysusers.d RENAME ${name}.conf OPTIONAL ${in_${component}})
 endfunction()
 
-# The tools in the build directory contain their libraries, to start faster. The installed ones are the same objects
-# linked with the system's shared libraries, so that security updates reach them. Sanitizer builds link that way anyhow.
-if(CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-  set(installed_tools systole)
-else()
-  set(installed_tools systole_shared)
-  add_executable(systole_shared $<TARGET_OBJECTS:systole>)
-  target_link_libraries(systole_shared PRIVATE crm_shell cli)
-  target_link_options(systole_shared PRIVATE -Wl,--as-needed -Wl,--gc-sections)
-  set_target_properties(systole_shared PROPERTIES OUTPUT_NAME systole RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/shared)
-  add_dependencies(programs systole_shared)
-endif()
-
 # systole: a cluster node.
-collect_programs(node_programs programs)
-list(REMOVE_ITEM node_programs systole-qnetd systole systole_shared)
-list(APPEND node_programs ${installed_tools})
-foreach(program ${node_programs})
+foreach(program ${all_programs})
   if(program MATCHES "^agent_")
-    install(TARGETS ${program} RUNTIME DESTINATION lib/systole/agents/systole COMPONENT systole)
-  else()
-    install(TARGETS ${program} RUNTIME DESTINATION ${private_dir} COMPONENT systole)
+    install(TARGETS ${program} RUNTIME DESTINATION ${agents_dir}/systole ${in_systole})
+  elseif(NOT program STREQUAL systole-qnetd)
+    install(TARGETS ${program} RUNTIME DESTINATION ${private_dir} ${in_systole})
   endif()
 endforeach()
 file(GLOB agent_scripts ${PROJECT_SOURCE_DIR}/agents/scripts/*)
 foreach(provider pacemaker systole)
-  install(PROGRAMS ${agent_scripts} DESTINATION lib/systole/agents/${provider} COMPONENT systole)
+  install(PROGRAMS ${agent_scripts} DESTINATION ${agents_dir}/${provider} ${in_systole})
 endforeach()
 
 file(GLOB alert_agents ${PROJECT_SOURCE_DIR}/agents/alerts/alert_*)
-install(PROGRAMS ${alert_agents} DESTINATION share/systole/alerts COMPONENT systole)
+install(PROGRAMS ${alert_agents} DESTINATION ${CMAKE_INSTALL_DATADIR}/systole/alerts ${in_systole})
 
 get_directory_property(tools DIRECTORY cli DEFINITION names)
 foreach(tool ${tools})
-  install_step(systole install_link ${private_dir}/${tool} systole)
+  install_step(systole install_link ${private_dir}/${tool} ${private_dir}/systole)
   if(tool MATCHES "^systole-")
     install_command(systole ${tool} ${tool})
   else()
-    install_compat_command(${tool} ${tool} systole-${tool})
+    install_compat_command(${tool})
     if(NOT tool STREQUAL crm)
-      install_step(systole install_manual ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${tool} systole-${tool})
+      install_printed(systole ${man_dir}/systole-${tool}.8 ${tool} --man ${tool}.8)
     endif()
   endif()
 endforeach()
-install_step(systole install_link ${private_dir}/corosync-keygen systole-keygen)
+install_step(systole install_link ${private_dir}/corosync-keygen ${private_dir}/systole-keygen)
 install_command(systole systoled systoled)
-install_command(systole systole-keygen systole-keygen)
-install_command(systole systole-web systole-web)
-install_command(systole systole-mkqdisk mkqdisk)
-install_compat_command(corosync-keygen corosync-keygen systole-keygen)
-install_compat_command(mkqdisk mkqdisk systole-mkqdisk)
-install_step(compat install_link sbin/ldirectord ../${private_dir}/ldirectord)
-install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION share/man/man8 COMPONENT compat EXCLUDE_FROM_ALL)
+install_command(systole systole-keygen systole-keygen corosync-keygen.8)
+install_command(systole systole-mkqdisk mkqdisk mkqdisk.8)
+install_compat_command(corosync-keygen)
+install_compat_command(mkqdisk)
+install_step(compat install_link ${sbin_dir}/ldirectord ${private_dir}/ldirectord)
+install_step(compat install_link ${man_dir}/crm.8 ${man_dir}/systole-crm.8)
+install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION ${man_dir} ${in_compat})
 
-# crmsh and pcs ask Pacemaker's daemons for the cluster's options, and crmsh reads the CIB's schema.
+# Without the console, its command and its unit remain, and say that it was left out.
+install_service(systole systole-web)
+if(SYSTOLE_WITH_WEB)
+  install_command(systole systole-web systole-web)
+else()
+  install_step(systole install_link ${sbin_dir}/systole-web ${private_dir}/systole-web)
+endif()
+
+# crmsh and pcs ask Pacemaker's daemons for the cluster's options.
 foreach(daemon based controld fenced schedulerd)
-  install_step(compat install_link lib/pacemaker/pacemaker-${daemon} ../systole/bin/systole)
+  install_step(compat install_link ${CMAKE_INSTALL_LIBEXECDIR}/pacemaker/pacemaker-${daemon} ${private_dir}/systole)
 endforeach()
 # crmsh finds providers by their directories. Empty, it leaves room for Pacemaker's agents that we lack.
-install(DIRECTORY DESTINATION lib/ocf/resource.d/pacemaker COMPONENT compat EXCLUDE_FROM_ALL)
-install_step(compat install_schemas ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/cibadmin)
+install(DIRECTORY DESTINATION lib/ocf/resource.d/pacemaker ${in_compat})
+# crmsh reads the CIB's grammar under the name that validate-with has: one grammar serves them all.
+set(schemas 1.0 1.1 1.2 1.3 2.0 2.1 2.2 2.3 2.4 2.5 2.6 2.7 2.8 2.9 2.10 3.0 3.1 3.2 3.3 3.4 3.5 3.6 3.7 3.8 3.9 3.10 4.0 next)
+list(TRANSFORM schemas REPLACE ".+" "pacemaker-\\0.rng")
+install_printed(compat ${CMAKE_INSTALL_DATADIR}/pacemaker/systole.rng cibadmin --print-schema ${schemas})
 
-install_step(systole install_link sbin/systole ../${private_dir}/systole)
-install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME systole COMPONENT systole)
-install(FILES ${packaging_dir}/man/systole.8 ${packaging_dir}/man/systole-crm.8 DESTINATION share/man/man8 COMPONENT systole)
+install_step(systole install_link ${sbin_dir}/systole ${private_dir}/systole)
+install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME systole ${in_systole})
+install(FILES ${packaging_dir}/man/systole.8 ${packaging_dir}/man/systole-crm.8 DESTINATION ${man_dir} ${in_systole})
 install_service(systole systole)
-install_step(systole install_configured ${packaging_dir}/systemd/systole-web.service.in lib/systemd/system/systole-web.service)
-install(FILES ${packaging_dir}/systemd/systole.tmpfiles DESTINATION lib/tmpfiles.d RENAME systole.conf COMPONENT systole)
+install_step(systole install_configured ${packaging_dir}/systemd/systole.tmpfiles.in lib/tmpfiles.d/systole.conf)
 install(DIRECTORY ${packaging_dir}/examples ${PROJECT_SOURCE_DIR}/docs/guide ${PROJECT_SOURCE_DIR}/docs/reference
-        DESTINATION share/doc/systole COMPONENT systole)
-install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE DESTINATION share/doc/systole COMPONENT systole)
+        DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
+install(DIRECTORY ${packaging_dir}/environment ${packaging_dir}/pam DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples ${in_systole})
+install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
 
 # qnetd: the arbitrator, for a host that is not a node.
-install(TARGETS systole-qnetd RUNTIME DESTINATION ${private_dir} COMPONENT qnetd)
-install_step(qnetd install_link ${private_dir}/systole-qnetd-tool systole-qnetd)
-install_step(qnetd install_link ${private_dir}/corosync-qnetd-tool systole-qnetd)
+install(TARGETS systole-qnetd RUNTIME DESTINATION ${private_dir} ${in_qnetd})
+install_step(qnetd install_link ${private_dir}/systole-qnetd-tool ${private_dir}/systole-qnetd)
+install_step(qnetd install_link ${private_dir}/corosync-qnetd-tool ${private_dir}/systole-qnetd)
 install_command(qnetd systole-qnetd systole-qnetd)
 install_command(qnetd systole-qnetd-tool systole-qnetd-tool)
 install_service(qnetd systole-qnetd)

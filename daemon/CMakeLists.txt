@@ -7,7 +7,6 @@ component(daemon_parts
   USES qdevice controller ipc stonith lrmd pengine cib membership base)
 
 # systoled wires the modules to real ports, and does nothing else.
-program(systoled SOURCES systoled_main.cc USES daemon_parts membership_corosync)
+program(systoled SOURCES systoled_main.cc USES daemon_parts $<TARGET_NAME_IF_EXISTS:membership_corosync>)
 program(systole-alert SOURCES alerts/alert_main.cc)
-target_link_options(systole-alert PRIVATE -Wl,--as-needed)
 add_dependencies(systoled systole-alert systole-execd systole-unit)

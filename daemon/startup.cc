@@ -3,6 +3,7 @@
 #include <charconv>
 #include <sstream>
 
+#include "base/features.h"
 #include "cib/journal/sqlite_file.h"
 #include "controller/local/started_format.h"
 #include "daemon/host.h"
@@ -196,7 +197,10 @@ Result<Setup> load_setup(Files& files, const Paths& paths) {
   if (auto supported = check_stored_formats(files, paths, setup->self); !supported)
     return fail(supported.error());
   // A Corosync that runs here seals the frames itself, with a key that only it reads.
-  if (setup->config.provider == membership::Provider::kCorosync) return setup;
+  if (setup->config.provider == membership::Provider::kCorosync) {
+    if (!features::kCorosync.built) return features::left_out(features::kCorosync);
+    return setup;
+  }
   // Before the key: the process that opens a quorum disk has a copy of all that is known here.
   if (auto loaded = load_device(files, paths, *setup); !loaded) return fail(loaded.error());
   auto key = membership::load_key(files, setup->keyfile);

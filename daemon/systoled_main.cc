@@ -12,6 +12,7 @@
 #include <memory>
 
 #include "base/command_line.h"
+#include "base/features.h"
 #include "base/os/asio_runtime.h"
 #include "base/os/log_writer.h"
 #include "base/version.h"
@@ -164,8 +165,10 @@ Result<void> Daemon::start_ring() {
                   ? membership::RingThread::create(
                         std::move(parts),
                         [&](AsioRuntime& runtime) -> Result<std::unique_ptr<membership::Membership>> {
-                          return std::make_unique<membership::CorosyncNode>(
-                              membership::CorosyncNode::Parts{&runtime, log, setup_.config, *state});
+                          if constexpr (features::kCorosync.built)
+                            return std::make_unique<membership::CorosyncNode>(
+                                membership::CorosyncNode::Parts{&runtime, log, setup_.config, *state});
+                          return features::left_out(features::kCorosync);
                         })
                   : membership::RingThread::create(std::move(parts));
   if (!ring) return fail(ring.error());
@@ -381,9 +384,11 @@ Result<std::unique_ptr<LogWriter>> open_log(const Paths& paths, const Setup& set
 Result<void> drop_privileges(Files& files, const Paths& paths, const Setup& setup, const Identity& identity,
                              const Logger& log) {
   const Capabilities kept = raise_limits(setup.config);
-  if (setup.config.provider == membership::Provider::kCorosync && identity.uid != 0) {
-    if (auto admitted = membership::admit_to_corosync(files, paths.conf, identity.uid); !admitted)
-      log.warning("{}", admitted.error().message);
+  if constexpr (features::kCorosync.built) {
+    if (setup.config.provider == membership::Provider::kCorosync && identity.uid != 0) {
+      if (auto admitted = membership::admit_to_corosync(files, paths.conf, identity.uid); !admitted)
+        log.warning("{}", admitted.error().message);
+    }
   }
   if (auto became = become(identity, kept); !became) return became;
   if (auto usable = check_folders(paths, identity); !usable) return usable;

@@ -18,17 +18,18 @@ component(lrmd
 # Lies beside the tools (Paths::tools). The only program that links libsystemd.
 pkg_check_modules(LIBSYSTEMD REQUIRED IMPORTED_TARGET libsystemd)
 program(systole-unit SOURCES systemd/bus_manager.cc systemd/unit_main.cc USES lrmd_units LINKS PkgConfig::LIBSYSTEMD)
-target_link_options(systole-unit PRIVATE -Wl,--as-needed)
 
-# The helper is a program of its own, small and without shared libraries so that its forks are cheap.
-# (Sanitizers bring their own runtime.)
-set(whole)
+# The helper is a program of its own, and small, so that its forks are cheap. For the same reason it has no shared libraries
+# where the system has static ones. (Sanitizers bring their own runtime.)
+add_executable(systole-execd execd/guard.cc execd/helper_codec.cc execd/helper_main.cc execd/spawn.cc execd/supervisor.cc)
+target_link_libraries(systole-execd PRIVATE options fmt::fmt-header-only tl::expected)
+set_target_properties(systole-execd PROPERTIES UNITY_BUILD ${SYSTOLE_UNITY})
+target_compile_options(systole-execd PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+optimise_less(systole-execd)
 if(NOT CMAKE_CXX_FLAGS MATCHES "-fsanitize")
-  set(whole ../base/fmt_impl.cc)
-endif()
-program(systole-execd SOURCES execd/guard.cc execd/helper_codec.cc execd/helper_main.cc execd/spawn.cc execd/supervisor.cc ${whole})
-if(whole)
-  target_link_options(systole-execd PRIVATE -static-pie)
+  include(CheckLinkerFlag)
+  check_linker_flag(CXX -static-pie SYSTOLE_STATIC_HELPER)
+  target_link_options(systole-execd PRIVATE $<$<BOOL:${SYSTOLE_STATIC_HELPER}>:-static-pie>)
 endif()
 add_dependencies(lrmd systole-execd)
 

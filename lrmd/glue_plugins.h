@@ -7,12 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "base/directories.h"
 #include "base/ports.h"
 
 namespace systole::lrmd {
 
 constexpr std::string_view kGlueExternal = "external/";
-constexpr const char* kGluePlugins = "/usr/lib/stonith/plugins/";
+constexpr const char* kGluePlugins = SYSTOLE_GLUE_PLUGIN_DIR "/";
 
 // "NAME" or "external/NAME", with nothing that leaves a directory or looks like an option.
 inline bool is_glue_name(std::string_view type) {

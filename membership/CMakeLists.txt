@@ -9,11 +9,15 @@ if(TARGET membership_test)
   target_link_libraries(membership_test PRIVATE rapidcheck)
 endif()
 # Over a Corosync that runs already. Apart, so that only the daemon links Corosync's libraries.
-component(membership_corosync
-  SOURCES corosync/corosync_access.cc corosync/corosync_map.cc corosync/corosync_node.cc
-  USES membership base
-  LINKS ${COROSYNC_LIBRARIES})
+feature_libraries(COROSYNC libcpg libquorum libvotequorum libcfg libcmap)
+if(SYSTOLE_WITH_COROSYNC)
+  component(membership_corosync
+    SOURCES corosync/corosync_access.cc corosync/corosync_map.cc corosync/corosync_node.cc
+    USES membership base
+    LINKS with_COROSYNC)
+endif()
 program(systole-keygen SOURCES crypto/keygen_main.cc USES membership base)
+other_names(systole-keygen corosync-keygen)
 microbench(ring_bench SOURCES testing/ring_bench.cc USES membership base)
 fuzzer(config_fuzz SOURCES testing/config_fuzz.cc USES membership base)
 fuzzer(ring_fuzz SOURCES testing/ring_fuzz.cc USES membership base)

@@ -8,10 +8,7 @@ component(qdevice
   LINKS qdevice_messages OpenSSL::SSL OpenSSL::Crypto)
 
 program(systole-qnetd SOURCES qnetd/qnetd_main.cc USES qdevice base)
-foreach(name systole-qnetd-tool corosync-qnetd-tool)
-  add_custom_command(TARGET systole-qnetd POST_BUILD
-    COMMAND ${CMAKE_COMMAND} -E create_symlink systole-qnetd ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${name})
-endforeach()
+other_names(systole-qnetd systole-qnetd-tool corosync-qnetd-tool)
 fuzzer(qnetd_fuzz SOURCES testing/qnetd_fuzz.cc USES qdevice)
 fuzzer(qdisk_fuzz SOURCES testing/qdisk_fuzz.cc USES qdevice)
 program(mkqdisk SOURCES disk/qdisk_main.cc USES qdevice base)

@@ -78,7 +78,7 @@ def digest(name, flags):
 
 @functools.lru_cache(maxsize=None)
 def version():
-    return output_of("clang-tidy", "--version")
+    return output_of("clang-tidy-22", "--version")
 
 
 def stands_for(header, sources):
@@ -134,7 +134,7 @@ def choose(arguments):
 def look_at(name, paths):
     """What clang-tidy says of a source; nothing: it is clean."""
     fewer = [] if paths and not name.endswith(RUN_ANYWAY) else ["--checks=-clang-analyzer-*"]
-    done = subprocess.run(["clang-tidy", "-p", str(BUILD), "--quiet", "--warnings-as-errors=*", *fewer, name], cwd=ROOT,
+    done = subprocess.run(["clang-tidy-22", "-p", str(BUILD), "--quiet", "--warnings-as-errors=*", *fewer, name], cwd=ROOT,
                           stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                           check=False)
     if done.returncode == 0:

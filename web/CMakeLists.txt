@@ -1,9 +1,17 @@
 # The web console: docs/design/web.md.
-find_program(ESBUILD esbuild REQUIRED)
-pkg_check_modules(PAM REQUIRED IMPORTED_TARGET pam)
+add_dependencies(programs systole-web)
+if(NOT SYSTOLE_WITH_WEB)
+  program(systole-web SOURCES left_out_main.cc USES base)
+  return()
+endif()
+find_program(ESBUILD esbuild)
+find_library(PAM_LIBRARY pam)  # Its pkg-config file asks for libaudit's, which only a static link needs.
+if(NOT ESBUILD OR NOT PAM_LIBRARY)
+  message(FATAL_ERROR "Install esbuild and the development files of PAM, or configure with -DSYSTOLE_WITH_WEB=OFF.")
+endif()
 
 component(web_http DIRECTORIES http USES base LINKS nlohmann_json::nlohmann_json)
-component(web_access DIRECTORIES access USES web_http LINKS PkgConfig::PAM)
+component(web_access DIRECTORIES access USES web_http LINKS ${PAM_LIBRARY})
 component(web_console DIRECTORIES console USES web_access ipc)
 compile_apart(server/asio_ssl_impl.cc server/tls.cc)
 component(web_server DIRECTORIES server USES web_access LINKS OpenSSL::SSL)
@@ -26,7 +34,4 @@ program(systole-web SOURCES web_main.cc ${CMAKE_CURRENT_BINARY_DIR}/assets.cc US
 if(CMAKE_CXX_FLAGS MATCHES "-fsanitize")
   # The sanitizers intercept crypt_r() and look for the real one at the start, before PAM has loaded its library.
   target_link_libraries(systole-web PRIVATE crypt)
-else()
-  target_link_options(systole-web PRIVATE -Wl,--as-needed -Wl,--gc-sections)
 endif()
-add_dependencies(programs systole-web)

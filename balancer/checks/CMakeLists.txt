@@ -1,9 +1,20 @@
 # Health checks. Only the director links this: the protocol libraries are slow to load.
-pkg_check_modules(CHECK_LIBRARIES REQUIRED IMPORTED_TARGET GLOBAL libcurl libcares libpq libmariadb lber ldap libpcre2-8)
+pkg_check_modules(CHECK_LIBRARIES REQUIRED IMPORTED_TARGET GLOBAL libcurl libcares libpcre2-8)
+feature_libraries(LDAP lber ldap)
+feature_libraries(MYSQL libmariadb)
+feature_libraries(PGSQL libpq)
+foreach(feature LDAP MYSQL PGSQL)
+  if(NOT SYSTOLE_WITH_${feature})
+    string(TOLOWER ${feature} check)
+    list(APPEND left_out ${check}_probe.cc)
+  endif()
+endforeach()
 # Beast and the MariaDB client have headers that do not mix with the others.
 compile_apart(http_plain.cc mysql_probe.cc)
 compile_apart(radius_probe.cc)  # In a batch, GCC 12 wrongly warns of an overread in it.
 component(balancer_checks
-  DIRECTORIES .
+  DIRECTORIES . WITHOUT ${left_out}
   USES base
-  LINKS PkgConfig::CHECK_LIBRARIES OpenSSL::SSL OpenSSL::Crypto)
+  LINKS PkgConfig::CHECK_LIBRARIES with_LDAP with_MYSQL with_PGSQL OpenSSL::SSL OpenSSL::Crypto)
+# Newer c-ares deprecates the functions that we call, and Debian 12's lacks their successors.
+target_compile_definitions(balancer_checks PRIVATE CARES_NO_DEPRECATED)

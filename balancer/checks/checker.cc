@@ -9,6 +9,7 @@
 #include "balancer/checks/children.h"
 #include "balancer/checks/curl.h"
 #include "balancer/checks/probe.h"
+#include "base/features.h"
 
 namespace systole::balancer::checks {
 namespace {
@@ -64,11 +65,14 @@ ProbePtr make_probe(Context& context, const Check& check, CheckKind kind) {
     case CheckKind::kSmtp:
       return dialogue_probe(context, check);
     case CheckKind::kLdap:
-      return ldap_probe(context, check);
+      if constexpr (features::kLdap.built) return ldap_probe(context, check);
+      break;
     case CheckKind::kMysql:
-      return mysql_probe(context, check);
+      if constexpr (features::kMysql.built) return mysql_probe(context, check);
+      break;
     case CheckKind::kPgsql:
-      return pgsql_probe(context, check);
+      if constexpr (features::kPgsql.built) return pgsql_probe(context, check);
+      break;
     case CheckKind::kRadius:
       return radius_probe(context, check);
     case CheckKind::kSimpleTcp:
@@ -300,6 +304,10 @@ bool uses_receive(CheckKind kind) {
 namespace systole::balancer {
 
 Result<void> validate_check(const Check& check) {
+  for (const auto& [kind, feature] : {std::pair{CheckKind::kLdap, features::kLdap},
+                                      {CheckKind::kMysql, features::kMysql},
+                                      {CheckKind::kPgsql, features::kPgsql}})
+    if (check.kind == kind && !feature.built) return features::left_out(feature);
   if (checks::uses_receive(check.kind))
     if (auto pattern = checks::compile_pattern(check.receive); !pattern) return fail(pattern.error());
   switch (check.kind) {

@@ -5,16 +5,10 @@ component(crm_language
   LINKS PkgConfig::PUGIXML)
 fuzzer(crm_language_fuzz SOURCES testing/language_fuzz.cc USES crm_language)
 
-if(NOT TARGET cli)
-  return()
-endif()
 # Each level is a table of its own with functions of the same names.
 file(GLOB levels ${CMAKE_CURRENT_SOURCE_DIR}/commands/level_*.cc)
 set_source_files_properties(${levels} commands/move.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 component(crm_shell
   DIRECTORIES . availability bootstrap changes commands fencing lvs levels import takeover
-  USES crm_language cli balancer_config pengine cib membership base
+  USES crm_language cli importers balancer_config pengine cib membership base
   LINKS PkgConfig::LIBEDIT)
-if(TARGET importers)
-  target_link_libraries(crm_shell PUBLIC importers)
-endif()

@@ -1,5 +1,6 @@
 #include "daemon/watchdog/settings.h"
 
+#include "base/directories.h"
 #include "controller/records/properties.h"
 
 namespace systole::daemon {
@@ -24,7 +25,7 @@ WatchdogSettings watchdog_settings(const lrmd::Environment& environment) {
     settings.missing = "SBD_DEVICE is set, so the watchdog belongs to sbd";
   } else if (device.empty() || device == "/dev/null") {
     settings.missing =
-        "SBD_WATCHDOG_DEV names no device; set it in /etc/default/systole and restart the daemon";
+        "SBD_WATCHDOG_DEV names no device; set it in " SYSTOLE_ENVIRONMENT_FILE " and restart the daemon";
   } else if (!device.starts_with('/')) {
     settings.missing = fmt::format("SBD_WATCHDOG_DEV={} is not an absolute path", device);
   } else if (!timeout.empty() && !settings.timeout) {

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/directories.h"
 #include "importers/heartbeat/stonith.h"
 
 namespace systole::importers {
@@ -22,8 +23,8 @@ struct Untranslated {
 
 constexpr Untranslated kUntranslated[] = {
     {"serial baud hopfudge", "serial links are not supported; use a second network", true},
-    {"watchdog", "set SBD_WATCHDOG_DEV in /etc/default/systole and the property stonith-watchdog-timeout",
-     true},
+    {"watchdog",
+     "set SBD_WATCHDOG_DEV in " SYSTOLE_ENVIRONMENT_FILE " and the property stonith-watchdog-timeout", true},
     {"autojoin", "every node must be listed; name those that joined by themselves with --nodes", true},
     {"initdead", "two nodes wait for each other at their first start, more wait for a majority", true},
     {"hbaping", "there is no agent that pings through a Fibre Channel adapter", true},

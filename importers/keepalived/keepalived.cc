@@ -1,12 +1,13 @@
 #include "importers/keepalived/keepalived.h"
 
 #include "balancer/config/front_ends.h"
+#include "base/directories.h"
 #include "importers/keepalived/routers.h"
 
 namespace systole::importers {
 namespace {
 
-constexpr const char* kMailAgent = "/usr/share/systole/alerts/alert_mail";
+constexpr const char* kMailAgent = SYSTOLE_ALERTS_DIR "/alert_mail";
 
 // Reads files as they would be read on another host, which matters for @HOST and ${_INSTANCE}.
 class SystemOfHost final : public balancer::System {

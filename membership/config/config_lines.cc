@@ -3,6 +3,7 @@
 #include <charconv>
 #include <set>
 
+#include "base/directories.h"
 #include "membership/config/conf_text.h"
 #include "membership/config/config_parser.h"
 #include "membership/wire.h"
@@ -23,7 +24,7 @@ constexpr std::pair<std::string_view, std::string_view> kIgnoredSections[] = {
     {"event", "there are no OpenAIS services"},
     {"system", "it tunes Corosync's process"},
     {"qb", "it tunes Corosync's process"},
-    {"resources", "the watchdog is set by SBD_WATCHDOG_DEV in /etc/default/systole"},
+    {"resources", "the watchdog is set by SBD_WATCHDOG_DEV in " SYSTOLE_ENVIRONMENT_FILE},
     {"nozzle", "Systole creates no virtual network device"}};
 
 // Empty for any other section.

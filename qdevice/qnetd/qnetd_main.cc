@@ -11,13 +11,14 @@
 #include <thread>
 
 #include "base/command_line.h"
+#include "base/directories.h"
 #include "base/os/log_writer.h"
 #include "qdevice/qnetd/server.h"
 
 namespace systole::qdevice {
 namespace {
 
-constexpr const char* kFolder = "/etc/corosync/qnetd/tls";
+constexpr const char* kFolder = SYSTOLE_SYSCONFDIR "/corosync/qnetd/tls";
 constexpr const char* kSocket = "/run/systole-qnetd/systole-qnetd.sock";
 constexpr const char* kState = "/var/lib/systole-qnetd/last-votes";
 constexpr Seconds kKeepEvery{5};

@@ -84,7 +84,8 @@ class Guests:
         (self.share / "authkey").write_bytes(os.urandom(256))
         (self.share / "Ticker").write_text(AGENT)
         unit = (ROOT / "packaging/systemd/systole.service.in").read_text()
-        (self.share / "systole.service").write_text(unit.replace("@PREFIX@", "/usr/local"))
+        (self.share / "systole.service").write_text(
+            unit.replace("@PROGRAMS@", "/usr/local/lib/systole/bin").replace("@ENVIRONMENT@", "/etc/default"))
         self.on_each(PREPARE)
 
     def shell(self, name, script, check=True):

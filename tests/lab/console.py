@@ -65,7 +65,7 @@ class Console:
         disk = self.lab.disk(node, "/etc/corosync")
         if not os.path.exists(f"{disk}/pam.d"):
             shutil.copytree("/etc/pam.d", f"{disk}/pam.d")
-            shutil.copy(f"{ROOT}/packaging/debian/systole.systole-web.pam", f"{disk}/pam.d/systole-web")
+            shutil.copy(f"{ROOT}/packaging/pam/debian", f"{disk}/pam.d/systole-web")
         self.lab.exec(node, "sh", "-ec", "for name in shadow pam.d; do [ /etc/corosync/$name -ef /etc/$name ] || "
                       "mount --no-mtab --bind /etc/corosync/$name /etc/$name; done", check=True)
         earlier = len(self.log(node))

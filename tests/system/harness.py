@@ -101,7 +101,7 @@ class Suite:
                 traceback.print_exc(file=sys.stdout)
 
 
-def main(title, *scenarios):
+def main(title, *scenarios, needs_programs=True):
     arguments = argparse.ArgumentParser(description=title)
     arguments.add_argument("--repeat", type=int, default=1, metavar="N", help="run all of it N times")
     arguments.add_argument("--only", metavar="TEXT", help="only scenarios with TEXT in their name")
@@ -109,7 +109,7 @@ def main(title, *scenarios):
     end_orderly()
     suite = Suite(title)
     chosen = [s for s in scenarios if not options.only or options.only in s.__name__]
-    if not os.access(f"{binaries()}/systoled", os.X_OK):
+    if needs_programs and not os.access(f"{binaries()}/systoled", os.X_OK):
         suite.skip(title, f"there is no systoled in {binaries()}: ./dev build")
         chosen = []
     for turn in range(options.repeat):

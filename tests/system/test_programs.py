@@ -2,6 +2,7 @@
 """What the programs answer where no cluster is needed: wrong words, a full disk, other data on what shall become a
 quorum disk."""
 import os
+import re
 import subprocess
 import tempfile
 
@@ -51,6 +52,14 @@ def words(suite):
         expect("2 without quorum" in page and "crm_error" not in page, page[-300:])
 
 
+def libraries(suite):
+    with suite.step("the tools load no library that only the daemons need, because loading is most of their start"):
+        dynamic = subprocess.run(["readelf", "-d", f"{binaries()}/systole"], capture_output=True, text=True, check=True).stdout
+        needed = set(re.findall(r"NEEDED.*\[lib(.*?)\.so", dynamic))
+        allowed = {"bz2", "c", "crypto", "edit", "fmt", "gcc_s", "m", "ncursesw", "protobuf-lite", "pugixml", "stdc++", "tinfo"}
+        expect("c" in needed and needed <= allowed, f"{needed - allowed}")
+
+
 def quorum_disk(suite):
     with tempfile.TemporaryDirectory() as folder:
         image = f"{folder}/image"
@@ -74,4 +83,4 @@ def quorum_disk(suite):
 
 
 if __name__ == "__main__":
-    main("programs", output, words, quorum_disk)
+    main("programs", output, words, libraries, quorum_disk)

@@ -3,6 +3,7 @@
 import contextlib
 import io
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -44,6 +45,43 @@ def counting(suite):
         build = Stage("build", lambda: [python("build", "exit(1)", results.of_build)], background=True)
         total, _ = run(build, Stage("unit", lambda: [python("unit", "")], (build,)))
         expect(total == results.Counts(0, 1, ["unit: build failed"]), str(total))
+    with suite.step("a compiler's warning fails a build"):
+        warns = python("build", "print('a.cc:1:2: warning: unused [-Wunused]')", results.of_build)
+        expect(run(Stage("build", lambda: [warns]))[0].failed == 1, "it passed")
+
+
+def without_apt(suite):
+    with tempfile.TemporaryDirectory() as directory:
+        programs = pathlib.Path(directory)
+        for program in pathlib.Path("/usr/bin").iterdir():
+            if not program.name.startswith(("apt", "dpkg")) and program.name != "mold":
+                (programs / program.name).symlink_to(program)
+
+        def configure(**environment):
+            return subprocess.run([history.ROOT / "dev", "configure", "no-such-preset"], capture_output=True, text=True,
+                                  env={"PATH": directory, **environment})
+
+        with suite.step("without apt, ./dev lists the missing programs and libraries, and stops"):
+            done = configure(PKG_CONFIG_LIBDIR=directory)
+            expect(done.returncode == 1 and "\n  mold " in done.stderr and "\n  pugixml.pc " in done.stderr, done.stderr)
+            expect("ccache" not in done.stderr and "no-such-preset" not in done.stderr, done.stderr)
+        with suite.step("when they are there, it goes on to CMake"):
+            (programs / "mold").symlink_to("/usr/bin/mold")
+            expect("No such preset" in (said := configure().stderr), said)
+
+
+def packaging(suite):
+    def text(name):
+        return (history.ROOT / name).read_text()
+
+    with suite.step("the Debian changelog and the RPM spec have the project's version"):
+        version = re.search(r"project\(systole VERSION (\S+)", text("CMakeLists.txt"))[1]
+        expect(text("debian/changelog").startswith(f"systole ({version})"), "debian/changelog")
+        expect(re.search(r"^Version: +(.*)", text("packaging/rpm/systole.spec"), re.M)[1] == version, "systole.spec")
+    with suite.step("the source package depends on the libraries that ./dev installs"):
+        installed = set(re.findall(r"^build +(\S+-dev) ", text("packaging/requirements.txt"), re.M)) - {"dpkg-dev"}
+        declared = set(re.findall(r"\S+-dev\b", text("debian/control")))
+        expect(declared == installed, f"{declared ^ installed}")
 
 
 def files(suite):
@@ -88,4 +126,4 @@ def touching(suite):
 
 
 if __name__ == "__main__":
-    main("tools", counting, files, touching)
+    main("tools", counting, without_apt, packaging, files, touching, needs_programs=False)

@@ -17,7 +17,7 @@ from . import history, lint_ui, tidy_cache
 
 ROOT = history.ROOT
 BUILD = ROOT / "build" / "tidy"
-BATCH = 12  # Most of clang-tidy's time goes to the libraries' headers, so it reads several files at once.
+BATCH = 32  # Most of clang-tidy's time goes to the libraries' headers, so it reads several files at once.
 DATA = ("tests/corpus/", "tests/fixtures/", "tests/inputs/")
 
 
@@ -45,7 +45,7 @@ def complaints(command: list[str]) -> str:
 
 def compiler_flags() -> dict[str, tuple[str, ...]]:
     """By source. Configures the tidy preset and generates the headers that sources include."""
-    subprocess.run(["cmake", "--preset", "tidy"], cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(["./dev", "configure", "tidy"], cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
     targets = subprocess.run(["ninja", "-C", BUILD, "-t", "targets", "all"], check=True, capture_output=True, text=True).stdout
     subprocess.run(["ninja", "-C", BUILD, *re.findall(r"^([^:]*\.pb\.h):", targets, re.M)], check=True, stdout=subprocess.DEVNULL)
     flags = {}
@@ -72,7 +72,7 @@ def tidy(files: list[str], flags: tuple[str, ...]) -> str:
         passed = tidy_cache.entry_for(unit.name, options, flags)
         if passed and passed.exists():
             return ""
-        said = complaints(["clang-tidy", *options, unit.name, "--", *flags])
+        said = complaints(["clang-tidy-22", *options, unit.name, "--", *flags])
     if len(files) > 1 and "[clang-diagnostic-" in said:  # Two of them may use the same local name.
         said = "\n".join(filter(None, (tidy([name], flags) for name in files)))
     if passed and not said:

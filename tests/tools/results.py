@@ -4,6 +4,8 @@ import pathlib
 import re
 from xml.etree import ElementTree
 
+WARNING = re.compile(r": warning: .*\[-W")  # Of a compiler.
+
 
 @dataclasses.dataclass
 class Counts:
@@ -19,15 +21,15 @@ def excerpt(log: pathlib.Path) -> list[str]:
     """What to show of a failed job: its first failed step with what follows, and the end of its log."""
     lines = log.read_text(errors="replace").splitlines()
     end = max(0, len(lines) - 60)
-    first = next((number for number, line in enumerate(lines[:end]) if line.startswith("FAIL ")), None)
+    first = next((number for number, line in enumerate(lines[:end]) if line.startswith("FAIL ") or WARNING.search(line)), None)
     if first is None:
         return lines[end:]
     return lines[first:] if first + 30 >= end else lines[first:first + 30] + ["..."] + lines[end:]
 
 
-def of_build(succeeded: bool, _log: pathlib.Path) -> Counts:
-    """A build is not a test case, but its failure counts as one."""
-    return Counts(failed=int(not succeeded))
+def of_build(succeeded: bool, log: pathlib.Path) -> Counts:
+    """A build is not a test case, but its failure counts as one. So does a warning, which does not stop the release build."""
+    return Counts(failed=int(not succeeded or bool(WARNING.search(log.read_text(errors="replace")))))
 
 
 def of_command(succeeded: bool, _log: pathlib.Path) -> Counts:

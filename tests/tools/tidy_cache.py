@@ -18,13 +18,13 @@ def digest_of(path: str) -> str:
 
 @functools.cache
 def tool_version() -> str:
-    return subprocess.run(["dpkg-query", "-W", "clang-tidy-*"], capture_output=True, text=True).stdout
+    return subprocess.run(["clang-tidy-22", "--version"], capture_output=True, text=True).stdout
 
 
 def entry_for(unit: str, options: list[str], flags: tuple[str, ...]) -> Optional[pathlib.Path]:
     """The file that exists if this unit has passed: its name covers every header that the unit reads, the options, the
     checks and the tool. None if the headers cannot be listed."""
-    listed = subprocess.run(["clang++", "-M", "-MT", "unit", *flags, unit], capture_output=True, text=True)
+    listed = subprocess.run(["clang++-22", "-M", "-MT", "unit", *flags, unit], capture_output=True, text=True)
     read = [word for word in listed.stdout.split()[1:] if word not in ("\\", unit)]
     if listed.returncode != 0 or not all(map(os.path.isfile, read)):
         return None

@@ -1,7 +1,24 @@
 #include "agents/fence/pdu/models.h"
 
+#include <charconv>
+
 namespace systole::fence::pdu {
 namespace {
+
+constexpr std::size_t kLongestOid = 128;  // RFC 2578.
+
+// Numeric, with or without a leading dot.
+std::optional<Oid> parse_oid(std::string_view text) {
+  if (text.starts_with('.')) text.remove_prefix(1);
+  Oid name;
+  for (const char *at = text.data(), *end = at + text.size(); name.size() < kLongestOid - 1;) {
+    const auto [stop, error] = std::from_chars(at, end, name.emplace_back());
+    if (error != std::errc() || (stop != end && *stop != '.')) break;
+    if (stop == end) return name.size() >= 2 ? std::optional(name) : std::nullopt;
+    at = stop + 1;
+  }
+  return std::nullopt;
+}
 
 Oid apc(Oid tail) {
   for (const std::uint32_t part : {1U, 1U, 318U, 1U, 4U, 1U, 6U, 3U, 1U}) tail.insert(tail.begin(), part);

@@ -2,6 +2,7 @@
 #include "agents/fence/pdu/models.h"
 #include "agents/fence/pdu/outlets.h"
 #include "agents/fence/protocol/plugin.h"
+#include "base/features.h"
 
 namespace {
 
@@ -63,9 +64,14 @@ Description describe() {
       {"on", "off", "reboot", "status", "list", "list-status", "monitor", "metadata", "validate-all"}};
 }
 
+systole::Result<std::unique_ptr<PowerDevice>> create(const Options& options, Trace& trace) {
+  if constexpr (systole::features::kSnmp.built) return pdu::create_outlets(options, trace);
+  return systole::features::left_out(systole::features::kSnmp);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   const auto name = [](const Options& options) { return "PDU " + options.text("ip"); };
-  return run_plugin({describe(), name, pdu::create_outlets}, argc, argv);
+  return run_plugin({describe(), name, create}, argc, argv);
 }

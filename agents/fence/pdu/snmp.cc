@@ -103,18 +103,6 @@ Result<std::vector<Variable>> variables_of(const netsnmp_pdu& answer) {
 
 }  // namespace
 
-std::optional<Oid> parse_oid(std::string_view text) {
-  if (text.starts_with('.')) text.remove_prefix(1);
-  Oid name;
-  for (const char *at = text.data(), *end = at + text.size(); name.size() < MAX_OID_LEN - 1;) {
-    const auto [stop, error] = std::from_chars(at, end, name.emplace_back());
-    if (error != std::errc() || (stop != end && *stop != '.')) break;
-    if (stop == end) return name.size() >= 2 ? std::optional(name) : std::nullopt;
-    at = stop + 1;
-  }
-  return std::nullopt;
-}
-
 Snmp::~Snmp() {
   if (session_ != nullptr) snmp_sess_close(session_);
 }

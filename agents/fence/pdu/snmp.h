@@ -10,9 +10,6 @@ namespace systole::fence::pdu {
 
 using Oid = std::vector<std::uint32_t>;
 
-// Numeric, with or without a leading dot.
-std::optional<Oid> parse_oid(std::string_view text);
-
 struct Variable {
   Oid name;
   std::optional<long> integer;

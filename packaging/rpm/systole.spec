@@ -1,0 +1,123 @@
+# ./dev package --rpm builds this from a checkout. Leave a feature out with rpmbuild --without NAME.
+%bcond_without corosync
+%bcond_without ldap
+%bcond_without mysql
+%bcond_without pgsql
+%bcond_without snmp
+%bcond_without web
+
+%{!?_unitdir:%global _unitdir /usr/lib/systemd/system}
+
+Name:           systole
+Version:        0.2.0
+Release:        1%{?dist}
+Summary:        High-availability cluster manager
+License:        Apache-2.0
+Source0:        %{name}-%{version}.tar.gz
+
+BuildRequires:  gcc-c++ >= 12, cmake >= 3.25, make, systemd-rpm-macros, /usr/bin/protoc, boost-devel
+BuildRequires:  cmake(CLI11), cmake(fmt), cmake(nlohmann_json), cmake(spdlog), cmake(tl-expected)
+BuildRequires:  pkgconfig(bzip2), pkgconfig(libcares), pkgconfig(libcurl), pkgconfig(libedit), pkgconfig(libnl-genl-3.0)
+BuildRequires:  pkgconfig(libpcre2-8), pkgconfig(libsystemd), pkgconfig(ncursesw), pkgconfig(openssl), pkgconfig(protobuf)
+BuildRequires:  pkgconfig(protobuf-lite), pkgconfig(pugixml), pkgconfig(sqlite3), pkgconfig(zlib)
+%{?with_corosync:BuildRequires: pkgconfig(libcpg)}
+%{?with_ldap:BuildRequires: pkgconfig(ldap)}
+%{?with_mysql:BuildRequires: pkgconfig(libmariadb)}
+%{?with_pgsql:BuildRequires: pkgconfig(libpq)}
+%{?with_snmp:BuildRequires: pkgconfig(netsnmp)}
+%{?with_web:BuildRequires: /usr/bin/esbuild, pam-devel}
+Requires(post,preun): systemd
+Recommends:     iputils, nftables, openssh-clients, resource-agents
+
+%description
+Systole keeps services running on a group of servers. It does the work of
+Corosync, Pacemaker and crmsh, and reads their configuration. This package can
+be installed beside them, and starts nothing by itself.
+
+%package compat
+Summary:        Pacemaker, Corosync and crmsh command names for Systole
+Requires:       %{name} = %{version}-%{release}
+Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker-schemas
+
+%description compat
+This package installs Systole's tools under the names that administrators and
+scripts know: crm, crm_mon, cibadmin, corosync-quorumtool and the others.
+
+%package qnetd
+Summary:        Quorum arbitrator for Systole clusters
+Requires(post,preun): systemd
+
+%description qnetd
+The arbitrator runs on a host outside the clusters that it serves. When a
+cluster splits, it gives its vote to one partition.
+
+%prep
+%setup -q
+
+%build
+%set_build_flags
+cmake -B build -DCMAKE_INSTALL_PREFIX=%{_prefix} -DCMAKE_INSTALL_LIBEXECDIR=%{_libexecdir} \
+  -DCMAKE_INSTALL_SBINDIR=%{_sbindir} -DCMAKE_INSTALL_MANDIR=%{_mandir} -DCMAKE_INSTALL_DOCDIR=%{_docdir}/%{name} \
+  -DSYSTOLE_UNIT_DIR=%{_unitdir} -DSYSTOLE_ENVIRONMENT_DIR=sysconfig -DSYSTOLE_GLUE_PLUGIN_DIR=%{_libdir}/stonith/plugins \
+  -DSYSTOLE_WITH_COROSYNC=%{with corosync} -DSYSTOLE_WITH_LDAP=%{with ldap} -DSYSTOLE_WITH_MYSQL=%{with mysql} \
+  -DSYSTOLE_WITH_PGSQL=%{with pgsql} -DSYSTOLE_WITH_SNMP=%{with snmp} -DSYSTOLE_WITH_WEB=%{with web}
+cmake --build build %{?_smp_mflags}
+
+%install
+for component in systole compat qnetd; do
+  DESTDIR=%{buildroot} cmake --install build --component $component
+  # rpmbuild compresses the manual pages afterwards.
+  sed -e 's/\.8$/.8*/' -e '\|^%{_docdir}/|d' build/install_manifest_$component.txt >$component.files
+done
+install -D -m 644 -t %{buildroot}%{_sysconfdir}/sysconfig packaging/environment/*
+install -D -m 644 packaging/pam/%{?suse_version:suse}%{!?suse_version:redhat} %{buildroot}%{_sysconfdir}/pam.d/systole-web
+
+# Nothing starts before it is configured, and an upgrade restarts neither the daemon nor the arbitrator.
+%post
+systemd-sysusers systole.conf
+systemd-tmpfiles --create systole.conf
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload
+  systemctl try-restart systole-web.service
+  if systemctl --quiet is-active systole.service; then
+    echo "systoled was not restarted. To use the new version, run on one node at a time: systole crm cluster restart"
+  fi
+fi
+
+# An orderly stop: the node's resources move to other nodes, and it is not fenced.
+%preun
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+  systemctl disable --now systole-web.service systole.service
+fi
+
+%post qnetd
+systemd-sysusers systole-qnetd.conf
+[ ! -d /run/systemd/system ] || systemctl daemon-reload
+
+%preun qnetd
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+  systemctl disable --now systole-qnetd.service
+fi
+
+%files -f systole.files
+%doc %{_docdir}/%{name}
+%dir %{_datadir}/systole
+%dir %{_datadir}/systole/alerts
+%dir %{_libexecdir}/systole
+%dir %{_libexecdir}/systole/agents
+%dir %{_libexecdir}/systole/agents/*
+%dir %{_libexecdir}/systole/bin
+%config(noreplace) %{_sysconfdir}/pam.d/systole-web
+%config(noreplace) %{_sysconfdir}/sysconfig/systole
+%config(noreplace) %{_sysconfdir}/sysconfig/systole-web
+
+%files compat -f compat.files
+%dir %{_datadir}/pacemaker
+%dir %{_libexecdir}/pacemaker
+%dir %{_prefix}/lib/ocf/resource.d/pacemaker
+
+%files qnetd -f qnetd.files
+%license LICENSE NOTICE
+%dir %{_libexecdir}/systole
+%dir %{_libexecdir}/systole/bin
+%config(noreplace) %{_sysconfdir}/sysconfig/systole-qnetd

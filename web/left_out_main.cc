@@ -1,0 +1,8 @@
+// systole-web in a build without the web console: it says so.
+#include "base/features.h"
+
+int main() {
+  const systole::Error error = systole::features::left_out(systole::features::kWeb).value();
+  fmt::print(stderr, "systole-web: {}\n", error.message);
+  return systole::exit_code(error.code);
+}
