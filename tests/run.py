@@ -2,10 +2,12 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit conformance differential-few system browser readme asan-core
-  further parts   servers fencing lvs clients migration web differential asan tsan deadlines
+  default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core
+  further parts   unit servers fencing lvs clients migration web differential asan tsan deadlines mutants fuzz
+  other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
+  built NAME      the unit suites that are built in build/NAME, as by a cross build
 
 The output of each job is kept in build/test-logs/.
 """
@@ -17,11 +19,13 @@ import sys
 from typing import Callable, Iterable, Optional
 
 from tools import history, results, suites
-from tools.jobs import ROOT, Job, Runner, Stage
+from tools.jobs import CORES, ROOT, Job, Runner, Stage
 
-DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit", "conformance", "differential-few", "system", "browser", "readme",
-           "asan-core"]
-NAMED = ["servers", "fencing", "lvs", "clients", "migration", "web", "differential", "asan", "tsan", "deadlines"]
+DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "browser",
+           "readme", "asan-core"]
+BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
+NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "web", "differential", "asan", "tsan", "deadlines",
+         "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -30,6 +34,7 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Suites that spend their time in simulations. They begin first, in halves, so that both cores have work to the end.
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "qdevice_test", "pengine_test"]
+FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
 
@@ -44,7 +49,7 @@ def scripts_in(directory: str) -> list[str]:
     return sorted(os.path.relpath(path, ROOT) for path in (ROOT / "tests" / directory).glob("test_*.py"))
 
 
-def suite_jobs(preset: str, wanted: Filter) -> Iterable[Job]:
+def suite_jobs(preset: str, wanted: Filter, **environment: str) -> Iterable[Job]:
     sanitized = preset != "release"
     # Debian 12's sanitizers need a fixed address-space layout on newer kernels. Properties (RapidCheck) are tried a hundred
     # times in the release build, and twenty times in the slow ones. They are seeded, so that a run can be repeated.
@@ -58,7 +63,7 @@ def suite_jobs(preset: str, wanted: Filter) -> Iterable[Job]:
             continue
         for half in (0, 1):
             yield Job(f"{name}.{half + 1}", command, results.of_gtest, 3 * 3600 if sanitized else 3600,
-                      {"GTEST_TOTAL_SHARDS": "2", "GTEST_SHARD_INDEX": str(half)})
+                      {"GTEST_TOTAL_SHARDS": "2", "GTEST_SHARD_INDEX": str(half), **environment})
 
 
 def targets_of(preset: str) -> list[str]:
@@ -74,8 +79,8 @@ class Plan:
         self.stages: list[Stage] = []
         self.last_build: dict[str, Stage] = {}
 
-    def add(self, name: str, jobs: list[Job], *needs: Stage, parallel: bool = True, background: bool = False) -> Stage:
-        self.stages.append(Stage(name, lambda: jobs, needs, parallel, background))
+    def add(self, name: str, jobs: list[Job], *needs: Stage, at_once: int = CORES, background: bool = False) -> Stage:
+        self.stages.append(Stage(name, lambda: jobs, needs, at_once, background))
         return self.stages[-1]
 
     def build(self, name: str, preset: str, targets: list[str], background: bool = True) -> Stage:
@@ -101,10 +106,10 @@ class Plan:
                 return stage
         return self.build("programs", "release", ["programs", "systole-sim"], background=False)
 
-    def real(self, name: str, paths: list[str], prefix: str = "", **environment: str) -> None:
+    def real(self, name: str, paths: list[str], prefix: str = "", at_once: int = 1, **environment: str) -> None:
         """Tests with real daemons."""
         if paths:
-            self.add(name, [script(path, prefix, **environment) for path in paths], self.programs(), parallel=False)
+            self.add(name, [script(path, prefix, **environment) for path in paths], self.programs(), at_once=at_once)
 
     def sim(self) -> None:
         program, seeds = "build/release/bin/systole-sim", int(os.environ.get("SYSTOLE_SIM_SEEDS", "120"))
@@ -119,8 +124,8 @@ class Plan:
     def models(self) -> None:
         self.add("models", [script("tests/models.py")], background=True)
 
-    def suites(self, name: str, preset: str, build: Stage, wanted: Filter, background: bool = False) -> None:
-        self.stages.append(Stage(name, lambda: suite_jobs(preset, wanted), (build,), background=background))
+    def suites(self, name: str, preset: str, build: Stage, wanted: Filter, background: bool = False, **environment: str) -> None:
+        self.stages.append(Stage(name, lambda: suite_jobs(preset, wanted, **environment), (build,), background=background))
 
 
 def is_simulated(suite: str) -> bool:
@@ -133,7 +138,7 @@ def plan_parts(parts: list[str]) -> Plan:
     plan.sources(parts)
     for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "web"):
         if part in parts:
-            plan.real(part, scripts_in(part))
+            plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
     for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),
@@ -142,16 +147,18 @@ def plan_parts(parts: list[str]) -> Plan:
             plan.add(part, [Job(part, [sys.executable, path, "--only", scenario], results.of_script)], plan.programs())
     if {"sim", "differential", "differential-few"} & set(parts):
         plan.programs()
-    if "unit" in parts:
-        release = plan.build("unit", "release", ["all"])
-        plan.suites("unit", "release", release, lambda suite: not is_simulated(suite))
+    if unit := next((part for part in ("unit", "unit-long") if part in parts), None):
+        chosen = [suite for suite in targets_of("release") if unit == "unit" or suite in LONG]
+        release = plan.build(unit, "release", ["all"] if unit == "unit" else LONG)
+        plan.suites(unit, "release", release, lambda suite: suite in chosen and not is_simulated(suite))
     if "asan" in parts:
         plan.suites("asan", "asan", plan.build("asan", "asan", ["suites"]), lambda suite: True)
     elif "asan-core" in parts:
         core = [suite for suite in targets_of("asan") if suite not in LONG]
         plan.suites("asan-core", "asan", plan.build("asan-core", "asan", core), core.__contains__)
-    if "unit" in parts:
-        plan.suites("unit, simulated", "release", release, is_simulated, background=True)
+    if unit:
+        plan.suites(f"{unit}, simulated", "release", release, lambda suite: suite in chosen and is_simulated(suite), True,
+                    **({} if unit == "unit" else FEW_SEEDS))
     if "sim" in parts:
         plan.sim()
     if "differential" in parts or "differential-few" in parts:
@@ -165,6 +172,14 @@ def plan_parts(parts: list[str]) -> Plan:
         plan.suites("tsan", "tsan", tsan, THREADED.__contains__)
         plan.add("tsan-races", [Job("tsan-races", ["setarch", "-R", sys.executable, "tests/system/races.py"], results.of_script,
                                     environment={"SYSTOLE_BIN": f"{ROOT}/build/tsan/bin"})], tsan)
+    if "mutants" in parts:
+        plan.add("mutants", [Job("mutants", ["./dev", "sim", "--mutate"], timeout=2 * 3600)], background=True)
+    if "fuzz" in parts:
+        plan.add("fuzz", [Job("fuzz", ["./dev", "fuzz", "--seconds", "120", "--jobs", str(CORES)], results.of_script)],
+                 plan.build("fuzz", "fuzz", ["fuzzers"]))
+    for part in filter(parts.__contains__, BUILDS):
+        command = [sys.executable, "tests/portability/builds.py", "--only", part.replace("-", "_")]
+        plan.add(part, [Job(part, command, results.of_script, 3 * 3600)])
     if "deadlines" in parts:  # Last, when the background lane has nothing left to do.
         timed = [path for path in scripts_in("system") if "deadline(" in (ROOT / path).read_text()]
         plan.real("deadlines", timed, "deadlines-", SYSTOLE_DEADLINES="1")
@@ -194,7 +209,7 @@ def plan_changed(files: set[str]) -> Plan:
     if quick := [suite for suite in chosen if suite not in LONG]:
         plan.suites("asan", "asan", plan.build("asan", "asan", quick, background=False), quick.__contains__)
     plan.real("system", sorted(set(system)))
-    plan.real("servers", changed_scripts(files, "servers", ["tests/testbeds/*", "packaging/*", "cmake/install.cmake"]))
+    plan.real("servers", changed_scripts(files, "servers", ["tests/testbeds/*", "packaging/*", "debian/*", "cmake/install.cmake"]))
     plan.real("fencing", changed_scripts(files, "fencing", ["agents/fence/*"]))
     plan.real("lvs", changed_scripts(files, "lvs", ["agents/lvs/*", "balancer/ipvs/*"]))
     plan.real("web", changed_scripts(files, "web", ["web/*", "tests/web/browser.py", "tests/web/console_lab.py"]))
@@ -221,6 +236,12 @@ def plan_for(arguments: list[str]) -> Optional[Plan]:
             sys.exit(f"./dev test changed: cannot compare with {revision}: {error}")
         print(f"{len(files)} changed since {revision}" if files else f"Nothing differs from {revision}.", flush=True)
         return plan_changed(files) if files else None
+    if arguments[:1] == ["built"]:
+        if len(arguments) != 2 or not (ROOT / "build" / arguments[1]).is_dir():
+            sys.exit("./dev test built takes the name of a directory in build/")
+        plan = Plan()
+        plan.add(arguments[1], list(suite_jobs(arguments[1], lambda suite: True, **FEW_SEEDS)))
+        return plan
     if unknown := [part for part in arguments if part not in DEFAULT + NAMED + ["all"]]:
         sys.exit(f"./dev test: no such part: {' '.join(unknown)}; there are: {' '.join(DEFAULT + NAMED)} all changed")
     return plan_parts(DEFAULT + NAMED if "all" in arguments else arguments or DEFAULT)

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "sim/ring/working_ring.h"
+#include "sim/testing/seeds.h"
 
 namespace systole::sim {
 namespace {
@@ -260,7 +261,8 @@ TEST_F(RingChanges, OneVoteAtATime) {
 TEST_F(RingChanges, AReloadThatIsCutOffLeavesNoTwoQuorums) {
   const auto quorate = [&](std::size_t i) { return cluster->running(i) && cluster->quorum(i).quorate; };
   unsigned made = 0, missed = 0;
-  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+  const std::uint64_t seeds = seed_count(40, 7, 7);
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     begin(seed);
     const ClusterConfig before = RingCluster::make_config(seed % 2 == 0 ? 5 : 4);
     const ClusterConfig after = RingCluster::make_config(seed % 2 == 0 ? 4 : 5);
@@ -284,8 +286,8 @@ TEST_F(RingChanges, AReloadThatIsCutOffLeavesNoTwoQuorums) {
     for (const std::size_t i : {0U, 1U})
       EXPECT_EQ(cluster->quorum(i).expected_votes, after.nodes.size()) << seed;
   }
-  EXPECT_GT(made, 5U);
-  EXPECT_GT(missed, 5U);
+  EXPECT_GT(made, seeds / 8);
+  EXPECT_GT(missed, seeds / 8);
 }
 
 // The half with the tie breaker goes by four nodes, and others, who have heard all that was said before the
@@ -562,11 +564,7 @@ TEST_F(RingChanges, WhoIsCutOffAsItAsksForAKeyDoesNotTakeItAlone) {
 
 // Wherever a rotation is cut off, by a crash or a split of the network, in the end all are together again.
 TEST_F(RingChanges, ARotationThatIsCutOffLeavesNobodyOut) {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-  constexpr std::uint64_t kSeeds = 6;  // Twenty times as slow there.
-#else
-  constexpr std::uint64_t kSeeds = 60;
-#endif
+  const std::uint64_t kSeeds = seed_count(60, 12, 6);
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     begin(seed);
     const ClusterConfig config = RingCluster::make_config(3);

@@ -3,15 +3,12 @@
 #include <gtest/gtest.h>
 
 #include "sim/ring/ring_cluster.h"
+#include "sim/testing/seeds.h"
 
 namespace systole::sim {
 namespace {
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::uint64_t kSeeds = 4;
-#else
-constexpr std::uint64_t kSeeds = 50;
-#endif
+const std::uint64_t kSeeds = seed_count(50, 20, 4);
 
 class RingCuts : public ::testing::TestWithParam<std::uint64_t> {
  protected:

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "sim/ring/ring_cluster.h"
+#include "sim/testing/seeds.h"
 
 namespace systole::sim {
 namespace {
@@ -140,11 +141,7 @@ TEST_P(RingLinkModes, EachNodeMayHaveLostAnotherNetwork) {
 
 // Whatever links do, as long as one between any two nodes has worked both ways for a while.
 TEST_P(RingLinkModes, RandomTroubleOfLinksIsNotSeenAbove) {
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-  constexpr std::uint64_t kSeeds = 1;  // Twenty times as slow there.
-#else
-  constexpr std::uint64_t kSeeds = 4;
-#endif
+  const std::uint64_t kSeeds = seed_count(4, 1, 1);
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     SeededRandom random(seed);
     const std::size_t nodes = 2 + random.below(4), networks = 2 + random.below(3);

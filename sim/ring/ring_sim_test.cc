@@ -3,15 +3,12 @@
 
 #include "sim/ring/ring_cluster.h"
 #include "sim/ring/ring_scenario.h"
+#include "sim/testing/seeds.h"
 
 namespace systole::sim {
 namespace {
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
-constexpr std::uint64_t kSeeds = 5;  // Twenty times as slow there.
-#else
-constexpr std::uint64_t kSeeds = 300;
-#endif
+const std::uint64_t kSeeds = seed_count(300, 40, 5);
 
 using std::chrono::microseconds;
 

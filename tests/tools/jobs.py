@@ -1,6 +1,6 @@
 """Runs the builds and tests of ./dev test in two lanes, and prints progress and results.
 
-Tests with real daemons mostly wait, but need the processor at once when they want it. So they run one at a time in the
+Tests with real daemons mostly wait, but need the processor at once when they want it. So they run in the
 foreground lane. Compilers and simulations, which only need processor time, run beside them in the background lane with
 the lowest priority.
 """
@@ -21,6 +21,7 @@ from . import results
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRESS_SECONDS = 30
+CORES = len(os.sched_getaffinity(0))
 # Where the kernel shares the processor between sessions first (autogroup), the session needs a low priority too.
 IDLE = ["sh", "-c", '{ echo 19 >/proc/self/autogroup; } 2>/dev/null; exec chrt --idle 0 "$@"', "sh"]
 
@@ -40,7 +41,7 @@ class Stage:
     name: str
     jobs: Callable[[], Iterable[Job]]
     needs: tuple["Stage", ...] = ()
-    parallel: bool = True
+    at_once: int = CORES
     background: bool = False
     ended: threading.Event = dataclasses.field(default_factory=threading.Event)
     succeeded: bool = False
@@ -90,7 +91,7 @@ class Runner:
                 self.total.skipped.append(f"{stage.name}: {needed.name} failed")
                 return
         began = time.monotonic()
-        with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0)) if stage.parallel else 1) as pool:
+        with concurrent.futures.ThreadPoolExecutor(stage.at_once) as pool:
             stage.succeeded = all(list(pool.map(lambda job: self.run_job(job, stage.background), stage.jobs())))
         stage.seconds = time.monotonic() - began
 
@@ -141,6 +142,7 @@ class Runner:
         for stage in stages:
             print(f"{stage.seconds / 60:7.1f}  {stage.name}{' *' if stage.background else ''}")
         print(f"{(time.monotonic() - self.began) / 60:7.1f}  in all")
+        print(f"{(os.times().children_user + os.times().children_system) / 60:7.1f}  of processor time, without labs and guests")
         for case in self.total.skipped:
             print(f"skipped: {case}")
         print(self.total)

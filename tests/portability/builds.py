@@ -1,0 +1,168 @@
+#!/usr/bin/env python3
+"""Builds of the last commit as others make them. Each scenario is a part of ./dev test, and compiles everything anew.
+
+A Debian root stays in ~/.cache/systole/roots until the next run, so that a failure can be examined with
+tests/testbeds/debian-root. With SYSTOLE_KEEP_ROOT=1 the next run continues in it, and is then no test of a bare system.
+"""
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "tests" / "system"))
+
+from harness import Failed, expect, main  # noqa: E402
+from lab import packages  # noqa: E402
+
+INSTALL = "tests/testbeds/install-packages"
+PACKAGES = ["systole", "systole-compat", "systole-qnetd"]
+# Feature -> the packages that only it needs.
+OPTIONAL = {"COROSYNC": "libcfg-dev libcmap-dev libcpg-dev libquorum-dev libvotequorum-dev", "LDAP": "libldap-dev",
+            "MYSQL": "libmariadb-dev", "PGSQL": "libpq-dev", "SNMP": "libsnmp-dev", "WEB": "esbuild libpam0g-dev"}
+
+
+def required(*groups):
+    rows = [line.split() for line in (ROOT / "packaging" / "requirements.txt").read_text().splitlines()]
+    return [row[1] for row in rows if row and row[0] in groups]
+
+
+class Debian:
+    """A minimal system with a clone of this repository in /src."""
+
+    def __init__(self, suite, name, release):
+        if os.geteuid() != 0:
+            suite.skip(name, "a Debian root needs root")
+            raise Failed(name)
+        self.root = pathlib.Path(packages.cache_directory()).parent / "roots" / name
+        self.enter = [ROOT / "tests" / "testbeds" / "debian-root", release, self.root]
+        if not os.environ.get("SYSTOLE_KEEP_ROOT"):
+            shutil.rmtree(self.root, ignore_errors=True)
+        with suite.step(f"Debian {release} is installed in {self.root}"):
+            git = ["git", "-C", self.root / "src"]
+            for command in ([*self.enter, "mkdir", "-p", "/src"], [*git, "init", "-q"], [*git, "fetch", "-q", ROOT, "HEAD"],
+                            [*git, "checkout", "-qf", "FETCH_HEAD"]):
+                subprocess.run(command, check=True)
+
+    def run(self, script, status=0):
+        """Shows the output as it comes, and returns it."""
+        lines = []
+        with subprocess.Popen([*self.enter, "bash", "-ec", f"cd /src\n{script}"], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
+                              stderr=subprocess.STDOUT, text=True, errors="replace") as process:
+            for line in process.stdout:
+                print(line if line.startswith("[") else f"     {line}", end="", flush=True)
+                lines.append(line)
+        expect(process.returncode == status, f"exit status {process.returncode} of: {script}")
+        return "".join(lines)
+
+
+def first_commands(suite, system):
+    with suite.step("./dev demo installs what it needs, builds, and shows a recovery"):
+        system.run("./dev demo")
+    with suite.step("./dev package writes three packages"):
+        expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", system.run("./dev package"), re.M)) == PACKAGES, "other packages")
+    with suite.step("./dev test passes, with the README's scenario from the packages"):
+        for part, why in re.findall(r"^skipped: (.*?): (.*)", system.run("./dev test"), re.M):
+            suite.skip(part, why)
+
+
+def debian12(suite):
+    first_commands(suite, Debian(suite, "debian12", "bookworm"))
+
+
+def debian13(suite):
+    first_commands(suite, Debian(suite, "debian13", "trixie"))
+
+
+def source_package(suite):
+    """With g++ 14 and GNU ld."""
+    system = Debian(suite, "source-package", "trixie")
+    with suite.step("dpkg-buildpackage builds the source package with its declared dependencies"):
+        log = system.run("""./dev package --source; rm -rf /packages; mkdir /packages; cd /packages
+            dpkg-source -x /src/build/packages/*.dsc source; cd source
+            DEBIAN_FRONTEND=noninteractive apt-get build-dep -y -qq --no-install-recommends . >/dev/null
+            dpkg-buildpackage --no-sign""")
+    with suite.step("every source was compiled with the distribution's flags, and warnings were not errors"):
+        commands = [line.split() for line in log.splitlines() if "/c++ " in line and " -c " in line]
+        expect(commands, "the log has no compiler command")
+        for words in commands:
+            expect({"-O2", "-fstack-protector-strong", "-D_FORTIFY_SOURCE=2"} <= {*words} and not {"-O1", "-Werror"} & {*words}, words)
+    with suite.step("the packages install and run, and lintian finds no error"):
+        system.run(f"""{INSTALL} lintian; cd /packages; lintian --fail-on error ./*.changes
+            DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ./*.deb >/dev/null
+            readelf -d /usr/sbin/systoled | grep BIND_NOW; zgrep -c . /usr/share/man/man8/crm_mon.8.gz
+            crm ra info ocf:systole:IPaddr2 | grep cidr_netmask""")
+
+
+def rpm(suite):
+    """With g++ 12, GNU ld and make."""
+    system = Debian(suite, "rpm", "bookworm")
+    with suite.step("rpmbuild builds the spec"):
+        system.run("./dev package --rpm")
+    with suite.step("the packages install, make their users, and run from libexec"):
+        system.run(f"""{INSTALL} systemd; rpm --install --force-debian --replacepkgs --nodeps build/packages/*.$(uname -m).rpm
+            id hacluster systole-qnetd; test -d /var/lib/systole; zgrep -c . /usr/share/man/man8/crm_mon.8.gz
+            crm ra info ocf:systole:IPaddr2 | grep cidr_netmask
+            grep -x ExecStart=/usr/libexec/systole/bin/systoled /usr/lib/systemd/system/systole.service""")
+    with suite.step("nothing in them names Debian's environment files or PAM stacks"):
+        system.run("grep -x EnvironmentFile=-/etc/sysconfig/systole /usr/lib/systemd/system/systole.service")
+        system.run("grep -rlE '/etc/default|common-auth' /usr/libexec/systole /usr/lib/systemd/system/systole* /etc/pam.d/systole-web", 1)
+
+
+COROSYNC_CONF = """totem {\nversion: 2\ncluster_name: test\n}\nsystole {\nprovider: corosync\n}
+nodelist {\nnode {\nname: n1\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}"""
+DIRECTOR_CONF = """virtual=127.0.0.1:80\n\treal=127.0.0.2:80 gate\n\tchecktype=negotiate\n\tservice={}\n\tlogin="a"\n\trequest="b"\n"""
+
+
+def minimal(suite):
+    """With clang, GNU ld and make."""
+    system = Debian(suite, "minimal", "trixie")
+    unwanted = " ".join([*OPTIONAL.values(), "g++ ccache mold ninja-build"]).split()
+    system.run(f"{INSTALL} clang-22 make {' '.join(name for name in required('build') if name not in unwanted)}")
+    with suite.step("a missing library is named with the option that does without it"):
+        expect("-DSYSTOLE_WITH_COROSYNC=OFF" in system.run("CXX=clang++-22 cmake -B /tmp/refused", 1), "no option is named")
+    with suite.step("plain CMake builds without any optional library, with the flags and directories that it is given"):
+        system.run(f"""export CXX=clang++-22 CXXFLAGS='-O1 -frecord-command-line' LDFLAGS=-Wl,-z,now
+            cmake -B build {' '.join(f'-DSYSTOLE_WITH_{name}=OFF' for name in OPTIONAL)} -DCMAKE_INSTALL_PREFIX=/srv/ha \
+              -DCMAKE_INSTALL_SBINDIR=bin -DCMAKE_INSTALL_LIBEXECDIR=libexec -DCMAKE_INSTALL_MANDIR=/srv/man -DCMAKE_INSTALL_SYSCONFDIR=etc
+            cmake --build build -j "$(nproc)"; cmake --install build >/dev/null; cmake --install build --component compat >/dev/null
+            readelf -p .GCC.command.line /srv/ha/bin/systoled | grep -ce -O1; readelf -d /srv/ha/bin/systoled | grep BIND_NOW
+            test -s /srv/man/man8/crm_mon.8; test -z "$(find /srv -xtype l)" """)
+    requests = {
+        "COROSYNC": f"mkdir -p /srv/ha/etc/corosync; echo '{COROSYNC_CONF}' >/srv/ha/etc/corosync/corosync.conf; "
+                    "! SYSTOLE_NODE_NAME=n1 timeout 20 systoled",
+        "SNMP": "! systole-fence-pdu -a 127.0.0.1 -n 1 -o validate-all", "WEB": "! systole-web",
+        **{name: f"echo '{DIRECTOR_CONF.format(name.lower())}' >/tmp/web.cf; ! ldirectord /tmp/web.cf validate"
+           for name in ("LDAP", "MYSQL", "PGSQL")}}
+    for name, request in requests.items():
+        with suite.step(f"a request for {name} is refused, and names the option"):
+            said = system.run(f"PATH=/srv/ha/libexec/systole/bin:$PATH; {request}")
+            expect("was built without" in said and f"-DSYSTOLE_WITH_{name}=ON" in said, said)
+
+
+# Tests start programs of their own build, so the kernel must hand those to QEMU. Since Linux 6.7 a user namespace can have
+# such a rule without changing this machine.
+EMULATED = """unshare --user --map-users=all --map-groups=all --load-interp="$(cat /usr/share/qemu/binfmt.d/qemu-aarch64.conf)" """
+
+
+def arm64(suite):
+    system = Debian(suite, "arm64", "trixie")
+    libraries = [f"{name}:arm64" for name in required("build", "suites") if name.endswith("-dev") and name != "dpkg-dev"]
+    with suite.step("a cross build for arm64 succeeds"):
+        system.run(f"""dpkg --add-architecture arm64; apt-get update -qq
+            {INSTALL} g++-aarch64-linux-gnu qemu-user cmake ninja-build protobuf-compiler esbuild pkgconf:arm64 \
+              iproute2 iputils-ping nftables procps python3 resource-agents {' '.join(libraries)}
+            cmake -B build/arm64 -G Ninja --toolchain cmake/arm64.cmake -DCMAKE_INSTALL_PREFIX=/usr -DBUILD_TESTING=ON \
+              -DSYSTOLE_QUICK_BUILD=ON -DCMAKE_CXX_FLAGS=-O1
+            cmake --build build/arm64 -j "$(nproc)" --target programs suites""")
+    with suite.step("it installs, with its manual pages, where its programs cannot run"):
+        system.run("""mount --bind /dev/null /usr/bin/qemu-aarch64; DESTDIR=/tmp/arm64 cmake --install build/arm64 >/dev/null
+            aarch64-linux-gnu-readelf -h /tmp/arm64/usr/sbin/systoled | grep AArch64; test -s /tmp/arm64/usr/share/man/man8/systoled.8""")
+    with suite.step("the unit suites pass under QEMU; they open the journals that x86-64 wrote in tests/fixtures"):
+        system.run(f"{EMULATED} python3 tests/run.py built arm64")
+
+
+if __name__ == "__main__":
+    main("builds", debian12, debian13, source_package, rpm, minimal, arm64, needs_programs=False)
