@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 """./dev bench: what the cluster takes, in time and memory, measured in the laboratory beside its targets.
 
-Medians of several runs with their spread. Targets are the project's; the peer's figures in this table are quoted, not
-measured in this run: Corosync 3.1.7 with Pacemaker 2.1.5, in the same kind of namespaces on such a machine. Absolute
-times move with the machine's load.
+Medians of several runs with their spread. Targets are the project's. With --peer, Debian's Pacemaker and Corosync are
+measured in the same way. Absolute times move with the machine's load.
 """
 import argparse
 import json
 import os
 import statistics
+import subprocess
 import sys
 import time
 
@@ -20,29 +20,31 @@ import engine  # noqa: E402  pylint: disable=wrong-import-position
 import formation  # noqa: E402  pylint: disable=wrong-import-position
 import measures  # noqa: E402  pylint: disable=wrong-import-position
 import ring  # noqa: E402  pylint: disable=wrong-import-position
+import targets  # noqa: E402  pylint: disable=wrong-import-position
 from lab.client import LabError, binaries, end_orderly  # noqa: E402  pylint: disable=wrong-import-position
+from products import PEER, SYSTOLE  # noqa: E402  pylint: disable=wrong-import-position
 
-# metric -> (what it is, unit, target, is less better, peer's quoted figure)
+# metric -> (what it is, unit, target, is less better)
 METRICS = {
-    "start.online": ("three nodes from start to quorum, DC and all online", "s", 2.0, True, "22.9"),
-    "start.quorate": ("… of it until quorum", "s", None, True, "2.5"),
-    "failover.dc": ("power loss of the DC to the address answering", "s", 1.5, True, "4.9"),
-    "failover.other": ("power loss of another node to the address answering", "s", 1.5, True, "3.8"),
-    "failover.dc.beyond": ("… of it after the membership change, the DC", "s", 0.150, True, "1.3"),
-    "failover.other.beyond": ("… of it after the membership change, another node", "s", 0.150, True, "0.15 to 0.22"),
-    "failover.default.dc": ("default timers, early power query: power loss of the DC", "s", 1.5, True, "–"),
-    "failover.default.other": ("… of another node", "s", 1.5, True, "–"),
-    "failover.default.token": ("… of another node, without the query", "s", None, True, "–"),
-    "standby.answers": ("crm node standby to the address answering elsewhere", "s", 0.150, True, "0.57"),
-    "standby.gap": ("… the address silent meanwhile", "s", None, True, "0.15"),
-    "recovery.running": ("a failed Dummy, from detected to running again", "s", 0.050, True, "0.083"),
-    "bulk.heartbeat": ("200 ocf:heartbeat:Dummy in one commit to all running", "s", 10.0, True, "41"),
-    "bulk.systole": ("200 of our own ocf:systole:Dummy, likewise", "s", 10.0, True, "–"),
-    "changes.connection": ("durable changes over one connection", "/s", 1000.0, False, "92 to 103"),
-    "changes.concurrent": ("… over 8 connections at once, all together", "/s", None, False, "–"),
-    "changes.processes": ("durable changes, a cibadmin process each", "/s", 150.0, False, "14 to 24"),
-    "memory.pss": ("daemons of a node with 200 resources (PSS), the largest", "MiB", 40.0, True, "144 to 212"),
-    "memory.idle": ("idle CPU of a node's daemons, the largest", "%", 0.5, True, "0.7"),
+    "start.online": ("three nodes from start to quorum, DC and all online", "s", 2.0, True),
+    "start.quorate": ("… of it until quorum", "s", None, True),
+    "failover.dc": ("power loss of the DC to the address answering", "s", 1.5, True),
+    "failover.other": ("power loss of another node to the address answering", "s", 1.5, True),
+    "failover.dc.beyond": ("… of it after the membership change, the DC", "s", 0.150, True),
+    "failover.other.beyond": ("… of it after the membership change, another node", "s", 0.150, True),
+    "failover.default.dc": ("default timers, early power query: power loss of the DC", "s", 1.5, True),
+    "failover.default.other": ("… of another node", "s", 1.5, True),
+    "failover.default.token": ("… of another node, without the query", "s", None, True),
+    "standby.answers": ("crm node standby to the address answering elsewhere", "s", 0.150, True),
+    "standby.gap": ("… the address silent meanwhile", "s", None, True),
+    "recovery.running": ("a failed Dummy, from detected to running again", "s", 0.050, True),
+    "bulk.heartbeat": ("200 ocf:heartbeat:Dummy in one commit to all running", "s", 10.0, True),
+    "bulk.systole": ("200 of our own ocf:systole:Dummy, likewise", "s", 10.0, True),
+    "changes.connection": ("durable changes over one connection", "/s", 1000.0, False),
+    "changes.concurrent": ("… over 8 connections at once, all together", "/s", None, False),
+    "changes.processes": ("durable changes, a cibadmin process each", "/s", 150.0, False),
+    "memory.pss": ("daemons of a node with 200 resources (PSS), the largest", "MiB", 40.0, True),
+    "memory.idle": ("idle CPU of a node's daemons, the largest", "%", 0.5, True),
 }
 
 
@@ -50,9 +52,17 @@ def number(value):
     return f"{value:.0f}" if value >= 100 else f"{value:.1f}" if value >= 10 else f"{value:.3f}"
 
 
+def ratio(ours, peer, less):
+    """How many times better our figure is. None if either is missing, or too small to measure."""
+    if not ours or not peer:
+        return None
+    return peer / ours if less else ours / peer
+
+
 class Report:
     def __init__(self):
         self.runs = {}
+        self.peer_runs = {}
         self.ring = self.formation = self.engine = self.arbitrator = None
 
     def add(self, metric, value):
@@ -60,24 +70,30 @@ class Report:
         print(f"   {metric} {number(value)} {METRICS[metric][1]}", flush=True)
 
     def rows(self):
-        for metric, (text, unit, target, less, peer) in METRICS.items():
+        for metric, (text, unit, target, less) in METRICS.items():
             values = self.runs.get(metric)
             if values:
                 median = statistics.median(values)
                 met = None if target is None else median <= target if less else median >= target
+                peer_runs = self.peer_runs.get(metric, [])
+                peer = statistics.median(peer_runs) if peer_runs else None
                 yield metric, {"what": text, "unit": unit, "median": median, "min": min(values), "max": max(values),
                                "runs": values, "target": target, "less_is_better": less, "met": met, "peer": peer,
-                               "peer_is_quoted": True}
+                               "peer_is_quoted": False, "peer_runs": peer_runs, "ratio": ratio(median, peer, less)}
 
     def table(self):
-        head = ("", "median", "spread", "target", "peer (quoted)")
+        head = ("", "median", "spread", "target") + (("peer", "ratio") if self.peer_runs else ())
         lines = [(r["what"], f"{number(r['median'])} {r['unit']}", f"{number(r['min'])} – {number(r['max'])} ({len(r['runs'])})",
                   "" if r["target"] is None else f"{'<' if r['less_is_better'] else '>'} {number(r['target'])}"
-                  + ("" if r["met"] else "  MISSED"), r["peer"]) for _, r in self.rows()]
-        widths = [max(len(line[i]) for line in [head, *lines]) for i in range(5)]
+                  + ("" if r["met"] else "  MISSED"),
+                  "–" if r["peer"] is None else f"{number(r['peer'])} {r['unit']}",
+                  "–" if r["ratio"] is None else f"{r['ratio']:.2f}") for _, r in self.rows()]
+        widths = [max(len(line[i]) for line in [head, *lines]) for i in range(len(head))]
         for line in [head, *lines]:
             print("  ".join(cell.ljust(width) for cell, width in zip(line, widths)).rstrip())
-        print("Quoted: earlier measurements of Corosync 3.1.7 with Pacemaker 2.1.5. The peer did not run now.")
+        if self.peer_runs:
+            print("Peer: the median of Debian's Pacemaker and Corosync in this run. A ratio above 1 favours Systole;\n"
+                  "docs/benchmarks.md says what each includes.")
 
     def document(self):
         with open("/proc/loadavg", encoding="ascii") as file:
@@ -93,6 +109,8 @@ def main():
     arguments = argparse.ArgumentParser(prog="./dev bench", description=__doc__.splitlines()[0])
     arguments.add_argument("names", nargs="*", metavar="NAME", help=" ".join(names))
     arguments.add_argument("--json", metavar="FILE", help="also write the figures to FILE")
+    arguments.add_argument("--peer", action="store_true",
+                           help=f"also measure Debian's Pacemaker and Corosync (needs root): {' '.join(measures.ALL)}")
     arguments.add_argument("--runs", type=int, metavar="N", help="runs of each (default: what each finds enough)")
     arguments.add_argument("--token", type=int, default=1000, metavar="MS", help="corosync.conf's token (default 1000)")
     arguments.add_argument("--nodes", default="3,8", metavar="N,N", help="ring: rings of how many nodes (default 3,8)")
@@ -106,6 +124,9 @@ def main():
     unknown = [name for name in wanted if name not in names]
     if unknown:
         sys.exit(f"./dev bench: no such benchmark: {' '.join(unknown)}; there are: {' '.join(names)}")
+    if options.peer and os.geteuid() != 0:
+        sys.exit("./dev bench: --peer needs root")
+    targets.build(wanted)
     if set(wanted) - set(alone) and not os.access(f"{binaries()}/systoled", os.X_OK):
         sys.exit(f"./dev bench: there is no systoled in {binaries()}")
     report, failed = Report(), []
@@ -122,8 +143,13 @@ def main():
             elif name == "arbitrator":
                 report.arbitrator = arbitrator.measure(options)
             else:
-                measures.ALL[name](report, options)
-        except LabError as error:
+                measures.ALL[name](report, options, SYSTOLE)
+                if options.peer:
+                    print(f"== {name}, peer", flush=True)
+                    peer = Report()  # Apart, so that the figures of a failed or throttled run are dropped.
+                    measures.ALL[name](peer, options, PEER)
+                    report.peer_runs.update(peer.runs)
+        except (LabError, subprocess.TimeoutExpired) as error:
             failed.append(name)
             print(f"   FAILED: {error}", flush=True)
     if report.runs:

@@ -1,33 +1,26 @@
-"""The benchmarks themselves. Each takes a report to add its runs to, and the command's options."""
+"""The benchmarks themselves. Each takes a report to add its runs to, the command's options, and the product to measure."""
 import glob
 import os
-import subprocess
 import time
 
 import probes
-from lab.client import Lab, LabError
-from lab.cluster_view import FENCING, Cluster, wait_for
+from lab.cluster_view import Cluster, wait_for
 from lab.watch import Watch
+from products import PATIENCE, SYSTOLE
 
 VIP = "10.77.0.100"
 DUMMIES = 200
 STATES = "/run/resource-agents"  # Where the Dummies keep their state: their default differs between releases.
 
 
-def _lab(options, suffix, **description):
-    return Lab.up(3, name=f"bench-{suffix}-{os.getpid()}", token=options.token, **description)
-
-
-def _service(lab, fencing=True):
-    cluster = Cluster(lab)
-    cluster.wait_online(*lab.names)
-    cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)) if fencing else "property stonith-enabled=false",
+def _service(cluster):
+    nodes = " ".join(cluster.lab.names)
+    cluster.load("n1", f'primitive fencing stonith:fence_bench params pcmk_host_list="{nodes}" op monitor interval=60s',
                  f"primitive vip ocf:systole:IPaddr2 params ip={VIP} op monitor interval=10s",
-                 "primitive app ocf:pacemaker:Dummy op monitor interval=10s", "group service vip app",
+                 "primitive app ocf:systole:Dummy op monitor interval=10s", "group service vip app",
                  "rsc_defaults resource-stickiness=100")
     cluster.wait_running("app")
     cluster.idle("n1")
-    return cluster
 
 
 def _settle(cluster, node):
@@ -38,43 +31,45 @@ def _settle(cluster, node):
     cluster.idle(asking)
 
 
-def start(report, options):
+def start(report, options, product):
     for _ in range(options.runs or 5):
-        with _lab(options, "start", start=False) as lab:
-            watcher = lab.spawn("n1", "/usr/lib/systole/bin/systole-bench-ipc", "await", "3", stdout=subprocess.PIPE,
-                                stdin=subprocess.DEVNULL, text=True)
+        with product.lab("start", options.token) as lab:
             began = time.time()
             for node in lab.names:
                 lab.start(node)
-            out = watcher.communicate(timeout=150)[0]
-            moments = {what: float(when) for when, what in (line.split() for line in out.splitlines())}
-            if "online" not in moments:
-                raise LabError("the three nodes did not come online:\n" + lab.log("n1")[-2000:])
-            report.add("start.quorate", moments["quorate"] - began)
-            report.add("start.online", moments["online"] - began)
+            wait_for(lambda: lab.exec("n1", "corosync-quorumtool", "-s").returncode == 0, PATIENCE, "quorum",
+                     last=lambda: lab.log("n1")[-2000:])
+            report.add("start.quorate", time.time() - began)
+            Cluster(lab).wait("n1", lambda v: v.quorate and v.dc and v.online == lab.names, PATIENCE, "three nodes online")
+            report.add("start.online", time.time() - began)
 
 
-def failover(report, options):
-    with _lab(options, "failover") as lab:
-        cluster = _service(lab)
-        cluster.load("n1", "property stonith-early-query=false")
-        for label, victim in _victims(cluster) * (options.runs or 3):
-            total, after_view = _power_loss(lab, cluster, victim)
+def failover(report, options, product):
+    runs = options.runs or 3
+    with product.cluster("failover", options.token) as cluster:
+        _service(cluster)
+        if product is SYSTOLE:
+            cluster.load("n1", "property stonith-early-query=false")
+        for label in ("dc", "other") * runs:
+            total, after_view = _power_loss(product, cluster, _victim(cluster, label))
             report.add(f"failover.{label}", total)
             report.add(f"failover.{label}.beyond", after_view)
-    with Lab.up(3, name=f"bench-default-{os.getpid()}") as lab:
-        cluster = _service(lab)
-        for label, victim in _victims(cluster) * (options.runs or 3):
-            _wait_for_early_query(lab, victim)
-            report.add(f"failover.default.{label}", _power_loss(lab, cluster, victim)[0])
-        cluster.load("n1", "property stonith-early-query=false")
-        report.add("failover.default.token", _power_loss(lab, cluster, lab.names[-1])[0])
+    with product.cluster("default", None) as cluster:
+        _service(cluster)
+        if product is SYSTOLE:
+            for label in ("dc", "other") * runs:
+                victim = _victim(cluster, label)
+                _wait_for_early_query(cluster.lab, victim)
+                report.add(f"failover.default.{label}", _power_loss(product, cluster, victim)[0])
+            cluster.load("n1", "property stonith-early-query=false")
+        for _ in range(runs):
+            report.add("failover.default.token", _power_loss(product, cluster, _victim(cluster, "other"))[0])
 
 
-def _victims(cluster):
-    """The DC is the member with the lowest id, so a node that returns has the same role again."""
-    dc = cluster.view("n1").dc
-    return [("dc", dc), ("other", next(n for n in cluster.lab.names if n != dc))]
+def _victim(cluster, label):
+    """Chosen anew each time: on Pacemaker, a DC that returns does not get its role back."""
+    dc = cluster.wait("n1", lambda view: view.dc, PATIENCE, "a DC").dc
+    return dc if label == "dc" else next(n for n in cluster.lab.names if n != dc)
 
 
 def _wait_for_early_query(lab, victim):
@@ -84,23 +79,27 @@ def _wait_for_early_query(lab, victim):
              f"{asker} reading the power state of {victim}")
 
 
-def _power_loss(lab, cluster, victim):
+def _power_loss(product, cluster, victim):
     """Seconds until the address answers from another node: from the victim's power loss, and from the first view without
     it. The victim is back after."""
+    lab = cluster.lab
     _settle(cluster, victim)
     with Watch(lab, VIP, "ping", interval_ms=2) as ping, probes.AddressEvents(lab, VIP) as events:
         wait_for(lambda: len(ping.answers) > 20, 10, "the address answering before the power loss")
         dead = lab.kill(victim)
         moved = wait_for(lambda: [e for e in events.since(dead) if e[1] != victim], 30, "the address on another node")
         answer = wait_for(lambda: ping.answered_since(moved[0][0] - 0.005), 10, "the address answering again")
-    changed = min(cluster.wait_without(victim, node, dead, 10) for node in lab.names if node != victim)
-    cluster.wait_online(*lab.names, seconds=40)
+    changed = min(product.left(cluster, victim, node, dead) for node in lab.names if node != victim)
+    wait_for(lambda: lab.status()["machines"][victim]["on"], 30, f"the fencing switching {victim} on again")
+    lab.start(victim)
+    cluster.wait_online(*lab.names, seconds=PATIENCE)
     return answer[0] - dead, answer[0] - changed
 
 
-def standby(report, options):
-    with _lab(options, "standby") as lab:
-        cluster = _service(lab)
+def standby(report, options, product):
+    with product.cluster("standby", options.token) as cluster:
+        lab = cluster.lab
+        _service(cluster)
         for turn in range(options.runs or 5):
             victim = lab.names[turn % 3]
             asking = lab.names[(turn + 1) % 3]
@@ -118,11 +117,10 @@ def standby(report, options):
             cluster.idle(asking)
 
 
-def recovery(report, options):
-    with _lab(options, "recovery") as lab:
-        cluster = Cluster(lab)
-        cluster.wait_online(*lab.names)
-        cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:pacemaker:Dummy params "
+def recovery(report, options, product):
+    with product.cluster("recovery", options.token) as cluster:
+        lab = cluster.lab
+        cluster.load("n1", "property stonith-enabled=false", "primitive app ocf:systole:Dummy params "
                      f"envfile=/tmp/called state={STATES}/Dummy-app.state op monitor interval=1s "
                      "meta migration-threshold=0")
         for _ in range(options.runs or 5):
@@ -148,11 +146,9 @@ def _fail_dummy(root):
     return time.monotonic() - detected
 
 
-def _load_dummies(report, options, agent):
-    """200 of them; returns the seconds until all run. The lab stays up for `then`."""
-    lab = _lab(options, "bulk")
-    cluster = Cluster(lab)
-    cluster.wait_online(*lab.names)
+def _load_dummies(cluster, agent):
+    """200 of them; returns the seconds until all run."""
+    lab = cluster.lab
     lines = ["property stonith-enabled=false"]
     lines += [f"primitive r{i} {agent} params state={STATES}/Dummy-r{i}.state "
               "op monitor interval=30s op start timeout=60s op stop timeout=60s"
@@ -160,35 +156,35 @@ def _load_dummies(report, options, agent):
     roots = [f"/proc/{lab.pid(node)}/root/run/resource-agents" for node in lab.names]
     count = lambda: sum(len(glob.glob(f"{root}/Dummy-r[0-9]*.state")) for root in roots)
     began = time.monotonic()
-    try:
-        cluster.load("n1", *lines)
-        wait_for(lambda: count() >= DUMMIES, 300, f"{DUMMIES} Dummies running", every=0.05,
-                 last=lambda: f"{count()} run")
-        report.add(f"bulk.{agent.split(':')[1]}", time.monotonic() - began)
-        cluster.idle("n1", seconds=120)
-    except BaseException:
-        lab.down()
-        raise
-    return lab
+    cluster.load("n1", *lines)
+    wait_for(lambda: count() >= DUMMIES, 300, f"{DUMMIES} Dummies running", every=0.05,
+             last=lambda: f"{count()} run")
+    took = time.monotonic() - began
+    cluster.idle("n1", seconds=120)
+    return took
 
 
-def bulk(report, options):
+def bulk(report, options, product):
     agents = ["ocf:systole:Dummy"]
     if os.path.exists("/usr/lib/ocf/resource.d/heartbeat/Dummy"):
         agents.insert(0, "ocf:heartbeat:Dummy")
     for agent in agents:
         for _ in range(options.runs or 2):
-            _load_dummies(report, options, agent).down()
+            with product.cluster("bulk", options.token) as cluster:
+                product.warm_up(cluster.lab)
+                report.add(f"bulk.{agent.split(':')[1]}", _load_dummies(cluster, agent))
 
 
-def memory(report, options):
-    with _load_dummies(_Silent(), options, "ocf:systole:Dummy") as lab:
+def memory(report, options, product):
+    with product.cluster("memory", None) as cluster:
+        lab = cluster.lab
+        _load_dummies(cluster, "ocf:systole:Dummy")
         time.sleep(3)
         for _ in range(options.runs or 3):
             pids = {node: probes.daemons(lab, node) for node in lab.names}
             report.add("memory.pss", max(probes.pss_mib(p) for p in pids.values()))
-    with _lab(options, "idle") as lab:
-        Cluster(lab).wait_online(*lab.names)
+    with product.cluster("idle", None) as cluster:
+        lab = cluster.lab
         time.sleep(3)
         for _ in range(options.runs or 3):
             pids = {node: probes.daemons(lab, node) for node in lab.names}
@@ -198,24 +194,19 @@ def memory(report, options):
             report.add("memory.idle", max((probes.cpu_seconds(p) - before[n]) / took * 100 for n, p in pids.items()))
 
 
-class _Silent:
-    def add(self, *_):
-        pass
-
-
-def changes(report, options):
-    with _lab(options, "changes") as lab:
-        cluster = Cluster(lab)
-        cluster.wait_online(*lab.names)
+def changes(report, options, product):
+    with product.cluster("changes", options.token) as cluster:
+        lab = cluster.lab
         cluster.crm("n1", "configure", "property", "stonith-enabled=false")
         cluster.idle("n1")
         dc = cluster.view("n1").dc
         for _ in range(options.runs or 3):
             for node in (dc, next(n for n in lab.names if n != dc)):
-                count = 1000
-                report.add("changes.connection", count / float(probes.bench_program(lab, node, "changes", str(count))))
-                report.add("changes.concurrent",
-                           8 * count / float(probes.bench_program(lab, node, "changes", str(count), "8")))
+                if product is SYSTOLE:  # The program speaks only our protocol.
+                    count = 1000
+                    report.add("changes.connection", count / float(probes.bench_program(lab, node, "changes", str(count))))
+                    report.add("changes.concurrent",
+                               8 * count / float(probes.bench_program(lab, node, "changes", str(count), "8")))
                 report.add("changes.processes", _by_processes(lab, node, 60))
 
 

@@ -58,7 +58,7 @@ def daemons(lab, node):
                 program = file.read().split(b"\0")[0].decode()
         except OSError:
             continue
-        if os.path.basename(program).startswith("systole") and not program.endswith("bench-ipc"):
+        if os.path.basename(program).startswith(("systole", "pacemaker", "corosync")) and not program.endswith("bench-ipc"):
             found.append(pid)
     return found
 

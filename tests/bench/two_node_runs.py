@@ -7,6 +7,7 @@ import time
 
 from lab.client import Lab, LabError
 from lab.cluster_view import wait_for
+from lab.pacemaker import THROTTLED
 from pair import LAB, NODES, Fencing, Pair
 
 RANDOM_LIMIT = 15
@@ -23,7 +24,6 @@ FAULTS = {"hang": Pair.hang, "cable": Pair.lose_cable, "power": Pair.lose_power,
           "split": Pair.lose_peer}
 REST = 6  # Seconds between the end of the setup and the fault, in which the checks that follow a change come to an end.
 AFTERMATH = 6  # Seconds after the outcome in which a late order may still switch the survivor off.
-THROTTLED = "CPU load detected"  # In Pacemaker's log.
 DRAWS = 5  # The most runs of a race that a random delay decides.
 
 

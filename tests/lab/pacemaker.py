@@ -6,6 +6,9 @@ from .client import Lab
 from .cluster_view import Cluster, wait_for
 
 CIB = "/var/lib/pacemaker/cib/cib.xml"
+# Pacemaker runs one action at a time when the load is high, and here the load is that of all nodes. Systole never throttles.
+UNTHROTTLED = {"load-threshold": "10000%"}
+THROTTLED = "CPU load detected"  # In Pacemaker's log.
 # A new cluster would wait 20 s for a DC.
 _FIRST_CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
 <cluster_property_set id="cib-bootstrap-options">
