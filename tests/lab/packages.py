@@ -2,20 +2,19 @@
 import fcntl
 import glob
 import os
+import re
 import shutil
 import subprocess
 import sys
 import tempfile
 
-# Set -> (its packages, what they need). Of the second list only what this host lacks is unpacked, with its dependencies.
+# Set -> (its packages, how the names of their needed dependencies begin). The whole names differ between Debian's releases.
+# Of those dependencies only what this host lacks is unpacked, with what it needs in turn.
 SETS = {
-    "crmsh": (["crmsh"], ["gawk", "python3-dateutil", "python3-lxml", "python3-parallax", "python3-yaml"]),
-    "pcs": (["pcs"], ["python3-dacite", "python3-dateutil", "python3-lxml", "python3-openssl", "python3-pkg-resources",
-                      "python3-pycurl", "python3-pyparsing", "python3-tornado"]),
-    "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"],
-                  ["libpacemaker1", "liblrmd28", "libcrmcluster29", "libcfg7", "libcmap4", "libcpg4", "libquorum5",
-                   "libvotequorum8", "libknet1", "libnozzle1", "libstatgrab10"]),
-    "prometheus": (["prometheus"], []),
+    "crmsh": (["crmsh"], ("gawk", "python3-")),
+    "pcs": (["pcs"], ("python3-",)),
+    "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
+    "prometheus": (["prometheus"], ()),
 }
 PYTHON = "/usr/bin/python3"  # Debian's, which crmsh and pcs run with.
 
@@ -37,6 +36,16 @@ def _run(*argv: str, cwd: str = "/") -> str:
     if done.returncode != 0:
         raise PackageError(f"{' '.join(argv)} failed (is `apt-get update` needed?): {done.stderr.strip()}")
     return done.stdout
+
+
+def _dependencies(names: list[str]) -> list[str]:
+    return re.findall(r"^ +Depends: (\S+)$", _run("apt-cache", "depends", *names), re.M)
+
+
+def postgresql() -> tuple[str, str]:
+    """The package of this Debian release's PostgreSQL server, and the directory of its programs."""
+    package = next(name for name in _dependencies(["postgresql"]) if re.fullmatch(r"postgresql-\d+", name))
+    return package, f"/usr/lib/{package.replace('-', '/')}/bin"
 
 
 def _missing_on_host(names: list[str]) -> list[str]:
@@ -63,7 +72,7 @@ def _unpack(names: list[str], root: str) -> None:
 
 def unpacked(name: str) -> str:
     """The directory that holds the files of a set, laid out as /. Fetches what is not there yet."""
-    own, needed = SETS[name]
+    own, prefixes = SETS[name]
     root = f"{cache_directory()}/{name}"
     os.makedirs(root, exist_ok=True)
     with open(f"{root}.list", "a+", encoding="utf-8") as present:
@@ -74,6 +83,7 @@ def unpacked(name: str) -> str:
         changed = max(os.path.getmtime(path) for path in ("/var/lib/dpkg/status", __file__) if os.path.exists(path))
         if there.issuperset(own) and os.path.getmtime(present.name) > changed:
             return root
+        needed = [package for package in _dependencies(own) if package.startswith(prefixes)]
         wanted = sorted({*own, *_missing_on_host(needed)} - there)
         if wanted:
             print(f"Unpacking {' '.join(wanted)} into {root}", file=sys.stderr, flush=True)

@@ -10,9 +10,10 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(TESTS / "system"))
 
 from harness import FENCING, Cluster, expect, wait_for  # noqa: E402
+from lab.packages import postgresql  # noqa: E402
 
 PATIENCE = 240
-POSTGRES = "/usr/lib/postgresql/15/bin"
+POSTGRES_PACKAGE, POSTGRES = postgresql()
 SERVERS = ("n1", "n2")  # n3 only votes.
 ADDRESS, REPLICATION_ADDRESS = "10.77.0.100", "10.77.0.101"
 PREPARE = "install -d -o postgres -m 700 /srv/pg /srv/pg/data /srv/pg/archive /srv/pg/tmp; install -d -o postgres /run/postgresql"
@@ -132,7 +133,7 @@ class Client:
 @contextlib.contextmanager
 def database(suite):
     """Gives (the lab, its client) once the client writes to n1."""
-    subprocess.run([TESTS / "testbeds" / "install-packages", "postgresql-15", "resource-agents"], check=True)
+    subprocess.run([TESTS / "testbeds" / "install-packages", POSTGRES_PACKAGE, "resource-agents"], check=True)
     with suite.laboratory(3, token=5000, mode="root") as lab:
         with suite.step("n1 is promoted, and n2 becomes a synchronous replica"):
             set_up(lab)

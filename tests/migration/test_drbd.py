@@ -11,6 +11,7 @@ sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
 
 from harness import binaries, expect, main, wait_for  # noqa: E402
 from lab.cluster_view import View  # noqa: E402
+from lab.packages import postgresql  # noqa: E402
 from servers import PATIENCE, TESTBEDS, run, servers  # noqa: E402
 
 SHARE = "/run/vmlab/share"
@@ -41,7 +42,7 @@ systemctl daemon-reload
 """
 TRANSITIONS = 3 * PATIENCE  # A failover is a dozen agent calls in a row.
 SLOW = "op start timeout=200s op stop timeout=200s"
-POSTGRES = "/usr/lib/postgresql/15/bin"
+POSTGRES_PACKAGE, POSTGRES = postgresql()
 FORMAT = f"""
 drbdadm new-current-uuid --clear-bitmap data/0
 drbdadm primary data
@@ -103,7 +104,7 @@ def database_node(lab, asking, among):
 
 
 def drbd_failover(suite):
-    run(TESTBEDS / "install-packages", "drbd-utils", "postgresql-15", "resource-agents", "e2fsprogs", timeout=None)
+    run(TESTBEDS / "install-packages", "drbd-utils", POSTGRES_PACKAGE, "resource-agents", "e2fsprogs", timeout=None)
     with servers(suite, 2, [], options=("--local-disk", "128M")) as lab:
         with suite.step("a DRBD device gets a file system with a database"):
             install(lab)
