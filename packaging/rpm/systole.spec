@@ -66,7 +66,7 @@ cmake --build build %{?_smp_mflags}
 %install
 for component in systole compat qnetd; do
   DESTDIR=%{buildroot} cmake --install build --component $component
-  # rpmbuild compresses the manual pages afterwards.
+  # rpmbuild may compress the manual pages afterwards.
   sed -e 's/\.8$/.8*/' -e '\|^%{_docdir}/|d' build/install_manifest_$component.txt >$component.files
 done
 install -D -m 644 -t %{buildroot}%{_sysconfdir}/sysconfig packaging/environment/*

@@ -88,7 +88,8 @@ def source_package(suite):
         commands = [line.split() for line in log.splitlines() if "/c++ " in line and " -c " in line]
         expect(commands, "the log has no compiler command")
         for words in commands:
-            expect({"-O2", "-fstack-protector-strong", "-D_FORTIFY_SOURCE=2"} <= {*words} and not {"-O1", "-Werror"} & {*words}, words)
+            expect({"-O2", "-fstack-protector-strong", "-D_FORTIFY_SOURCE=2"} <= {*words}, words)
+            expect(not {"-O1", "-Werror"} & {*words}, words)
     with suite.step("the packages install and run, and lintian finds no error"):
         system.run(f"""{INSTALL} lintian; cd /packages; lintian --fail-on error ./*.changes
             DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ./*.deb >/dev/null
@@ -103,17 +104,18 @@ def rpm(suite):
         system.run("./dev package --rpm")
     with suite.step("the packages install, make their users, and run from libexec"):
         system.run(f"""{INSTALL} systemd; rpm --install --force-debian --replacepkgs --nodeps build/packages/*.$(uname -m).rpm
-            id hacluster systole-qnetd; test -d /var/lib/systole; zgrep -c . /usr/share/man/man8/crm_mon.8.gz
+            id hacluster systole-qnetd; test -d /var/lib/systole; zgrep -c . /usr/share/man/man8/crm_mon.8*
             crm ra info ocf:systole:IPaddr2 | grep cidr_netmask
             grep -x ExecStart=/usr/libexec/systole/bin/systoled /usr/lib/systemd/system/systole.service""")
     with suite.step("nothing in them names Debian's environment files or PAM stacks"):
         system.run("grep -x EnvironmentFile=-/etc/sysconfig/systole /usr/lib/systemd/system/systole.service")
-        system.run("grep -rlE '/etc/default|common-auth' /usr/libexec/systole /usr/lib/systemd/system/systole* /etc/pam.d/systole-web", 1)
+        system.run("grep -rlE '/etc/default|common-auth' /usr/libexec/systole /usr/lib/systemd/system/systole* "
+                   "/etc/pam.d/systole-web", 1)
 
 
 COROSYNC_CONF = """totem {\nversion: 2\ncluster_name: test\n}\nsystole {\nprovider: corosync\n}
 nodelist {\nnode {\nname: n1\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}"""
-DIRECTOR_CONF = """virtual=127.0.0.1:80\n\treal=127.0.0.2:80 gate\n\tchecktype=negotiate\n\tservice={}\n\tlogin="a"\n\trequest="b"\n"""
+DIRECTOR_CONF = 'virtual=127.0.0.1:80\n\treal=127.0.0.2:80 gate\n\tchecktype=negotiate\n\tservice={}\n\tlogin="a"\n\trequest="b"\n'
 
 
 def minimal(suite):
@@ -126,8 +128,10 @@ def minimal(suite):
     with suite.step("plain CMake builds without any optional library, with the flags and directories that it is given"):
         system.run(f"""export CXX=clang++-22 CXXFLAGS='-O1 -frecord-command-line' LDFLAGS=-Wl,-z,now
             cmake -B build {' '.join(f'-DSYSTOLE_WITH_{name}=OFF' for name in OPTIONAL)} -DCMAKE_INSTALL_PREFIX=/srv/ha \
-              -DCMAKE_INSTALL_SBINDIR=bin -DCMAKE_INSTALL_LIBEXECDIR=libexec -DCMAKE_INSTALL_MANDIR=/srv/man -DCMAKE_INSTALL_SYSCONFDIR=etc
-            cmake --build build -j "$(nproc)"; cmake --install build >/dev/null; cmake --install build --component compat >/dev/null
+              -DCMAKE_INSTALL_SBINDIR=bin -DCMAKE_INSTALL_LIBEXECDIR=libexec -DCMAKE_INSTALL_MANDIR=/srv/man \
+              -DCMAKE_INSTALL_SYSCONFDIR=etc
+            cmake --build build -j "$(nproc)"
+            cmake --install build >/dev/null; cmake --install build --component compat >/dev/null
             readelf -p .GCC.command.line /srv/ha/bin/systoled | grep -ce -O1; readelf -d /srv/ha/bin/systoled | grep BIND_NOW
             test -s /srv/man/man8/crm_mon.8; test -z "$(find /srv -xtype l)" """)
     requests = {
@@ -143,13 +147,16 @@ def minimal(suite):
 
 
 # Tests start programs of their own build, so the kernel must hand those to QEMU. Since Linux 6.7 a user namespace can have
-# such a rule without changing this machine.
-EMULATED = """unshare --user --map-users=all --map-groups=all --load-interp="$(cat /usr/share/qemu/binfmt.d/qemu-aarch64.conf)" """
+# such a rule without changing this machine. unshare mounts a /proc for it, which takes a PID namespace. The shell reaps orphans.
+EMULATED = """unshare --user --map-users=all --map-groups=all --pid --fork \
+    --load-interp="$(cat /usr/share/qemu/binfmt.d/qemu-aarch64.conf)" bash -c '"$@"; exit' bash"""
+SAME_ON_ALL_ARCHITECTURES = {"dpkg-dev", "libcli11-dev", "libexpected-dev", "nlohmann-json3-dev"}
 
 
 def arm64(suite):
     system = Debian(suite, "arm64", "trixie")
-    libraries = [f"{name}:arm64" for name in required("build", "suites") if name.endswith("-dev") and name != "dpkg-dev"]
+    libraries = [name if name in SAME_ON_ALL_ARCHITECTURES else f"{name}:arm64"
+                 for name in required("build", "suites") if name.endswith("-dev")]
     with suite.step("a cross build for arm64 succeeds"):
         system.run(f"""dpkg --add-architecture arm64; apt-get update -qq
             {INSTALL} g++-aarch64-linux-gnu qemu-user cmake ninja-build protobuf-compiler esbuild pkgconf:arm64 \
@@ -159,7 +166,8 @@ def arm64(suite):
             cmake --build build/arm64 -j "$(nproc)" --target programs suites""")
     with suite.step("it installs, with its manual pages, where its programs cannot run"):
         system.run("""mount --bind /dev/null /usr/bin/qemu-aarch64; DESTDIR=/tmp/arm64 cmake --install build/arm64 >/dev/null
-            aarch64-linux-gnu-readelf -h /tmp/arm64/usr/sbin/systoled | grep AArch64; test -s /tmp/arm64/usr/share/man/man8/systoled.8""")
+            aarch64-linux-gnu-readelf -h /tmp/arm64/usr/sbin/systoled | grep AArch64
+            test -s /tmp/arm64/usr/share/man/man8/systoled.8""")
     with suite.step("the unit suites pass under QEMU; they open the journals that x86-64 wrote in tests/fixtures"):
         system.run(f"{EMULATED} python3 tests/run.py built arm64")
 
