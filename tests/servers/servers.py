@@ -36,7 +36,8 @@ echo "n?,10.77.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_h
 find /run/vmlab/share/ -maxdepth 1 -name '*.deb' -exec cp {} /root/ ';'
 systemctl start dbus ssh
 """
-CLUSTER_PACKAGES = "systole systole-compat systole-qnetd crmsh pacemaker pacemaker-cli-utils pacemaker-common pacemaker-resource-agents"
+CLUSTER_PACKAGES = ("systole systole-compat systole-qnetd crmsh "
+                    "pacemaker pacemaker-cli-utils pacemaker-common pacemaker-resource-agents")
 
 
 def run(*command, check=True, timeout=PATIENCE, **options):

@@ -46,7 +46,8 @@ def install(lab):
             run("strip", "-o", share / "bin" / program.name, program)
     (share / "bin" / "crm_attribute").symlink_to("systole")  # Programs recognise the tools' directory by it.
     unit = (ROOT / "packaging" / "systemd" / "systole.service.in").read_text()
-    (share / "systole.service").write_text(unit.replace("@PROGRAMS@", "/usr/lib/systole/bin").replace("@ENVIRONMENT@", "/etc/default"))
+    (share / "systole.service").write_text(
+        unit.replace("@PROGRAMS@", "/usr/lib/systole/bin").replace("@ENVIRONMENT@", "/etc/default"))
     lab.on_each(lab.names, INSTALL)
 
 
