@@ -31,7 +31,7 @@ class CheckerTest : public testing::Test {
 };
 
 TEST_F(CheckerTest, EqualChecksShareAnIdThatSurvivesAChangeOfTheSet) {
-  const Check on{.kind = CheckKind::kOn}, same = on, off{.kind = CheckKind::kOff};
+  const Check on{.kind = CheckKind::kOn}, same{.kind = CheckKind::kOn}, off{.kind = CheckKind::kOff};
   const auto first = checker_->set({&on, &off, &same});
   EXPECT_EQ(first[0], first[2]);
   EXPECT_NE(first[0], first[1]);

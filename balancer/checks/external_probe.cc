@@ -82,6 +82,7 @@ class ExternalProbe final : public Probe {
     const auto account = account_of(check_.external);
     if (!account) return finish(library_failure(account.error().message));
     std::vector<char*> arguments;
+    arguments.reserve(check_.external.arguments.size() + 1);
     for (const std::string& argument : check_.external.arguments)
       arguments.push_back(const_cast<char*>(argument.c_str()));
     arguments.push_back(nullptr);

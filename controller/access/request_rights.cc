@@ -113,9 +113,7 @@ class RequestRules {
                 node.empty() ? "write access to the status section" : "write access to its node_state");
   }
 
-  const std::string& or_local(const std::string& node) const {
-    return node.empty() ? context_.local_node : node;
-  }
+  std::string or_local(const std::string& node) const { return node.empty() ? context_.local_node : node; }
 
   // Judged as a change even if the value is the present one: a dampened request overrides a waiting value.
   Result<void> writes_attribute(const ipc::AttributeRequest& body, const std::string& node) const {

@@ -71,6 +71,7 @@ std::vector<std::string> calls(const Plan& plan) {
 
 std::vector<std::string> summary(const Plan& plan) {
   std::vector<std::string> out;
+  out.reserve(plan.decisions.size());
   for (const Decision& decision : plan.decisions) out.push_back(decision.text);
   return out;
 }

@@ -24,7 +24,7 @@ Result<std::string> member_named(const std::string& user) {
   const passwd* account = ::getpwnam(user.c_str());
   // The name stays out of the log: it may be a password typed into the wrong field.
   if (account == nullptr) return fail(Errc::kDenied, "there is no account of that name");
-  const std::string name = account->pw_name;
+  std::string name = account->pw_name;
   const gid_t primary = account->pw_gid;
 
   int count = 0;

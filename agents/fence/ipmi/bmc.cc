@@ -21,7 +21,7 @@ Result<Bytes> kg_option(const Options& options) {
   Bytes key;
   for (; digits.size() >= 2 && key.size() < 20; digits.remove_prefix(2)) {
     std::uint8_t byte = 0;
-    if (std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr != digits.data() + 2) break;
+    if (std::from_chars(digits.begin(), digits.begin() + 2, byte, 16).ptr != digits.begin() + 2) break;
     key.push_back(byte);
   }
   if (!digits.empty())

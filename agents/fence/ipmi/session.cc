@@ -48,7 +48,7 @@ tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std
 
 Bytes Channel::wrap(Bytes message) {
   const Packet packet{bmc_session, next_sequence, std::move(message)};
-  if (next_sequence != 0 && ++next_sequence == 0) next_sequence = 1;
+  if (next_sequence != 0) next_sequence = std::max<std::uint32_t>(next_sequence + 1, 1);
   return keys ? encode_lanplus(packet, *keys) : encode_lan(packet, lan);
 }
 

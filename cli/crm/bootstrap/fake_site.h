@@ -105,7 +105,10 @@ class FakeSite final : public Environment {
   std::unique_ptr<Host> remote_host(const std::string& destination) override;
   Time now() override { return now_; }
   void sleep(Duration time) override { now_ += time; }
-  bool interrupted() override { return interrupt_in >= 0 && interrupt_in-- == 0; }
+  bool interrupted() override {
+    if (interrupt_in < 0) return false;
+    return interrupt_in-- == 0;
+  }
   Result<std::string> random_bytes(std::size_t) override { return fmt::format("key{}", ++keys_); }
   void info(const std::string& message) override { output += message + "\n"; }
   void warn(const std::string& message) override { output += "WARNING: " + message + "\n"; }
