@@ -1,28 +1,18 @@
 #include "agents/ocf.h"
 
-#include <charconv>
 #include <cstdio>
 #include <cstdlib>
+#include "base/text.h"
 
 namespace systole::agents {
 namespace {
-
-std::string lower(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return text;
-}
 
 void line(std::string_view prefix, std::string_view text) {
   const std::string whole = fmt::format("{}{}\n", prefix, text);
   std::fwrite(whole.data(), 1, whole.size(), stderr);
 }
 
-std::optional<unsigned> whole_number(std::string_view text) {
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional(number) : std::nullopt;
-}
+std::optional<unsigned> whole_number(std::string_view text) { return number_from<unsigned>(text); }
 
 }  // namespace
 
@@ -32,7 +22,7 @@ std::string parameter(const char* name, std::string_view otherwise) {
 }
 
 bool boolean_parameter(const char* name, bool otherwise) {
-  const std::string value = lower(parameter(name));
+  const std::string value = lower_case(parameter(name));
   if (value.empty()) return otherwise;
   return value == "yes" || value == "true" || value == "1" || value == "on" || value == "y" || value == "t" ||
          value == "ja";
@@ -45,7 +35,7 @@ unsigned number_parameter(const char* name, unsigned otherwise, unsigned most) {
 
 Result<void> check_boolean_parameter(const char* name) {
   if (boolean_parameter(name, true)) return {};
-  const std::string value = lower(parameter(name));
+  const std::string value = lower_case(parameter(name));
   for (const char* word : {"no", "false", "0", "off", "n", "f", "nein"})
     if (value == word) return {};
   return fail(Errc::kInvalidArgument, "the parameter {}: '{}' is neither true nor false", name,

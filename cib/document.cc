@@ -1,9 +1,9 @@
 #include "cib/document.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 
+#include "base/text.h"
 #include "cib/document/sections.h"
 #include "cib/document/xml_scan.h"
 #include "cib/schema/schema.h"
@@ -13,9 +13,7 @@ namespace {
 
 std::uint64_t number(pugi::xml_attribute attribute) {
   const std::string_view text = attribute.value();
-  std::uint64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc() && end == text.data() + text.size() ? value : 0;
+  return number_from<std::uint64_t>(text).value_or(0);
 }
 
 void set(pugi::xml_node node, const char* name, std::uint64_t value) {

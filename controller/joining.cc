@@ -112,8 +112,9 @@ void Joining::report_if_asked() {
   op.when = parts_.ports.clock->wall();
   std::vector<std::string> told;
   for (const pugi::xml_node pair : pairs_of(present)) told.emplace_back(pair.attribute("name").value());
-  parts_.replica.submit(std::move(op), [this, alive = alive_, told](const Result<cib::Applied>& applied) {
-    if (!*alive) return;
+  parts_.replica.submit(std::move(op), [this, alive = alive_.watch(),
+                                        told](const Result<cib::Applied>& applied) {
+    if (!alive) return;
     if (applied) {
       note_joined();
       return restore_attributes(told);
@@ -121,7 +122,7 @@ void Joining::report_if_asked() {
     phase_ = Phase::kUnreported;
     parts_.log.warning("Could not report this node's resource state; retrying: {}", applied.error().message);
     parts_.ports.timers->after(kReportAgain, [this, alive] {
-      if (*alive) report_if_asked();
+      if (alive) report_if_asked();
     });
   });
 }
@@ -184,8 +185,8 @@ void Joining::submit_attributes(cib::Op op) {
   op.user = "hacluster";
   op.client = clients::kAttributes;
   op.when = parts_.ports.clock->wall();
-  parts_.replica.submit(std::move(op), [this, alive = alive_](const Result<cib::Applied>& applied) {
-    if (*alive && !applied)
+  parts_.replica.submit(std::move(op), [this, alive = alive_.watch()](const Result<cib::Applied>& applied) {
+    if (alive && !applied)
       parts_.log.error("Could not record this node's attributes: {}", applied.error().message);
   });
 }

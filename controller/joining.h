@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/ports.h"
@@ -32,7 +33,7 @@ class Joining {
     const Runner& runner;
   };
   explicit Joining(Parts parts);
-  ~Joining() { *alive_ = false; }
+  ~Joining() { alive_.end(); }
   Joining(const Joining&) = delete;
   Joining& operator=(const Joining&) = delete;
 
@@ -68,7 +69,7 @@ class Joining {
   bool has_joined_ = false;   // Likewise.
   std::string predecessor_;   // The record of the last incarnation that joined since this host booted.
   cib::Document saved_ = cib::Document::empty();
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -134,7 +134,7 @@ Node::State::State(Parts p)
   bus.receive(Channel::kController, [this](NodeId s, ByteView m) { on_message(s, m); });
 }
 
-Node::State::~State() { *alive = false; }
+Node::State::~State() { alive.end(); }
 
 // corosync.conf was changed in the running ring.
 void Node::State::configure(const membership::ClusterConfig& config) {
@@ -195,8 +195,8 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
 // its head start.
 void Node::State::forget_old_delays(std::uint64_t count) {
   const Duration patience = std::max<Duration>(parts.membership->status().patience, Seconds(5));
-  parts.ports.timers->after(patience, [this, watch = alive, count] {
-    if (!*watch || shutdown.left()) return;
+  parts.ports.timers->after(patience, [this, watch = alive.watch(), count] {
+    if (!watch || shutdown.left()) return;
     delays = std::max(delays, count);
     forget_old_delays(parts.membership->status().delays);
   });
@@ -204,8 +204,8 @@ void Node::State::forget_old_delays(std::uint64_t count) {
 
 // A firewall can close a port too. That is a cut, and the node behind it may be fencing this one.
 void Node::State::doubt_crash(NodeLife life, Time until) {
-  parts.ports.timers->after(Milliseconds(100), [this, watch = alive, life, until] {
-    if (!*watch || shutdown.left() || parts.ports.clock->now() >= until) return;
+  parts.ports.timers->after(Milliseconds(100), [this, watch = alive.watch(), life, until] {
+    if (!watch || shutdown.left() || parts.ports.clock->now() >= until) return;
     const membership::RingStatus ring = parts.membership->status();
     const bool heard = std::ranges::count(ring.peers, life, &membership::RingStatus::Peer::life) > 0 &&
                        std::ranges::count(ring.crashed, life) == 0;
@@ -228,8 +228,8 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
 void Node::State::on_synced(const membership::View& at, const std::vector<NodeId>& joined) {
   majority.on_synced();
   joining.on_synced(joined);
-  parts.ports.timers->post([this, watch = alive, at, joined] {
-    if (!*watch || shutdown.left() || at != view || !replica.synced()) return;
+  parts.ports.timers->post([this, watch = alive.watch(), at, joined] {
+    if (!watch || shutdown.left() || at != view || !replica.synced()) return;
     configure_parts();
     engine.on_synced(view, joined);
     joining.report_if_asked();

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "controller/attributes/dampener.h"
 #include "controller/bus.h"
 #include "controller/clocks.h"
@@ -61,7 +62,7 @@ struct Node::State {
 
   Parts parts;
   std::string name;
-  std::shared_ptr<bool> alive = std::make_shared<bool>(true);
+  Lifetime alive;
   Logger log;
   Bus bus;
   cib::Replica replica;

@@ -28,8 +28,8 @@ void RingChanges::propose(RingChange::Kind kind, Bytes payload, std::vector<std:
 
 void RingChanges::reload(Done done) {
   if (!possible()) return done(fail(Errc::kUnsupported, "this node cannot change its ring while it runs"));
-  host_.load([this, alive = alive_, done = std::move(done)](Result<RingHost::Loaded> loaded) {
-    if (!*alive) return;
+  host_.load([this, alive = alive_.watch(), done = std::move(done)](Result<RingHost::Loaded> loaded) {
+    if (!alive) return;
     if (!loaded) return done(fail(loaded.error()));
     propose(RingChange::Kind::kConfiguration, std::move(loaded->digest), std::move(loaded->config.warnings),
             [this, done](const Outcome& outcome) { outcome ? take_new_key(*outcome, done) : done(outcome); });
@@ -38,8 +38,9 @@ void RingChanges::reload(Done done) {
 
 void RingChanges::take_new_key(std::vector<std::string> warnings, const Done& done) {
   if (!host_.read_key) return done(std::move(warnings));
-  host_.read_key([this, alive = alive_, warnings = std::move(warnings), done](Result<Bytes> key) mutable {
-    if (!*alive) return;
+  host_.read_key([this, alive = alive_.watch(), warnings = std::move(warnings),
+                  done](Result<Bytes> key) mutable {
+    if (!alive) return;
     const auto used = membership_.status().key;
     const std::uint32_t found = key ? membership::key_fingerprint(*key) : 0;
     if (!key) warnings.push_back("this node would not start again: " + key.error().message);
@@ -68,8 +69,8 @@ void RingChanges::rotate_key(Done done) {
 
 void RingChanges::check_files(std::function<void(const FilesOnDisk&)> done) {
   if (!possible()) return done({});
-  host_.load([this, alive = alive_, done = std::move(done)](const Result<RingHost::Loaded>& loaded) {
-    if (!*alive) return;
+  host_.load([this, alive = alive_.watch(), done = std::move(done)](const Result<RingHost::Loaded>& loaded) {
+    if (!alive) return;
     FilesOnDisk found;
     if (!loaded) found.conf_problem = loaded.error().message;
     found.conf_differs = loaded && loaded->digest != digest_;
@@ -80,9 +81,9 @@ void RingChanges::check_files(std::function<void(const FilesOnDisk&)> done) {
 void RingChanges::check_key(const std::string& keyfile, FilesOnDisk found,
                             std::function<void(const FilesOnDisk&)> done) {
   if (!host_.check_key) return done(found);
-  host_.check_key(keyfile, [this, alive = alive_, found = std::move(found),
+  host_.check_key(keyfile, [this, alive = alive_.watch(), found = std::move(found),
                             done = std::move(done)](const Result<std::uint32_t>& key) mutable {
-    if (!*alive) return;
+    if (!alive) return;
     const auto used = membership_.status().key;
     if (!key) found.key_problem = key.error().message;
     // While a key is rotated the file has the old one or the new one.
@@ -101,8 +102,8 @@ void RingChanges::prepare(const RingChange& change) {
     return;
   }
   prepared_ = {change.id, nullptr};
-  host_.load([this, alive = alive_, change](Result<RingHost::Loaded> loaded) {
-    if (!*alive || prepared_.id != change.id) return;  // Or it is over, and another under way.
+  host_.load([this, alive = alive_.watch(), change](Result<RingHost::Loaded> loaded) {
+    if (!alive || prepared_.id != change.id) return;  // Or it is over, and another under way.
     auto ready = take(change, std::move(loaded));
     membership_.prepared(change.id, std::move(ready), prepared_.config);
   });
@@ -144,8 +145,8 @@ void RingChanges::store(Bytes key, bool next, std::function<void(const Result<vo
 void RingChanges::store_first() {
   const Store first = stores_.front();
   host_.store_key(first.key, first.next,
-                  [this, alive = alive_, done = first.done](const Result<void>& stored) {
-                    if (!*alive) return;
+                  [this, alive = alive_.watch(), done = first.done](const Result<void>& stored) {
+                    if (!alive) return;
                     stores_.pop_front();
                     if (!stores_.empty()) store_first();
                     done(stored);

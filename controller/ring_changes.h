@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "membership/config/config.h"
@@ -50,7 +51,7 @@ class RingChanges {
   RingChanges(membership::Membership& membership, Random& random, Logger log, NodeId self, RingHost host,
               std::function<void(const membership::ClusterConfig&)> made);
 
-  ~RingChanges() { *alive_ = false; }
+  ~RingChanges() { alive_.end(); }
 
   // On all members. Errors: as the file's parser; kInvalidConfig when a member has another file, or the
   // change is none that a running ring can make; kUnavailable when the view changed meanwhile, or another
@@ -98,7 +99,7 @@ class RingChanges {
   std::deque<Store> stores_;  // Of keys; the first is under way.
   Done waiting_;              // Who asked here, and the warnings for that.
   std::vector<std::string> warnings_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);  // False once this is gone.
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

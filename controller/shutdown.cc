@@ -56,8 +56,8 @@ void Shutdown::ask_dc() {
                          std::to_string(epoch_seconds(now)), false);
   if (!op) return;
   op->when = now;
-  parts_.replica.submit(std::move(*op), [this, alive = alive_](const Result<cib::Applied>& applied) {
-    if (*alive && !applied)
+  parts_.replica.submit(std::move(*op), [this, alive = alive_.watch()](const Result<cib::Applied>& applied) {
+    if (alive && !applied)
       parts_.log.error("Could not record the shutdown request: {}", applied.error().message);
   });
 }
@@ -76,8 +76,8 @@ void Shutdown::watch() {
     return go_unasked("the DC did not confirm the shutdown in time");
   // The document that had the request may have given way to another one.
   if (parts_.replica.synced() && !is_asked_in_cib()) ask_dc();
-  watch_timer_ = parts_.ports.timers->after(kShutdownLook, [this, alive = alive_] {
-    if (*alive) watch();
+  watch_timer_ = parts_.ports.timers->after(kShutdownLook, [this, alive = alive_.watch()] {
+    if (alive) watch();
   });
 }
 
@@ -113,13 +113,14 @@ void Shutdown::stop_here(const char* why, bool at_once, const std::set<std::stri
   if (phase_ >= next) return;
   phase_ = next;
   parts_.log.warning("Stopping this node's resources without the DC: {}", why);
-  parts_.runner.stop_all(at_once ? kStopAtOnce : kStopInOrder, at_once, kept, [this, alive = alive_, linger] {
-    if (!*alive) return;
-    if (linger == Duration::zero()) return leave();
-    parts_.ports.timers->after(linger, [this, alive] {
-      if (*alive) leave();
-    });
-  });
+  parts_.runner.stop_all(at_once ? kStopAtOnce : kStopInOrder, at_once, kept,
+                         [this, alive = alive_.watch(), linger] {
+                           if (!alive) return;
+                           if (linger == Duration::zero()) return leave();
+                           parts_.ports.timers->after(linger, [this, alive] {
+                             if (alive) leave();
+                           });
+                         });
 }
 
 void Shutdown::leave() {
@@ -132,11 +133,12 @@ void Shutdown::leave() {
 // A node that was rebooted from here would stay off if the daemon ended before it has power again.
 void Shutdown::end(Time latest) {
   const bool wait = parts_.gives_power() && parts_.ports.clock->now() < latest;
-  parts_.ports.timers->after(wait ? kPowerLook : Milliseconds(0), [this, alive = alive_, wait, latest] {
-    if (!*alive) return;
-    if (wait) return end(latest);
-    if (parts_.stopped) parts_.stopped();
-  });
+  parts_.ports.timers->after(wait ? kPowerLook : Milliseconds(0),
+                             [this, alive = alive_.watch(), wait, latest] {
+                               if (!alive) return;
+                               if (wait) return end(latest);
+                               if (parts_.stopped) parts_.stopped();
+                             });
 }
 
 Result<void> Shutdown::check_invariants() const {

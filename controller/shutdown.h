@@ -10,6 +10,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/local_time.h"
 #include "base/log.h"
 #include "base/ports.h"
@@ -35,7 +36,7 @@ class Shutdown {
     std::function<void()> stopped;      // The program may exit. May be empty.
   };
   explicit Shutdown(Parts parts) : parts_(std::move(parts)) {}
-  ~Shutdown() { *alive_ = false; }
+  ~Shutdown() { alive_.end(); }
   Shutdown(const Shutdown&) = delete;
   Shutdown& operator=(const Shutdown&) = delete;
 
@@ -65,7 +66,7 @@ class Shutdown {
   bool requested_ = false;
   Time requested_at_{}, dc_seen_{}, watched_{};
   Timers::Id watch_timer_ = 0;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

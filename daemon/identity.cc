@@ -2,13 +2,13 @@
 
 #include <unistd.h>
 
-#include <charconv>
 #include <cstdint>
 #include <fstream>
 #include <iterator>
 #include <optional>
 #include <sstream>
 #include <vector>
+#include "base/text.h"
 
 namespace systole::daemon {
 namespace {
@@ -18,12 +18,7 @@ std::string contents(const char* path) {
   return {std::istreambuf_iterator<char>(file), {}};
 }
 
-std::optional<std::uint32_t> number(std::string_view text) {
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || text.empty()) return {};
-  return value;
-}
+std::optional<std::uint32_t> number(std::string_view text) { return number_from<std::uint32_t>(text); }
 
 using Fields = std::vector<std::string>;
 

@@ -2,6 +2,7 @@
 
 #include <cctype>
 
+#include "base/text.h"
 #include "importers/translation.h"
 
 namespace systole::importers {

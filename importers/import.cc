@@ -1,5 +1,6 @@
 #include "importers/import.h"
 
+#include "base/text.h"
 #include "importers/cman/cman.h"
 #include "importers/heartbeat/heartbeat.h"
 #include "importers/keepalived/keepalived.h"

@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "base/pasted_text.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {

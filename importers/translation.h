@@ -13,10 +13,8 @@
 namespace systole::importers {
 
 using balancer::at;
-using balancer::lower_case;
 using balancer::refuse;
 using balancer::shown;
-using balancer::split;
 
 class Translation {
  public:

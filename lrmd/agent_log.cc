@@ -4,6 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include "base/ocf.h"
+#include "base/secrets.h"
 #include "base/text.h"
 #include "lrmd/invocation.h"
 
@@ -13,16 +15,10 @@ namespace {
 // Shorter values would match all over the text.
 constexpr std::size_t kShortestSecret = 4;
 
-bool names_a_secret(std::string name) {
-  for (char& c : name) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return std::ranges::any_of(std::initializer_list<const char*>{"passw", "passphrase", "secret", "token"},
-                             [&](const char* word) { return name.find(word) != std::string::npos; });
-}
-
 std::string without_secrets(std::string text, const Operation& op) {
   constexpr std::string_view kHidden = "***";
   for (const auto& [name, value] : op.parameters) {
-    if (value.size() < kShortestSecret || !names_a_secret(name)) continue;
+    if (value.size() < kShortestSecret || !is_secret_name(name)) continue;
     for (auto at = text.find(value); at != std::string::npos; at = text.find(value, at + kHidden.size()))
       text.replace(at, value.size(), kHidden);
   }

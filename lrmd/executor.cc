@@ -5,7 +5,9 @@
 #include <deque>
 #include <optional>
 
+#include "base/lifetime.h"
 #include "base/mutation.h"
+#include "base/ocf.h"
 #include "lrmd/agent_log.h"
 #include "lrmd/agents.h"
 #include "lrmd/invocation.h"
@@ -99,14 +101,14 @@ struct Executor::State {
   std::map<std::string, Resource> resources;
   int last_call = 0;
   std::size_t in_flight = 0;
-  std::shared_ptr<bool> alive = std::make_shared<bool>(true);
+  Lifetime alive;
 };
 
 Executor::Executor(Ports ports, Logger log, Paths paths, std::string node_name)
     : state_(std::make_unique<State>(ports, std::move(log), std::move(paths), std::move(node_name))) {}
 
 Executor::~Executor() {
-  *state_->alive = false;
+  state_->alive.end();
   for (auto& [name, resource] : state_->resources) {
     state_->ports.timers->cancel(resource.timeout);
     for (auto& [key, job] : resource.recurring) state_->ports.timers->cancel(job->timer);
@@ -162,8 +164,8 @@ void Executor::cancel(const std::string& resource, const std::string& task, Mill
     }
   }
   if (!done) return;
-  s.ports.timers->post([alive = s.alive, done = std::move(done), found] {
-    if (*alive) done(found);
+  s.ports.timers->post([alive = s.alive.watch(), done = std::move(done), found] {
+    if (alive) done(found);
   });
 }
 
@@ -307,8 +309,9 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   spec->until_gone = brings_up(job);
   if (!job->recurring) log.debug("executing {} of {} ({})", job->op.task, name, to_string(job->op.agent));
   resource.process = agents.start_operation(
-      name, job->op.task, std::move(*spec), [this, guard = alive, name, job](const ProcessResult& process) {
-        if (!*guard || (mutation("timeout-without-kill") && resources[name].active != job)) return;
+      name, job->op.task, std::move(*spec),
+      [this, guard = alive.watch(), name, job](const ProcessResult& process) {
+        if (!guard || (mutation("timeout-without-kill") && resources[name].active != job)) return;
         ended(name, process);
       });
   if (job->op.timeout > Milliseconds::zero()) limit(name, job->op.timeout, false);
@@ -376,8 +379,8 @@ void Executor::State::limit_wait(const std::string& name, const JobPtr& job) {
 }
 
 void Executor::State::fail_to_begin(const std::string& name, const JobPtr& job, const Error& error) {
-  ports.timers->post([this, guard = alive, name, job, result = not_executed(error)] {
-    if (*guard) finish(name, result);
+  ports.timers->post([this, guard = alive.watch(), name, job, result = not_executed(error)] {
+    if (guard) finish(name, result);
   });
 }
 

@@ -21,6 +21,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "base/ocf.h"
 #include "base/paths.h"
 #include "base/ports.h"
 #include "lrmd/environment.h"
@@ -32,12 +33,6 @@ struct AgentId {
   auto operator<=>(const AgentId&) const = default;
 };
 
-// OCF exit codes (OCF Resource Agent API 1.1, 3.4).
-namespace ocf {
-constexpr int kOk = 0, kGenericError = 1, kInvalidArgs = 2, kUnimplemented = 3, kInsufficientPrivileges = 4,
-              kNotInstalled = 5, kNotConfigured = 6, kNotRunning = 7, kRunningPromoted = 8,
-              kFailedPromoted = 9, kDegraded = 190, kDegradedPromoted = 191;
-}
 // Pacemaker's op-status values, as the CIB's lrm_rsc_op carries them.
 enum class OpStatus {
   kPending = -1,

@@ -1,6 +1,7 @@
 // The executor with real scripts through the real process helper.
 #include "lrmd/executor.h"
 
+#include "base/ocf.h"
 #include "lrmd/testing/test_world.h"
 
 namespace systole::lrmd {

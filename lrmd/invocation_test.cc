@@ -5,6 +5,7 @@
 
 #include <cerrno>
 
+#include "base/ocf.h"
 #include "lrmd/legacy_metadata.h"
 #include "lrmd/metadata.h"
 

@@ -2,16 +2,11 @@
 
 #include <pugixml.hpp>
 
+#include "base/text.h"
 #include "lrmd/invocation.h"
 
 namespace systole::lrmd {
 namespace {
-
-std::string_view trimmed(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t\r");
-  if (first == text.npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r") - first + 1);
-}
 
 std::map<std::string, std::string> init_info(std::string_view script) {
   std::map<std::string, std::string> info;

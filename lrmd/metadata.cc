@@ -35,7 +35,7 @@ MetadataCache::MetadataCache(Ports ports, Paths paths, std::string node_name)
     : ports_(ports), paths_(std::move(paths)), node_name_(std::move(node_name)) {}
 
 MetadataCache::~MetadataCache() {
-  *alive_ = false;
+  alive_.end();
   for (auto& [program, entry] : entries_) {
     ports_.timers->cancel(entry.timer);
     if (entry.process != 0) ports_.processes->kill(entry.process, SIGKILL);
@@ -43,8 +43,8 @@ MetadataCache::~MetadataCache() {
 }
 
 void MetadataCache::answer_later(Done done, Result<std::string> answer) {
-  ports_.timers->post([alive = alive_, done = std::move(done), answer = std::move(answer)] {
-    if (*alive) done(answer);
+  ports_.timers->post([alive = alive_.watch(), done = std::move(done), answer = std::move(answer)] {
+    if (alive) done(answer);
   });
 }
 
@@ -85,10 +85,10 @@ Result<std::string> MetadataCache::read_legacy(const AgentId& agent, const std::
 void MetadataCache::start(const std::string& name, const std::string& program, ProcessSpec spec,
                           Entry& entry) {
   entry.timed_out = false;
-  entry.process = ports_.processes->start(std::move(spec),
-                                          [this, alive = alive_, name, program](const ProcessResult& result) {
-                                            if (*alive) answered(name, program, result);
-                                          });
+  entry.process = ports_.processes->start(
+      std::move(spec), [this, alive = alive_.watch(), name, program](const ProcessResult& result) {
+        if (alive) answered(name, program, result);
+      });
   entry.timer = ports_.timers->after(kLimit, [this, program] {
     Entry& late = entries_[program];
     late.timed_out = true;
@@ -117,7 +117,7 @@ void MetadataCache::answered(const std::string& name, const std::string& program
   if (answer) entry.xml = *answer;
   const auto waiting = std::exchange(entry.waiting, {});
   for (const auto& done : waiting) {
-    if (*alive_) done(answer);
+    if (alive_) done(answer);
   }
 }
 

@@ -1,6 +1,7 @@
 // MetadataCache: what agents say of themselves, asked once for each version of their program.
 #pragma once
 
+#include "base/lifetime.h"
 #include "lrmd/executor.h"
 
 namespace systole::lrmd {
@@ -36,7 +37,7 @@ class MetadataCache {
   Paths paths_;
   std::string node_name_;
   std::map<std::string, Entry> entries_;  // By program.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 // Takes an agent's answer apart from what it may print around it. Error: kParse.

@@ -2,6 +2,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/ocf.h"
+#include "base/text.h"
 #include "lrmd/invocation.h"
 
 namespace systole::lrmd {
@@ -112,20 +114,10 @@ void judge_start_failure(const ProcessResult& process, OpResult& result) {
 
 // The bytes of the UTF-8 character that begins here; 0 where none does that XML 1.0 allows.
 std::size_t character_at(std::string_view s) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(s[i]); };
-  const unsigned lead = byte(0);
-  if (lead < 0x80) return lead >= 0x20 ? (lead == 0x7f ? 0 : 1) : (lead == '\n' || lead == '\t' ? 1 : 0);
-  const std::size_t size = lead >= 0xf0 && lead < 0xf5 ? 4 : lead >= 0xe0 ? 3 : lead >= 0xc2 ? 2 : 0;
-  if (size == 0 || lead >= 0xf5 || s.size() < size) return 0;
-  std::uint32_t code = lead & (0xffU >> (size + 1));
-  for (std::size_t i = 1; i < size; ++i) {
-    if ((byte(i) & 0xc0U) != 0x80) return 0;
-    code = (code << 6) | (byte(i) & 0x3fU);
-  }
-  const bool overlong = (size == 3 && code < 0x800) || (size == 4 && code < 0x10000);
-  const bool forbidden =
-      (code >= 0xd800 && code <= 0xdfff) || code > 0x10ffff || code == 0xfffe || code == 0xffff;
-  return overlong || forbidden ? 0 : size;
+  std::uint32_t code = 0;
+  const std::size_t size = utf8_length(s, code);
+  const bool control = (code < 0x20 && code != '\n' && code != '\t') || code == 0x7f;
+  return control || code == 0xfffe || code == 0xffff ? 0 : size;
 }
 
 }  // namespace

@@ -51,7 +51,7 @@ HeuristicsRunner::HeuristicsRunner(Processes& processes, Timers& timers,
 }
 
 HeuristicsRunner::~HeuristicsRunner() {
-  *alive_ = false;
+  alive_.end();
   for (const Command& command : commands_) {
     timers_.cancel(command.timer);
     if (command.running != 0) processes_.kill(command.running, SIGKILL);
@@ -83,10 +83,10 @@ void HeuristicsRunner::run(Command& command) {
   spec.output_limit = 1024;
   spec.until_gone = true;  // On a path that hangs they would pile up.
   spec.urgent = true;      // Its time runs from now on, however many agents are busy.
-  command.running =
-      processes_.start(std::move(spec), [this, &command, alive = alive_](const ProcessResult& result) {
-        if (*alive) ended(command, failure_of(result, command.words.front()));
-      });
+  command.running = processes_.start(std::move(spec),
+                                     [this, &command, alive = alive_.watch()](const ProcessResult& result) {
+                                       if (alive) ended(command, failure_of(result, command.words.front()));
+                                     });
   await(command);
 }
 

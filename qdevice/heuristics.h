@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/ports.h"
 #include "membership/config/config.h"
 #include "qdevice/votes/ballot.h"
@@ -60,7 +61,7 @@ class HeuristicsRunner {
   std::vector<Command> commands_;  // As many as ever: callbacks refer to them.
   bool regularly_ = false;
   std::function<void()> changed_, fresh_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::qdevice

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/ocf.h"
 #include "report/explain_text.h"
 
 namespace systole::report {
@@ -12,21 +13,6 @@ using pengine::BlockedAction, pengine::Cause, pengine::FailedOperation, pengine:
     pengine::NodeVerdict, pengine::Reason;
 
 namespace {
-
-// The OCF standard's meaning, in the words that crm_mon uses.
-const char* exit_code_text(int code) {
-  static constexpr const char* kNames[] = {"ok",
-                                           "error",
-                                           "invalid parameter",
-                                           "unimplemented feature",
-                                           "insufficient privileges",
-                                           "not installed",
-                                           "not configured",
-                                           "not running",
-                                           "promoted",
-                                           "promoted (failed)"};
-  return code >= 0 && code < static_cast<int>(std::size(kNames)) ? kNames[code] : "unknown";
-}
 
 // A node's name at the beginning keeps its case.
 std::string as_sentence(std::string clause) {
@@ -38,7 +24,7 @@ std::string as_sentence(std::string clause) {
 std::string result_text(const FailedOperation& f) {
   const std::string how =
       f.timed_out ? "timed out"
-                  : fmt::format("failed with exit code {}, '{}'", f.exit_code, exit_code_text(f.exit_code));
+                  : fmt::format("failed with exit code {}, '{}'", f.exit_code, ocf_text(f.exit_code));
   return f.exit_reason.empty() ? how : fmt::format("{} ({})", how, f.exit_reason);
 }
 

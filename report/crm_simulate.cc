@@ -1,7 +1,6 @@
 #include "report/crm_simulate.h"
 
-#include <charconv>
-
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "report/explain_text.h"
 #include "report/simulation_lines.h"
@@ -250,10 +249,9 @@ Result<void> Report::execute() {
 
 std::optional<WallTime> execution_date(const cib::Document& document) {
   const std::string_view text = document.root().attribute("execution-date").value();
-  std::int64_t seconds = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return WallTime(Seconds(seconds));
+  const auto seconds = number_from<std::int64_t>(text);
+  if (!seconds) return std::nullopt;
+  return WallTime(Seconds(*seconds));
 }
 
 LocalTime simulated_moment(const cib::Document& document, const SimulationRequest& request) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <span>
 
+#include "base/text.h"
 #include "pengine/workings.h"
 
 namespace systole::report {
@@ -80,12 +81,6 @@ class Capacities {
   engine::Table<engine::NodeId, Amounts> left_;
 };
 
-std::string lower(std::string text) {
-  for (char& c : text)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return text;
-}
-
 ReportLine decision_line(const Decision& d) {
   ReportLine line{d.text, "rsc_action", {}, {}};
   const auto add = [&](const char* name, const std::string& value) {
@@ -98,7 +93,7 @@ ReportLine decision_line(const Decision& d) {
     add("reason", d.reason);
     return line;
   }
-  add("action", lower(d.action));
+  add("action", lower_case(d.action));
   add("resource", d.resource);
   add("role", d.role);
   add("next-role", d.next_role);

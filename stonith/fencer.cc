@@ -20,7 +20,7 @@ Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::s
       origin({context, roster, orders, executions, devices, history, race}) {}
 
 Fencer::State::~State() {
-  *alive = false;
+  alive.end();
   context.ports.timers->cancel(outbox_timer);
 }
 
@@ -109,8 +109,6 @@ std::uint64_t Fencer::query(const std::string& device, const std::string& action
   state_->devices.evaluate_rules();
   return state_->devices.query(device, action, target, timeout, std::move(done));
 }
-
-void Fencer::cancel_query(std::uint64_t id) { state_->devices.runner().cancel(id); }
 
 void Fencer::set_miswired(std::set<std::pair<std::string, std::string>> pairs) {
   state_->devices.runner().set_miswired(std::move(pairs));

@@ -177,7 +177,6 @@ class Fencer {
   // turn, unless the returned id is cancelled.
   std::uint64_t query(const std::string& device, const std::string& action, const std::string& target,
                       Milliseconds timeout, std::function<void(const DeviceReply&)> done);
-  void cancel_query(std::uint64_t id);
   // Pairs of a node and a device that is known to switch something else. It fails to fence that node.
   void set_miswired(std::set<std::pair<std::string, std::string>> pairs);
   bool is_miswired(const std::string& node, const std::string& device) const;

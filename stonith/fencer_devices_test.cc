@@ -1,4 +1,5 @@
 // Which device reaches whom, topology, and devices as resources.
+#include "base/ocf.h"
 #include "lrmd/executor.h"
 #include "stonith/testing/test_cluster.h"
 
@@ -53,7 +54,7 @@ TEST(Devices, OneOfOneMachineThatIsNoNodesDoesNotStart) {
     why = std::move(w);
   });
   c.time.run(Seconds(5));
-  EXPECT_EQ(rc, lrmd::ocf::kNotConfigured);
+  EXPECT_EQ(rc, ocf::kNotConfigured);
   EXPECT_NE(why.find("set pcmk_host_list"), std::string::npos) << why;
 }
 
@@ -196,7 +197,7 @@ TEST(Fencer, ACheckOfTheDeviceThatWaitsForAFencingHasItsWholeTimeAfterwards) {
     c.plant.devices["pdu"].time = Seconds(6);
     check();
     c.time.run(Seconds(12));
-    EXPECT_EQ(rc, lrmd::ocf::kGenericError) << "a device that is slow itself";
+    EXPECT_EQ(rc, ocf::kGenericError) << "a device that is slow itself";
   }
 }
 
@@ -221,7 +222,6 @@ TEST(Devices, StartMonitorAndStopAreAnsweredAsAnAgentWould) {
     c.time.run(Seconds(5));
     return rc;
   };
-  namespace ocf = lrmd::ocf;
   EXPECT_EQ(perform("pdu", "monitor"), ocf::kNotRunning);
   EXPECT_EQ(perform("pdu", "start"), ocf::kOk);
   EXPECT_EQ(perform("pdu", "monitor"), ocf::kOk);

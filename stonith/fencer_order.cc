@@ -97,10 +97,10 @@ void Fencer::State::finish(const RequestId& ender, const Outcome& outcome, const
     executions.abandon(id, outcome.succeeded);
   }
   for (const RequestId& id : waiting) orders.close(id);
-  const auto guard = alive;
+  const auto guard = alive.watch();
   if (effects.outcome) effects.outcome(outcome);
   for (const auto key : mine) {
-    if (!*guard) return;
+    if (!guard) return;
     origin.close(key, outcome);
   }
 }

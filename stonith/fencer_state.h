@@ -8,6 +8,7 @@
 
 #include <deque>
 
+#include "base/lifetime.h"
 #include "stonith/requests/origin.h"
 
 namespace systole::stonith {
@@ -44,7 +45,7 @@ struct Fencer::State {
   Origin origin;
   std::deque<Bytes> outbox;  // What the ring has not taken yet.
   Timers::Id outbox_timer = 0;
-  std::shared_ptr<bool> alive = std::make_shared<bool>(true);
+  Lifetime alive;
 };
 
 }  // namespace systole::stonith

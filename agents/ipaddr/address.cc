@@ -3,7 +3,7 @@
 #include <arpa/inet.h>
 
 #include <bit>
-#include <charconv>
+#include "base/text.h"
 
 namespace systole::agents {
 
@@ -29,9 +29,7 @@ std::string to_string(const Mac& mac) {
 
 Result<unsigned> parse_prefix(std::string_view text, bool v6) {
   const unsigned most = v6 ? 128 : 32;
-  unsigned number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error == std::errc{} && end == text.data() + text.size() && number <= most) return number;
+  if (const auto number = number_from<unsigned>(text); number && *number <= most) return *number;
   if (const auto mask = parse_address(text); mask && !mask->v6 && !v6) {
     std::uint32_t value = 0;
     for (std::size_t i = 0; i < 4; ++i) value = value << 8 | mask->bytes[i];

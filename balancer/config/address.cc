@@ -5,16 +5,15 @@
 
 #include <algorithm>
 #include <bit>
-#include <charconv>
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {
 
 std::optional<unsigned> decimal_up_to(std::string_view text, unsigned most) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value > most) return std::nullopt;
-  return value;
+  const auto value = number_from<unsigned>(text);
+  if (!value || *value > most) return std::nullopt;
+  return *value;
 }
 
 }  // namespace

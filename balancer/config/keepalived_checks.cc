@@ -1,5 +1,6 @@
 // keepalived's checkers. Source: keepalived.conf(5).
 #include "balancer/config/keepalived_block.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -6,6 +6,7 @@
 
 #include "balancer/config/keepalived_words.h"
 #include "balancer/config/values.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "balancer/config/values.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -2,6 +2,7 @@
 #include "balancer/config/front_ends.h"
 #include "balancer/config/ldirectord_sections.h"
 #include "balancer/config/values.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "balancer/config/values.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -4,6 +4,7 @@
 #include "balancer/config/front_ends.h"
 #include "balancer/config/parameter_table.h"
 #include "balancer/config/values.h"
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::balancer {

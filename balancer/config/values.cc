@@ -1,7 +1,6 @@
 #include "balancer/config/values.h"
 
 #include <algorithm>
-#include <charconv>
 #include <numeric>
 
 #include "base/pasted_text.h"
@@ -28,20 +27,6 @@ const char* family_name(Family family) { return family == Family::kIpv4 ? "IPv4"
 
 }  // namespace
 
-std::string_view trimmed(std::string_view text) {
-  const std::size_t first = text.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t\r\n") - first + 1);
-}
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& letter : lower) {
-    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-  }
-  return lower;
-}
-
 std::string shown(std::string_view text) {
   const std::string_view start = beginning(text, 80);
   std::string safe;
@@ -50,16 +35,6 @@ std::string shown(std::string_view text) {
     safe += byte < 0x20 || byte >= 0x7f ? fmt::format("\\x{:02x}", byte) : std::string(1, letter);
   }
   return fmt::format("\"{}{}\"", safe, start.size() < text.size() ? "..." : "");
-}
-
-std::vector<std::string> split(std::string_view text, std::string_view separators) {
-  std::vector<std::string> pieces;
-  for (std::size_t start = text.find_first_not_of(separators); start != std::string_view::npos;) {
-    const std::size_t end = text.find_first_of(separators, start);
-    pieces.emplace_back(text.substr(start, end - start));
-    start = text.find_first_not_of(separators, end);
-  }
-  return pieces;
 }
 
 std::vector<std::string> lines_of(std::string_view text) {
@@ -113,12 +88,11 @@ bool is_number(std::string_view text) {
 }
 
 std::int64_t read_integer(std::string_view text, std::int64_t least, std::int64_t most) {
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size() || value < least || value > most) {
+  const auto value = number_from<std::int64_t>(text);
+  if (!value || *value < least || *value > most) {
     refuse("invalid number {}; use a whole number from {} to {}", shown(text), least, most);
   }
-  return value;
+  return *value;
 }
 
 bool read_boolean(std::string_view text) {

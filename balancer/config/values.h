@@ -39,12 +39,8 @@ decltype(auto) at(const std::string& place, Read&& read) {
   }
 }
 
-std::string_view trimmed(std::string_view text);
-std::string lower_case(std::string_view text);
 // In quotes, shortened, and without control characters: for messages.
 std::string shown(std::string_view text);
-// The non-empty pieces between any of `separators`.
-std::vector<std::string> split(std::string_view text, std::string_view separators = " \t\r\n");
 // Without a byte order mark and line ends, and with plain blanks (base/pasted_text.h).
 std::vector<std::string> lines_of(std::string_view text);
 // A command line's words. Quotes and backslashes work as in a shell; nothing is expanded.

@@ -11,6 +11,7 @@
 
 #include "balancer/config/values.h"
 #include "balancer/director/daemon.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -4,6 +4,7 @@
 
 #include "balancer/config/values.h"
 #include "balancer/director/background.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

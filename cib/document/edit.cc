@@ -1,10 +1,10 @@
 #include "cib/document/edit.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 
 #include "base/check.h"
+#include "base/text.h"
 #include "cib/document/digest.h"
 #include "cib/document/path.h"
 
@@ -83,8 +83,7 @@ pugi::xml_node Edit::child_like(pugi::xml_node parent, pugi::xml_node pattern) {
 
 bool Edit::request_version(pugi::xml_node element, const std::string& name, const std::string& value) {
   if (!is_root(element) || classify_root_attribute(name) != RootAttribute::kVersion) return false;
-  std::uint64_t number = 0;
-  std::from_chars(value.data(), value.data() + value.size(), number);
+  const auto number = leading_number<std::uint64_t>(value);
   (name == "epoch"         ? requested_version_.epoch
    : name == "num_updates" ? requested_version_.num_updates
                            : requested_version_.admin_epoch) = number;

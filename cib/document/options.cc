@@ -4,21 +4,12 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
 
 namespace systole::cib {
 namespace {
-
-std::vector<std::string_view> split_value(std::string_view text, std::string_view separators) {
-  std::vector<std::string_view> parts;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of(separators), text.size());
-    if (end > 0) parts.push_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return parts;
-}
 
 bool all_digits(std::string_view text) {
   return !text.empty() && text.find_first_not_of("0123456789") == std::string_view::npos;
@@ -39,7 +30,7 @@ bool is_score_value(std::string_view text) {
 }
 
 bool is_host_map_value(std::string_view text) {
-  const auto entries = split_value(text, "; \t\n");
+  const auto entries = split<std::string_view>(text, "; \t\n");
   return std::all_of(entries.begin(), entries.end(), [](std::string_view entry) {
     const std::size_t colon = entry.find_first_of(":=");
     return colon != entry.npos && colon > 0 && colon + 1 < entry.size();
@@ -48,7 +39,7 @@ bool is_host_map_value(std::string_view text) {
 
 bool is_delays_value(std::string_view text) {
   if (parse_duration(text)) return true;
-  const auto entries = split_value(text, "; \t\n");
+  const auto entries = split<std::string_view>(text, "; \t\n");
   return std::all_of(entries.begin(), entries.end(), [](std::string_view entry) {
     const std::size_t colon = entry.find(':');
     return colon != entry.npos && parse_duration(entry.substr(colon + 1));
@@ -86,7 +77,7 @@ bool is_unset_value(std::string_view value) { return value.empty() || value == "
 
 }  // namespace
 
-std::vector<std::string_view> Option::word_list() const { return split_value(words, " "); }
+std::vector<std::string_view> Option::word_list() const { return split<std::string_view>(words, " "); }
 
 bool Option::accepts(std::string_view value) const {
   if (is_unset_value(value) || has_option_type(value, type)) return true;

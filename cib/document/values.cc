@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cstdint>
+#include "base/text.h"
 
 namespace systole::cib {
 namespace {
@@ -24,8 +25,6 @@ struct ScannedDuration {
     regular = regular && count >= 0 && count <= most && ms == sum;
   }
 };
-
-char ascii_lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
 
 std::string_view without_blanks(std::string_view text) {
   const auto blank = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
@@ -121,11 +120,6 @@ std::optional<ScannedDuration> scan_duration(std::string_view text, Milliseconds
 }
 
 }  // namespace
-
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
-                                            [](char x, char y) { return ascii_lower(x) == ascii_lower(y); });
-}
 
 std::optional<bool> parse_boolean(std::string_view text) {
   static constexpr std::pair<std::string_view, bool> kWords[] = {

@@ -22,6 +22,4 @@ std::optional<Milliseconds> parse_duration(std::string_view text, Milliseconds b
 // one that is too long is shortened, and an ISO 8601 duration without a number ("PT") is 0.
 std::optional<Milliseconds> parse_stored_duration(std::string_view text);
 
-bool equal_ignoring_case(std::string_view a, std::string_view b);  // ASCII letters only.
-
 }  // namespace systole::cib

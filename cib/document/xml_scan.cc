@@ -275,6 +275,7 @@ class Scanner {
 
 }  // namespace
 
+// More lenient than utf8_length(): stored CIBs may hold overlong forms and surrogates.
 std::size_t character_length(std::string_view text) {
   const auto c = static_cast<unsigned char>(text[0]);
   if (c < 0x80) return c >= 0x20 || c == '\t' || c == '\n' || c == '\r' ? 1 : 0;

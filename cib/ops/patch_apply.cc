@@ -7,6 +7,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "base/text.h"
 #include "cib/document/path.h"
 #include "cib/ops/ops_detail.h"
 
@@ -58,9 +59,7 @@ class Patcher {
  private:
   static std::size_t position(pugi::xml_node change) {
     const std::string_view text = change.attribute("position").value();
-    std::size_t value = static_cast<std::size_t>(-1);
-    std::from_chars(text.data(), text.data() + text.size(), value);
-    return value;
+    return leading_number<std::size_t>(text, static_cast<std::size_t>(-1));
   }
 
   Result<pugi::xml_node> find(const std::string& path, const char* what) {

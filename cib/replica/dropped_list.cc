@@ -75,8 +75,8 @@ void DroppedList::ignore(const Version& version, WallTime when) { ignored_.inser
 void DroppedList::scan() {
   const auto work = std::make_shared<Scan>(Scan{closed_, ignored_, {}, {}});
   journal_.inspect([work](JournalReader& reader) { return work->run(reader); },
-                   [this, work, alive = std::weak_ptr(alive_)](const Result<void>& result) {
-                     if (!alive.expired()) finish_scan(*work, result);
+                   [this, work, alive = alive_.watch()](const Result<void>& result) {
+                     if (alive) finish_scan(*work, result);
                    });
 }
 

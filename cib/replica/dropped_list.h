@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/journal/dropped_change.h"
@@ -55,7 +56,7 @@ class DroppedList {
   std::set<std::string> closed_;               // Ids of closed changes and of examined merges.
   std::set<std::string> ignored_;
   Timers::Id retry_ = 0;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::cib

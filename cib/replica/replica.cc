@@ -35,7 +35,7 @@ Replica::State::State(Ports p, Logger l, NodeLife life, std::string name, Journa
       dropped(*ports.timers, log, j, [this](const std::string& xml) { share(xml); }) {}
 
 Replica::State::~State() {
-  alive.reset();
+  alive.end();
   ports.timers->cancel(report_timer);
   auto left = std::move(pending);
   for (auto& [sequence, p] : left)

@@ -158,8 +158,8 @@ void Replica::State::await(NodeId author, const Version& version, bool written) 
 void Replica::State::disk_progressed() {
   if (progress_posted) return;
   progress_posted = true;
-  ports.timers->post([this, watch = std::weak_ptr(alive)] {
-    if (watch.expired()) return;
+  ports.timers->post([this, watch = alive.watch()] {
+    if (!watch) return;
     progress_posted = false;
     if (keeper.journaled() && std::exchange(scan_due, false)) dropped.scan();
     if (!synced) return;  // The next agreement tells it.

@@ -4,6 +4,7 @@
 
 #include <deque>
 
+#include "base/lifetime.h"
 #include "cib/replica/ancestry.h"
 #include "cib/replica/channel.h"
 #include "cib/replica/dropped_list.h"
@@ -117,7 +118,7 @@ struct Replica::State {
   std::optional<Ancestry> source_ancestry;  // Of the chosen document, if its source sent it in this round.
   DroppedList dropped;
   bool scan_due = false;  // Once the adopted document is on the disk.
-  std::shared_ptr<bool> alive = std::make_shared<bool>(true);
+  Lifetime alive;
 
   membership::View view;
   std::uint32_t round = 0;

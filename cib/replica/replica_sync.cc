@@ -300,8 +300,8 @@ void Replica::State::on_refusal(NodeId sender) {
   if (most() && states[self.node].stamp == states[source].stamp)
     return give_up("most members could not adopt this node's CIB");
   if (sender != self.node) return;
-  ports.timers->after(kHearOthers, [this, watch = std::weak_ptr(alive), most, here = sync_id()] {
-    if (!watch.expired() && here == sync_id() && !most())
+  ports.timers->after(kHearOthers, [this, watch = alive.watch(), most, here = sync_id()] {
+    if (watch && here == sync_id() && !most())
       give_up(fmt::format("this node could not adopt the CIB of {}", name_of_source()));
   });
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/ocf.h"
 #include "base/text.h"
 #include "cli/session/output.h"
 #include "lrmd/invocation.h"

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include <fmt/format.h>
+#include "base/text.h"
 
 namespace systole::cli {
 namespace {
@@ -25,12 +26,6 @@ struct Section {
   }
 };
 
-std::string_view trim(std::string_view s) {
-  const std::size_t first = s.find_first_not_of(" \t\r");
-  return first == std::string_view::npos ? std::string_view()
-                                         : s.substr(first, s.find_last_not_of(" \t\r") - first + 1);
-}
-
 constexpr std::size_t kDeepest = 8;  // What is in sections below is not read.
 
 Section read_sections(std::string_view text) {
@@ -43,7 +38,7 @@ Section read_sections(std::string_view text) {
   };
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
-    const std::string_view line = trim(text.substr(0, end));
+    const std::string_view line = trimmed(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line[0] == '#') continue;
     const std::size_t colon = line.find(':');
@@ -51,14 +46,14 @@ Section read_sections(std::string_view text) {
       if (below > 0 || open.size() > kDeepest)
         ++below;
       else
-        open.push_back({std::string(trim(line.substr(0, line.size() - 1))), {}, {}});
+        open.push_back({std::string(trimmed(line.substr(0, line.size() - 1))), {}, {}});
     } else if (line == "}") {
       if (below > 0)
         --below;
       else if (open.size() > 1)
         close();
     } else if (below == 0 && colon != std::string_view::npos) {
-      open.back().entries.emplace_back(trim(line.substr(0, colon)), trim(line.substr(colon + 1)));
+      open.back().entries.emplace_back(trimmed(line.substr(0, colon)), trimmed(line.substr(colon + 1)));
     }
   }
   while (open.size() > 1) close();

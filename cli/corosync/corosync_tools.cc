@@ -1,7 +1,6 @@
 #include "cli/corosync/corosync_tools.h"
 
-#include <charconv>
-
+#include "base/text.h"
 #include "cli/session/output.h"
 
 namespace systole::cli {
@@ -24,11 +23,9 @@ std::optional<ClusterInfo> ring_info(Context& context, Session& session) {
 }
 
 std::optional<std::uint64_t> whole_number(std::string_view text, std::uint64_t least, std::uint64_t most) {
-  std::uint64_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (read.ec != std::errc() || read.ptr != text.data() + text.size() || number < least || number > most)
-    return std::nullopt;
-  return number;
+  const auto number = number_from<std::uint64_t>(text);
+  if (!number || *number < least || *number > most) return std::nullopt;
+  return *number;
 }
 
 }  // namespace systole::cli

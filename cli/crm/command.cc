@@ -1,5 +1,6 @@
 #include "cli/crm/command.h"
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/import/import_level.h"
 #include "cli/crm/levels/not_offered.h"
@@ -163,7 +164,7 @@ std::span<const Level* const> levels() {
 Found find_command(const Level& level, string_view given) {
   static constexpr std::pair<string_view, string_view> kShortForms[] = {
       {"cfg", "configure"}, {"cf", "configure"}, {"rsc", "resource"}, {"su", "status"}};
-  std::string word = lower(given);
+  std::string word = lower_case(given);
   for (const auto& [form, name] : kShortForms)
     if (level.name.empty() && word == form) word = name;
   for (const auto& command : level.commands)

@@ -1,8 +1,9 @@
 #include "cli/crm/running.h"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
+#include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/language/attributes.h"
@@ -15,11 +16,7 @@ namespace {
 
 using std::string_view;
 
-int number(string_view text, int otherwise) {
-  int value = otherwise;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
+int number(string_view text, int otherwise) { return leading_number<int>(text, otherwise); }
 
 bool is_online(pugi::xml_node state) {
   const auto in_ccm = attr(state, "in_ccm"), crmd = attr(state, "crmd");
@@ -71,12 +68,11 @@ std::vector<Place> places_of(const pengine::ClusterStatus& status, string_view r
 }
 
 int fail_count(const cib::Document& document, string_view resource, string_view node) {
-  const std::string exact = fmt::format("fail-count-{}", resource), prefix = exact + '#';
   int sum = 0;
   for (const auto set : elements(state_of_node(document, node).child("transient_attributes")))
     for (const auto pair : elements(set)) {
-      const auto name = attr(pair, "name");
-      if (name != exact && !name.starts_with(prefix)) continue;
+      const auto failure = cib::failure_attribute(attr(pair, "name"));
+      if (!failure || !failure->is_count || failure->resource != resource) continue;
       const auto value = attr(pair, "value");
       sum += value == "INFINITY" ? 1'000'000 : std::clamp(number(value, 0), 0, 1'000'000);
       sum = std::min(sum, 1'000'000);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "base/text.h"
 #include "cli/crm/edit/fit.h"
 #include "cli/crm/language/format.h"
 #include "cli/crm/language/xml.h"
@@ -43,7 +44,7 @@ bool fits(const Configuration& configuration, pugi::xml_node object, string_view
     return false;
   }
   if (object_id(object) == filter || attr(object, "id") == filter || kind->keyword == filter) return true;
-  if (kind->keyword == "node" && same_nocase(object_id(object), filter)) return true;
+  if (kind->keyword == "node" && equal_ignoring_case(object_id(object), filter)) return true;
   return filter.find_first_of("*?") != string_view::npos && glob_match(filter, object_id(object));
 }
 

@@ -17,17 +17,11 @@ namespace {
 
 constexpr Duration kSettleTimeout = Seconds(300);
 
-std::string_view trim(std::string_view s) {
-  const auto first = s.find_first_not_of(" \t\r\n");
-  if (first == std::string_view::npos) return {};
-  return s.substr(first, s.find_last_not_of(" \t\r\n") - first + 1);
-}
-
 // `raw` behind its first word.
 std::string_view behind_word(std::string_view raw) {
-  raw = trim(raw);
+  raw = trimmed(raw);
   const auto end = raw.find_first_of(" \t");
-  return end == std::string_view::npos ? std::string_view{} : trim(raw.substr(end));
+  return end == std::string_view::npos ? std::string_view{} : trimmed(raw.substr(end));
 }
 
 }  // namespace
@@ -94,7 +88,7 @@ bool Shell::ask(std::string_view question) {
   if (!interactive || !ask_line) return false;
   context_.console->flush();
   const auto answer = ask_line(fmt::format("{} (y/n)? ", question));
-  return answer && (same_nocase(*answer, "y") || same_nocase(*answer, "yes"));
+  return answer && (equal_ignoring_case(*answer, "y") || equal_ignoring_case(*answer, "yes"));
 }
 
 // -- Session and working copy.
@@ -235,8 +229,9 @@ bool Shell::leave_configure() {
   }
   const auto answer =
       ask_line ? ask_line("There are changes pending. Commit them (y/n/c: stay here)? ") : std::nullopt;
-  if (!answer || same_nocase(*answer, "c")) return !answer ? (working_.reset(), true) : false;
-  if ((same_nocase(*answer, "y") || same_nocase(*answer, "yes")) && !commit(false)) return false;
+  if (!answer || equal_ignoring_case(*answer, "c")) return !answer ? (working_.reset(), true) : false;
+  if ((equal_ignoring_case(*answer, "y") || equal_ignoring_case(*answer, "yes")) && !commit(false))
+    return false;
   working_.reset();
   return true;
 }

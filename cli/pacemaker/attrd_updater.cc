@@ -1,4 +1,5 @@
 // attrd_updater and crm_failcount: transient attributes as agents set them, and fail counts.
+#include "cib/document/fail_counts.h"
 #include "cli/session/attributes.h"
 #include "cli/session/document_session.h"
 #include "cli/session/node_names.h"
@@ -135,7 +136,7 @@ Manual failcount_manual() {
 // Of all operations, or of one: "fail-count-R#monitor_10000". INFINITY stays.
 std::string fail_count(const std::vector<AttributeValue>& all, const std::string& resource,
                        const std::string& operation) {
-  const std::string name = "fail-count-" + resource, of_operations = fmt::format("{}#{}", name, operation);
+  const std::string name = cib::kFailCount + resource, of_operations = fmt::format("{}#{}", name, operation);
   std::string sum = "0";
   for (const AttributeValue& a : all) {
     const bool counts =

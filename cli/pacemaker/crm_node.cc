@@ -1,6 +1,6 @@
 // crm_node and crmadmin: nodes and controllers.
-#include <charconv>
 
+#include "base/text.h"
 #include "cli/session/attributes.h"
 #include "cli/session/document_session.h"
 #include "cli/session/node_names.h"
@@ -52,8 +52,7 @@ int print_info(Context& context, const ClusterInfo& info, const std::string& com
   } else if (command == "cluster-id") {
     text = fmt::format("{}\n", info.local_id);
   } else {
-    std::uint32_t id = 0;
-    std::from_chars(value.data(), value.data() + value.size(), id);
+    const auto id = leading_number<std::uint32_t>(value);
     const ClusterInfo::Node* node = info.find(id);
     if (node == nullptr)
       return report(context, {Errc::kNotFound, fmt::format("no node has the id {}", value)});

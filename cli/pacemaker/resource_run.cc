@@ -1,4 +1,5 @@
 // The agent run by hand, on this node, outside the cluster.
+#include "base/ocf.h"
 #include "cli/fencing/secret_files.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/session/host.h"

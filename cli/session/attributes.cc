@@ -1,7 +1,6 @@
 #include "cli/session/attributes.h"
 
-#include <regex.h>
-
+#include "base/pattern.h"
 #include "cli/session/document_session.h"
 #include "cli/session/node_names.h"
 #include "cli/session/nvpairs.h"
@@ -51,17 +50,14 @@ class Run {
 
   Result<std::vector<AttributeValue>> matching(const std::string& node) {
     if (command_.pattern.empty()) return session_.attributes(command_.name, node);
-    regex_t expression;
-    if (regcomp(&expression, command_.pattern.c_str(), REG_EXTENDED | REG_NOSUB) != 0) {
+    const Pattern pattern(command_.pattern);
+    if (!pattern.valid()) {
       return fail(Errc::kInvalidArgument, "\"{}\" is not a regular expression", command_.pattern);
     }
     auto all = session_.attributes("", node);
     if (all) {
-      std::erase_if(*all, [&](const AttributeValue& a) {
-        return regexec(&expression, a.name.c_str(), 0, nullptr, 0) != 0;
-      });
+      std::erase_if(*all, [&](const AttributeValue& a) { return !pattern.matches(a.name); });
     }
-    regfree(&expression);
     return all;
   }
 

@@ -1,10 +1,11 @@
 #include "cli/session/document_session.h"
 
-#include <charconv>
 #include <cstring>
 
+#include "base/text.h"
 #include "cib/acl/operations.h"
 #include "cib/document/agent_limits.h"
+#include "cib/document/fail_counts.h"
 #include "cib/ops/formats.h"
 #include "cli/session/host.h"
 #include "cli/session/local_agents.h"
@@ -19,8 +20,7 @@ long number(std::string_view text) {
   if (text == "INFINITY" || text == "+INFINITY") return kInfinity;
   if (text == "-INFINITY") return -kInfinity;
   if (text.starts_with('+')) text.remove_prefix(1);
-  long value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto value = leading_number<long>(text);
   return std::clamp(value, -kInfinity, kInfinity);
 }
 
@@ -243,7 +243,7 @@ Result<void> DocumentSession::cleanup(const Cleanup& what) {
   if (!what.resource.empty()) {
     resource = fmt::format("[@id={0} or starts-with(@id,concat({0},':'))]", xpath_literal(what.resource));
     counts = "[";
-    for (const char* kind : {"fail-count-", "last-failure-"}) {
+    for (const char* kind : {cib::kFailCount, cib::kLastFailure}) {
       const std::string name = xpath_literal(kind + what.resource);
       counts += fmt::format("{0}@name={1} or starts-with(@name,concat({1},'#'))",
                             counts.size() > 1 ? " or " : "", name);

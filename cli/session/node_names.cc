@@ -1,9 +1,10 @@
 #include "cli/session/node_names.h"
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::cli {
 
-bool same_node_name(std::string_view a, std::string_view b) { return cib::equal_ignoring_case(a, b); }
+bool same_node_name(std::string_view a, std::string_view b) { return equal_ignoring_case(a, b); }
 
 pugi::xml_node find_node_entry(pugi::xml_node nodes, std::string_view name) {
   pugi::xml_node found;

@@ -4,6 +4,7 @@
 #include <array>
 #include <ctime>
 
+#include "base/ocf.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
 #include "stonith/fencer.h"
@@ -13,22 +14,12 @@ namespace {
 
 // The words of Pacemaker's status output: agents compare them with "ok".
 std::string_view result_description(const Recorded& op) {
-  static constexpr std::array<std::string_view, 10> kCodes = {"ok",
-                                                              "error",
-                                                              "invalid parameter",
-                                                              "unimplemented feature",
-                                                              "insufficient privileges",
-                                                              "not installed",
-                                                              "not configured",
-                                                              "not running",
-                                                              "promoted",
-                                                              "promoted (failed)"};
   static constexpr std::array<std::string_view, 8> kStatuses = {"complete",      "Cancelled",    "Timed Out",
                                                                 "NOT SUPPORTED", "Error",        "Hard error",
                                                                 "Fatal error",   "Not installed"};
-  const auto rc = static_cast<std::size_t>(op.rc), status = static_cast<std::size_t>(op.status);
+  const auto status = static_cast<std::size_t>(op.status);
   if (status != 0) return status < kStatuses.size() ? kStatuses[status] : "Error";
-  return rc < kCodes.size() ? kCodes[rc] : "unknown";
+  return ocf_text(op.rc);
 }
 
 std::string strftime_text(const std::string& conversion, const std::tm& time) {

@@ -39,7 +39,7 @@ AlertQueue::AlertQueue(Timers& timers, Processes& processes, Logger log, Environ
     : timers_(timers), processes_(processes), log_(std::move(log)), environment_(std::move(environment)) {}
 
 AlertQueue::~AlertQueue() {
-  *alive_ = false;
+  alive_.end();
   for (const auto& [key, lane] : lanes_) {
     for (const auto& [number, running] : lane.running) {
       timers_.cancel(running.head_start);
@@ -95,9 +95,9 @@ void AlertQueue::start(const Key& key, Lane& lane) {
     running.timed_out = true;
     processes_.kill(running.process, SIGKILL);
   });
-  running.process =
-      processes_.start(std::move(spec), [this, alive = alive_, call, number](const ProcessResult& result) {
-        if (*alive) finished(call, number, result);
+  running.process = processes_.start(
+      std::move(spec), [this, alive = alive_.watch(), call, number](const ProcessResult& result) {
+        if (alive) finished(call, number, result);
       });
 }
 

@@ -7,6 +7,7 @@
 #include <deque>
 #include <memory>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "controller/alerts/alert_calls.h"
@@ -56,7 +57,7 @@ class AlertQueue {
   Environment environment_;
   std::map<Key, Lane> lanes_;  // A lane stays while one of its calls runs.
   std::uint64_t started_ = 0;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -123,8 +123,8 @@ std::string Dampener::written(const wire::AttributeChange& change) const {
 void Dampener::wait(const Key& key, Duration time) {
   Attribute& attribute = attributes_.at(key);
   ports_.timers->cancel(attribute.timer);
-  attribute.timer = ports_.timers->after(time, [this, key, watch = std::weak_ptr(alive_)] {
-    if (!watch.expired()) due(key);
+  attribute.timer = ports_.timers->after(time, [this, key, watch = alive_.watch()] {
+    if (watch) due(key);
   });
 }
 
@@ -173,8 +173,8 @@ void Dampener::write(const Key& key, const Changes& changes, const Done& done) {
   attributes_.at(key).writes += static_cast<unsigned>(ops.size());
   for (cib::Op& op : ops) {
     replica_.submit(std::move(op),
-                    [this, key, done, watch = std::weak_ptr(alive_)](const Result<cib::Applied>& applied) {
-                      if (watch.expired()) return;
+                    [this, key, done, watch = alive_.watch()](const Result<cib::Applied>& applied) {
+                      if (!watch) return;
                       const Result<void> result = applied ? Result<void>() : fail(applied.error());
                       wrote(key, result);
                       done(result);
@@ -217,8 +217,8 @@ void Dampener::on_view(const membership::View& view) {
   const bool joined = std::ranges::any_of(view.members, missing_from(members_));
   members_.assign(view.members.begin(), view.members.end());
   if (joined && !attributes_.empty()) {
-    ports_.timers->post([this, watch = std::weak_ptr(alive_)] {
-      if (!watch.expired()) share_delays();
+    ports_.timers->post([this, watch = alive_.watch()] {
+      if (watch) share_delays();
     });
   }
 }

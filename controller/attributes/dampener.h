@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
@@ -80,7 +81,7 @@ class Dampener {
   std::vector<NodeLife> members_;
   std::map<std::uint64_t, Done> requests_;
   std::uint64_t last_request_ = 0;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

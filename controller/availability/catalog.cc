@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::controller::availability {
@@ -42,8 +43,7 @@ class Catalog::Reader {
   }
 
   Item with_settings(Item item, pugi::xml_node element) {
-    if (const auto role = meta(element, "target-role"))
-      item.disabled = cib::equal_ignoring_case(*role, "Stopped");
+    if (const auto role = meta(element, "target-role")) item.disabled = equal_ignoring_case(*role, "Stopped");
     if (const auto maintenance = meta(element, "maintenance")) item.maintenance = cib::is_true(*maintenance);
     return item;
   }

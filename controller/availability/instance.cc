@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include "base/ocf.h"
 
 namespace systole::controller::availability {
 namespace {
@@ -14,15 +15,12 @@ bool returned(const Recorded& op, int rc) {
 }
 bool is_probe(const Recorded& op) { return op.task == "monitor" && op.interval_ms == 0; }
 bool found_running(const Recorded& op) {
-  return returned(op, lrmd::ocf::kOk) || returned(op, lrmd::ocf::kRunningPromoted);
+  return returned(op, ocf::kOk) || returned(op, ocf::kRunningPromoted);
 }
 bool found_absent(const Recorded& op) {
-  return returned(op, lrmd::ocf::kNotRunning) || returned(op, lrmd::ocf::kInvalidArgs) ||
-         op.rc == lrmd::ocf::kNotInstalled;
+  return returned(op, ocf::kNotRunning) || returned(op, ocf::kInvalidArgs) || op.rc == ocf::kNotInstalled;
 }
-Instance as_monitored(const Recorded& op) {
-  return {Phase::kRunning, returned(op, lrmd::ocf::kRunningPromoted)};
-}
+Instance as_monitored(const Recorded& op) { return {Phase::kRunning, returned(op, ocf::kRunningPromoted)}; }
 
 Instance after_dispatch(Instance instance, const Recorded& op) {
   if (op.task == "monitor") return instance;
@@ -64,19 +62,9 @@ bool is_failure(const Recorded& op) {
 }
 
 std::string describe_failure(const Recorded& op) {
-  constexpr std::array kResults = {"running",
-                                   "error",
-                                   "invalid parameter",
-                                   "unimplemented feature",
-                                   "insufficient privileges",
-                                   "not installed",
-                                   "not configured",
-                                   "not running",
-                                   "promoted",
-                                   "failed while promoted"};
   if (has_status(op, lrmd::OpStatus::kTimedOut)) return op.task + ": timed out";
-  if (op.rc < 0 || op.rc >= std::ssize(kResults)) return fmt::format("{}: exit code {}", op.task, op.rc);
-  return fmt::format("{}: {}", op.task, kResults[static_cast<std::size_t>(op.rc)]);
+  if (op.rc < 0 || op.rc > ocf::kFailedPromoted) return fmt::format("{}: exit code {}", op.task, op.rc);
+  return fmt::format("{}: {}", op.task, op.rc == ocf::kOk ? "running" : ocf_text(op.rc));
 }
 
 Instance after(Instance instance, const Recorded& op) {

@@ -50,18 +50,17 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
       runner_(ports, log_, self.node, config, view_, replica, fencing_,
               {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
                effects_.send, effects_.fence,
-               [this](const std::string& target) { return *alive_ && effects_.withdraw_fencing(target); },
+               [this](const std::string& target) { return alive_ && effects_.withdraw_fencing(target); },
                effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
                [this] { recheck("a node has yet to be fenced"); }}),
       reporter_(log_, self, replica, scheduler,
                 {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
-                 [this] { return acting_; }, effects_.local_now}),
-      alive_(std::make_shared<bool>(true)) {
+                 [this] { return acting_; }, effects_.local_now}) {
   seen_.started = ports_.clock->now();
 }
 
 Engine::~Engine() {
-  *alive_ = false;
+  alive_.end();
   resign();
 }
 
@@ -225,20 +224,20 @@ cib::Op Engine::as_dc(cib::Op op) const {
 
 void Engine::submit(cib::Op op, const char* what, bool wait) {
   if (wait) ++*writes_;
-  effects_.submit(as_dc(std::move(op)),
-                  [this, what, wait, writes = writes_, alive = alive_](const Result<cib::Applied>& applied) {
-                    if (!*alive) return;
-                    // Of an earlier view it is another DC's business, or is written again. What is not found
-                    // has answered in time: see unresponsive().
-                    if (!applied && writes == writes_ && applied.error().code != Errc::kNotFound)
-                      log_.error("The DC could not record {} in the CIB: {}", what, applied.error().message);
-                    if (!wait) return;
-                    --*writes;
-                    // The quorum may have changed while this was under way, when the document did not say so
-                    // yet.
-                    if (what == kNodeStates && applied && acting_) write_view({});
-                    if (*writes == 0) poke();
-                  });
+  effects_.submit(as_dc(std::move(op)), [this, what, wait, writes = writes_,
+                                         alive = alive_.watch()](const Result<cib::Applied>& applied) {
+    if (!alive) return;
+    // Of an earlier view it is another DC's business, or is written again. What is not found
+    // has answered in time: see unresponsive().
+    if (!applied && writes == writes_ && applied.error().code != Errc::kNotFound)
+      log_.error("The DC could not record {} in the CIB: {}", what, applied.error().message);
+    if (!wait) return;
+    --*writes;
+    // The quorum may have changed while this was under way, when the document did not say so
+    // yet.
+    if (what == kNodeStates && applied && acting_) write_view({});
+    if (*writes == 0) poke();
+  });
 }
 
 // --- Fencing outcomes -------------------------------------------------------------------------------------
@@ -338,8 +337,8 @@ Milliseconds Engine::duration_property(std::string_view name) const {
 
 void Engine::poke() {
   if (std::exchange(poked_, true)) return;
-  ports_.timers->post([this, alive = alive_] {
-    if (!*alive) return;
+  ports_.timers->post([this, alive = alive_.watch()] {
+    if (!alive) return;
     poked_ = false;
     evaluate();
   });
@@ -409,11 +408,11 @@ void Engine::schedule() {
   scheduling_ = true;
   log_.debug("planning: {}", why_);
   const std::function<void(pengine::Plan)> done = [this, generation = ++generation_,
-                                                   alive = alive_](pengine::Plan plan) {
-    if (*alive) planned(generation, std::move(plan));
+                                                   alive = alive_.watch()](pengine::Plan plan) {
+    if (alive) planned(generation, std::move(plan));
   };
-  const auto refused = [this, generation = generation_, alive = alive_] {
-    if (*alive) replan(generation);
+  const auto refused = [this, generation = generation_, alive = alive_.watch()] {
+    if (alive) replan(generation);
   };
   const WallTime now = ports_.clock->wall();
   // no-quorum-policy=suicide applies only to a node that has had quorum, and not to one that is starting.

@@ -14,6 +14,7 @@
 #include <optional>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
@@ -148,7 +149,7 @@ class Engine {
   Timers::Id wake_ = 0, recheck_ = 0;
   Time wake_time_{};
   bool planned_after_quorum_loss_ = false;  // As the scheduler's copy of the document says.
-  std::shared_ptr<bool> alive_;
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

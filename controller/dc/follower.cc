@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/document/fail_counts.h"
 #include "cib/ops/ops.h"
 
 namespace systole::controller {
@@ -77,7 +78,7 @@ void Follower::note(pugi::xml_node change) {
 // A fail count or promotion score speaks of one resource; any other attribute may mean anything.
 void Follower::note_attribute(std::string_view name) {
   if (!watched_.contains(name))
-    for (const std::string_view prefix : {"fail-count-", "last-failure-", "master-"})
+    for (const std::string_view prefix : {cib::kFailCount, cib::kLastFailure, "master-"})
       if (name.starts_with(prefix)) {
         name.remove_prefix(prefix.size());
         changes_.resources.emplace(name.substr(0, name.find('#')));

@@ -2,6 +2,8 @@
 
 #include "base/check.h"
 #include "base/mutation.h"
+#include "base/ocf.h"
+#include "cib/document/fail_counts.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
@@ -83,7 +85,7 @@ TransitionRunner::TransitionRunner(Ports ports, Logger log, NodeId self,
       uuid_(make_uuid(*ports.random)) {}
 
 TransitionRunner::~TransitionRunner() {
-  *alive_ = false;
+  alive_.end();
   drop();
 }
 
@@ -264,10 +266,10 @@ void TransitionRunner::dispatch_fencing(int index) {
   } else {
     log_.warning("fencing {} ({})", request.target, request.action);
   }
-  effects_.fence(std::move(request),
-                 [this, alive = alive_, index, id = transition_->id()](const stonith::Outcome& outcome) {
-                   if (*alive) fenced(id, index, outcome);
-                 });
+  effects_.fence(std::move(request), [this, alive = alive_.watch(), index,
+                                      id = transition_->id()](const stonith::Outcome& outcome) {
+    if (alive) fenced(id, index, outcome);
+  });
   if (mutation("start-before-fencing")) confirm(index, true);
 }
 
@@ -299,8 +301,8 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
              outcome.reason, std::chrono::duration_cast<Seconds>(wait).count());
   confirm(index, false);
   if (std::exchange(fence_retry_, true)) return;
-  ports_.timers->after(wait, [this, alive = alive_] {
-    if (!*alive) return;
+  ports_.timers->after(wait, [this, alive = alive_.watch()] {
+    if (!alive) return;
     fence_retry_ = false;
     effects_.retry_fencing();
   });
@@ -334,7 +336,7 @@ void TransitionRunner::clear_failcount(const pengine::Action& action) {
   op.xpath = fmt::format(
       "{0}[starts-with(@name,{1})] | {0}[starts-with(@name,{2})] | "
       "{3}/lrm/lrm_resources/lrm_resource/lrm_rsc_op[@id={4}]",
-      pairs, quoted("fail-count-" + resource + "#"), quoted("last-failure-" + resource + "#"), state,
+      pairs, quoted(cib::kFailCount + resource + "#"), quoted(cib::kLastFailure + resource + "#"), state,
       quoted(resource + "_last_failure_0"));
   // A probe that could not look for the resource is its last operation too, and would keep it off the node.
   op.xpath += fmt::format(
@@ -385,7 +387,7 @@ void TransitionRunner::out_of_patience(int index) {
     Recorded op =
         pending(sent, transition_key(sent, transition_->id(), uuid_), epoch_seconds(ports_.clock->wall()));
     op.status = static_cast<int>(lrmd::OpStatus::kTimedOut);
-    op.rc = lrmd::ocf::kGenericError;
+    op.rc = ocf::kGenericError;
     op.exit_reason = "the node did not answer";
     follow_known(op, node_state(replica_.document(), *target));
     pugi::xml_document change;

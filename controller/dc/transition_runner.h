@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
@@ -117,7 +118,7 @@ class TransitionRunner {
   std::map<int, Timers::Id> patience_;  // Actions in flight, with the timer of their deadline.
   std::map<std::string, Wait> waits_;   // For awaited nodes.
   bool fence_retry_ = false;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -178,8 +178,8 @@ void HistoryKeeper::store(Stored done) {
   if (store_again_) return;
   node_.journal().store(
       {{kFenceHistoryRecord, history_.text()}},
-      [this, alive = alive_, waiting = std::exchange(waiting_, {})](const Result<void>& stored) {
-        if (!*alive) return;
+      [this, alive = alive_.watch(), waiting = std::exchange(waiting_, {})](const Result<void>& stored) {
+        if (!alive) return;
         storing_ = false;
         if (!stored) log_.warning("The fencing history was not stored: {}", stored.error().message);
         if (store_again_) store();

@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "base/lifetime.h"
 #include "controller/fencing/fence_history.h"
 #include "controller/fencing/member_poll.h"
 
@@ -24,7 +25,7 @@ class HistoryKeeper {
  public:
   using Stored = std::function<void(const Result<void>&)>;
   HistoryKeeper(Logger log, Node& node) : log_(std::move(log)), node_(node) {}
-  ~HistoryKeeper() { *alive_ = false; }
+  ~HistoryKeeper() { alive_.end(); }
 
   std::vector<ipc::FenceOutcome> events();  // Newest first.
   // On this node; an empty target means all. `done` is called when the result is on the disk.
@@ -53,7 +54,7 @@ class HistoryKeeper {
   std::vector<Stored> waiting_;    // For the next write.
   std::set<std::string> digests_;  // Of this view.
   bool speaks_ = false;  // This node was the first with its digest, and has not sent its history yet.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -18,7 +18,7 @@ MemberPoll::MemberPoll(Ports ports, Logger log, Node& node, Handler handler)
       random_(*ports.random) {}
 
 MemberPoll::~MemberPoll() {
-  *alive_ = false;
+  alive_.end();
   for (const auto& [id, round] : rounds_) {
     timers_.cancel(round.deadline);
     timers_.cancel(round.receipts);
@@ -66,8 +66,8 @@ void MemberPoll::on_message(NodeId sender, Shared kind, ByteView body) {
 }
 
 void MemberPoll::on_question(NodeId, const ipc::Request& request) {
-  const auto reply = [this, alive = alive_, id = request.id()](Shared kind, ipc::Response response) {
-    if (!*alive) return;
+  const auto reply = [this, alive = alive_.watch(), id = request.id()](Shared kind, ipc::Response response) {
+    if (!alive) return;
     response.set_id(id);
     if (const auto sent = share(node_, kind, response.SerializeAsString()); !sent)
       log_.warning("The answer to another node's request was not sent: {}", sent.error().message);

@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 
+#include "base/lifetime.h"
 #include "controller/node.h"
 #include "ipc/systole.pb.h"
 
@@ -65,7 +66,7 @@ class MemberPoll {
   Handler handler_;
   std::map<std::uint64_t, Round> rounds_;
   Random& random_;  // Ids are random, so they differ between nodes and incarnations.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

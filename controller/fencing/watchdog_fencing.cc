@@ -33,7 +33,7 @@ WatchdogFencing::WatchdogFencing(Parts parts)
 }
 
 WatchdogFencing::~WatchdogFencing() {
-  *alive_ = false;
+  alive_.end();
   parts_.ports.timers->cancel(timer_);
 }
 
@@ -205,8 +205,8 @@ void WatchdogFencing::submit(cib::Op op) {
   writing_ = true;
   op.when = parts_.ports.clock->wall();
   op.origin = parts_.name;
-  parts_.replica->submit(std::move(op), [this, alive = alive_](const Result<cib::Applied>&) {
-    if (*alive) writing_ = false;
+  parts_.replica->submit(std::move(op), [this, alive = alive_.watch()](const Result<cib::Applied>&) {
+    if (alive) writing_ = false;
   });
 }
 
@@ -252,9 +252,10 @@ Result<Milliseconds> WatchdogFencing::time_needed(const stonith::Request& reques
 void WatchdogFencing::fence(const stonith::Request& request, std::function<void(Result<void>)> done) {
   auto target = target_of(request);
   if (!target) {
-    return parts_.ports.timers->post([alive = alive_, done = std::move(done), error = target.error()] {
-      if (*alive) done(fail(error));
-    });
+    return parts_.ports.timers->post(
+        [alive = alive_.watch(), done = std::move(done), error = target.error()] {
+          if (alive) done(fail(error));
+        });
   }
   parts_.log.notice("Waiting for the watchdog to reset {}: {} ms from its loss", request.target,
                     target->wait.count());

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/local_time.h"
 #include "cib/replica/replica.h"
 #include "controller/messages.pb.h"
@@ -89,7 +90,7 @@ class WatchdogFencing final : public stonith::Fallback {
   std::string unwanted_;  // Why the watchdog is asked for and not used here.
   bool writing_ = false, left_ = false;
   Timers::Id timer_ = 0;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "controller/records/properties.h"
 #include "stonith/watchdog/fallback.h"
@@ -71,8 +72,7 @@ std::optional<std::set<std::string>> watchdog_nodes(const cib::Document& documen
   const std::string query = fmt::format(".//primitive[@type='{}']", stonith::kWatchdogAgent);
   for (const pugi::xpath_node& found : document.section("resources").select_nodes(query.c_str())) {
     if (!nodes) nodes.emplace();
-    if (cib::equal_ignoring_case(first_value(found.node(), "meta_attributes", "target-role"), "Stopped"))
-      continue;
+    if (equal_ignoring_case(first_value(found.node(), "meta_attributes", "target-role"), "Stopped")) continue;
     std::string list = first_value(found.node(), "instance_attributes", "pcmk_host_list");
     if (list.empty()) return std::nullopt;
     std::ranges::replace_if(

@@ -60,7 +60,7 @@ std::vector<std::string> devices_of_same_kind(const stonith::Fencer& fencer, con
 }  // namespace
 
 // A request that is still open may keep this alive for longer than the timers, so none is cancelled here.
-WiringWatch::~WiringWatch() { *alive_ = false; }
+WiringWatch::~WiringWatch() { alive_.end(); }
 
 bool WiringWatch::is_member(const NodeLife& life) const {
   return std::ranges::count(node_.view().members, life) != 0;
@@ -107,8 +107,8 @@ void WiringWatch::on_message(NodeId sender, Shared kind, ByteView body) {
 }
 
 WiringWatch::Done WiringWatch::screened(Done done) {
-  return [this, alive = alive_, done = std::move(done)](const stonith::Outcome& outcome) {
-    if (!*alive) return;
+  return [this, alive = alive_.watch(), done = std::move(done)](const stonith::Outcome& outcome) {
+    if (!alive) return;
     const auto found = watches_.find(outcome.request.target);
     if (found == watches_.end() || !found->second.held || outcome.request.action == "on")
       return done(outcome);
@@ -148,8 +148,8 @@ bool WiringWatch::on_outcome(const stonith::Outcome& outcome) {
 // This node has heard that its power is off.
 void WiringWatch::await_own_end(const stonith::Outcome& outcome) {
   timers_.cancel(reserve_);
-  reserve_ = timers_.after(kPowerReserve, [this, alive = alive_, outcome] {
-    if (*alive) record_survival(outcome, true);
+  reserve_ = timers_.after(kPowerReserve, [this, alive = alive_.watch(), outcome] {
+    if (alive) record_survival(outcome, true);
   });
 }
 
@@ -186,8 +186,8 @@ bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
   if (!stays && !watch.tester) return true;
   note_losses(target, watch);
   if (watch.others_lost.empty()) {
-    if (!stays && watch.held && watch.success && !history_.survived(*watch.success))
-      release(watch, *watch.success);
+    if (!stays && watch.held && watch.success && !history_.survived(watch.success))
+      release(watch, watch.success);
     return !stays;
   }
   // Without quorum, it may be this node that is cut off. The only witness cannot leave it to others, and
@@ -195,7 +195,7 @@ bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
   if (!node_.quorum().quorate && !watch.only_witness) watch.others_lost.clear();
   record_others_lost(target, watch);
   // It has helped to form this view, after its success was announced.
-  if (stays && watch.success) record_survival(*watch.success, false);
+  if (stays && watch.success) record_survival(watch.success, false);
   return !stays || watch.success.has_value();
 }
 
@@ -242,8 +242,8 @@ void WiringWatch::record_others_lost(const std::string& target, const Watch& wat
 void WiringWatch::end_soon(const std::string& target, Watch& watch) {
   timers_.cancel(watch.end);
   const Duration time = std::max<Duration>(2 * longest_detection(node_.config().totem), 2 * kPowerReserve);
-  watch.end = timers_.after(time, [this, alive = alive_, target] {
-    if (*alive) end(target);
+  watch.end = timers_.after(time, [this, alive = alive_.watch(), target] {
+    if (alive) end(target);
   });
 }
 
@@ -253,7 +253,7 @@ void WiringWatch::end(const std::string& target) {
   Watch& watch = ended.mapped();
   timers_.cancel(watch.end);
   if (!watch.held || !watch.success) return;
-  stonith::Outcome failure = *watch.success;
+  stonith::Outcome failure = watch.success;
   failure.succeeded = false;
   failure.reason =
       fmt::format("{} reported success in a test, but the membership did not confirm that {} went down",

@@ -13,6 +13,7 @@
 #include <map>
 #include <optional>
 
+#include "base/lifetime.h"
 #include "controller/fencing/history_keeper.h"
 
 namespace systole::controller {
@@ -79,7 +80,7 @@ class WiringWatch {
   HistoryKeeper& history_;
   std::map<std::string, Watch> watches_;  // By target.
   Timers::Id reserve_ = 0;                // Runs from the news that this node's power is off.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -49,15 +49,15 @@ void ReloadRules::learn(const wire::Action& action) {
   const std::string name = agent_name(action);
   const auto [entry, first] = agents_.try_emplace(name);
   if (std::exchange(entry->second.asking, true)) return;
-  const std::weak_ptr<bool> watch = alive_;
+  const auto watch = alive_.watch();
   if (first) {
     timers_.after(kPatience, [this, watch, name] {
-      if (!watch.expired()) settle(agents_.at(name));
+      if (watch) settle(agents_.at(name));
     });
   }
   executor_.metadata({action.agent_class(), action.provider(), action.type()},
                      [this, watch, name](const Result<std::string>& metadata) {
-                       if (!watch.expired()) answered(name, metadata);
+                       if (watch) answered(name, metadata);
                      });
 }
 

@@ -11,6 +11,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/ports.h"
 #include "controller/messages.pb.h"
 #include "controller/records/results.h"
@@ -57,7 +58,7 @@ class ReloadRules {
   lrmd::Executor& executor_;
   std::function<void()> settled_;
   std::map<std::string, Agent> agents_;  // By "provider:type".
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

@@ -1,6 +1,8 @@
 #include "controller/local/runner.h"
 
 #include "base/mutation.h"
+#include "base/ocf.h"
+#include "cib/document/fail_counts.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
 #include "controller/records/configured.h"
@@ -25,14 +27,14 @@ bool is_probe(const wire::Action& a) { return a.task() == "monitor" && a.interva
 
 bool finds_running(int rc, lrmd::OpStatus status) {
   return status == lrmd::OpStatus::kDone &&
-         (effective_rc(rc) == lrmd::ocf::kOk || effective_rc(rc) == lrmd::ocf::kRunningPromoted);
+         (effective_rc(rc) == ocf::kOk || effective_rc(rc) == ocf::kRunningPromoted);
 }
 
 // A monitor's result that says nothing about whether the resource is active.
 bool is_inconclusive(const Recorded& op) {
   const int rc = effective_rc(op.rc);
-  return rc != lrmd::ocf::kOk && rc != lrmd::ocf::kNotRunning && rc != lrmd::ocf::kRunningPromoted &&
-         rc != lrmd::ocf::kFailedPromoted;
+  return rc != ocf::kOk && rc != ocf::kNotRunning && rc != ocf::kRunningPromoted &&
+         rc != ocf::kFailedPromoted;
 }
 
 Milliseconds later(unsigned refusals) {
@@ -54,11 +56,10 @@ Runner::Runner(Ports ports, Logger log, const std::string& started, NodeLife sel
       fencer_(fencer),
       effects_(std::move(effects)),
       started_(*ports.files, started, log_),
-      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }),
-      alive_(std::make_shared<bool>(true)) {}
+      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }) {}
 
 Runner::~Runner() {
-  *alive_ = false;
+  alive_.end();
   for (const auto& [id, watched] : watched_) ports_.timers->cancel(watched.timer);
 }
 
@@ -139,12 +140,12 @@ void Runner::run(const wire::Action& action, const std::string& key) {
 void Runner::run_device(const InFlightPtr& job) {
   const wire::Action& action = job->action;
   const Time asked = ports_.clock->now();
-  const auto done = [this, job, asked, alive = alive_](int rc, const std::string& reason) {
-    if (!*alive) return;
+  const auto done = [this, job, asked, alive = alive_.watch()](int rc, const std::string& reason) {
+    if (!alive) return;
     lrmd::OpResult result;
     result.call_id = ++device_calls_;
     result.rc = rc;
-    const bool plain = rc == lrmd::ocf::kOk || rc == lrmd::ocf::kNotRunning;
+    const bool plain = rc == ocf::kOk || rc == ocf::kNotRunning;
     result.status = plain ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError;
     result.exit_reason = reason;
     result.changed_at = ports_.clock->wall();
@@ -153,7 +154,7 @@ void Runner::run_device(const InFlightPtr& job) {
   };
   // A device that was not started here is not running here, whatever it would answer.
   if (action.task() == "monitor" && !started_.contains(action.resource())) {
-    ports_.timers->post([done] { done(lrmd::ocf::kNotRunning, ""); });
+    ports_.timers->post([done] { done(ocf::kNotRunning, ""); });
     return;
   }
   fencer_.device_operation(action.resource(), action.task(), Milliseconds(action.timeout_ms()), done);
@@ -174,8 +175,7 @@ void Runner::start_recurring(const wire::Action& action, const std::string& key)
       executor_.execute(to_operation(action, key), [this, action](const lrmd::OpResult& result) {
         // It was asked for when the resource was thought to be here, and came after that had been found
         // wrong: no failure, but the DC waits for an answer.
-        const bool stray = result.rc == lrmd::ocf::kNotRunning &&
-                           action.expected_rc() != lrmd::ocf::kNotRunning &&
+        const bool stray = result.rc == ocf::kNotRunning && action.expected_rc() != ocf::kNotRunning &&
                            !started_.contains(action.resource());
         if (stray) {
           cancel(action);
@@ -204,10 +204,11 @@ void Runner::watch_device(const OpId& id) {
   const wire::Action& action = found->second.action;
   const int call_id = found->second.call_id;
   const Time asked = ports_.clock->now();
-  fencer_.device_operation(action.resource(), "monitor", Milliseconds(action.timeout_ms()),
-                           [this, id, call_id, asked, alive = alive_](int rc, const std::string& reason) {
-                             if (*alive) device_watched(id, call_id, rc, reason, asked);
-                           });
+  fencer_.device_operation(
+      action.resource(), "monitor", Milliseconds(action.timeout_ms()),
+      [this, id, call_id, asked, alive = alive_.watch()](int rc, const std::string& reason) {
+        if (alive) device_watched(id, call_id, rc, reason, asked);
+      });
 }
 
 void Runner::device_watched(const OpId& id, int call_id, int rc, const std::string& reason, Time asked) {
@@ -223,7 +224,7 @@ void Runner::device_watched(const OpId& id, int call_id, int rc, const std::stri
   Recorded op = pending(w.action, w.key, epoch_seconds(ports_.clock->wall()));
   op.call_id = call_id;
   op.rc = rc;
-  op.status = static_cast<int>(rc == lrmd::ocf::kOk ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError);
+  op.status = static_cast<int>(rc == ocf::kOk ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError);
   op.exit_reason = reason;
   op.exec_ms = to_ms(now - asked);
   finish(w.action, std::move(op));
@@ -291,14 +292,14 @@ void Runner::failures_erased(const std::string& resource) {
   executor_.report_failures_again(resource);
   history_.erase_failure(resource);  // It is not to come back when this node says anew what it ran.
   for (auto& [id, watched] : watched_) {
-    if (std::get<0>(id) == resource) watched.reported = watched.reported && watched.last_rc == lrmd::ocf::kOk;
+    if (std::get<0>(id) == resource) watched.reported = watched.reported && watched.last_rc == ocf::kOk;
   }
 }
 
 void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
-  if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != lrmd::ocf::kOk)
+  if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)
     return run(job->action, job->key);
   if (job->accepts) {
     // If it does not run as configured, it may still run as it was started, and then needs its restart.
@@ -307,8 +308,7 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
     started_.remember(job->action);
   }
   // It does not run as it was started; perhaps as the configuration has it now.
-  if (job->action.task() == "monitor" && result.rc == lrmd::ocf::kNotRunning &&
-      started_.differs(job->action)) {
+  if (job->action.task() == "monitor" && result.rc == ocf::kNotRunning && started_.differs(job->action)) {
     started_.forget(job->action.resource());
     return run(job->action, job->key);
   }
@@ -332,11 +332,11 @@ lrmd::OpResult Runner::without_agent(const InFlight& job, lrmd::OpResult result)
   if (starts && !job.was_active && !doubtful_.contains(resource)) started_.forget(resource);
   if (task == "stop" && !may_be_active(resource)) {
     log_.notice("{} has not run on this node and needs no stop ({})", resource, result.exit_reason);
-    result.rc = lrmd::ocf::kOk;
+    result.rc = ocf::kOk;
     result.status = lrmd::OpStatus::kDone;
     result.exit_reason.clear();
   } else if (task == "monitor" && may_be_active(resource)) {
-    result.rc = lrmd::ocf::kGenericError;
+    result.rc = ocf::kGenericError;
     result.status = lrmd::OpStatus::kError;
     result.exit_reason = "it may still be active, but cannot be checked: " + result.exit_reason;
   }
@@ -374,7 +374,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   if (executed) note_activity(action, op);
   op.idle_since_boot =
       op.task == "monitor" && is_inconclusive(op) && started_.is_idle_since_boot(op.resource);
-  const bool active = op.rc == lrmd::ocf::kOk || op.rc == lrmd::ocf::kRunningPromoted;
+  const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started =
       (op.task == "promote" || op.task == "demote") && started_.has_parameters(op.resource);
@@ -411,7 +411,7 @@ void Runner::add_restart_records() {
 
 void Runner::note_activity(const wire::Action& action, const Recorded& op) {
   const bool done = op.status == static_cast<int>(lrmd::OpStatus::kDone);
-  const bool ok = done && op.rc == lrmd::ocf::kOk;
+  const bool ok = done && op.rc == ocf::kOk;
   const std::string& task = op.task;
   // A start that failed may have left something behind: it counts until a stop succeeded.
   const bool starts = task == "start" || task == "migrate_from";
@@ -419,13 +419,13 @@ void Runner::note_activity(const wire::Action& action, const Recorded& op) {
                     (task == "monitor" && finds_running(op.rc, static_cast<lrmd::OpStatus>(op.status)));
   const bool reloaded = ok && (task == "reload" || task == "reload-agent");
   const bool gone = (ok && (task == "stop" || task == "migrate_to")) ||
-                    (done && op.rc == lrmd::ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
+                    (done && op.rc == ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
   if (reloaded || (runs && !started_.has_parameters(op.resource))) started_.remember(action);
   if (task == "stop" && !ok) started_.remember_failed_stop(action);
   // The scheduler takes a probe with one of these codes to mean that the resource is inactive.
-  const bool absent = done && task == "monitor" &&
-                      (op.rc == lrmd::ocf::kNotRunning || op.rc == lrmd::ocf::kNotInstalled ||
-                       op.rc == lrmd::ocf::kInvalidArgs);
+  const bool absent =
+      done && task == "monitor" &&
+      (op.rc == ocf::kNotRunning || op.rc == ocf::kNotInstalled || op.rc == ocf::kInvalidArgs);
   if (gone || (absent && !started_.has_parameters(op.resource))) started_.forget(op.resource);
   if (gone || absent) {
     doubtful_.erase(op.resource);
@@ -450,12 +450,12 @@ void Runner::stop_all(Duration deadline, bool at_once, const std::set<std::strin
   // A stop would wait for what runs, and its timeout counts only from its own beginning.
   for (const std::string& resource : all) break_off(resource);
   const auto untold = std::make_shared<std::function<void()>>(std::move(done));
-  const auto over = [alive = alive_, untold] {
-    if (const auto tell = std::exchange(*untold, nullptr); tell && *alive) tell();
+  const auto over = [alive = alive_.watch(), untold] {
+    if (const auto tell = std::exchange(*untold, nullptr); tell && alive) tell();
   };
   const Time end = ports_.clock->now() + deadline;
-  ports_.timers->after(deadline, [this, alive = alive_, untold, over] {
-    if (*alive && *untold) log_.error("not all resources have stopped at the deadline");
+  ports_.timers->after(deadline, [this, alive = alive_.watch(), untold, over] {
+    if (alive && *untold) log_.error("not all resources have stopped at the deadline");
     over();
   });
   if (!at_once || all.empty()) return stop_last(all, end, over);
@@ -484,7 +484,7 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   stop.timeout = std::chrono::ceil<Milliseconds>((deadline - now) / (left.empty() ? 1 : 2));
   log_.notice("stopping {} without a DC", stop.resource);
   executor_.execute(std::move(stop), [this, left, deadline, done](const lrmd::OpResult& result) {
-    if (result.rc == lrmd::ocf::kOk) {
+    if (result.rc == ocf::kOk) {
       started_.forget(result.resource);
     } else {
       log_.error("{} did not stop: {}", result.resource, result.exit_reason);
@@ -506,9 +506,9 @@ void Runner::look_for_leftovers() {
     probe.set_task("monitor");
     probe.set_interval_ms(0);
     probe.set_start_delay_ms(0);
-    probe.set_expected_rc(lrmd::ocf::kNotRunning);
+    probe.set_expected_rc(ocf::kNotRunning);
     probe.set_key(operation_key(resource, "monitor", 0));
-    perform(probe, to_string(TransitionKey{0, 0, lrmd::ocf::kNotRunning, kNoTransition}),
+    perform(probe, to_string(TransitionKey{0, 0, ocf::kNotRunning, kNoTransition}),
             epoch_seconds(ports_.clock->wall()));
   }
 }
@@ -517,8 +517,8 @@ void Runner::look_for_leftovers() {
 void Runner::post_flush() {
   if (flush_posted_ || !sent_.empty()) return;
   flush_posted_ = true;
-  ports_.timers->post([this, alive = alive_] {
-    if (!*alive) return;
+  ports_.timers->post([this, alive = alive_.watch()] {
+    if (!alive) return;
     flush_posted_ = false;
     flush();
   });
@@ -531,8 +531,8 @@ void Runner::flush() {
     waiting_.pop_front();
   }
   if (sent_.empty()) return;
-  effects_.submit(to_change(sent_), [this, alive = alive_](const Result<cib::Applied>& applied) {
-    if (*alive) flushed(applied);
+  effects_.submit(to_change(sent_), [this, alive = alive_.watch()](const Result<cib::Applied>& applied) {
+    if (alive) flushed(applied);
   });
 }
 
@@ -552,8 +552,8 @@ void Runner::flushed(const Result<cib::Applied>& applied) {
   std::move(waiting_.begin(), waiting_.end(), std::back_inserter(sent_));
   waiting_.swap(sent_);
   sent_.clear();
-  ports_.timers->after(later(refusals_++), [this, alive = alive_] {
-    if (*alive) flush();
+  ports_.timers->after(later(refusals_++), [this, alive = alive_.watch()] {
+    if (alive) flush();
   });
 }
 
@@ -578,14 +578,14 @@ cib::Op Runner::to_change(const std::deque<Finished>& results) const {
     const std::int64_t after = entries.empty() ? lock : lock_after(f.op, lock);
     if (after != lock) set_lock(resource, after);
     if (!f.failure) continue;
-    const std::string name = "fail-count-" + f.failure->suffix;
+    const std::string name = cib::kFailCount + f.failure->suffix;
     auto [count, fresh] = counts.try_emplace(name);
     if (fresh) {
       count->second = find_pair(known, name).attribute("value").value();
     }
     count->second = count_up(count->second, f.failure->fatal);
     append_attribute(state, id_, name, count->second);
-    append_attribute(state, id_, "last-failure-" + f.failure->suffix, std::to_string(f.op.changed));
+    append_attribute(state, id_, cib::kLastFailure + f.failure->suffix, std::to_string(f.op.changed));
   }
   cib::Op op;
   op.kind = cib::Op::Kind::kModify;

@@ -14,6 +14,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/local_time.h"
 #include "base/log.h"
 #include "base/ports.h"
@@ -160,7 +161,7 @@ class Runner {
   static constexpr std::size_t kTogether = 256;
   std::size_t together_ = kTogether;  // Results in one change; fewer while it is refused.
   int device_calls_ = 0;
-  std::shared_ptr<bool> alive_;
+  Lifetime alive_;
 };
 
 }  // namespace systole::controller

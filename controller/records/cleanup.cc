@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/document/fail_counts.h"
 #include "cib/document/path.h"
 #include "controller/messages.pb.h"
 #include "controller/records/configured.h"
@@ -45,7 +46,7 @@ class Scope {
   }
   // R, where this is "fail-count-R#start_0" or "last-failure-…" of what is asked for.
   std::optional<std::string> counted(std::string_view name) const {
-    for (const std::string_view prefix : {"fail-count-", "last-failure-"}) {
+    for (const std::string_view prefix : {cib::kFailCount, cib::kLastFailure}) {
       if (!name.starts_with(prefix)) continue;
       const std::string_view rest = name.substr(prefix.size());
       const std::size_t mark = rest.rfind('#');

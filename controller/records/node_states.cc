@@ -1,7 +1,6 @@
 #include "controller/records/node_states.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 
 #include "base/mutation.h"

@@ -1,7 +1,6 @@
 #include "controller/records/properties.h"
 
-#include <charconv>
-
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::controller {
@@ -18,12 +17,7 @@ bool property_is(const cib::Document& document, std::string_view name, bool othe
 
 std::optional<Milliseconds> parse_interval(std::string_view text) { return cib::parse_duration(text); }
 
-std::optional<std::int64_t> parse_number(std::string_view text) {
-  std::int64_t n = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), n);
-  if (error != std::errc() || end != text.data() + text.size()) return {};
-  return n;
-}
+std::optional<std::int64_t> parse_number(std::string_view text) { return number_from<std::int64_t>(text); }
 
 pugi::xml_node node_state(const cib::Document& document, NodeId id) {
   const std::string wanted = std::to_string(raw(id));

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/ocf.h"
 #include "cib/document.h"
 #include "controller/records/properties.h"
 #include "pengine/observed/stop_records.h"
@@ -70,7 +71,7 @@ std::string_view value(const Entry& entry, std::string_view name) {
 
 int expected_rc(const Recorded& op) {
   const auto key = parse_transition_key(op.transition_key);
-  return key ? key->expected_rc : lrmd::ocf::kOk;
+  return key ? key->expected_rc : ocf::kOk;
 }
 
 }  // namespace
@@ -102,8 +103,8 @@ bool is_recorded(std::string_view task) {
 }
 
 int effective_rc(int rc) {
-  if (rc == lrmd::ocf::kDegraded) return lrmd::ocf::kOk;
-  if (rc == lrmd::ocf::kDegradedPromoted) return lrmd::ocf::kRunningPromoted;
+  if (rc == ocf::kDegraded) return ocf::kOk;
+  if (rc == ocf::kDegradedPromoted) return ocf::kRunningPromoted;
   return rc;
 }
 
@@ -145,8 +146,8 @@ std::optional<Failure> counts_as(const Recorded& op, bool start_fatal, bool stop
 
 std::int64_t lock_after(const Recorded& op, std::int64_t now) {
   const bool done = op.status == static_cast<int>(lrmd::OpStatus::kDone);
-  if (done && op.task == "stop" && op.rc == lrmd::ocf::kOk) return op.shutdown_lock;
-  return done && op.task == "monitor" && op.rc == lrmd::ocf::kNotRunning ? now : 0;
+  if (done && op.task == "stop" && op.rc == ocf::kOk) return op.shutdown_lock;
+  return done && op.task == "monitor" && op.rc == ocf::kNotRunning ? now : 0;
 }
 
 std::string count_up(std::string_view value, bool fatal) {

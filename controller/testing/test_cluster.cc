@@ -1,5 +1,6 @@
 #include "controller/testing/test_cluster.h"
 
+#include "base/ocf.h"
 #include "controller/records/properties.h"
 #include "controller/records/results.h"
 #include "membership/testing/memory_files.h"
@@ -488,7 +489,7 @@ class TestCluster::Agents : public Processes {
       return id;
     }
     if (spec.argv.back() == "meta-data") {
-      host_.timers->after(Milliseconds(1), [this, id] { end(id, lrmd::ocf::kUnimplemented); });
+      host_.timers->after(Milliseconds(1), [this, id] { end(id, ocf::kUnimplemented); });
       return id;
     }
     std::string resource;
@@ -525,8 +526,8 @@ class TestCluster::Agents : public Processes {
     if (action == "promote") host_.promoted.insert(resource);
     if (action == "demote" || action == "stop") host_.promoted.erase(resource);
     if (action != "monitor") return 0;
-    if (!host_.active.contains(resource)) return lrmd::ocf::kNotRunning;
-    return host_.promoted.contains(resource) ? lrmd::ocf::kRunningPromoted : 0;
+    if (!host_.active.contains(resource)) return ocf::kNotRunning;
+    return host_.promoted.contains(resource) ? ocf::kRunningPromoted : 0;
   }
   void end(Id id, int code, ProcessResult::End how = ProcessResult::End::kExited) {
     const auto done = running_.extract(id);

@@ -13,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "controller/inputs/input_note.h"
 #include "controller/node.h"
 
@@ -53,17 +54,17 @@ class LifeTimers : public Timers {
  public:
   explicit LifeTimers(TestLoop& loop) : loop_(loop) {}
   Id after(Duration delay, std::function<void()> fire) override {
-    return loop_.after(delay, [alive = alive_, fire = std::move(fire)] {
-      if (*alive) fire();
+    return loop_.after(delay, [alive = alive_.watch(), fire = std::move(fire)] {
+      if (alive) fire();
     });
   }
   void cancel(Id id) override { loop_.cancel(id); }
   void post(std::function<void()> task) override { after(Duration::zero(), std::move(task)); }
-  void end() { *alive_ = false; }
+  void end() { alive_.end(); }
 
  private:
   TestLoop& loop_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 class TestCluster {

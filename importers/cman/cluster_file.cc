@@ -1,4 +1,5 @@
 #include "importers/cman/cluster_file.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {
@@ -85,15 +86,14 @@ std::string ClusterFile::required(Element element, const char* attribute) {
 bool ClusterFile::flag(Element element, const char* attribute, bool otherwise) {
   const std::string value = text(element, attribute);
   if (value.empty()) return otherwise;
-  return at(place(element) + ": " + attribute,
-            [&] { return balancer::read_boolean(balancer::trimmed(value)); });
+  return at(place(element) + ": " + attribute, [&] { return balancer::read_boolean(trimmed(value)); });
 }
 
 unsigned ClusterFile::number(Element element, const char* attribute, unsigned otherwise, unsigned most) {
   const std::string value = text(element, attribute);
   if (value.empty()) return otherwise;
   return at(place(element) + ": " + attribute,
-            [&] { return balancer::read_number<unsigned>(balancer::trimmed(value), 0, most); });
+            [&] { return balancer::read_number<unsigned>(trimmed(value), 0, most); });
 }
 
 void ClusterFile::skip(Element element) { skipped_.insert(element); }

@@ -1,4 +1,5 @@
 #include "importers/cman/fencing.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {

@@ -1,5 +1,6 @@
 #include "importers/cman/resources.h"
 
+#include "base/text.h"
 #include "importers/filesystem_device.h"
 
 namespace systole::importers {
@@ -89,7 +90,7 @@ class ResourceReader {
     if (row.type == "mysql" && !text("listen_address").empty()) {
       const std::string options =
           primitive.params.get("additional_parameters") + " --bind-address=" + text("listen_address");
-      primitive.params.set("additional_parameters", std::string(balancer::trimmed(options)));
+      primitive.params.set("additional_parameters", std::string(trimmed(options)));
     }
     if (row.type == "postgres-8")
       primitive.params.set("pgdata", directory_of(primitive.params.get("config")));
@@ -100,7 +101,7 @@ class ResourceReader {
   }
 
   Primitive ip() {
-    const std::string address(balancer::trimmed(required("address")));
+    const std::string address(trimmed(required("address")));
     if (!balancer::parse_network(address)) refuse("{} is not an IP address; correct it", shown(address));
     const std::size_t slash = address.find('/');
     return {"ocf:systole:IPaddr2",

@@ -1,4 +1,5 @@
 #include "importers/heartbeat/directives.h"
+#include "base/text.h"
 
 namespace systole::importers {
 
@@ -13,8 +14,8 @@ std::vector<Directive> directives_of(const std::string& path, std::string_view t
   std::size_t number = 0;
   for (const std::string& whole : balancer::lines_of(text)) {
     ++number;
-    if (balancer::trimmed(whole).starts_with('#')) continue;
-    std::string_view line = balancer::trimmed(std::string_view(whole).substr(0, whole.find('#')));
+    if (trimmed(whole).starts_with('#')) continue;
+    std::string_view line = trimmed(std::string_view(whole).substr(0, whole.find('#')));
     if (!continued) directives.push_back({{}, fmt::format("{}:{}", path, number)});
     continued = line.ends_with('\\');
     if (continued) line.remove_suffix(1);

@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/directories.h"
+#include "base/text.h"
 #include "importers/heartbeat/stonith.h"
 
 namespace systole::importers {

@@ -1,5 +1,6 @@
 #include "importers/heartbeat/haresources.h"
 
+#include "base/text.h"
 #include "importers/filesystem_device.h"
 
 namespace systole::importers {

@@ -1,4 +1,5 @@
 #include "importers/heartbeat/stonith.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {

@@ -1,5 +1,6 @@
 #include "importers/keepalived/vrrp.h"
 
+#include "base/text.h"
 #include "importers/keepalived/addresses.h"
 #include "importers/keepalived/scripts.h"
 

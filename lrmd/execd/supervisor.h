@@ -41,7 +41,6 @@ class Supervisor {
   };
 
   void turn();
-  void drop_closed();
   bool exchange_with_daemon(short events);
   void handle(HelperRequest request);
   void start(StartRequest request);

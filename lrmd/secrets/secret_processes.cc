@@ -95,7 +95,7 @@ std::string secret_tool_failure(const ProcessResult& result) {
 SecretProcesses::SecretProcesses(Ports ports, Logger log, Paths paths)
     : ports_(ports), log_(std::move(log)), paths_(std::move(paths)) {}
 
-SecretProcesses::~SecretProcesses() { *alive_ = false; }
+SecretProcesses::~SecretProcesses() { alive_.end(); }
 
 Processes::Id SecretProcesses::start(ProcessSpec spec, Done done) {
   return ports_.processes->start(std::move(spec), std::move(done));
@@ -126,9 +126,10 @@ Processes::Id SecretProcesses::launch(const std::string& resource, const std::st
   reader.urgent = spec.urgent;
   const auto job =
       std::make_shared<Launch>(Launch{resource, task, std::move(names), std::move(spec), std::move(done)});
-  job->id = job->process = start(std::move(reader), [this, alive = alive_, job](const ProcessResult& read) {
-    if (*alive) on_read(job, read);
-  });
+  job->id = job->process =
+      start(std::move(reader), [this, alive = alive_.watch(), job](const ProcessResult& read) {
+        if (alive) on_read(job, read);
+      });
   launches_[job->id] = job;
   return job->id;
 }
@@ -171,8 +172,8 @@ void SecretProcesses::run(const LaunchPtr& job, const Values& values, const std:
   if (const auto filled = fill_secrets(job->spec, values); !filled)
     return finish(job, without_secret(filled.error().message));
   job->process =
-      start(std::move(job->spec), [this, alive = alive_, job, values, problem](ProcessResult result) {
-        if (!*alive) return;
+      start(std::move(job->spec), [this, alive = alive_.watch(), job, values, problem](ProcessResult result) {
+        if (!alive) return;
         const bool succeeded = exited_well(result);
         if (!problem.empty() && !succeeded && !job->killed) return finish(job, without_secret(problem));
         if (succeeded && job->task == "stop") remembered_.erase(job->resource);

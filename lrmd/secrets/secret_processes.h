@@ -8,6 +8,7 @@
 #include <map>
 #include <memory>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "lrmd/secrets/secret.h"
 
@@ -59,7 +60,7 @@ class SecretProcesses {
     bool reported = false;  // The log says that the files are unreadable.
   };
   std::map<std::string, Remembered> remembered_;  // By resource, until its stop.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::lrmd

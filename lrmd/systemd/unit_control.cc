@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "base/ocf.h"
 #include "lrmd/invocation.h"
 #include "lrmd/systemd/unit_files.h"
 

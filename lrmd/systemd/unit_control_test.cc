@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 
+#include "base/ocf.h"
 #include "lrmd/invocation.h"
 
 namespace systole::lrmd {

@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdio>
 
+#include "base/ocf.h"
 #include "lrmd/invocation.h"
 #include "lrmd/systemd/unit_control.h"
 #include "lrmd/systemd/unit_files.h"

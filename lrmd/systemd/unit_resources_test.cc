@@ -1,4 +1,5 @@
 // The executor with resources of the classes systemd and service. A script stands in for systole-unit.
+#include "base/ocf.h"
 #include "lrmd/agents.h"
 #include "lrmd/metadata.h"
 #include "lrmd/systemd/test_files.h"

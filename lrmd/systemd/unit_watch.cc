@@ -19,7 +19,7 @@ UnitWatch::UnitWatch(Ports ports, Logger log, std::string program)
     : ports_(ports), log_(std::move(log)), program_(std::move(program)) {}
 
 UnitWatch::~UnitWatch() {
-  *alive_ = false;
+  alive_.end();
   if (timer_ != 0) ports_.timers->cancel(timer_);
   for (const auto& [key, entry] : entries_) ports_.timers->cancel(entry.report);
   if (process_ != 0) ports_.processes->kill(process_, SIGKILL);
@@ -61,9 +61,10 @@ void UnitWatch::update() {
   spec.argv = {program_, "watch"};
   spec.argv.insert(spec.argv.end(), watched_.begin(), watched_.end());
   spec.urgent = true;
-  process_ = ports_.processes->start(std::move(spec), [this, alive = alive_](const ProcessResult& result) {
-    if (*alive) ended(result);
-  });
+  process_ =
+      ports_.processes->start(std::move(spec), [this, alive = alive_.watch()](const ProcessResult& result) {
+        if (alive) ended(result);
+      });
 }
 
 void UnitWatch::ended(const ProcessResult& result) {

@@ -12,6 +12,7 @@
 #include <set>
 #include <string>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 
@@ -53,7 +54,7 @@ class UnitWatch {
   Processes::Id process_ = 0;
   Timers::Id timer_ = 0;
   bool failing_ = false;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::lrmd

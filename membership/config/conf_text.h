@@ -13,6 +13,4 @@ std::string normalized_conf(std::string_view text);
 // empty.
 std::string conf_statement(std::string_view line);
 
-std::string_view trim_conf_blanks(std::string_view text);
-
 }  // namespace systole::membership

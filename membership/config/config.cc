@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "membership/config/config_parser.h"
 
 namespace systole::membership {
@@ -49,14 +50,6 @@ const ConfiguredNode* ClusterConfig::find(std::string_view name) const {
 
 bool same_node_name(std::string_view one, std::string_view other) {
   return lower_case(one) == lower_case(other);
-}
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& letter : lower) {
-    if (letter >= 'A' && letter <= 'Z') letter = static_cast<char>(letter - 'A' + 'a');
-  }
-  return lower;
 }
 
 NodeId id_of_address(const std::string& address, const TotemOptions& totem) {

@@ -1,6 +1,5 @@
 #include "membership/config/config_device.h"
-
-#include <charconv>
+#include "base/text.h"
 
 namespace systole::membership {
 namespace {
@@ -15,11 +14,10 @@ tl::unexpected<Error> bad(fmt::format_string<Args...> text, Args&&... args) {
 template <typename T>
 Result<bool> number(std::string_view key, std::string_view value, T& target, std::uint64_t least,
                     std::uint64_t most) {
-  std::uint64_t n = 0;
-  const auto [at, error] = std::from_chars(value.data(), value.data() + value.size(), n);
-  if (error != std::errc{} || at != value.data() + value.size() || n < least || n > most)
+  const auto n = number_from<std::uint64_t>(value);
+  if (!n || *n < least || *n > most)
     return bad("{}: invalid value \"{}\": use a whole number from {} to {}", key, shown(value), least, most);
-  target = T(n);
+  target = T(*n);
   return true;
 }
 

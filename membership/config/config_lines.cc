@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/directories.h"
+#include "base/text.h"
 #include "membership/config/conf_text.h"
 #include "membership/config/config_parser.h"
 #include "membership/wire.h"
@@ -91,14 +92,12 @@ Result<ClusterConfig> ConfigParser::parse(std::string_view text) {
 Result<void> ConfigParser::take(const Line& line) {
   const std::string_view text = line.key;
   if (text == "}") return end_section(line);
-  if (text.back() == '{')
-    return begin_section({line.number, trim_conf_blanks(text.substr(0, text.size() - 1)), {}});
+  if (text.back() == '{') return begin_section({line.number, trimmed(text.substr(0, text.size() - 1)), {}});
   const auto colon = text.find(':');
   if (colon == std::string_view::npos) {
     return bad(line, fmt::format("\"{}\" is neither `section {{`, `}}` nor `key: value`", shown(text)));
   }
-  const Line option{line.number, trim_conf_blanks(text.substr(0, colon)),
-                    trim_conf_blanks(text.substr(colon + 1))};
+  const Line option{line.number, trimmed(text.substr(0, colon)), trimmed(text.substr(colon + 1))};
   if (option.key.empty()) return bad(line, "there is no key before the colon");
   if (sections_.empty() && option.key == "compatibility") {
     unused(option, "it concerns OpenAIS");

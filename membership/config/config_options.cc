@@ -1,8 +1,8 @@
 // corosync.conf's options, section by section.
 #include <algorithm>
-#include <charconv>
 #include <set>
 
+#include "base/text.h"
 #include "membership/config/config_parser.h"
 #include "membership/transport/path_size.h"
 #include "membership/wire.h"
@@ -14,8 +14,7 @@ constexpr std::size_t kMaxName = 255;
 
 bool is_multicast(std::string_view address) {
   if (address.find(':') != std::string_view::npos) return canonical(address).starts_with("ff");
-  unsigned first = 0;
-  std::from_chars(address.data(), address.data() + address.size(), first);
+  const auto first = leading_number<unsigned>(address);
   return first >= 224 && first <= 239;
 }
 

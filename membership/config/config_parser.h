@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/text.h"
 #include "membership/config/config.h"
 #include "membership/config/config_device.h"
 

@@ -10,6 +10,7 @@
 #include <boost/asio/posix/stream_descriptor.hpp>
 #include <cstring>
 
+#include "base/lifetime.h"
 #include "membership/corosync/corosync_changes.h"
 #include "membership/corosync/corosync_map.h"
 #include "membership/corosync/cpg_group.h"
@@ -89,7 +90,7 @@ struct CorosyncNode::State : GroupOutput {
   corosync_cfg_handle_t cfg = 0;
   cpg_name name{};
   boost::asio::posix::stream_descriptor cpg_socket, quorum_socket, map_socket;
-  std::shared_ptr<bool> alive = std::make_shared<bool>(true);
+  Lifetime alive;
 };
 
 namespace {
@@ -230,9 +231,9 @@ void CorosyncNode::State::close() {
 void CorosyncNode::State::watch(boost::asio::posix::stream_descriptor& socket, bool is_cpg) {
   if (is_cpg && std::exchange(cpg_watched, true)) return;
   socket.async_wait(boost::asio::posix::stream_descriptor::wait_read,
-                    [this, &socket, is_cpg, weak = std::weak_ptr(alive),
+                    [this, &socket, is_cpg, weak = alive.watch(),
                      connection = connections](const boost::system::error_code& error) {
-                      if (weak.expired() || connection != connections) return;
+                      if (!weak || connection != connections) return;
                       if (is_cpg) cpg_watched = false;
                       if (error || !connected) return;
                       dispatch(is_cpg);
@@ -263,8 +264,8 @@ void CorosyncNode::State::watch_map() {
   if (!map_socket.is_open()) return;
   map_socket.async_wait(
       boost::asio::posix::stream_descriptor::wait_read,
-      [this, weak = std::weak_ptr(alive), connection = connections](const boost::system::error_code& error) {
-        if (weak.expired() || connection != connections || error) return;
+      [this, weak = alive.watch(), connection = connections](const boost::system::error_code& error) {
+        if (!weak || connection != connections || error) return;
         const auto reloaded = map.take_reload();
         if (!reloaded) return;  // The other sockets tell that Corosync is gone.
         watch_map();
@@ -342,8 +343,8 @@ void CorosyncNode::State::tick() {
     // Votes and flags change without a word of the quorum service.
     if (quorum_ring.sequence != 0) read_quorum();
   }
-  parts.runtime->timers().after(kRetry, [this, weak = std::weak_ptr(alive)] {
-    if (!weak.expired()) tick();
+  parts.runtime->timers().after(kRetry, [this, weak = alive.watch()] {
+    if (weak) tick();
   });
 }
 
@@ -360,8 +361,8 @@ bool CorosyncNode::State::send(ByteView frame) {
   if (result == CS_OK) return true;
   // Full, or synchronising: asked again when something arrives, and soon in any case.
   if (std::exchange(retry_posted, true)) return false;
-  parts.runtime->timers().after(Milliseconds(2), [this, weak = std::weak_ptr(alive)] {
-    if (weak.expired()) return;
+  parts.runtime->timers().after(Milliseconds(2), [this, weak = alive.watch()] {
+    if (!weak) return;
     retry_posted = false;
     group.pump();
   });
@@ -378,8 +379,8 @@ bool CorosyncNode::State::store_sequence(std::uint64_t sequence) {
 // Not within the call that found it necessary.
 void CorosyncNode::State::rejoin() {
   if (std::exchange(rejoin_posted, true)) return;
-  parts.runtime->timers().after(kRetry, [this, weak = std::weak_ptr(alive)] {
-    if (weak.expired()) return;
+  parts.runtime->timers().after(kRetry, [this, weak = alive.watch()] {
+    if (!weak) return;
     rejoin_posted = false;
     if (!connected) return;
     connected = false;
@@ -415,7 +416,7 @@ void CorosyncNode::State::message(NodeId sender, ByteView message) {
 CorosyncNode::CorosyncNode(Parts parts) : state_(std::make_unique<State>(std::move(parts))) {}
 
 CorosyncNode::~CorosyncNode() {
-  state_->alive.reset();
+  state_->alive.end();
   state_->connected = false;
   state_->close();
 }

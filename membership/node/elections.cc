@@ -92,8 +92,8 @@ void Elections::remember() {
   const auto next = std::make_shared<RingState>(state_);
   const auto outcome = std::make_shared<Result<void>>();
   const auto work = [next, outcome, memory] { *outcome = next->remember(memory); };
-  const auto then = [this, alive = std::weak_ptr(alive_), next, outcome] {
-    if (!alive.expired()) remembered(*next, *outcome);
+  const auto then = [this, alive = alive_.watch(), next, outcome] {
+    if (alive) remembered(*next, *outcome);
   };
   if (aside_) return aside_(work, then);
   work();

@@ -10,6 +10,7 @@
 
 #include <optional>
 
+#include "base/lifetime.h"
 #include "base/timer.h"
 #include "membership/node/ring_host.h"
 #include "membership/totem/life.h"
@@ -49,7 +50,7 @@ class Elections {
   bool store_failed_ = false;               // The log has said so.
   std::optional<std::uint32_t> to_accept_;  // The round of the view's proposal, until it is stored.
   Timer election_timer_, retry_timer_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::membership

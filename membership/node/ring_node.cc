@@ -58,7 +58,7 @@ RingNode::RingNode(Parts parts)
 }
 
 RingNode::~RingNode() {
-  *alive_ = false;
+  alive_.end();
   parts_.ports.timers->cancel(timer_);
 }
 
@@ -115,8 +115,8 @@ void RingNode::tell(NodeId member, Bytes message) {
 void RingNode::keep_out(NodeId node, Duration time) { ring_.keep_out(parts_.ports.clock->now(), node, time); }
 
 void RingNode::drop_silent(std::uint64_t number) {
-  parts_.ports.timers->post([this, alive = alive_, number] {
-    if (!*alive || !running_) return;
+  parts_.ports.timers->post([this, alive = alive_.watch(), number] {
+    if (!alive || !running_) return;
     watch_silence();
     if (silence_.silence().number != number) return;
     for (const NodeLife& member : silence_.silence().members)
@@ -140,8 +140,8 @@ bool RingNode::has_room(std::size_t size) {
 
 // Forms another ring than `view`, with a greater sequence than `after`.
 void RingNode::renew(const RingId& view, std::uint64_t after) {
-  parts_.ports.timers->post([this, alive = alive_, view, after] {
-    if (!*alive || !running_ || view != ring_.view().id) return;
+  parts_.ports.timers->post([this, alive = alive_.watch(), view, after] {
+    if (!alive || !running_ || view != ring_.view().id) return;
     ring_.renew(parts_.ports.clock->now(), after);
     after_step();
   });
@@ -156,8 +156,8 @@ Result<void> RingNode::send_internal(Bytes message, Delivery delivery) {
 }
 
 void RingNode::post_step(std::function<void()> task) {
-  parts_.ports.timers->post([this, alive = alive_, task = std::move(task)] {
-    if (!*alive || !running_) return;
+  parts_.ports.timers->post([this, alive = alive_.watch(), task = std::move(task)] {
+    if (!alive || !running_) return;
     task();
     after_step();
   });
@@ -180,8 +180,8 @@ void RingNode::apply(const ClusterConfig& config) {
 void RingNode::post_kick() {
   if (kick_posted_) return;
   kick_posted_ = true;
-  parts_.ports.timers->post([this, alive = alive_] {
-    if (!*alive) return;
+  parts_.ports.timers->post([this, alive = alive_.watch()] {
+    if (!alive) return;
     kick_posted_ = false;
     if (!running_) return;
     ring_.kick(parts_.ports.clock->now());

@@ -5,6 +5,7 @@
 #include <deque>
 #include <memory>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "membership/config/config.h"
@@ -142,7 +143,7 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   std::uint64_t delays_ = 0;
   std::optional<Time> delay_told_at_;
   // Posted tasks hold this; it is false once the node is gone.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::membership

@@ -40,8 +40,8 @@ void Reserve::write() {
     work();
     return written(*next, *outcome);
   }
-  aside_(std::move(work), [this, alive = alive_, next, outcome] {
-    if (!*alive) return;
+  aside_(std::move(work), [this, alive = alive_.watch(), next, outcome] {
+    if (!alive) return;
     written(*next, *outcome);
     if (*outcome && lacks()) write();
     answered_();

@@ -7,6 +7,7 @@
 #include <memory>
 #include <optional>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "membership/totem/life.h"
@@ -30,7 +31,7 @@ class Reserve {
   // `answered` is called when a write is over. `aside` empty: writes hold up who asks, and kSoon is never
   // said.
   Reserve(RingState state, const Clock& clock, Logger log, Aside aside, std::function<void()> answered);
-  ~Reserve() { *alive_ = false; }
+  ~Reserve() { alive_.end(); }
   Reserve(const Reserve&) = delete;
   Reserve& operator=(const Reserve&) = delete;
 
@@ -52,7 +53,7 @@ class Reserve {
   std::uint8_t level_;                              // Likewise.
   std::optional<Time> writing_since_, refused_at_;  // The latter until it takes one.
   std::optional<Time> told_at_;                     // That it is refused.
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::membership

@@ -2,7 +2,6 @@
 #include "pengine/analysis/explain.h"
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 #include <tuple>

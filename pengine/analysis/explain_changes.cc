@@ -1,6 +1,7 @@
 // Changes that a person can make, applied to a document.
 #include <charconv>
 
+#include "cib/document/fail_counts.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/analysis/simulate.h"
 
@@ -74,13 +75,10 @@ bool is_of(std::string_view name, const std::string& resource) {
 void clean_up(cib::Document& d, const Change& change) {
   for (pugi::xml_node state : d.section("status").children("node_state")) {
     if (!change.node.empty() && change.node != state.attribute("uname").value()) continue;
-    for (const char* kind : {"fail-count-", "last-failure-"}) {
-      remove_pairs(state.child("transient_attributes"), [&](std::string_view name) {
-        if (!name.starts_with(kind)) return false;
-        name.remove_prefix(std::string_view(kind).size());
-        return is_of(name.substr(0, name.find('#')), change.id);
-      });
-    }
+    remove_pairs(state.child("transient_attributes"), [&](std::string_view name) {
+      const auto failure = cib::failure_attribute(name);
+      return failure && is_of(failure->resource, change.id);
+    });
     for (pugi::xml_node r : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
       if (!is_of(r.attribute("id").value(), change.id)) continue;
       for (pugi::xml_node op = r.child("lrm_rsc_op"); op;) {

@@ -5,20 +5,11 @@
 #include "cib/document/topology.h"
 #include "cib/document/values.h"
 
+#include "base/text.h"
 #include "pengine/analysis/watchdogs.h"
 
 namespace systole::pengine {
 namespace {
-
-std::vector<std::string> split(std::string_view text, std::string_view separators) {
-  std::vector<std::string> out;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find_first_of(separators), text.size());
-    if (end > 0) out.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return out;
-}
 
 std::string pair_of(pugi::xml_node owner, const char* sets, const char* name) {
   for (const pugi::xml_node set : owner.children(sets))
@@ -68,8 +59,7 @@ FencingPaths::FencingPaths(const cib::Document& document) {
 }
 
 bool FencingPaths::Device::reaches(const std::string& node) const {
-  return any ||
-         std::ranges::any_of(hosts, [&](const auto& host) { return cib::equal_ignoring_case(host, node); });
+  return any || std::ranges::any_of(hosts, [&](const auto& host) { return equal_ignoring_case(host, node); });
 }
 
 bool FencingPaths::is_device(const std::string& id) const {

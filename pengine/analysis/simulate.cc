@@ -4,6 +4,8 @@
 #include <charconv>
 #include <set>
 
+#include "base/text.h"
+#include "cib/document/fail_counts.h"
 #include "pengine/config/digest.h"
 #include "pengine/xml.h"
 
@@ -33,9 +35,7 @@ std::string attribute_of(const Action& action, std::string_view name) {
 }
 
 std::int64_t number(std::string_view text, std::int64_t fallback = 0) {
-  std::int64_t value = fallback;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
+  return leading_number<std::int64_t>(text, fallback);
 }
 
 // One executed operation, on its way into the history.
@@ -180,7 +180,7 @@ std::vector<SimulatedStep> count_failure(cib::Document& document, const Record& 
     return SimulatedStep{SimulatedStep::Kind::kAttribute, name, id, "", value};
   };
   const std::string op = fmt::format("{}#{}_{}", r.resource, r.task, r.interval_ms);
-  const std::string count = "fail-count-" + op, last = "last-failure-" + op;
+  const std::string count = cib::kFailCount + op, last = cib::kLastFailure + op;
   const std::string old = child_with(set_of, "nvpair", "name", count).attribute("value").value();
   const std::string time = std::to_string(epoch_seconds(now));
   put(count, fatal || old == "INFINITY" ? "INFINITY" : std::to_string(number(old) + 1));
@@ -267,8 +267,8 @@ class Runner {
       for (pugi::xml_node pair = set_of.child("nvpair"); pair;) {
         const pugi::xml_node next = pair.next_sibling("nvpair");
         const std::string_view name = pair.attribute("name").value();
-        const std::string_view counter = name.substr(0, name.rfind('#'));
-        if (counter == "fail-count-" + action.resource || counter == "last-failure-" + action.resource)
+        if (const auto failure = cib::failure_attribute(name);
+            failure && failure->resource == action.resource)
           set_of.remove_child(pair);
         pair = next;
       }

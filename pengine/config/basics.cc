@@ -4,6 +4,7 @@
 #include <cctype>
 #include <charconv>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 
 namespace systole::pengine::engine {
@@ -30,10 +31,10 @@ const char* role_name(Role role) { return kRoleNames[static_cast<std::size_t>(ro
 
 Role role_from(std::string_view text) {
   if (text.empty()) return Role::kUnknown;
-  if (cib::equal_ignoring_case(text, "master")) return Role::kPromoted;
-  if (cib::equal_ignoring_case(text, "slave")) return Role::kUnpromoted;
+  if (equal_ignoring_case(text, "master")) return Role::kPromoted;
+  if (equal_ignoring_case(text, "slave")) return Role::kUnpromoted;
   for (std::size_t i = 0; i < kRoleNames.size(); ++i)
-    if (cib::equal_ignoring_case(text, kRoleNames[i])) return static_cast<Role>(i);
+    if (equal_ignoring_case(text, kRoleNames[i])) return static_cast<Role>(i);
   return Role::kUnknown;
 }
 
@@ -82,9 +83,9 @@ int parse_score(std::string_view text, int fallback) {
   if (text.empty()) return fallback;
   if (const auto value = parse_int(text))
     return static_cast<int>(std::clamp<std::int64_t>(*value, -kInfinity, kInfinity));
-  if (text == "-INFINITY" || text == "-infinity" || cib::equal_ignoring_case(text, "red")) return -kInfinity;
+  if (text == "-INFINITY" || text == "-infinity" || equal_ignoring_case(text, "red")) return -kInfinity;
   if (text == "INFINITY" || text == "+INFINITY" || text == "infinity") return kInfinity;
-  if (cib::equal_ignoring_case(text, "green") || cib::equal_ignoring_case(text, "yellow")) return 0;
+  if (equal_ignoring_case(text, "green") || equal_ignoring_case(text, "yellow")) return 0;
   return fallback;
 }
 

@@ -4,16 +4,11 @@
 
 #include <cctype>
 
+#include "base/text.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
 namespace {
-
-std::string lower_case(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return lower;
-}
 
 void collect_primitives(const Configuration& config, ResourceId id, std::vector<ResourceId>& out) {
   if (config[id].is_primitive()) out.push_back(id);

@@ -2,9 +2,10 @@
 #include <fmt/format.h>
 
 #include "base/mutation.h"
+#include "base/pattern.h"
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "pengine/config/operations.h"
-#include "pengine/config/pattern.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
@@ -262,11 +263,11 @@ class ConstraintReader {
 
   OrderKind order_kind(pugi::xml_node xml, OrderKind fallback) {
     const std::string_view kind = xml.attribute("kind").value(), score = xml.attribute("score").value();
-    if (cib::equal_ignoring_case(kind, "optional")) return OrderKind::kOptional;
-    if (cib::equal_ignoring_case(kind, "serialize")) return OrderKind::kSerialize;
+    if (equal_ignoring_case(kind, "optional")) return OrderKind::kOptional;
+    if (equal_ignoring_case(kind, "serialize")) return OrderKind::kSerialize;
     if (kind.empty() && score.empty()) return fallback;
     if (kind.empty()) return parse_score(score) == 0 ? OrderKind::kOptional : OrderKind::kMandatory;
-    if (!cib::equal_ignoring_case(kind, "mandatory"))
+    if (!equal_ignoring_case(kind, "mandatory"))
       reading_.error(
           fmt::format("Constraint '{}' is taken as Mandatory: '{}' is no kind of order", id_, kind));
     return OrderKind::kMandatory;

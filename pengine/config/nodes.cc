@@ -1,6 +1,7 @@
 // Nodes, with their attributes, capacity and health.
 #include <fmt/format.h>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "pengine/config/reader.h"
 
@@ -8,8 +9,8 @@ namespace systole::pengine::engine {
 namespace {
 
 int health_of_color(const Policy& policy, std::string_view value) {
-  const bool red = cib::equal_ignoring_case(value, "red"), yellow = cib::equal_ignoring_case(value, "yellow");
-  if (!red && !yellow && !cib::equal_ignoring_case(value, "green")) return parse_score(value);
+  const bool red = equal_ignoring_case(value, "red"), yellow = equal_ignoring_case(value, "yellow");
+  if (!red && !yellow && !equal_ignoring_case(value, "green")) return parse_score(value);
   if (policy.health_strategy == "migrate-on-red") return red ? -kInfinity : 0;
   if (policy.health_strategy == "only-green") return red || yellow ? -kInfinity : 0;
   if (red) return parse_score(policy.properties.get("node-health-red"), -kInfinity);

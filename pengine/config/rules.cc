@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cstdlib>
 #include <ctime>
 
@@ -503,10 +502,6 @@ void parse_sets(xml_node parent, std::string_view tag, std::vector<NvSet>& out, 
     }
     out.push_back(std::move(s));
   }
-}
-
-bool any_rules(const std::vector<NvSet>& sets) {
-  return std::any_of(sets.begin(), sets.end(), [](const NvSet& s) { return !s.rules.empty(); });
 }
 
 void evaluate_sets(const std::vector<NvSet>& sets, const RuleInput& in, AttributeMap& out, bool overwrite,

@@ -1,4 +1,5 @@
 #include "pengine/observed/counts.h"
+#include "cib/document/fail_counts.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -21,10 +22,10 @@ void each_counter(const Configuration& config, NodeId node, std::string_view pre
 
 Tallies read_tallies(const Configuration& config, NodeId node) {
   Tallies tallies;
-  each_counter(config, node, "fail-count-", [&](const std::string& name, const std::string& value) {
+  each_counter(config, node, cib::kFailCount, [&](const std::string& name, const std::string& value) {
     tallies[name].count = add_scores(tallies[name].count, std::max(0, parse_score(value)));
   });
-  each_counter(config, node, "last-failure-", [&](const std::string& name, const std::string& value) {
+  each_counter(config, node, cib::kLastFailure, [&](const std::string& name, const std::string& value) {
     tallies[name].last =
         std::max(tallies[name].last, std::min(parse_int(value).value_or(0), std::int64_t{1} << 32));
   });

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstring>
+#include "base/ocf.h"
 
 namespace systole::pengine::engine {
 namespace {
@@ -92,7 +93,7 @@ void read_entries(pugi::xml_node history, std::vector<Entry>& entries) {
     if (entry.operation.empty() || entry.task == Task::kNotify || entry.status == op_status::kCancelled)
       continue;
     if (entry.exit_code == ocf::kDegraded) entry.exit_code = ocf::kOk;
-    if (entry.exit_code == ocf::kDegradedPromoted) entry.exit_code = ocf::kPromoted;
+    if (entry.exit_code == ocf::kDegradedPromoted) entry.exit_code = ocf::kRunningPromoted;
     entries.push_back(entry);
   }
   if (entries.size() > 1) put_in_order(entries);

@@ -10,12 +10,8 @@
 
 namespace systole::pengine::engine {
 
-// Exit codes of OCF agents, and the executor's own verdicts (op-status).
-namespace ocf {
-constexpr int kOk = 0, kGenericError = 1, kBadArguments = 2, kUnimplemented = 3, kNoPermission = 4,
-              kNotInstalled = 5, kNotConfigured = 6, kNotRunning = 7, kPromoted = 8, kFailedPromoted = 9,
-              kDegraded = 190, kDegradedPromoted = 191;
-}
+// The executor's own verdicts (op-status).
+
 namespace op_status {
 constexpr int kPending = -1, kDone = 0, kCancelled = 1, kNotSupported = 3, kError = 4, kErrorHard = 5,
               kErrorFatal = 6, kNotInstalled = 7, kNotConnected = 8, kNoDevice = 10, kNoSecrets = 11;

@@ -1,5 +1,6 @@
 #include "pengine/observed/migrations.h"
 
+#include "base/ocf.h"
 #include "pengine/observed/presence.h"
 
 namespace systole::pengine::engine {

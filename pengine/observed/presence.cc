@@ -1,5 +1,6 @@
 #include "pengine/observed/presence.h"
 
+#include "base/ocf.h"
 #include "pengine/observed/stop_records.h"
 
 namespace systole::pengine::engine {
@@ -11,7 +12,7 @@ constexpr int kStatusInvalid = 9;  // The executor did not run the agent.
 // active either.
 bool finds_nothing_installed(const Entry& entry) {
   if (!entry.probe()) return false;
-  return entry.exit_code == ocf::kNotInstalled || entry.exit_code == ocf::kBadArguments ||
+  return entry.exit_code == ocf::kNotInstalled || entry.exit_code == ocf::kInvalidArgs ||
          entry.status == op_status::kNotInstalled ||
          (entry.status == kStatusInvalid && entry.exit_code == ocf::kNotConfigured) ||
          (entry.status == op_status::kNotSupported && entry.exit_code == ocf::kUnimplemented);
@@ -25,7 +26,7 @@ Reach reach_of(const Entry& entry) {
   const bool agent_answered = entry.status == op_status::kDone || entry.status == op_status::kError;
   if (agent_answered && entry.exit_code == ocf::kNotConfigured) return Reach::kCluster;
   const int code = agent_answered ? entry.exit_code : ocf::kOk;
-  const bool incurable = code == ocf::kBadArguments || code == ocf::kNoPermission ||
+  const bool incurable = code == ocf::kInvalidArgs || code == ocf::kInsufficientPrivileges ||
                          code == ocf::kNotInstalled || (code == ocf::kUnimplemented && !entry.recurring());
   return incurable || entry.task == Task::kStop ? Reach::kNode : Reach::kNowhere;
 }
@@ -195,7 +196,8 @@ class Fold {
       if (entry.probe() || state_.active()) change_life(Role::kStopped);
       state_.role = Role::kStopped;
     } else {
-      state_.role = exit_code == ocf::kPromoted ? Role::kPromoted : std::max(state_.role, Role::kStarted);
+      state_.role =
+          exit_code == ocf::kRunningPromoted ? Role::kPromoted : std::max(state_.role, Role::kStarted);
       if (entry.probe()) state_.definitive.push_back(&entry);
     }
     if (same_monitor || exit_code == ocf::kNotRunning) heal();
@@ -207,7 +209,7 @@ class Fold {
     if (entry.task == Task::kStop && policy == OnFail::kRestartContainer) return Role::kStopped;
     // A demotion that failed is not tried again: the stop follows.
     if (entry.task == Task::kDemote) return policy == OnFail::kBlock ? Role::kPromoted : Role::kStarted;
-    const bool promoted = entry.task == Task::kPromote || entry.exit_code == ocf::kPromoted ||
+    const bool promoted = entry.task == Task::kPromote || entry.exit_code == ocf::kRunningPromoted ||
                           entry.exit_code == ocf::kFailedPromoted;
     return promoted ? Role::kPromoted : std::max(state_.role, Role::kStarted);
   }
@@ -239,7 +241,7 @@ bool is_failure(const Entry& entry, bool managed) {
   if (entry.pending()) return false;
   if (entry.status != op_status::kDone && entry.status != op_status::kError) return true;
   const int code = entry.exit_code;
-  const bool tells_state = code == ocf::kOk || code == ocf::kNotRunning || code == ocf::kPromoted;
+  const bool tells_state = code == ocf::kOk || code == ocf::kNotRunning || code == ocf::kRunningPromoted;
   if (entry.probe() || !tells_state) return !tells_state;
   return code != entry.expected() && (managed || code != ocf::kNotRunning);
 }

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/ocf.h"
 #include "pengine/observed/companions.h"
 #include "pengine/observed/consequences.h"
 #include "pengine/observed/membership.h"

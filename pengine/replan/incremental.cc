@@ -2,6 +2,7 @@
 
 #include <tuple>
 
+#include "cib/document/fail_counts.h"
 #include "cib/schema/upgrade.h"
 #include "pengine/graph/verified_plan.h"
 #include "pengine/replan/pieces.h"
@@ -33,8 +34,8 @@ bool reads_what_changes(pugi::xml_node xml) {
                                                     : nullptr;
   if (attribute == nullptr) return false;
   const std::string_view name = xml.attribute(attribute).value();
-  return name.starts_with("fail-count-") || name.starts_with("last-failure-") ||
-         name.starts_with("master-") || name.find('%') != std::string_view::npos;
+  return cib::failure_attribute(name) || name.starts_with("master-") ||
+         name.find('%') != std::string_view::npos;
 }
 
 // Whether each part's plan depends on nothing but the part, the nodes' states and their load.

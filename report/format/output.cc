@@ -2,28 +2,11 @@
 
 #include <ctime>
 
+#include "base/text.h"
 #include "cib/document.h"
 
 namespace systole::cli {
 namespace {
-
-// Length of the valid UTF-8 sequence at the start of `text`; 0: none. `code` is its character.
-std::size_t utf8_length(std::string_view text, std::uint32_t& code) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned char first = byte(0);
-  code = first;
-  if (first < 0x80) return 1;
-  const std::size_t length = first >= 0xF0 && first < 0xF5 ? 4 : first >= 0xE0 ? 3 : first >= 0xC2 ? 2 : 0;
-  if (length == 0 || first >= 0xF5 || text.size() < length) return 0;
-  code = first & (0xFFU >> (length + 1));
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xC0) != 0x80) return 0;
-    code = (code << 6) | (byte(i) & 0x3FU);
-  }
-  const bool overlong = (length == 3 && code < 0x800) || (length == 4 && code < 0x10000);
-  const bool surrogate = code >= 0xD800 && code <= 0xDFFF;
-  return overlong || surrogate || code > 0x10FFFF ? 0 : length;
-}
 
 // C0, DEL, C1 (which includes the 8-bit CSI), and the characters that reorder a line.
 bool controls(std::uint32_t code) {
@@ -108,41 +91,6 @@ std::string xml_text(pugi::xml_node node) {
   } writer;
   node.print(writer, "  ", pugi::format_default | pugi::format_no_declaration, pugi::encoding_utf8);
   return writer.text;
-}
-
-const char* ocf_text(int rc) {
-  switch (rc) {
-    case 0:
-      return "ok";
-    case 1:
-      return "error";
-    case 2:
-      return "invalid parameter";
-    case 3:
-      return "unimplemented feature";
-    case 4:
-      return "insufficient privileges";
-    case 5:
-      return "not installed";
-    case 6:
-      return "not configured";
-    case 7:
-      return "not running";
-    case 8:
-      return "promoted";
-    case 9:
-      return "promoted (failed)";
-    case 190:
-      return "ok (degraded)";
-    case 191:
-      return "promoted (degraded)";
-    case 193:
-      return "pending";
-    case 198:
-      return "OCF_TIMEOUT";
-    default:
-      return "unknown";
-  }
 }
 
 std::string ctime_text(std::int64_t unix_seconds) {

@@ -50,6 +50,4 @@ std::string json_string(std::string_view text);  // With its quotes.
 std::string ctime_text(std::int64_t unix_seconds);  // "Fri Nov 20 12:12:38 2026", local zone, English.
 std::string iso_text(std::int64_t unix_seconds);    // "2026-11-20 12:12:38Z"
 
-const char* ocf_text(int rc);  // "ok", "error", "not running"…
-
 }  // namespace systole::cli

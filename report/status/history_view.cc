@@ -1,6 +1,7 @@
 // Operation histories: what has been done on each node, and what failed.
-#include <charconv>
 
+#include "base/text.h"
+#include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
 #include "report/status/cluster_info.h"
 #include "report/status/cluster_view_parts.h"
@@ -67,25 +68,19 @@ Op read_op(pugi::xml_node xml, const std::string& resource, const std::string& n
 
 int count_value(std::string_view text) {
   if (text == "INFINITY") return 1'000'000;
-  int value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
+  const auto value = leading_number<int>(text);
   return std::clamp(value, 0, 1'000'000);
 }
 
 void read_counts(const std::vector<AttributeValue>& attributes, HistoryView& view) {
   const std::string base = view.resource.substr(0, view.resource.find(':'));
   for (const AttributeValue& a : attributes) {
-    for (const std::string& id : {view.resource, base}) {
-      if (a.name == "fail-count-" + id || a.name.starts_with("fail-count-" + id + "#")) {
-        view.fail_count = std::min(1'000'000, view.fail_count + count_value(a.value));
-        break;
-      }
-      if (a.name == "last-failure-" + id || a.name.starts_with("last-failure-" + id + "#")) {
-        view.last_failure =
-            std::max<std::int64_t>(view.last_failure, std::strtoll(a.value.c_str(), nullptr, 10));
-        break;
-      }
-    }
+    const auto failure = cib::failure_attribute(a.name);
+    if (!failure || (failure->resource != view.resource && failure->resource != base)) continue;
+    if (failure->is_count)
+      view.fail_count = std::min(1'000'000, view.fail_count + count_value(a.value));
+    else
+      view.last_failure = std::max(view.last_failure, leading_number<std::int64_t>(a.value));
   }
 }
 

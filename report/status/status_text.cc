@@ -1,4 +1,5 @@
 // Status as text, in the form that Pacemaker 2.1 prints.
+#include "base/ocf.h"
 #include "pengine/analysis/holdups.h"
 #include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"

@@ -1,4 +1,5 @@
 // Status as a tree: the two XML forms of Pacemaker 2.1, and JSON with the same names.
+#include "base/ocf.h"
 #include "cib/document/values.h"
 #include "pengine/analysis/holdups.h"
 #include "report/format/output.h"

@@ -3,6 +3,7 @@
 #include <iterator>
 #include <sstream>
 
+#include "cib/document/fail_counts.h"
 #include "pengine/analysis/cluster_status.h"
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
@@ -77,8 +78,7 @@ std::vector<AttributeValue> shown_attributes(const cib::Document& document, cons
     }
   }
   std::erase_if(all, [](const AttributeValue& a) {
-    return a.is_private || a.name.starts_with("fail-count-") || a.name.starts_with("last-failure-") ||
-           a.name.starts_with("#") ||
+    return a.is_private || cib::failure_attribute(a.name) || a.name.starts_with("#") ||
            std::find(std::begin(kHidden), std::end(kHidden), a.name) != std::end(kHidden);
   });
   std::stable_sort(all.begin(), all.end(), [](const auto& a, const auto& b) { return a.name < b.name; });

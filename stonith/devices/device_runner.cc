@@ -48,7 +48,7 @@ DeviceRunner::DeviceRunner(Ports ports, Logger log, Paths paths, std::string nod
       agents_(ports, log_, paths_) {}
 
 DeviceRunner::~DeviceRunner() {
-  *alive_ = false;
+  alive_.end();
   for (auto& [id, job] : jobs_) ports_.timers->cancel(job->timer);
   for (auto& [device, lane] : lanes_) {
     for (auto& job : lane.running) {
@@ -180,8 +180,8 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
   job->process = agents_.start_device(job->device.id, std::move(*spec),
-                                      [this, alive = alive_, job](const ProcessResult& result) {
-                                        if (*alive) ended(job, result);
+                                      [this, alive = alive_.watch(), job](const ProcessResult& result) {
+                                        if (alive) ended(job, result);
                                       });
 }
 
@@ -225,7 +225,7 @@ void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
     a.words = words_of(result);
     answer(job, a);
   }
-  if (*alive_) next(device);
+  if (alive_) next(device);
 }
 
 void DeviceRunner::answer(const JobPtr& job, const Answer& answer) {
@@ -236,15 +236,15 @@ void DeviceRunner::answer(const JobPtr& job, const Answer& answer) {
 }
 
 void DeviceRunner::answer_later(const JobPtr& job, Answer given) {
-  ports_.timers->post([this, alive = alive_, job, given = std::move(given)] {
-    if (*alive) answer(job, given);
+  ports_.timers->post([this, alive = alive_.watch(), job, given = std::move(given)] {
+    if (alive) answer(job, given);
   });
 }
 
 void DeviceRunner::metadata(const std::string& type, std::function<void(Result<std::string>)> done) {
   const auto later = [&](Result<std::string> result) {
-    ports_.timers->post([alive = alive_, done, result = std::move(result)] {
-      if (*alive) done(result);
+    ports_.timers->post([alive = alive_.watch(), done, result = std::move(result)] {
+      if (alive) done(result);
     });
   };
   if (type == kTestAgent) return later(test_metadata());
@@ -260,8 +260,8 @@ void DeviceRunner::metadata(const std::string& type, std::function<void(Result<s
 
 void DeviceRunner::facts(const Device& device, std::function<void(const AgentFacts&)> done) {
   if (device.type == kTestAgent || facts_.count(device.type) != 0) {
-    ports_.timers->post([this, alive = alive_, device, done = std::move(done)] {
-      if (*alive) done(known_facts(device));
+    ports_.timers->post([this, alive = alive_.watch(), device, done = std::move(done)] {
+      if (alive) done(known_facts(device));
     });
     return;
   }

@@ -9,6 +9,7 @@
 #include <map>
 #include <memory>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/paths.h"
 #include "base/ports.h"
@@ -108,7 +109,7 @@ class DeviceRunner {
   std::map<Id, JobPtr> jobs_;
   std::set<std::pair<std::string, std::string>> miswired_;
   Id last_ = 0;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::stonith

@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <cstring>
 
+#include "base/text.h"
 #include "cib/document/options.h"
 #include "cib/document/values.h"
 
@@ -13,24 +13,6 @@ namespace systole::stonith {
 namespace {
 
 using Pairs = std::map<std::string, std::string>;
-
-std::vector<std::string> split(std::string_view text, std::string_view separators) {
-  std::vector<std::string> parts;
-  while (!text.empty()) {
-    const auto end = text.find_first_of(separators);
-    if (end != 0) parts.emplace_back(text.substr(0, end));
-    if (end == text.npos) break;
-    text.remove_prefix(end + 1);
-  }
-  return parts;
-}
-
-std::optional<int> to_number(std::string_view text) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 // The element itself, or the one its id-ref names.
 pugi::xml_node resolved(pugi::xml_node cib, pugi::xml_node node, const char* name) {
@@ -44,9 +26,9 @@ pugi::xml_node resolved(pugi::xml_node cib, pugi::xml_node node, const char* nam
 int score_of(std::string_view text) {
   constexpr int kInfinity = 1'000'000;
   if (text.starts_with('+')) text.remove_prefix(1);
-  if (cib::equal_ignoring_case(text, "INFINITY")) return kInfinity;
-  if (cib::equal_ignoring_case(text, "-INFINITY")) return -kInfinity;
-  return std::clamp(to_number(text).value_or(0), -kInfinity, kInfinity);
+  if (equal_ignoring_case(text, "INFINITY")) return kInfinity;
+  if (equal_ignoring_case(text, "-INFINITY")) return -kInfinity;
+  return std::clamp(number_from<int>(text).value_or(0), -kInfinity, kInfinity);
 }
 
 // The document, and the node for which its rules are evaluated.
@@ -147,7 +129,7 @@ void read_action_parameter(const std::string& name, const std::string& value, De
       device.defect = fmt::format("Invalid duration for {}: \"{}\" (examples: 30s, 2min)", name, value);
     }
   } else if (ends_with(name, "_retries")) {
-    if (const auto number = to_number(value); number && *number >= 0) {
+    if (const auto number = number_from<int>(value); number && *number >= 0) {
       device.retries[middle("_retries")] = static_cast<unsigned>(std::min(*number, 100));
     }
   }
@@ -167,7 +149,7 @@ void read_special(const std::string& name, const std::string& value, Device& dev
   } else if (name == "pcmk_delay_max") {
     device.delay_max = parse_span(value).value_or(Milliseconds::zero());
   } else if (name == "pcmk_action_limit") {
-    const int limit = to_number(value).value_or(1);
+    const int limit = number_from<int>(value).value_or(1);
     device.action_limit = limit == 0 ? 1 : limit;
   } else {
     read_action_parameter(name, value, device);
@@ -207,11 +189,11 @@ std::optional<Device> read_device(Reading reading, pugi::xml_node primitive) {
   }
   for (auto p = primitive.parent(); p; p = p.parent()) read_pairs(reading, p, "meta_attributes", meta);
   read_pairs(reading, cib.child("configuration").child("rsc_defaults"), "meta_attributes", meta);
-  if (cib::equal_ignoring_case(meta["target-role"], "Stopped")) return std::nullopt;
+  if (equal_ignoring_case(meta["target-role"], "Stopped")) return std::nullopt;
   Device device;
   device.id = primitive.attribute("id").value();
   device.type = type_holder.attribute("type").value();
-  device.priority = to_number(meta["priority"]).value_or(0);
+  device.priority = number_from<int>(meta["priority"]).value_or(0);
   device.unfences = meta["provides"] == "unfencing" || parameters["provides"] == "unfencing";
   parameters.erase("provides");
   for (const auto& [name, value] : parameters) read_parameter(name, value, device);
@@ -281,7 +263,7 @@ void read_properties(const Reading& reading, Registry& registry) {
 std::optional<Milliseconds> parse_span(std::string_view text) { return cib::parse_duration(text); }
 
 bool Device::names_host(const std::string& node) const {
-  const auto is_node = [&](const std::string& host) { return cib::equal_ignoring_case(host, node); };
+  const auto is_node = [&](const std::string& host) { return equal_ignoring_case(host, node); };
   return std::ranges::any_of(hosts, is_node) ||
          std::ranges::any_of(host_map, [&](const auto& entry) { return is_node(entry.first); });
 }
@@ -289,8 +271,8 @@ bool Device::names_host(const std::string& node) const {
 std::string Device::port_of(const std::string& node) const {
   auto found = host_map.find(node);
   if (found == host_map.end()) {
-    found = std::ranges::find_if(
-        host_map, [&](const auto& entry) { return cib::equal_ignoring_case(entry.first, node); });
+    found = std::ranges::find_if(host_map,
+                                 [&](const auto& entry) { return equal_ignoring_case(entry.first, node); });
   }
   return found == host_map.end() ? node : found->second;
 }

@@ -27,13 +27,13 @@ EarlyQuery::EarlyQuery(Ports ports, Logger log, std::string node_name, Effects e
     : ports_(ports), log_(std::move(log)), name_(std::move(node_name)), effects_(std::move(effects)) {}
 
 EarlyQuery::~EarlyQuery() {
-  *in_view_ = false;
+  in_view_.end();
   ports_.timers->cancel(review_timer_);
 }
 
 // All checks are repeated: the node that has left may be the one whose outlet a device really reads.
 void EarlyQuery::on_view(const membership::View& view, const std::vector<std::string>& names) {
-  *std::exchange(in_view_, std::make_shared<bool>(true)) = false;
+  in_view_ = Lifetime();
   checking_ = false;
   members_.clear();
   for (std::size_t i = 0; i < view.members.size() && i < names.size(); ++i) {
@@ -76,9 +76,9 @@ void EarlyQuery::read(const Member& target, std::function<void(Member&, const Ve
   };
   const auto tally = std::make_shared<Tally>(Tally{target.checked.size(), 0, 0, {}, std::move(done)});
   for (const PowerSwitch& each : target.checked) {
-    const auto count = [this, tally, valid = in_view_, life = target.life,
+    const auto count = [this, tally, valid = in_view_.watch(), life = target.life,
                         device = each.device](const Reading& reading) {
-      if (!*valid) return;
+      if (!valid) return;
       Verdict& verdict = tally->verdict;
       if (reading.power == QueriedPower::kOn) ++tally->on;
       if (reading.power == QueriedPower::kOff) verdict.off.push_back(device);
@@ -140,8 +140,8 @@ void EarlyQuery::checked(Member& member, const Verdict& verdict) {
 }
 
 void EarlyQuery::warn_if_still_heard(const Member& member, const std::vector<std::string>& devices) {
-  ports_.timers->after(kSilenceShowsWithin, [this, valid = in_view_, life = member.life, devices] {
-    const Member* target = *valid ? find(life) : nullptr;
+  ports_.timers->after(kSilenceShowsWithin, [this, valid = in_view_.watch(), life = member.life, devices] {
+    const Member* target = valid ? find(life) : nullptr;
     if (target == nullptr || target->silent_since != 0) return;
     log_.warning(
         "Node {} is running, but fencing device {} reads it as off: check its power feeds, the cabling and "

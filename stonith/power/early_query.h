@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/lifetime.h"
 #include "base/log.h"
 #include "base/ports.h"
 #include "membership/membership.h"
@@ -95,7 +96,7 @@ class EarlyQuery {
   Time review_at_{};
   Seconds review_pause_ = kSettle;  // Short after a change: the agents' metadata may not have been read yet.
   // Replaced with each view: answers and timers of an earlier one are ignored.
-  std::shared_ptr<bool> in_view_ = std::make_shared<bool>(true);
+  Lifetime in_view_;
 };
 
 }  // namespace systole::stonith

@@ -1,5 +1,6 @@
 #include "stonith/requests/device_pool.h"
 
+#include "base/ocf.h"
 #include "lrmd/executor.h"
 #include "lrmd/glue_plugins.h"
 #include "stonith/watchdog/fallback.h"
@@ -120,8 +121,8 @@ DeviceRunner::Id DevicePool::query(const std::string& id, const std::string& act
 }
 
 void DevicePool::refresh_list(const Device& device) {
-  runner_.facts(device, [this, guard = alive_, device](const AgentFacts& facts) {
-    if (!*guard) return;
+  runner_.facts(device, [this, guard = alive_.watch(), device](const AgentFacts& facts) {
+    if (!guard) return;
     if (const std::string why = unassigned(device, facts); !why.empty()) {
       context_.log.error("fencing device {} {}", device.id, why);
       lists_[device.id] = {""};  // Nobody.
@@ -140,11 +141,10 @@ void DevicePool::refresh_list(const Device& device) {
 
 void DevicePool::operation(const std::string& resource, const std::string& task, Milliseconds timeout,
                            OperationDone done) {
-  namespace ocf = lrmd::ocf;
   evaluate_rules();
   const auto later = [&](int rc, std::string reason) {
-    context_.ports.timers->post([guard = alive_, done, rc, reason = std::move(reason)] {
-      if (*guard) done(rc, reason);
+    context_.ports.timers->post([guard = alive_.watch(), done, rc, reason = std::move(reason)] {
+      if (guard) done(rc, reason);
     });
   };
   if (task == "stop") {
@@ -170,16 +170,16 @@ void DevicePool::operation(const std::string& resource, const std::string& task,
     if (!program) return later(ocf::kNotInstalled, program.error().message);
   }
   check_device(device, timeout,
-               [this, guard = alive_, task, resource, device, done](int rc, std::string reason) {
-                 if (!*guard) return;
+               [this, guard = alive_.watch(), task, resource, device, done](int rc, std::string reason) {
+                 if (!guard) return;
                  const std::string why = unassigned(device, runner_.known_facts(device));
                  const bool used = std::ranges::any_of(registry_.levels, [&](const Level& level) {
                    return std::ranges::count(level.devices, device.id) != 0;
                  });
-                 if (rc == lrmd::ocf::kOk && !why.empty() && !used)
-                   return done(lrmd::ocf::kNotConfigured, fmt::format("{} {}", device.id, why));
-                 if (task == "start" && rc == lrmd::ocf::kOk) started_.insert(resource);
-                 if (rc == lrmd::ocf::kOk) refresh_list(device);
+                 if (rc == ocf::kOk && !why.empty() && !used)
+                   return done(ocf::kNotConfigured, fmt::format("{} {}", device.id, why));
+                 if (task == "start" && rc == ocf::kOk) started_.insert(resource);
+                 if (rc == ocf::kOk) refresh_list(device);
                  done(rc, std::move(reason));
                });
 }
@@ -194,16 +194,16 @@ void DevicePool::check_device(const Device& device, Milliseconds timeout, Operat
     const std::string why = callable  ? ""
                             : program ? spec->argv[0] + " is not executable"
                                       : program.error().message;
-    context_.ports.timers->post([guard = alive_, done = std::move(done), callable, why] {
-      if (*guard) done(callable ? lrmd::ocf::kOk : lrmd::ocf::kNotConfigured, why);
+    context_.ports.timers->post([guard = alive_.watch(), done = std::move(done), callable, why] {
+      if (guard) done(callable ? ocf::kOk : ocf::kNotConfigured, why);
     });
     return;
   }
   const auto own = device.timeouts.find("monitor");
   runner_.run(device, "monitor", "", own == device.timeouts.end() ? timeout : own->second,
               [device, done = std::move(done)](const DeviceRunner::Answer& answer) {
-                if (answer.succeeded()) return done(lrmd::ocf::kOk, "");
-                done(lrmd::ocf::kGenericError, fmt::format("monitor of {} {}", device.id, answer.words));
+                if (answer.succeeded()) return done(ocf::kOk, "");
+                done(ocf::kGenericError, fmt::format("monitor of {} {}", device.id, answer.words));
               });
 }
 

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "base/lifetime.h"
 #include "stonith/devices/device_runner.h"
 #include "stonith/requests/context.h"
 
@@ -15,7 +16,7 @@ class DevicePool {
   // `document` and `rule_holds` are those of Fencer::Effects.
   DevicePool(const Context& context, Paths paths, std::function<const cib::Document&()> document,
              RuleTest rule_holds);
-  ~DevicePool() { *alive_ = false; }
+  ~DevicePool() { alive_.end(); }
   DevicePool(const DevicePool&) = delete;
   DevicePool& operator=(const DevicePool&) = delete;
 
@@ -56,7 +57,7 @@ class DevicePool {
   std::map<std::string, Registry> elsewhere_;  // As the other nodes see it, if there are rules.
   Lists lists_;
   std::set<std::string> started_;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::stonith

@@ -18,7 +18,7 @@ constexpr Seconds kNews{1};                // Until an executor's word that its 
 }  // namespace
 
 Origin::~Origin() {
-  *alive_ = false;
+  alive_.end();
   for (const auto& [key, p] : pending_)
     for (const auto timer : {p.deadline_timer, p.last_timer, p.hold_timer})
       parts_.context.ports.timers->cancel(timer);
@@ -37,8 +37,8 @@ void Origin::ask(Request request, Done done) {
   }
   const auto refuse = [&](std::string why) {
     Outcome outcome{request, false, "", "", std::move(why), context.ports.clock->wall()};
-    context.ports.timers->post([guard = alive_, done, outcome = std::move(outcome)] {
-      if (*guard && done) done(outcome);
+    context.ports.timers->post([guard = alive_.watch(), done, outcome = std::move(outcome)] {
+      if (guard && done) done(outcome);
     });
   };
   if (request.target.empty() || !(cuts(request.action) || request.action == "on")) {
@@ -260,8 +260,8 @@ void Origin::devices_failed(Key key, const std::string& why) {
   p.executor = {};
   allow(key, *time + kNews);
   announce(p, Wait::kWatchdog, parts_.context.now() + *time);
-  fallback_->fence(p.request, [this, guard = alive_, key, why](const Result<void>& result) {
-    if (!*guard || !pending_.contains(key)) return;
+  fallback_->fence(p.request, [this, guard = alive_.watch(), key, why](const Result<void>& result) {
+    if (!guard || !pending_.contains(key)) return;
     if (!result) return give_up(key, why + "; " + result.error().message);
     const Pending& waiting = pending_.at(key);
     const Context& context = parts_.context;

@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 
+#include "base/lifetime.h"
 #include "stonith/guard.h"
 #include "stonith/requests/executions.h"
 #include "stonith/requests/history.h"
@@ -107,7 +108,7 @@ class Origin {
   StormBrake brake_;
   std::map<Key, Pending> pending_;
   std::uint64_t next_number_ = 1;
-  std::shared_ptr<bool> alive_ = std::make_shared<bool>(true);
+  Lifetime alive_;
 };
 
 }  // namespace systole::stonith

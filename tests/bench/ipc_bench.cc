@@ -5,7 +5,6 @@
 //     COUNT durable configuration changes one after another, over each connection; prints the seconds for all
 #include <unistd.h>
 
-#include <charconv>
 #include <chrono>
 #include <cstdio>
 #include <string>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "base/paths.h"
+#include "base/text.h"
 #include "ipc/client.h"
 #include "ipc/systole.pb.h"
 
@@ -117,11 +117,7 @@ int changes(unsigned count, unsigned connections, const std::string& socket) {
   return 0;
 }
 
-unsigned number(const std::string& text) {
-  unsigned value = 0;
-  std::from_chars(text.data(), text.data() + text.size(), value);
-  return value;
-}
+unsigned number(const std::string& text) { return leading_number<unsigned>(text, 0); }
 
 }  // namespace
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "web/http/target.h"
 
 namespace systole::web {

@@ -1,5 +1,6 @@
 #include "web/api/agents.h"
 
+#include "base/secrets.h"
 #include "cli/crm/edit/agents.h"
 #include "cli/crm/language/parse.h"
 #include "cli/crm/language/xml.h"

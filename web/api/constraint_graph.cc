@@ -1,9 +1,8 @@
 #include "web/api/constraint_graph.h"
 
-#include <regex.h>
-
 #include <algorithm>
 
+#include "base/pattern.h"
 #include "cib/document/values.h"
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/language/format.h"
@@ -111,14 +110,10 @@ class ConstraintRelations {
   Words matching(std::string_view pattern) const {
     const bool inverted = pattern.starts_with('!');
     Words found;
-    regex_t expression;
-    if (regcomp(&expression, std::string(pattern.substr(inverted ? 1 : 0)).c_str(),
-                REG_EXTENDED | REG_NOSUB) != 0)
-      return found;
+    const Pattern expression(pattern.substr(inverted ? 1 : 0));
+    if (!expression.valid()) return found;
     for (const std::string& id : tops_)
-      if ((regexec(&expression, vertices.at(id).name.c_str(), 0, nullptr, 0) == 0) != inverted)
-        found.push_back(id);
-    regfree(&expression);
+      if (expression.matches(vertices.at(id).name) != inverted) found.push_back(id);
     return found;
   }
 

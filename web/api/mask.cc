@@ -87,8 +87,6 @@ void Mask::hide_in_exit_reasons(cib::Document& document) {
   });
 }
 
-bool is_secret_name(std::string_view name) { return crm::Redactor().is_secret(name); }
-
 Json masked_difference(const cib::Document& before, const cib::Document& after) {
   const crm::FormatOptions old_format{crm::referenced_ids(before.section("configuration"))},
       new_format{crm::referenced_ids(after.section("configuration"))};

@@ -25,8 +25,6 @@ class Mask {
   crm::Redactor redactor_;
 };
 
-bool is_secret_name(std::string_view name);
-
 // The objects that differ, as the member `difference` of a preview. A changed password shows as a changed
 // object.
 nlohmann::json masked_difference(const cib::Document& before, const cib::Document& after);

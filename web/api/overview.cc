@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/ocf.h"
 #include "cli/crm/changes/forecast.h"
 #include "cli/crm/lvs/lvs_status.h"
 #include "cli/crm/running.h"
@@ -95,7 +96,7 @@ Json failures_json(const cib::Document& document, const pengine::ClusterStatus& 
          {"operation", op.task == "monitor" && op.interval_ms == 0 ? "probe" : op.task},
          {"interval_ms", op.interval_ms},
          {"exit_code", op.rc},
-         {"result", cli::ocf_text(op.rc)},
+         {"result", ocf_text(op.rc)},
          {"status", op.status},
          {"reason", mask.text(op.exit_reason)},
          {"time", op.last_change},

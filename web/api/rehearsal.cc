@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/document/fail_counts.h"
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/language/xml.h"
 #include "cli/session/document_session.h"
@@ -83,7 +84,7 @@ void remove_attributes(cib::Document& document, const std::string& node,
 
 void forget_fail_counts(cib::Document& document, const cli::Cleanup& what) {
   remove_attributes(document, what.node, [&](std::string_view name) {
-    for (const std::string_view prefix : {"fail-count-", "last-failure-"})
+    for (const std::string_view prefix : {cib::kFailCount, cib::kLastFailure})
       if (name.starts_with(prefix))
         return is_within(document, std::string(name.substr(prefix.size(), name.rfind('#') - prefix.size())),
                          what.resource);

@@ -4,6 +4,7 @@
 #include <deque>
 #include <unordered_map>
 
+#include "base/text.h"
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/language/xml.h"
 
@@ -27,8 +28,8 @@ std::string state_on_node(const ResourceStatus& instance) {
   if (instance.on_unclean) return "unclean";
   if (instance.blocked) return "blocked";
   if (instance.failed) return "failed";
-  if (!instance.pending.empty() && instance.pending != "Monitoring") return crm::lower(instance.pending);
-  if (instance.role == "Promoted" || instance.role == "Unpromoted") return crm::lower(instance.role);
+  if (!instance.pending.empty() && instance.pending != "Monitoring") return lower_case(instance.pending);
+  if (instance.role == "Promoted" || instance.role == "Unpromoted") return lower_case(instance.role);
   return instance.role == "Started" ? "started" : "";
 }
 

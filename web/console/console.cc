@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "web/access/secret.h"
 #include "web/http/limits.h"
 

@@ -1,8 +1,8 @@
 #include "web/history/routes.h"
 
-#include <charconv>
 #include <cmath>
 
+#include "base/text.h"
 #include "cli/crm/availability/figures.h"
 #include "cli/crm/changes/sides.h"
 #include "web/history/timeline.h"
@@ -51,10 +51,7 @@ class QueryReader {
   template <typename Number>
   std::optional<Number> parsed(const std::string& name) const {
     const std::string text = request_.parameter(name);
-    Number value{};
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    if (error != std::errc() || end != text.data() + text.size()) return {};
-    return value;
+    return number_from<Number>(text);
   }
 
   const Request& request_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <nlohmann/json.hpp>
+#include "base/text.h"
 
 namespace systole::web {
 namespace {
@@ -73,7 +74,7 @@ bool is_plain_text(std::string_view text) {
 }
 
 std::string ascii_lower(std::string_view text) {
-  std::string lower(text);
+  std::string lower_case(text);
   for (char& c : lower)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
   return lower;

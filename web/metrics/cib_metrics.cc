@@ -1,9 +1,11 @@
 // What ha_cluster_exporter calls its Pacemaker metrics.
 #include <algorithm>
-#include <charconv>
 #include <ctime>
 #include <limits>
 
+#include "base/secrets.h"
+#include "base/text.h"
+#include "cib/document/fail_counts.h"
 #include "cli/crm/language/words.h"
 #include "cli/crm/language/xml.h"
 #include "pengine/analysis/cluster_status.h"
@@ -21,8 +23,7 @@ constexpr double kScoreInfinity = 1'000'000;
 double score_value(std::string_view text) {
   const double sign = text.starts_with('-') ? -1 : 1;
   if (text.starts_with('-') || text.starts_with('+')) text.remove_prefix(1);
-  std::int64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
+  const auto number = leading_number<std::int64_t>(text);
   return sign * (text == "INFINITY" ? kScoreInfinity : static_cast<double>(number));
 }
 
@@ -34,7 +35,7 @@ double with_infinity(double score) {
 std::string without_instance(const std::string& id) { return id.substr(0, id.rfind(':')); }
 
 std::string role_label(std::string_view role) {
-  return role == "Promoted" ? "master" : role == "Unpromoted" ? "slave" : crm::lower(role);
+  return role == "Promoted" ? "master" : role == "Unpromoted" ? "slave" : lower_case(role);
 }
 
 void collect_nodes(Exposition& out, const pengine::ClusterStatus& status) {
@@ -103,17 +104,16 @@ class ResourceLines {
 };
 
 void collect_attributes(Exposition& out, const cib::Document& document, FailCounts& counts) {
-  constexpr std::string_view kFailCount = "fail-count-";
   std::map<std::pair<std::string, std::string>, std::string> values;  // A transient one overrides.
   for (const pugi::xml_node node : document.section("nodes").children("node"))
     for (const cli::Found& pair : cli::effective_pairs(document, node, "instance_attributes"))
       values[{node.attribute("uname").value(), pair.name}] = pair.value;
   for (const cli::AttributeValue& attribute : cli::transient_attributes(document, "", "*")) {
     const std::string& name = attribute.name;
-    if (name.starts_with(kFailCount)) {
-      const std::string resource = name.substr(kFailCount.size(), name.find('#') - kFailCount.size());
-      counts[{attribute.node, resource}] += score_value(attribute.value);
-    } else if (!attribute.is_private && !name.starts_with("last-failure-") && !name.starts_with('#')) {
+    if (const auto failure = cib::failure_attribute(name)) {
+      if (failure->is_count)
+        counts[{attribute.node, std::string(failure->resource)}] += score_value(attribute.value);
+    } else if (!attribute.is_private && !name.starts_with('#')) {
       values[{attribute.node, name}] = attribute.value;
     }
   }

@@ -7,6 +7,7 @@
 #include <boost/beast/http/status.hpp>
 #include <limits>
 
+#include "base/text.h"
 #include "web/http/limits.h"
 #include "web/http/site.h"
 #include "web/http/target.h"

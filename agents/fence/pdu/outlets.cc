@@ -3,12 +3,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 
 #include "agents/fence/pdu/models.h"
 #include "agents/fence/protocol/plugin.h"
+#include "base/text.h"
 
 namespace systole::fence::pdu {
 namespace {
@@ -59,11 +59,7 @@ Result<Credentials> credential_options(const Options& options) {
                      *privacy};
 }
 
-std::optional<Number> outlet_number(std::string_view plug) {
-  Number number = 0;
-  const auto [end, error] = std::from_chars(plug.data(), plug.data() + plug.size(), number);
-  return error == std::errc() && end == plug.data() + plug.size() ? std::optional(number) : std::nullopt;
-}
+std::optional<Number> outlet_number(std::string_view plug) { return number_from<Number>(plug); }
 
 // A name from the device, made fit for one line of output.
 std::string printable_name(std::string name) {

@@ -4,21 +4,15 @@
 
 #include <algorithm>
 #include <cctype>
-#include <charconv>
 #include <cmath>
 #include <cstring>
 #include <optional>
+#include "base/text.h"
 
 namespace systole::fence {
 namespace {
 
 constexpr double kMostSeconds = 86400;
-
-std::string_view without_blanks(std::string_view text) {
-  const std::size_t start = text.find_first_not_of(" \t\r");
-  if (start == text.npos) return {};
-  return text.substr(start, text.find_last_not_of(" \t\r") - start + 1);
-}
 
 std::string underscored(std::string_view name) {
   std::string result(name);
@@ -28,10 +22,7 @@ std::string underscored(std::string_view name) {
 
 template <typename Number>
 std::optional<Number> whole_number(std::string_view text) {
-  Number number{};
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return number;
+  return number_from<Number>(text);
 }
 
 std::optional<Milliseconds> seconds_value(std::string_view text) {
@@ -154,12 +145,12 @@ Result<Assignments> parse_input(std::string_view input) {
   for (int number = 1; !input.empty(); ++number) {
     std::string_view line = input.substr(0, input.find('\n'));
     input.remove_prefix(std::min(line.size() + 1, input.size()));
-    if (without_blanks(line).empty() || without_blanks(line).front() == '#') continue;
+    if (trimmed(line).empty() || trimmed(line).front() == '#') continue;
     if (line.ends_with('\r')) line.remove_suffix(1);
     const std::size_t equals = line.find('=');
     if (equals == line.npos || line.find('\0') != line.npos)
       return fail(Errc::kParse, "Line {} of standard input is not of the form NAME=VALUE", number);
-    found.emplace_back(without_blanks(line.substr(0, equals)), line.substr(equals + 1));
+    found.emplace_back(trimmed(line.substr(0, equals)), line.substr(equals + 1));
   }
   return found;
 }
@@ -174,11 +165,11 @@ Result<Options> Options::read(const Description& description, const Assignments&
     options.defaults_[parameter.name] = parameter.standard;
   for (const auto& [written, raw] : assignments) {
     const std::string name = underscored(written);
-    if (name == "nodename") options.given_[name] = without_blanks(raw);
+    if (name == "nodename") options.given_[name] = trimmed(raw);
     if (name == "nodename" || meant_for_fencer(name)) continue;
     const auto parameter = parameter_named(description, name);
     if (!parameter) return fail(parameter.error());
-    const std::string value((*parameter)->type == ValueType::kSecret ? raw : without_blanks(raw));
+    const std::string value((*parameter)->type == ValueType::kSecret ? raw : trimmed(raw));
     options.given_.erase((*parameter)->name);
     if (value.empty()) continue;
     const auto checked = checked_value(**parameter, name, value);
@@ -202,17 +193,9 @@ Milliseconds Options::time(const std::string& name) const {
 
 std::vector<std::string> split_list(std::string_view text, std::string_view separators) {
   std::vector<std::string> parts;
-  while (!text.empty()) {
-    const std::string_view part = text.substr(0, text.find_first_of(separators));
-    text.remove_prefix(std::min(part.size() + 1, text.size()));
-    if (!without_blanks(part).empty()) parts.emplace_back(without_blanks(part));
-  }
+  for (const std::string& part : split(text, separators))
+    if (!trimmed(part).empty()) parts.emplace_back(trimmed(part));
   return parts;
-}
-
-bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  return std::ranges::equal(
-      a, b, [](unsigned char x, unsigned char y) { return std::tolower(x) == std::tolower(y); });
 }
 
 }  // namespace systole::fence

@@ -41,6 +41,5 @@ class Options {
 
 // The parts of `text` between separators, without surrounding blanks and without empty ones.
 std::vector<std::string> split_list(std::string_view text, std::string_view separators);
-bool equal_ignoring_case(std::string_view a, std::string_view b);
 
 }  // namespace systole::fence

@@ -3,12 +3,13 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/text.h"
 #include "membership/config/conf_text.h"
 
 namespace systole::crm::bootstrap {
 namespace {
 
-using membership::trim_conf_blanks;
+using trimmed;
 
 // The lines of a file that the parser has accepted: each is a comment, `name {`, `}` or `key: value`.
 class ConfLines {
@@ -76,11 +77,11 @@ class ConfLines {
       const std::string_view line = statement;
       if (line.empty()) continue;
       if (line.back() == '{') {
-        path.emplace_back(trim_conf_blanks(line.substr(0, line.size() - 1)));
+        path.emplace_back(trimmed(line.substr(0, line.size() - 1)));
         continue;
       }
       all.push_back({number, fmt::format("{}", fmt::join(path, ".")),
-                     std::string(trim_conf_blanks(line.substr(0, line.find(':'))))});
+                     std::string(trimmed(line.substr(0, line.find(':'))))});
       if (line == "}") path.pop_back();
     }
     return all;

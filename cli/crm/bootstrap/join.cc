@@ -4,8 +4,8 @@
 // has never run and does not fence it. The new node cannot have quorum without a member: it has one vote of
 // three or more, or two_node makes it wait for the other node.
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.h"
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
@@ -20,8 +20,7 @@ constexpr Duration kJoinLimit = Seconds(60);
 NodeId next_node_id(const LiveCluster& cluster, const std::string& name) {
   std::uint32_t highest = raw(cluster.conf.config().nodes.back().id);
   for (const CibNode& node : cluster.cib.nodes) {
-    std::uint32_t id = 0;
-    std::from_chars(node.id.data(), node.id.data() + node.id.size(), id);
+    const auto id = leading_number<std::uint32_t>(node.id);
     if (node.name != name) highest = std::max(highest, id);
   }
   return NodeId{highest + 1};

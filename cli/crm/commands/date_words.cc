@@ -1,10 +1,10 @@
 #include "cli/crm/commands/date_words.h"
 
 #include <array>
-#include <charconv>
 #include <ctime>
 #include <sstream>
 
+#include "base/text.h"
 #include "cli/crm/language/words.h"
 
 namespace systole::crm {
@@ -18,15 +18,11 @@ constexpr std::array<std::string_view, 7> kWeekdayNames = {"mon", "tue", "wed", 
 template <std::size_t N>
 unsigned place_among(const std::array<std::string_view, N>& names, std::string_view word) {
   for (unsigned i = 0; i < N; ++i)
-    if (same_nocase(names.at(i), word)) return i + 1;
+    if (equal_ignoring_case(names.at(i), word)) return i + 1;
   return 0;
 }
 
-std::optional<unsigned> whole_number(std::string_view word) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(word.data(), word.data() + word.size(), value);
-  return error == std::errc() && end == word.data() + word.size() ? std::optional(value) : std::nullopt;
-}
+std::optional<unsigned> whole_number(std::string_view word) { return number_from<unsigned>(word); }
 
 bool is_own_zone(std::string_view word) {
   ::tzset();
@@ -64,10 +60,10 @@ class DateWordReader {
  private:
   bool take_after_time(const std::string& word) {
     if (zone_) return false;
-    if (same_nocase(word, "am") || same_nocase(word, "pm")) {
+    if (equal_ignoring_case(word, "am") || equal_ignoring_case(word, "pm")) {
       const std::size_t colon = date_.time.find(':');
       const unsigned hour = whole_number(date_.time.substr(0, colon)).value_or(0);
-      date_.time.replace(0, colon, std::to_string(hour % 12 + (same_nocase(word, "pm") ? 12 : 0)));
+      date_.time.replace(0, colon, std::to_string(hour % 12 + (equal_ignoring_case(word, "pm") ? 12 : 0)));
       return hour >= 1 && hour <= 12;
     }
     if (word == "UTC" || word == "GMT")

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <optional>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "cli/crm/commands/date_words.h"
 
@@ -70,10 +71,9 @@ std::optional<WallTime> unix_time(std::string_view text) {
   constexpr std::size_t kShortestBare = 9;
   if (!text.starts_with('@') && text.size() < kShortestBare) return {};
   if (text.starts_with('@')) text.remove_prefix(1);
-  std::uint32_t seconds = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), seconds);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return {};
-  return WallTime(Seconds(seconds));
+  const auto seconds = number_from<std::uint32_t>(text);
+  if (!seconds) return {};
+  return WallTime(Seconds(*seconds));
 }
 
 std::optional<WallTime> calendar_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),

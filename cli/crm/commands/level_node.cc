@@ -1,6 +1,7 @@
 // The node level.
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/language/attributes.h"
@@ -77,7 +78,7 @@ bool run_show(Shell& shell, const Invocation& call) {
   bool any = call.args.empty();
   const Configuration configuration(document->root());
   for (const auto& state : node_states(*document)) {
-    if (!call.args.empty() && !same_nocase(call.args[0], state.name)) continue;
+    if (!call.args.empty() && !equal_ignoring_case(call.args[0], state.name)) continue;
     any = true;
     shell.out(describe_node(state, configuration.find_node(state.name)));
   }
@@ -89,7 +90,7 @@ bool run_status(Shell& shell, const Invocation& call) {
   if (!document) return shell.error(document.error());
   for (const auto state : elements(document->section("status"))) {
     if (name_of(state) != "node_state") continue;
-    if (!call.args.empty() && !same_nocase(attr(state, "uname"), call.args[0])) continue;
+    if (!call.args.empty() && !equal_ignoring_case(attr(state, "uname"), call.args[0])) continue;
     std::string line = "<node_state";
     for (const auto& a : state.attributes()) line += fmt::format(" {}=\"{}\"", a.name(), a.value());
     shell.out(line + "/>\n");

@@ -1,6 +1,8 @@
 // The resource level: what is done to resources that are configured already.
 #include <algorithm>
 
+#include "base/text.h"
+#include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/commands/move.h"
@@ -165,7 +167,7 @@ bool run_restart(Shell& shell, const Invocation& call) {
 
 bool run_maintenance(Shell& shell, const Invocation& call) {
   if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
-  const std::string state = call.args.size() == 2 ? lower(call.args[1]) : "on";
+  const std::string state = call.args.size() == 2 ? lower_case(call.args[1]) : "on";
   if (!cib::parse_boolean(state).has_value()) return shell.usage(call);
   return set_meta(shell, {call.args[0]}, "maintenance", cib::is_true(state) ? "true" : "false") &&
          shell.settle();
@@ -285,7 +287,7 @@ bool run_failcount(Shell& shell, const Invocation& call) {
     return done ? shell.settle() : shell.error(done.error());
   }
   // The cluster counts by operation ("fail-count-web#monitor_10000"), and the sum is what matters.
-  std::string name = "fail-count-" + a[0];
+  std::string name = cib::kFailCount + a[0];
   if (a.size() > 4) name += fmt::format("#{}_{}", a[4], a.size() == 6 ? parse_interval(a[5]) : 0);
   for (const auto& counted : cli::transient_attributes(*document, "", a[2]))
     if (counted.name.starts_with(name + '#'))

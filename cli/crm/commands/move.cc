@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
 #include "cli/crm/changes/forecast.h"
@@ -119,8 +120,9 @@ bool is_move_constraint(pugi::xml_node constraint) {
 }
 
 bool concerns_node(pugi::xml_node constraint, const std::string& node) {
-  return same_nocase(node_of(constraint), node) ||
-         same_nocase(attr(constraint, "id"), fmt::format("cli-ban-{}-on-{}", attr(constraint, "rsc"), node));
+  return equal_ignoring_case(node_of(constraint), node) ||
+         equal_ignoring_case(attr(constraint, "id"),
+                             fmt::format("cli-ban-{}-on-{}", attr(constraint, "rsc"), node));
 }
 
 // The ids of its members and its containers.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
 #include "cib/document/values.h"
@@ -214,7 +215,8 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
       if (action.name != name) continue;
       known = true;
       // Of several monitors the one for the same role, else the first.
-      if (advised == nullptr || same_nocase(action.attribute("role"), attr(op, "role"))) advised = &action;
+      if (advised == nullptr || equal_ignoring_case(action.attribute("role"), attr(op, "role")))
+        advised = &action;
     }
     if (!known && !agent.actions.empty()) report_unannounced(resource, op, agent, checked);
     if (advised == nullptr) continue;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/language/attributes.h"
 #include "cli/crm/language/comments.h"
@@ -98,7 +99,8 @@ pugi::xml_node find_object_in(pugi::xml_node place, string_view id, const Kind* 
                               pugi::xml_node& by_name) {
   for (auto object = place.first_child(); object; object = object.next_sibling()) {
     const auto name = name_of(object);
-    const bool named = attr(object, "id") == id || (name == "node" && same_nocase(attr(object, "uname"), id));
+    const bool named =
+        attr(object, "id") == id || (name == "node" && equal_ignoring_case(attr(object, "uname"), id));
     const Kind* kind = named ? kind_of(object) : nullptr;
     if (kind != nullptr && (wanted == nullptr ? has_unique_id(object) : kind == wanted)) return object;
     if (kind != nullptr && wanted == nullptr && !by_name) by_name = object;
@@ -209,7 +211,7 @@ pugi::xml_node Configuration::find_node(string_view name) const {
   pugi::xml_node in_other_case;
   for (const auto object : section("nodes").children("node")) {
     if (attr(object, "uname") == name) return object;
-    if (same_nocase(attr(object, "uname"), name)) in_other_case = object;
+    if (equal_ignoring_case(attr(object, "uname"), name)) in_other_case = object;
   }
   return in_other_case;
 }

@@ -1,5 +1,6 @@
 #include "cli/crm/edit/fit.h"
 
+#include "base/text.h"
 #include "cli/crm/edit/follow.h"
 #include "cli/crm/language/xml.h"
 
@@ -77,7 +78,7 @@ std::optional<std::pair<std::string, std::string>> name_and_id(std::string_view 
     return {{object_id(known), std::string(attr(known, "id"))}};
   if (configured)
     for (const auto& [each, id] : *configured)
-      if (same_nocase(each, name)) return {{each, id}};
+      if (equal_ignoring_case(each, name)) return {{each, id}};
   return std::nullopt;
 }
 

@@ -2,6 +2,7 @@
 // checks for references that point at nothing.
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/edit/configuration.h"
 #include "cli/crm/edit/follow.h"
@@ -15,16 +16,6 @@ using std::string_view;
 
 bool is_reference(pugi::xml_node node) {
   return name_of(node) == "resource_ref" || name_of(node) == "obj_ref" || name_of(node) == "role";
-}
-
-std::vector<std::string> split_list(string_view text) {
-  std::vector<std::string> items;
-  while (!text.empty()) {
-    const auto comma = text.find(',');
-    items.emplace_back(text.substr(0, comma));
-    text.remove_prefix(comma == string_view::npos ? text.size() : comma + 1);
-  }
-  return items;
 }
 
 std::size_t count_references(pugi::xml_node object) {
@@ -51,7 +42,7 @@ bool drop_from_sets(pugi::xml_node object, string_view id) {
 
 void drop_device(pugi::xml_node topology, string_view id) {
   for (auto level : elements(topology)) {
-    auto devices = split_list(attr(level, "devices"));
+    auto devices = split(attr(level, "devices"), ",");
     if (std::erase(devices, std::string(id)) == 0) continue;
     if (devices.empty())
       topology.remove_child(level);
@@ -111,7 +102,7 @@ bool refers_to(pugi::xml_node object, string_view id) {
   walk(object, [&](pugi::xml_node part) {
     if (is_reference(part) && attr(part, "id") == id) found = true;
     if (name_of(part) == "fencing-level") {
-      const auto devices = split_list(attr(part, "devices"));
+      const auto devices = split(attr(part, "devices"), ",");
       found |= std::find(devices.begin(), devices.end(), id) != devices.end() || attr(part, "target") == id;
     }
   });
@@ -212,7 +203,7 @@ Result<void> Configuration::rename(string_view from, string_view to) {
     if (name_of(part) == "acl_permission") rename_in_xpath(part, old, fresh);
     if (is_reference(part) && attr(part, "id") == old) set_attr(part, "id", to);
     if (name_of(part) != "fencing-level") return;
-    auto devices = split_list(attr(part, "devices"));
+    auto devices = split(attr(part, "devices"), ",");
     std::replace(devices.begin(), devices.end(), old, std::string(to));
     set_attr(part, "devices", join(devices, ","));
   });
@@ -285,7 +276,7 @@ std::vector<std::string> dangling_references(const Configuration& configuration,
       });
     for (const auto level :
          name_of(object) == "fencing-topology" ? elements(object) : std::vector<pugi::xml_node>{})
-      for (const auto& device : split_list(attr(level, "devices"))) missing(object, device);
+      for (const auto& device : split(attr(level, "devices"), ",")) missing(object, device);
   }
   walk(configuration.node(), [&](pugi::xml_node part) {
     const auto id = attr(part, "id-ref");

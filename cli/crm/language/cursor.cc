@@ -39,12 +39,12 @@ Assignment split_assignment(std::string_view word) {
 }
 
 std::string parse_score(std::string_view text) {
-  if (same_nocase(text, "mandatory")) return "INFINITY";
-  if (same_nocase(text, "advisory")) return "0";
+  if (equal_ignoring_case(text, "mandatory")) return "INFINITY";
+  if (equal_ignoring_case(text, "advisory")) return "0";
   std::string_view digits = text;
   const bool negative = !digits.empty() && digits.front() == '-';
   if (!digits.empty() && (digits.front() == '-' || digits.front() == '+')) digits.remove_prefix(1);
-  if (same_nocase(digits, "inf") || same_nocase(digits, "infinity"))
+  if (equal_ignoring_case(digits, "inf") || equal_ignoring_case(digits, "infinity"))
     return negative ? "-INFINITY" : "INFINITY";
   const bool number = !digits.empty() && std::all_of(digits.begin(), digits.end(), [](char c) {
     return std::isdigit(static_cast<unsigned char>(c));
@@ -82,7 +82,7 @@ Result<void> take_given_id(Cursor& c, const std::string& id, std::set<std::strin
 Result<std::string> parse_role_name(const Cursor& c, std::string_view text) {
   const Words roles = {"Started", "Stopped", "Promoted", "Unpromoted", "Master", "Slave"};
   for (const auto& role : roles)
-    if (same_nocase(role, text)) return role;
+    if (equal_ignoring_case(role, text)) return role;
   return c.error(fmt::format("Invalid role '{}' (use {})", text, join(roles, ", ")), text, roles);
 }
 

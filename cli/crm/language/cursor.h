@@ -5,6 +5,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/text.h"
 #include "cli/crm/language/words.h"
 
 namespace systole::crm {
@@ -21,7 +22,7 @@ class Cursor {
   }
   std::string next() { return done() ? std::string{} : words_[at_++]; }
   bool accept(std::string_view word) {  // Steps over `word` when it is next, in any case of letters.
-    if (done() || !same_nocase(peek(), word)) return false;
+    if (done() || !equal_ignoring_case(peek(), word)) return false;
     ++at_;
     return true;
   }

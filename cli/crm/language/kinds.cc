@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "cli/crm/language/words.h"
 #include "cli/crm/language/xml.h"
@@ -115,9 +116,9 @@ std::span<const Kind> kinds() { return kKinds; }
 
 const Kind* kind_named(std::string_view keyword) {
   for (const auto& [other, name] : kOtherNames)
-    if (same_nocase(keyword, other)) keyword = name;
+    if (equal_ignoring_case(keyword, other)) keyword = name;
   const auto it = std::find_if(kKinds.begin(), kKinds.end(),
-                               [&](const Kind& k) { return same_nocase(k.keyword, keyword); });
+                               [&](const Kind& k) { return equal_ignoring_case(k.keyword, keyword); });
   return it == kKinds.end() ? nullptr : &*it;
 }
 

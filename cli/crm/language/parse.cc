@@ -79,7 +79,7 @@ Result<Object> parse_object(const Words& words, std::size_t* words_left) {
   if (words_left != nullptr) *words_left = words.size();
   const Parser parser = kind == nullptr ? nullptr : parser_of(kind->keyword);
   if (parser == nullptr) return unknown_keyword(c.peek());
-  const std::string keyword = lower(c.next());
+  const std::string keyword = lower_case(c.next());
   Object object{kind, std::make_unique<pugi::xml_document>()};
   Parsing p{c, add_child(*object.document, kind->element), keyword, {}};
   const auto parsed = parser(p);

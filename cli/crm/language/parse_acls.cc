@@ -1,6 +1,7 @@
 // role, acl_target, acl_group, and the older user.
 #include <cctype>
 
+#include "base/text.h"
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/xml.h"
 
@@ -29,7 +30,8 @@ constexpr AclShortcut kAclShortcuts[] = {
     {"cib", "/cib", "", ""}};
 
 bool is_right(string_view word) {
-  return same_nocase(word, "read") || same_nocase(word, "write") || same_nocase(word, "deny");
+  return equal_ignoring_case(word, "read") || equal_ignoring_case(word, "write") ||
+         equal_ignoring_case(word, "deny");
 }
 
 Result<std::string> expand_shortcut(const Cursor& c, const AclShortcut& shortcut, string_view arguments) {
@@ -88,7 +90,7 @@ Result<Assignment> permission_part(Cursor& c) {
 Result<void> parse_permission(Parsing& p, const std::string& role) {
   if (!is_right(p.c.peek()))
     return p.c.error("expected read, write or deny", p.c.peek(), {"read", "write", "deny"});
-  const std::string kind = lower(p.c.next());
+  const std::string kind = lower_case(p.c.next());
   auto permission = add_child(p.node, "acl_permission", unused_id(role + '-' + kind, p.used));
   set_attr(permission, "kind", kind);
   while (!p.c.done() && !is_right(p.c.peek())) {

@@ -1,6 +1,7 @@
 // alert.
 #include <algorithm>
 
+#include "base/text.h"
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/xml.h"
 
@@ -35,9 +36,10 @@ Result<void> alert_select(Parsing& p) {
   if (!select) select = add_child(p.node, "select");
   const Words events = {"nodes", "fencing", "resources", "attributes"};
   bool any = false;
-  while (std::ranges::find(events, lower(p.c.peek())) != events.end()) {
-    if (same_nocase(p.c.peek(), "attributes") && is_assignment(p.c.peek(1))) break;  // The alert's own.
-    const std::string element = "select_" + lower(p.c.next());
+  while (std::ranges::find(events, lower_case(p.c.peek())) != events.end()) {
+    if (equal_ignoring_case(p.c.peek(), "attributes") && is_assignment(p.c.peek(1)))
+      break;  // The alert's own.
+    const std::string element = "select_" + lower_case(p.c.next());
     auto event = select.child(element.c_str());
     if (!event) event = add_child(select, element);
     if (element == "select_attributes")

@@ -1,4 +1,5 @@
 // bundle.
+#include "base/text.h"
 #include "cib/schema/schema_grammar.h"
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/xml.h"
@@ -51,7 +52,7 @@ Result<void> parse_bundle(Parsing& p) {
   if (auto id = parse_id(p, "the bundle's id"); !id) return fail(id.error());
   bool has_runtime = false;
   while (!p.c.done()) {
-    const std::string word = lower(p.c.peek());
+    const std::string word = lower_case(p.c.peek());
     const bool runtime = word == "docker" || word == "podman" || word == "rkt";
     if (runtime && has_runtime) return p.c.error("a bundle has one of docker, podman and rkt");
     has_runtime |= runtime;

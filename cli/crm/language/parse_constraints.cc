@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/language/parse_parts.h"
 #include "cli/crm/language/rsc_sets.h"
@@ -88,8 +89,8 @@ Result<void> location_options(Parsing& p) {
 // Lower-case kinds are accepted; the CIB's spelling is written.
 std::string parse_kind(string_view word) {
   for (const char* kind : {"Mandatory", "Optional", "Serialize"})
-    if (same_nocase(kind, word)) return kind;
-  return same_nocase(word, "advisory") ? "Optional" : "";
+    if (equal_ignoring_case(kind, word)) return kind;
+  return equal_ignoring_case(word, "advisory") ? "Optional" : "";
 }
 
 Result<void> order_head(Parsing& p) {
@@ -129,7 +130,7 @@ Result<void> parse_location(Parsing& p) {
   if (auto rsc = location_rsc(p); !rsc) return rsc;
   if (auto options = location_options(p); !options) return options;
   if (p.c.done()) return p.c.error("SCORE: NODE or a rule is missing");
-  if (same_nocase(p.c.peek(), "rule")) {
+  if (equal_ignoring_case(p.c.peek(), "rule")) {
     while (p.c.accept("rule"))
       if (auto rule = parse_rule(p.c, p.node, *id, p.used); !rule) return rule;
     return location_options(p);

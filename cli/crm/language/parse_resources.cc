@@ -1,4 +1,5 @@
 // primitive, rsc_template, group, clone, ms.
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
 #include "cli/crm/language/parse_parts.h"
@@ -79,7 +80,7 @@ Result<void> set_op_attribute(Parsing& p, pugi::xml_node op) {
 Result<void> parse_op_attributes(Parsing& p, pugi::xml_node op, const std::string& id) {
   pugi::xml_node params;
   while (!p.c.done()) {
-    const bool of_params = p.c.accept("op_params") || same_nocase(p.c.peek(), "rule");
+    const bool of_params = p.c.accept("op_params") || equal_ignoring_case(p.c.peek(), "rule");
     if (of_params || p.c.accept("op_meta")) {
       const char* element = of_params ? "instance_attributes" : "meta_attributes";
       auto set = parse_set(p.c, op, element, id + '-' + element, p.used, Bare::kNames);
@@ -263,7 +264,7 @@ Result<void> parse_container(Parsing& p) {
   constexpr string_view kClauses[] = {"params", "meta", "description"};
   const auto ends = [&](string_view word) {
     for (const auto clause : kClauses)
-      if (same_nocase(word, clause)) return true;
+      if (equal_ignoring_case(word, clause)) return true;
     return is_assignment(word);
   };
   while (!p.c.done() && !ends(p.c.peek())) {

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "cli/crm/language/xml.h"
 
@@ -160,7 +161,7 @@ Result<RscRef> parse_rsc(const Cursor& c, string_view word, Qualifier qualifier)
   if (qualifier == Qualifier::kRole)
     return parse_role_name(c, given).map([&](const std::string& role) { return RscRef{ref.id, role}; });
   for (const auto action : kActions)
-    if (same_nocase(action, given)) return RscRef{ref.id, std::string(action)};
+    if (equal_ignoring_case(action, given)) return RscRef{ref.id, std::string(action)};
   return c.error(fmt::format("'{}' is not an action (start, stop, promote, demote)", given), given,
                  {kActions.begin(), kActions.end()});
 }

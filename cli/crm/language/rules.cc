@@ -2,6 +2,7 @@
 
 #include <array>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/language/xml.h"
 
@@ -19,7 +20,7 @@ constexpr std::array<string_view, 13> kDateFields = {"yearsdays", "seconds",  "m
 template <std::size_t N>
 bool one_of(const std::array<string_view, N>& list, string_view word) {
   for (const auto item : list)
-    if (same_nocase(item, word)) return true;
+    if (equal_ignoring_case(item, word)) return true;
   return false;
 }
 
@@ -48,13 +49,14 @@ Result<void> date_fields(Cursor& c, pugi::xml_node parent, string_view element, 
   while (is_date_field(c.peek())) {
     const auto field = split_assignment(c.next());
     // crmsh's manual has "yearsdays", which the scheduler does not read.
-    set_attr(node, same_nocase(field.name, "yearsdays") ? "yeardays" : lower(field.name), field.value);
+    set_attr(node, equal_ignoring_case(field.name, "yearsdays") ? "yeardays" : lower_case(field.name),
+             field.value);
   }
   return refuse_mistyped_field(c, {kDateFields.begin(), kDateFields.end()});
 }
 
 Result<void> parse_date(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
-  const std::string operation = lower(c.next());
+  const std::string operation = lower_case(c.next());
   auto node = add_child(rule, "date_expression", ids.next("expression"));
   if (operation == "lt" || operation == "gt") {
     if (c.done()) return c.error("`date lt` and `date gt` need a moment, such as 2026-12-24");
@@ -72,7 +74,7 @@ Result<void> parse_date(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
     const auto limit = split_assignment(c.next());
     set_attr(node, limit.name, limit.value);
   }
-  const bool duration = same_nocase(c.peek(), "duration");  // pcs has this word before the fields.
+  const bool duration = equal_ignoring_case(c.peek(), "duration");  // pcs has this word before the fields.
   if (duration) c.next();
   if (duration || is_date_field(c.peek())) return date_fields(c, node, "duration", ids);
   if (!node.attribute("start") && !node.attribute("end"))
@@ -98,7 +100,7 @@ Result<void> parse_comparison(Cursor& c, pugi::xml_node rule, const RuleIds& ids
   if (attribute == "uname" || !cib::nearest_name(attribute, {"#uname"}).empty())
     c.warn(fmt::format("the rule tests the node attribute {}; the node's name is #uname", attribute));
   if (c.done()) return c.error("an operation (eq, ne, lt, lte, gt, gte) is missing");
-  std::string operation = lower(c.peek()), type;
+  std::string operation = lower_case(c.peek()), type;
   if (const auto colon = operation.find(':'); colon != std::string::npos) {
     type = operation.substr(0, colon);
     operation = operation.substr(colon + 1);
@@ -122,7 +124,7 @@ Result<void> parse_simple(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
     return c.error(
         "an expression is missing (on a command line, write \\#uname: '#' begins a comment there)");
   const string_view second = c.peek(1);
-  if (c.accept("defined") || same_nocase(c.peek(), "not_defined")) {
+  if (c.accept("defined") || equal_ignoring_case(c.peek(), "not_defined")) {
     const bool negated = c.accept("not_defined");
     if (c.done()) return c.error("the attribute's name is missing");
     auto node = add_child(rule, "expression", ids.next("expression"));
@@ -130,9 +132,9 @@ Result<void> parse_simple(Cursor& c, pugi::xml_node rule, const RuleIds& ids) {
     set_attr(node, "attribute", c.next());
     return {};
   }
-  const bool range = same_nocase(second, "in") || same_nocase(second, "in_range") ||
-                     same_nocase(second, "spec") || same_nocase(second, "date_spec") ||
-                     same_nocase(second, "lt") || same_nocase(second, "gt");
+  const bool range = equal_ignoring_case(second, "in") || equal_ignoring_case(second, "in_range") ||
+                     equal_ignoring_case(second, "spec") || equal_ignoring_case(second, "date_spec") ||
+                     equal_ignoring_case(second, "lt") || equal_ignoring_case(second, "gt");
   if (range && c.accept("date")) return parse_date(c, rule, ids);
   return parse_comparison(c, rule, ids);
 }
@@ -212,8 +214,8 @@ Result<void> parse_rule(Cursor& c, pugi::xml_node parent, const std::string& bas
   std::string joined_by;
   for (;;) {
     if (auto parsed = parse_simple(c, rule, ids); !parsed) return parsed;
-    if (!same_nocase(c.peek(), "and") && !same_nocase(c.peek(), "or")) break;
-    const std::string op = lower(c.peek());
+    if (!equal_ignoring_case(c.peek(), "and") && !equal_ignoring_case(c.peek(), "or")) break;
+    const std::string op = lower_case(c.peek());
     if (!joined_by.empty() && op != joined_by) return c.error("`and` and `or` cannot be mixed in one rule");
     joined_by = op;
     c.next();

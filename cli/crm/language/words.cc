@@ -9,8 +9,6 @@
 namespace systole::crm {
 namespace {
 
-char lower_ascii(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
-
 bool is_ascii_blank(char c) { return c == ' ' || c == '\t' || c == '\n' || c == '\r'; }
 
 // Whether a line can only be the rest of a statement.
@@ -171,7 +169,7 @@ const Words& clause_words() {
 
 bool is_clause_word(std::string_view word) {
   return std::ranges::any_of(clause_words(),
-                             [&](const std::string& each) { return same_nocase(each, word); });
+                             [&](const std::string& each) { return equal_ignoring_case(each, word); });
 }
 
 std::string quote(std::string_view value) {
@@ -198,17 +196,6 @@ std::string join(const Words& words, std::string_view separator) {
     joined += word;
   }
   return joined;
-}
-
-std::string lower(std::string_view text) {
-  std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(), lower_ascii);
-  return result;
-}
-
-bool same_nocase(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return lower_ascii(x) == lower_ascii(y); });
 }
 
 }  // namespace systole::crm

@@ -46,7 +46,4 @@ bool is_clause_word(std::string_view word);
 std::string quote(std::string_view value);
 std::string join(const Words& words, std::string_view separator);
 
-std::string lower(std::string_view text);
-bool same_nocase(std::string_view a, std::string_view b);
-
 }  // namespace systole::crm

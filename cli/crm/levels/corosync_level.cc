@@ -1,6 +1,7 @@
 // The corosync level: corosync.conf on this node and on the others, and the state of the membership.
 #include <algorithm>
 
+#include "base/text.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/levels/conf_options.h"
 #include "cli/crm/levels/node_files.h"
@@ -75,7 +76,8 @@ bool run_add_node(Shell& shell, const Invocation& call) {
       return fail(Errc::kInvalidArgument, "expected an address, then the node's host name");
     std::uint32_t highest = 0;
     for (const auto& node : conf.config().nodes) {
-      if (same_nocase(node.name, name)) return fail(Errc::kExists, "it has a node {} already", node.name);
+      if (equal_ignoring_case(node.name, name))
+        return fail(Errc::kExists, "it has a node {} already", node.name);
       highest = std::max(highest, raw(node.id));
     }
     return conf.with_node({NodeId{highest + 1}, name, {address}}).map(&ConfFile::text);
@@ -87,7 +89,7 @@ bool run_del_node(Shell& shell, const Invocation& call) {
   if (call.args.size() != 1) return shell.usage(call);
   const auto remove = [&](const ConfFile& conf) -> Result<std::string> {
     for (const auto& node : conf.config().nodes)
-      if (same_nocase(node.name, call.args[0]) ||
+      if (equal_ignoring_case(node.name, call.args[0]) ||
           std::ranges::find(node.addresses, call.args[0]) != node.addresses.end())
         return conf.without_node(node.name).map(&ConfFile::text);
     return fail(Errc::kNotFound, "no node has the address or name {}", call.args[0]);

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "base/sha256.h"
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/local_host.h"
@@ -31,14 +32,15 @@ Result<std::vector<ClusterHost>> cluster_hosts(Shell& shell, const Words& names)
     const auto is_own = [&](const bootstrap::InterfaceAddress& own) {
       return std::ranges::find(node.addresses, own.address) != node.addresses.end();
     };
-    all.push_back({node.name,
-                   node.addresses.empty() || node.addresses[0].empty() ? node.name : node.addresses[0],
-                   same_nocase(node.name, facts->name) || std::ranges::any_of(facts->addresses, is_own)});
+    all.push_back(
+        {node.name, node.addresses.empty() || node.addresses[0].empty() ? node.name : node.addresses[0],
+         equal_ignoring_case(node.name, facts->name) || std::ranges::any_of(facts->addresses, is_own)});
     known.push_back(node.name);
   }
   for (const auto& name : names) {
-    const auto host = std::ranges::find_if(
-        all, [&](const ClusterHost& each) { return same_nocase(each.name, name) || each.address == name; });
+    const auto host = std::ranges::find_if(all, [&](const ClusterHost& each) {
+      return equal_ignoring_case(each.name, name) || each.address == name;
+    });
     if (host == all.end())
       return fail(Errc::kNotFound, "{} is not a node in {}{}", name, shell.context().paths.conf,
                   cib::did_you_mean(name, known));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
 #include "cli/crm/commands/attribute_commands.h"
@@ -111,7 +112,7 @@ Result<void> take_advised_timeouts(Configuration& configuration, pugi::xml_node 
         always ? own_ops(configuration, primitive, action.name, "") : ops_of(primitive, action.name);
     if (!ops) return fail(ops.error());
     for (const auto op : *ops)
-      if (action.attribute("role").empty() || same_nocase(action.attribute("role"), attr(op, "role")))
+      if (action.attribute("role").empty() || equal_ignoring_case(action.attribute("role"), attr(op, "role")))
         set_attr(op, "timeout", action.attribute("timeout"));
   }
   return {};

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <vector>
 
+#include "base/secrets.h"
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "cli/crm/edit/fit.h"
 #include "cli/crm/language/xml.h"
@@ -68,12 +70,7 @@ std::string without(std::string_view text, std::string_view secret) {
 }  // namespace
 
 bool Redactor::is_secret(std::string_view name) const {
-  const std::string small = lower(name);
-  for (const std::string_view part :
-       {"passw", "passphrase", "pwd", "secret", "token", "community", "credential"})
-    if (small.find(part) != std::string::npos) return true;
-  return small.ends_with("key") || small.ends_with("pass") || small.ends_with("pw") ||
-         (also_secret_ && also_secret_(std::string(name)));
+  return is_secret_name(name) || (also_secret_ && also_secret_(std::string(name)));
 }
 
 void Redactor::hide(pugi::xml_attribute value) {
@@ -107,7 +104,7 @@ void Redactor::redact_tree(pugi::xml_node tree) {
 
 std::string Redactor::redact_inline(std::string text) {
   for (const std::string_view mark : {"passw", "passphrase", "secret", "pw=", "pw:", "pwd=", "://"}) {
-    const std::string small = lower(text);
+    const std::string small = lower_case(text);
     std::string kept;
     std::size_t done = 0;
     for (auto at = small.find(mark); at != std::string::npos; at = small.find(mark, std::max(at + 1, done))) {

@@ -1,10 +1,10 @@
 #include "cli/crm/levels/report.h"
 
-#include <regex.h>
-
 #include <algorithm>
 #include <filesystem>
 
+#include "base/pattern.h"
+#include "base/text.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/edit/fit.h"
@@ -28,7 +28,7 @@ struct ReportRequest {
 std::string journal_time(std::string time) {
   std::ranges::replace(time, '/', '-');
   const auto digits = time.find_first_not_of("0123456789");
-  const std::string suffix = digits == std::string::npos ? "" : lower(time.substr(digits));
+  const std::string suffix = digits == std::string::npos ? "" : lower_case(time.substr(digits));
   if (digits == 0 || digits > 2 || (suffix != "am" && suffix != "pm")) return time;
   return fmt::format("{:02}:00", std::stoi(time) % 12 + (suffix == "pm" ? 12 : 0));
 }
@@ -63,15 +63,10 @@ Result<ReportRequest> parse_report(const Words& args) {
 Result<Redactor> redactor_for(const Words& patterns) {
   if (patterns.empty()) return Redactor();
   const std::string any = fmt::format("^(({}))$", join(patterns, ")|("));
-  auto compiled = std::make_unique<regex_t>();
-  if (::regcomp(compiled.get(), any.c_str(), REG_EXTENDED | REG_NOSUB | REG_ICASE) != 0)
+  const auto pattern = std::make_shared<Pattern>(any, true);
+  if (!pattern->valid())
     return fail(Errc::kInvalidArgument, "-p needs a regular expression: {}", join(patterns, ", "));
-  const std::shared_ptr<regex_t> regex(compiled.release(), [](regex_t* done) {
-    ::regfree(done);
-    delete done;
-  });
-  return Redactor(
-      [regex](const std::string& name) { return ::regexec(regex.get(), name.c_str(), 0, nullptr, 0) == 0; });
+  return Redactor([pattern](const std::string& name) { return pattern->matches(name); });
 }
 
 // Collects what can be had; the rest is named in the description.

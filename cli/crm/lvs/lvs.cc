@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "balancer/config/load.h"
+#include "base/text.h"
 #include "cli/crm/commands/attribute_commands.h"
 #include "cli/crm/language/xml.h"
 
@@ -17,14 +18,6 @@ bool is_director(const Configuration& configuration, pugi::xml_node primitive) {
   if (const auto id = attr(primitive, "template"); !id.empty()) primitive = configuration.find(id);
   const auto type = attr(primitive, "type");
   return attr(primitive, "provider") == "systole" && (type == "LVS" || type == "ldirectord");
-}
-
-std::vector<std::string> drain_items(std::string text) {
-  std::ranges::replace(text, ',', ' ');
-  std::istringstream stream(text);
-  std::vector<std::string> items;
-  for (std::string item; stream >> item;) items.push_back(item);
-  return items;
 }
 
 // Port 0 stands for all ports.
@@ -159,7 +152,7 @@ Result<std::vector<DirectorResource>> director_resources(const Configuration& co
     if (name_of(node) == "primitive" && is_director(configuration, node) &&
         (ids.empty() || std::ranges::count(ids, id) > 0))
       found.push_back(
-          {node, id, drain_items(read_attribute(node, "instance_attributes", "drain").value_or(""))});
+          {node, id, split(read_attribute(node, "instance_attributes", "drain").value_or(""), ", \t\n")});
   });
   for (const std::string& id : ids)
     if (std::ranges::count(found, id, &DirectorResource::id) == 0)

@@ -7,11 +7,11 @@
 #include <string_view>
 #include <vector>
 
-namespace systole::pengine::engine {
+namespace systole {
 
 class Pattern {
  public:
-  explicit Pattern(std::string_view source);
+  explicit Pattern(std::string_view source, bool ignore_case = false);
   ~Pattern();
   Pattern(const Pattern&) = delete;
   Pattern& operator=(const Pattern&) = delete;
@@ -20,10 +20,11 @@ class Pattern {
   bool valid() const { return valid_; }
   // The match and its submatches; empty if the text does not match.
   std::vector<std::string> match(const std::string& text) const;
+  bool matches(const std::string& text) const { return !match(text).empty(); }
 
  private:
   regex_t compiled_{};
   bool valid_ = false;
 };
 
-}  // namespace systole::pengine::engine
+}  // namespace systole

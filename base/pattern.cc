@@ -1,10 +1,10 @@
-#include "pengine/config/pattern.h"
+#include "base/pattern.h"
 
 #include <array>
 
-#include "pengine/config/basics.h"
+#include "base/text.h"
 
-namespace systole::pengine::engine {
+namespace systole {
 namespace {
 
 // An upper bound of the size that repetitions expand to. The C library copies what "+" repeats, too.
@@ -18,8 +18,8 @@ bool is_modest(std::string_view source) {
     if (next == '+' && std::string_view(")+*?}").find(source[i]) != std::string_view::npos) size *= 2;
     if (source[i] != '{') continue;
     const std::string_view bounds = source.substr(i + 1, source.find('}', i) - i - 1);
-    const std::int64_t most =
-        std::max(parse_int(bounds).value_or(1), parse_int(bounds.substr(bounds.find(',') + 1)).value_or(1));
+    const std::int64_t most = std::max(leading_number<std::int64_t>(bounds, 1),
+                                       leading_number<std::int64_t>(bounds.substr(bounds.find(',') + 1), 1));
     size *= std::clamp<std::int64_t>(most, 1, kLargest);
   }
   return size <= kLargest;
@@ -27,8 +27,9 @@ bool is_modest(std::string_view source) {
 
 }  // namespace
 
-Pattern::Pattern(std::string_view source) {
-  valid_ = is_modest(source) && regcomp(&compiled_, std::string(source).c_str(), REG_EXTENDED) == 0;
+Pattern::Pattern(std::string_view source, bool ignore_case) {
+  valid_ = is_modest(source) && regcomp(&compiled_, std::string(source).c_str(),
+                                        REG_EXTENDED | (ignore_case ? REG_ICASE : 0)) == 0;
 }
 
 Pattern::~Pattern() {
@@ -47,4 +48,4 @@ std::vector<std::string> Pattern::match(const std::string& text) const {
   return matches;
 }
 
-}  // namespace systole::pengine::engine
+}  // namespace systole
