@@ -1,8 +1,9 @@
 # Our OCF agents, laid out in build/PRESET/resource.d as they are installed in /usr/lib/systole/agents: PROVIDER/TYPE.
 set(agents_dir ${CMAKE_BINARY_DIR}/resource.d)
 
+pkg_check_modules(LIBNL REQUIRED IMPORTED_TARGET GLOBAL libnl-3.0)
 component(agents
-  DIRECTORIES . ipaddr shared_address USES run_program)
+  DIRECTORIES . ipaddr shared_address USES run_program LINKS PkgConfig::LIBNL)
 program(agent_IPaddr2 SOURCES ipaddr/ip_main.cc USES agents)
 set_target_properties(agent_IPaddr2 PROPERTIES OUTPUT_NAME IPaddr2 RUNTIME_OUTPUT_DIRECTORY ${agents_dir}/systole)
 if(TARGET agents_test)

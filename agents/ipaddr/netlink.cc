@@ -7,13 +7,15 @@
 #include <sys/time.h>
 #include <unistd.h>
 
+#include <netlink/attr.h>
+#include <netlink/msg.h>
+#include <netlink/netlink.h>
 #include <cerrno>
 #include <cstring>
+#include <functional>
 
 namespace systole::agents {
 namespace {
-
-constexpr std::size_t kReceiveBuffer = 64 * 1024;
 
 Error system_error(const char* what, int number) {
   const Errc code = number == EEXIST          ? Errc::kExists
@@ -23,30 +25,19 @@ Error system_error(const char* what, int number) {
   return {code, fmt::format("{}: {}", what, std::strerror(number))};
 }
 
-Address address_of(const rtattr* attribute, bool v6) {
+Address address_of(const nlattr* attribute, bool v6) {
   Address address;
   address.v6 = v6;
-  std::memcpy(address.bytes.data(), RTA_DATA(attribute),
-              std::min<std::size_t>(RTA_PAYLOAD(attribute), address.size()));
+  nla_memcpy(address.bytes.data(), attribute, static_cast<int>(address.size()));
   return address;
 }
 
-// Calls `each` for the attributes that follow `header` in a message; what is cut short is left out.
+// Calls `each` for the attributes that follow `header` in a message.
 template <typename Header, typename Each>
 void attributes(const nlmsghdr* message, const Header* header, Each each) {
-  auto length = static_cast<int>(message->nlmsg_len) - static_cast<int>(NLMSG_LENGTH(sizeof *header));
-  auto* attribute =
-      reinterpret_cast<const rtattr*>(reinterpret_cast<const char*>(header) + NLMSG_ALIGN(sizeof *header));
-  while (RTA_OK(attribute, length)) {
-    each(attribute);
-    attribute = RTA_NEXT(attribute, length);
-  }
-}
-
-unsigned number_of(const rtattr* attribute) {
-  unsigned value = 0;
-  std::memcpy(&value, RTA_DATA(attribute), std::min<std::size_t>(RTA_PAYLOAD(attribute), sizeof value));
-  return value;
+  int left = nlmsg_attrlen(message, sizeof *header);
+  for (nlattr* at = nlmsg_attrdata(message, sizeof *header); nla_ok(at, left) != 0; at = nla_next(at, &left))
+    each(at);
 }
 
 Link read_link(const nlmsghdr* message, const ifinfomsg* info) {
@@ -57,12 +48,10 @@ Link read_link(const nlmsghdr* message, const ifinfomsg* info) {
             (info->ifi_flags & IFF_LOOPBACK) != 0,
             info->ifi_type == ARPHRD_ETHER,
             {}};
-  attributes(message, info, [&](const rtattr* a) {
-    if (a->rta_type == IFLA_IFNAME)
-      link.name.assign(static_cast<const char*>(RTA_DATA(a)),
-                       strnlen(static_cast<const char*>(RTA_DATA(a)), RTA_PAYLOAD(a)));
-    if (a->rta_type == IFLA_ADDRESS && RTA_PAYLOAD(a) == link.mac.size())
-      std::memcpy(link.mac.data(), RTA_DATA(a), link.mac.size());
+  attributes(message, info, [&](const nlattr* a) {
+    if (nla_type(a) == IFLA_IFNAME) link.name = nla_get_string(a);
+    if (nla_type(a) == IFLA_ADDRESS && nla_len(a) == std::ssize(link.mac))
+      std::memcpy(link.mac.data(), nla_data(a), link.mac.size());
   });
   return link;
 }
@@ -71,11 +60,11 @@ AddressEntry read_address(const nlmsghdr* message, const ifaddrmsg* info) {
   AddressEntry entry{
       static_cast<int>(info->ifa_index), {}, info->ifa_prefixlen, (info->ifa_flags & IFA_F_DADFAILED) != 0};
   bool local = false;
-  attributes(message, info, [&](const rtattr* a) {
+  attributes(message, info, [&](const nlattr* a) {
     // On a point-to-point link IFA_ADDRESS is the other end's.
-    if (a->rta_type == IFA_LOCAL || (a->rta_type == IFA_ADDRESS && !local))
+    if (nla_type(a) == IFA_LOCAL || (nla_type(a) == IFA_ADDRESS && !local))
       entry.address = address_of(a, info->ifa_family == AF_INET6);
-    local = local || a->rta_type == IFA_LOCAL;
+    local = local || nla_type(a) == IFA_LOCAL;
   });
   return entry;
 }
@@ -84,148 +73,104 @@ std::optional<Route> read_route(const nlmsghdr* message, const rtmsg* info) {
   if (info->rtm_type != RTN_UNICAST || info->rtm_table != RT_TABLE_MAIN) return std::nullopt;
   Route route{{}, info->rtm_dst_len, 0, true, 0};
   route.destination.v6 = info->rtm_family == AF_INET6;
-  attributes(message, info, [&](const rtattr* a) {
-    if (a->rta_type == RTA_DST) route.destination = address_of(a, route.destination.v6);
-    if (a->rta_type == RTA_OIF) route.link = static_cast<int>(number_of(a));
-    if (a->rta_type == RTA_PRIORITY) route.metric = number_of(a);
-    if (a->rta_type == RTA_GATEWAY || a->rta_type == RTA_VIA) route.on_link = false;
+  attributes(message, info, [&](const nlattr* a) {
+    if (nla_type(a) == RTA_DST) route.destination = address_of(a, route.destination.v6);
+    if (nla_type(a) == RTA_OIF) route.link = static_cast<int>(nla_get_u32(a));
+    if (nla_type(a) == RTA_PRIORITY) route.metric = nla_get_u32(a);
+    if (nla_type(a) == RTA_GATEWAY || nla_type(a) == RTA_VIA) route.on_link = false;
   });
   return route;
 }
 
-}  // namespace
-
-struct Netlink::Message {
-  alignas(nlmsghdr) char buffer[512] = {};
-
-  nlmsghdr* header() { return reinterpret_cast<nlmsghdr*>(buffer); }
+// One request and its answers.
+class Exchange {
+ public:
   template <typename Body>
-  Body* body(int type, int flags) {
-    header()->nlmsg_len = NLMSG_LENGTH(sizeof(Body));
-    header()->nlmsg_type = static_cast<std::uint16_t>(type);
-    header()->nlmsg_flags = static_cast<std::uint16_t>(NLM_F_REQUEST | flags);
-    return static_cast<Body*>(NLMSG_DATA(header()));
+  Exchange(int type, int flags, Body body) : request_(nlmsg_alloc_simple(type, flags), nlmsg_free) {
+    if (!request_ || nlmsg_append(request_.get(), &body, sizeof body, NLMSG_ALIGNTO) < 0) error_ = ENOMEM;
   }
-  void attribute(unsigned short type, const void* data, std::size_t size) {
-    auto* at = reinterpret_cast<rtattr*>(buffer + NLMSG_ALIGN(header()->nlmsg_len));
-    at->rta_type = type;
-    at->rta_len = static_cast<unsigned short>(RTA_LENGTH(size));
-    std::memcpy(RTA_DATA(at), data, size);
-    header()->nlmsg_len = static_cast<unsigned>(NLMSG_ALIGN(header()->nlmsg_len) + RTA_ALIGN(at->rta_len));
+
+  void attribute(int type, const void* data, std::size_t size) {
+    if (error_ == 0 && nla_put(request_.get(), type, static_cast<int>(size), data) < 0) error_ = EMSGSIZE;
   }
+
+  // kConflict: the kernel's table changed during a dump.
+  Result<void> run(nl_sock* socket, const char* what, std::function<void(const nlmsghdr*)> read = {}) {
+    const auto on_answer = [](nl_msg* answer, void* reader) -> int {
+      if (const auto& call = *static_cast<decltype(read)*>(reader)) call(nlmsg_hdr(answer));
+      return NL_OK;
+    };
+    // libnl's own codes merge several values of errno.
+    const auto on_error = [](sockaddr_nl*, nlmsgerr* answer, void* error) -> int {
+      *static_cast<int*>(error) = -answer->error;
+      return NL_STOP;
+    };
+    nl_socket_modify_cb(socket, NL_CB_VALID, NL_CB_CUSTOM, on_answer, &read);
+    nl_socket_modify_err_cb(socket, NL_CB_CUSTOM, on_error, &error_);
+    int status = error_ == 0 ? nl_send_auto(socket, request_.get()) : -NLE_FAILURE;
+    if (status >= 0) status = nl_recvmsgs_default(socket);
+    if (error_ != 0) return fail(system_error(what, error_));
+    if (status >= 0) return {};
+    return fail(status == -NLE_DUMP_INTR ? Errc::kConflict : Errc::kIo, "{}: {}", what, nl_geterror(status));
+  }
+
+ private:
+  std::unique_ptr<nl_msg, void (*)(nl_msg*)> request_;
+  int error_ = 0;
 };
 
-Result<Netlink> Netlink::open() {
-  const int fd = ::socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
-  if (fd < 0) return fail(system_error("opening a netlink socket", errno));
-  const timeval limit{5, 0};
-  ::setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-  return Netlink(fd);
-}
+unsigned char family_of(bool v6) { return v6 ? AF_INET6 : AF_INET; }
 
-Netlink::Netlink(Netlink&& other) noexcept : fd_(std::exchange(other.fd_, -1)) {}
-
-Netlink::~Netlink() {
-  if (fd_ >= 0) ::close(fd_);
-}
-
-// True: complete. False: the kernel's table changed under the dump, which is then to be taken again.
-template <typename Handle>
-Result<bool> Netlink::dump_once(int type, int family, Handle& handle) {
-  Message request;
-  request.body<rtmsg>(type, NLM_F_DUMP)->rtm_family = static_cast<unsigned char>(family);
-  request.header()->nlmsg_seq = ++sequence_;
-  if (::send(fd_, request.buffer, request.header()->nlmsg_len, 0) < 0)
-    return fail(system_error("asking the kernel", errno));
-  bool consistent = true;
-  std::vector<char> buffer(kReceiveBuffer);
-  while (true) {
-    const ssize_t got = ::recv(fd_, buffer.data(), buffer.size(), 0);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) return fail(system_error("reading the kernel's answer", got == 0 ? EIO : errno));
-    auto left = static_cast<unsigned>(got);
-    for (auto* m = reinterpret_cast<const nlmsghdr*>(buffer.data()); NLMSG_OK(m, left);
-         m = NLMSG_NEXT(m, left)) {
-      if (m->nlmsg_seq != sequence_) continue;
-      if ((m->nlmsg_flags & NLM_F_DUMP_INTR) != 0) consistent = false;
-      if (m->nlmsg_type == NLMSG_DONE) return consistent;
-      if (m->nlmsg_type == NLMSG_ERROR)
-        return fail(
-            system_error("reading the kernel's tables", -static_cast<const nlmsgerr*>(NLMSG_DATA(m))->error));
-      handle(m);
-    }
-  }
-}
-
-template <typename Handle>
-Result<void> Netlink::dump(int type, int family, Handle handle) {
+template <typename Entry, typename Header, typename Read>
+Result<std::vector<Entry>> dump(nl_sock* socket, int type, Header header, Read read) {
   for (int attempt = 0; attempt < 10; ++attempt) {
-    auto complete = dump_once(type, family, handle);
-    if (!complete) return fail(complete.error());
-    if (*complete) return {};
-    handle(nullptr);  // Begin again.
+    std::vector<Entry> found;
+    const auto add = [&](const nlmsghdr* message) {
+      if (const std::optional<Entry> entry = read(message, static_cast<const Header*>(nlmsg_data(message))))
+        found.push_back(*entry);
+    };
+    const auto done = Exchange(type, NLM_F_DUMP, header).run(socket, "reading the kernel's tables", add);
+    if (done) return found;
+    if (done.error().code != Errc::kConflict) return fail(done.error());
   }
   return fail(Errc::kIo, "the kernel's tables keep changing while they are read");
 }
 
+ifaddrmsg address_header(const Address& address, unsigned prefix, int link) {
+  return {.ifa_family = family_of(address.v6),
+          .ifa_prefixlen = static_cast<unsigned char>(prefix),
+          .ifa_index = static_cast<unsigned>(link)};
+}
+
+}  // namespace
+
+Result<Netlink> Netlink::open() {
+  Netlink netlink;
+  netlink.socket_.reset(nl_socket_alloc(), nl_socket_free);
+  if (const int status = netlink.socket_ ? nl_connect(netlink.socket_.get(), NETLINK_ROUTE) : -NLE_NOMEM;
+      status < 0)
+    return fail(Errc::kIo, "opening a netlink socket: {}", nl_geterror(status));
+  const timeval limit{5, 0};
+  ::setsockopt(nl_socket_get_fd(netlink.socket_.get()), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
+  return netlink;
+}
+
 Result<std::vector<Link>> Netlink::links() {
-  std::vector<Link> found;
-  return dump(RTM_GETLINK, AF_UNSPEC,
-              [&](const nlmsghdr* m) {
-                if (m == nullptr) return found.clear();
-                if (m->nlmsg_type == RTM_NEWLINK)
-                  found.push_back(read_link(m, static_cast<const ifinfomsg*>(NLMSG_DATA(m))));
-              })
-      .map([&] { return std::move(found); });
+  return dump<Link>(socket_.get(), RTM_GETLINK, ifinfomsg{}, read_link);
 }
 
 Result<std::vector<AddressEntry>> Netlink::addresses(bool v6) {
-  std::vector<AddressEntry> found;
-  return dump(RTM_GETADDR, v6 ? AF_INET6 : AF_INET,
-              [&](const nlmsghdr* m) {
-                if (m == nullptr) return found.clear();
-                if (m->nlmsg_type == RTM_NEWADDR)
-                  found.push_back(read_address(m, static_cast<const ifaddrmsg*>(NLMSG_DATA(m))));
-              })
-      .map([&] { return std::move(found); });
+  return dump<AddressEntry>(socket_.get(), RTM_GETADDR, ifaddrmsg{.ifa_family = family_of(v6)}, read_address);
 }
 
 Result<std::vector<Route>> Netlink::routes(bool v6) {
-  std::vector<Route> found;
-  return dump(RTM_GETROUTE, v6 ? AF_INET6 : AF_INET,
-              [&](const nlmsghdr* m) {
-                if (m == nullptr) return found.clear();
-                if (m->nlmsg_type != RTM_NEWROUTE) return;
-                if (const auto route = read_route(m, static_cast<const rtmsg*>(NLMSG_DATA(m))))
-                  found.push_back(*route);
-              })
-      .map([&] { return std::move(found); });
-}
-
-Result<void> Netlink::change(Message& message, const char* what) {
-  message.header()->nlmsg_seq = ++sequence_;
-  if (::send(fd_, message.buffer, message.header()->nlmsg_len, 0) < 0) return fail(system_error(what, errno));
-  alignas(nlmsghdr) char buffer[8192];
-  while (true) {
-    const ssize_t got = ::recv(fd_, buffer, sizeof buffer, 0);
-    if (got < 0 && errno == EINTR) continue;
-    if (got <= 0) return fail(system_error(what, got == 0 ? EIO : errno));
-    const auto* m = reinterpret_cast<const nlmsghdr*>(buffer);
-    if (!NLMSG_OK(m, static_cast<unsigned>(got)) || m->nlmsg_seq != sequence_ || m->nlmsg_type != NLMSG_ERROR)
-      continue;
-    const int error = static_cast<const nlmsgerr*>(NLMSG_DATA(m))->error;
-    if (error == 0) return {};
-    return fail(system_error(what, -error));
-  }
+  return dump<Route>(socket_.get(), RTM_GETROUTE, rtmsg{.rtm_family = family_of(v6)}, read_route);
 }
 
 Result<void> Netlink::add_address(const Address& address, const Placement& placement,
                                   const AddressOptions& options) {
-  Message message;
-  auto* info = message.body<ifaddrmsg>(RTM_NEWADDR, NLM_F_ACK | NLM_F_CREATE | NLM_F_EXCL);
-  info->ifa_family = address.v6 ? AF_INET6 : AF_INET;
-  info->ifa_prefixlen = static_cast<unsigned char>(placement.prefix);
-  info->ifa_index = static_cast<unsigned>(placement.link.index);
+  Exchange message(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL,
+                   address_header(address, placement.prefix, placement.link.index));
   message.attribute(IFA_LOCAL, address.bytes.data(), address.size());
   message.attribute(IFA_ADDRESS, address.bytes.data(), address.size());
   if (placement.broadcast) message.attribute(IFA_BROADCAST, placement.broadcast->bytes.data(), 4);
@@ -240,27 +185,18 @@ Result<void> Netlink::add_address(const Address& address, const Placement& place
     life.ifa_valid = 0xffffffffU;
     message.attribute(IFA_CACHEINFO, &life, sizeof life);
   }
-  return change(message, "adding the address");
+  return message.run(socket_.get(), "adding the address");
 }
 
 Result<void> Netlink::delete_address(const AddressEntry& entry) {
-  Message message;
-  auto* info = message.body<ifaddrmsg>(RTM_DELADDR, NLM_F_ACK);
-  info->ifa_family = entry.address.v6 ? AF_INET6 : AF_INET;
-  info->ifa_prefixlen = static_cast<unsigned char>(entry.prefix);
-  info->ifa_index = static_cast<unsigned>(entry.link);
+  Exchange message(RTM_DELADDR, 0, address_header(entry.address, entry.prefix, entry.link));
   message.attribute(IFA_LOCAL, entry.address.bytes.data(), entry.address.size());
-  return change(message, "removing the address");
+  return message.run(socket_.get(), "removing the address");
 }
 
 Result<void> Netlink::set_up(int link) {
-  Message message;
-  auto* info = message.body<ifinfomsg>(RTM_NEWLINK, NLM_F_ACK);
-  info->ifi_family = AF_UNSPEC;
-  info->ifi_index = link;
-  info->ifi_flags = IFF_UP;
-  info->ifi_change = IFF_UP;
-  return change(message, "setting the interface up");
+  Exchange message(RTM_NEWLINK, 0, ifinfomsg{.ifi_index = link, .ifi_flags = IFF_UP, .ifi_change = IFF_UP});
+  return message.run(socket_.get(), "setting the interface up");
 }
 
 }  // namespace systole::agents

@@ -3,7 +3,10 @@
 
 #include <vector>
 
+#include <memory>
 #include "agents/ipaddr/address_plan.h"
+
+struct nl_sock;
 
 namespace systole::agents {
 
@@ -16,9 +19,6 @@ struct AddressOptions {
 class Netlink {
  public:
   static Result<Netlink> open();  // kIo.
-  Netlink(Netlink&& other) noexcept;
-  Netlink& operator=(Netlink&&) = delete;
-  ~Netlink();
 
   Result<std::vector<Link>> links();
   Result<std::vector<AddressEntry>> addresses(bool v6);
@@ -29,16 +29,9 @@ class Netlink {
   Result<void> set_up(int link);
 
  private:
-  explicit Netlink(int fd) : fd_(fd) {}
-  struct Message;
-  Result<void> change(Message& message, const char* what);
-  template <typename Handle>
-  Result<void> dump(int type, int family, Handle handle);
-  template <typename Handle>
-  Result<bool> dump_once(int type, int family, Handle& handle);
+  Netlink() = default;
 
-  int fd_;
-  unsigned sequence_ = 0;
+  std::shared_ptr<nl_sock> socket_;
 };
 
 }  // namespace systole::agents

@@ -42,8 +42,8 @@ Ocf run_director(const std::string& program, std::string_view action) {
   std::string command(action);
   if (action == "monitor") command = "status";
   if (action == "validate-all") command = "validate";
-  const auto end =
-      run_program({.words = {program, "--resource", resource_name(), command}, .with_errors = true});
+  const auto end = run_program(
+      {.words = {program, "--resource", resource_name(), command}, .capture = ProgramCall::Capture::kMerged});
   if (!end) {
     exit_reason(end.error().message);
     return end.error().code == Errc::kNotFound ? Ocf::kNotInstalled : Ocf::kGeneric;

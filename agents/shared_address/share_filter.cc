@@ -19,7 +19,7 @@ namespace {
 
 // Its output. kNotFound: the program is not installed; kIo: it failed.
 Result<std::string> run_nft(const std::string& commands) {
-  const auto end = run_program({.words = {"nft", "-n", commands}, .with_errors = true});
+  const auto end = run_program({.words = {"nft", "-n", commands}, .capture = ProgramCall::Capture::kMerged});
   if (!end && end.error().code == Errc::kNotFound)
     return fail(Errc::kNotFound, "a shared address needs the program nft: install the package nftables");
   if (!end) return fail(end.error());

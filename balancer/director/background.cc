@@ -3,8 +3,6 @@
 #include <fcntl.h>
 #include <grp.h>
 #include <pwd.h>
-#include <sys/mman.h>
-#include <sys/wait.h>
 
 #include <condition_variable>
 #include <csignal>
@@ -13,15 +11,12 @@
 #include <mutex>
 #include <thread>
 
-#include "base/os/fd.h"
+#include "base/os/run_program.h"
 
 namespace systole::balancer {
 namespace {
 
-struct Identity {
-  uid_t user;
-  gid_t group;
-};
+using Identity = ProgramCall::Identity;
 
 Result<std::optional<Identity>> identity_for(const Command& command) {
   if (command.user.empty()) return std::nullopt;
@@ -38,37 +33,6 @@ Result<std::optional<Identity>> identity_for(const Command& command) {
   if (found_group == nullptr) return fail(Errc::kNotFound, "there is no group {}", command.group);
   identity.group = entry.gr_gid;
   return identity;
-}
-
-// In the child of a process with threads: nothing here may allocate.
-[[noreturn]] void become_command(char* const* arguments, const std::optional<Identity>& identity, int input) {
-  setsid();
-  signal(SIGPIPE, SIG_DFL);
-  dup2(input, STDIN_FILENO);
-  close_range(STDERR_FILENO + 1, ~0U, 0);
-  if (identity &&
-      (setgroups(1, &identity->group) != 0 || setgid(identity->group) != 0 || setuid(identity->user) != 0)) {
-    _exit(126);
-  }
-  execvp(arguments[0], arguments);
-  _exit(127);
-}
-
-Result<void> await_command(pid_t child, Seconds timeout) {
-  const Time deadline = std::chrono::steady_clock::now() + timeout;
-  int status = 0;
-  while (waitpid(child, &status, WNOHANG) == 0) {
-    if (std::chrono::steady_clock::now() > deadline) {
-      kill(-child, SIGKILL);
-      waitpid(child, &status, 0);
-      return fail(Errc::kTimeout, "it was killed after {} s", timeout.count());
-    }
-    std::this_thread::sleep_for(Milliseconds(10));
-  }
-  if (WIFSIGNALED(status)) return fail(Errc::kIo, "it was ended by signal {}", WTERMSIG(status));
-  if (WEXITSTATUS(status) == 127) return fail(Errc::kNotFound, "it is missing or not executable");
-  if (WEXITSTATUS(status) != 0) return fail(Errc::kIo, "it exited with status {}", WEXITSTATUS(status));
-  return {};
 }
 
 }  // namespace
@@ -126,17 +90,16 @@ bool Worker::wait_until_idle(Time deadline) {
 Result<void> run_command(const Command& command, const std::string& input, Seconds timeout) {
   const auto identity = identity_for(command);
   if (!identity) return fail(identity.error());
-  const Fd file(memfd_create("input", MFD_CLOEXEC));
-  if (!file.open() || pwrite(file.get(), input.data(), input.size(), 0) < 0) {
-    return fail(Errc::kIo, "cannot prepare its input: {}", std::strerror(errno));
-  }
-  std::vector<std::string> words = command.words;
-  std::vector<char*> arguments(words.size() + 1);
-  for (std::size_t i = 0; i < words.size(); ++i) arguments[i] = words[i].data();
-  const pid_t child = fork();
-  if (child < 0) return fail(Errc::kIo, "cannot start it: {}", std::strerror(errno));
-  if (child == 0) become_command(arguments.data(), *identity, file.get());
-  return await_command(child, timeout);
+  const auto end =
+      run_program({command.words, {}, input, ProgramCall::Capture::kNothing, timeout, true, *identity});
+  if (!end && end.error().code == Errc::kTimeout)
+    return fail(Errc::kTimeout, "it was killed after {} s", timeout.count());
+  if (!end && end.error().code == Errc::kNotFound)
+    return fail(Errc::kNotFound, "it is missing or not executable");
+  if (!end) return fail(end.error());
+  if (end->signal != 0) return fail(Errc::kIo, "it was ended by signal {}", end->signal);
+  if (end->code != 0) return fail(Errc::kIo, "it exited with status {}", end->code);
+  return {};
 }
 
 }  // namespace systole::balancer

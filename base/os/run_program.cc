@@ -1,7 +1,6 @@
 #include "base/os/run_program.h"
 
 #include <poll.h>
-#include <spawn.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -12,12 +11,14 @@
 #include <csignal>
 #include <cstring>
 
+#include <fcntl.h>
+#include <grp.h>
 #include "base/os/fd.h"
 
 namespace systole {
 namespace {
 
-constexpr off_t kOutputKept = 1 << 20, kOutputAllowed = 64 << 20;
+constexpr off_t kOutputAllowed = 64 << 20;
 
 std::vector<char*> pointers_to(std::vector<std::string>& strings) {
   std::vector<char*> pointers;
@@ -32,43 +33,80 @@ off_t size_of(const Fd& file) {
   return ::fstat(file.get(), &about) == 0 ? about.st_size : 0;
 }
 
-Result<pid_t> start_program(ProgramCall& call, const Fd& output) {
-  const Fd input(::memfd_create("input", MFD_CLOEXEC));
-  if (!output.open() || !input.open() ||
-      ::pwrite(input.get(), call.input.data(), call.input.size(), 0) != std::ssize(call.input))
-    return fail(Errc::kIo, "Could not run {}: {}", call.words.front(), std::strerror(errno));
-  posix_spawn_file_actions_t files;
-  ::posix_spawn_file_actions_init(&files);
-  ::posix_spawn_file_actions_adddup2(&files, input.get(), STDIN_FILENO);
-  ::posix_spawn_file_actions_adddup2(&files, output.get(), STDOUT_FILENO);
-  if (call.with_errors) ::posix_spawn_file_actions_adddup2(&files, output.get(), STDERR_FILENO);
-  pid_t pid = 0;
-  const int error =
-      ::posix_spawnp(&pid, call.words.front().c_str(), &files, nullptr, pointers_to(call.words).data(),
-                     call.environment ? pointers_to(*call.environment).data() : environ);
-  ::posix_spawn_file_actions_destroy(&files);
-  if (error == 0) return pid;
-  return fail(error == ENOENT ? Errc::kNotFound : Errc::kIo, "Could not run {}: {}", call.words.front(),
-              std::strerror(error));
+// Files in memory, because a pipe would stay open in what the program leaves running.
+struct Streams {
+  Fd input{::memfd_create("input", MFD_CLOEXEC)}, output{::memfd_create("output", MFD_CLOEXEC)},
+      errors{::memfd_create("errors", MFD_CLOEXEC)};
+};
+
+std::string content_of(const Fd& file, std::size_t most) {
+  std::string text(std::min(static_cast<std::size_t>(size_of(file)), most), '\0');
+  text.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(::pread(file.get(), text.data(), text.size(), 0), 0)));
+  return text;
+}
+
+// In the child of a process that may have threads: nothing here may allocate.
+bool prepare_child(const ProgramCall& call, const Streams& streams) {
+  using enum ProgramCall::Capture;
+  if (call.own_session) ::setsid();
+  ::signal(SIGPIPE, SIG_DFL);
+  ::dup2(streams.input.get(), STDIN_FILENO);
+  if (call.capture != kNothing) ::dup2(streams.output.get(), STDOUT_FILENO);
+  if (call.capture == kMerged) ::dup2(streams.output.get(), STDERR_FILENO);
+  if (call.capture == kApart) ::dup2(streams.errors.get(), STDERR_FILENO);
+  ::close_range(STDERR_FILENO + 1, ~0U, CLOSE_RANGE_CLOEXEC);
+  const auto& who = call.identity;
+  return !who || (::setgroups(1, &who->group) == 0 && ::setgid(who->group) == 0 && ::setuid(who->user) == 0);
+}
+
+Result<pid_t> start_program(ProgramCall& call, const Streams& streams) {
+  const auto failure = [&](int error) {
+    return fail(error == ENOENT ? Errc::kNotFound : Errc::kIo, "Could not run {}: {}", call.words.front(),
+                std::strerror(error));
+  };
+  int ends[2];
+  if (::fcntl(streams.output.get(), F_SETFL, O_APPEND) != 0 ||
+      ::fcntl(streams.errors.get(), F_SETFL, O_APPEND) != 0 ||
+      ::pwrite(streams.input.get(), call.input.data(), call.input.size(), 0) != std::ssize(call.input) ||
+      ::pipe2(ends, O_CLOEXEC) != 0)
+    return failure(errno);
+  Fd from_child(ends[0]), to_parent(ends[1]);  // Carries errno if the program does not start.
+  const std::vector<char*> arguments = pointers_to(call.words);
+  const std::vector<char*> variables =
+      call.environment ? pointers_to(*call.environment) : std::vector<char*>();
+  const pid_t pid = ::fork();
+  if (pid < 0) return failure(errno);
+  int error = 0;
+  if (pid == 0) {
+    if (prepare_child(call, streams))
+      ::execvpe(arguments[0], arguments.data(), call.environment ? variables.data() : environ);
+    error = errno;
+    ::_exit(::write(to_parent.get(), &error, sizeof error) > 0 ? 0 : 127);
+  }
+  to_parent.reset();
+  if (TEMP_FAILURE_RETRY(::read(from_child.get(), &error, sizeof error)) <= 0) return pid;
+  ::waitpid(pid, nullptr, 0);
+  return failure(error);
 }
 
 // The status that waitpid() gives.
-Result<int> await_program(const ProgramCall& call, pid_t pid, const Fd& output) {
+Result<int> await_program(const ProgramCall& call, pid_t pid, const Streams& streams) {
   const auto began = std::chrono::steady_clock::now();
   const Fd process(static_cast<int>(::syscall(SYS_pidfd_open, pid, 0)));  // Without one, poll() only sleeps.
-  std::string problem;
+  std::optional<Error> problem;
   for (;;) {
     int status = 0;
     const pid_t ended = ::waitpid(pid, &status, WNOHANG);
     if (ended < 0)
       return fail(Errc::kIo, "Could not wait for {}: {}", call.words.front(), std::strerror(errno));
-    if (ended == pid && problem.empty()) return status;
-    if (ended == pid) return fail(Errc::kIo, "{} {}", call.words.front(), problem);
-    if (size_of(output) > kOutputAllowed)
-      problem = fmt::format("printed more than {} MiB", kOutputAllowed >> 20);
+    if (ended == pid && !problem) return status;
+    if (ended == pid) return fail(problem->code, "{} {}", call.words.front(), problem->message);
+    if (size_of(streams.output) + size_of(streams.errors) > kOutputAllowed)
+      problem = {Errc::kIo, fmt::format("printed more than {} MiB", kOutputAllowed >> 20)};
     if (call.timeout && std::chrono::steady_clock::now() - began > *call.timeout)
-      problem = fmt::format("did not finish within {} s", call.timeout->count());
-    if (!problem.empty()) ::kill(pid, SIGKILL);
+      problem = {Errc::kTimeout, fmt::format("did not finish within {} s", to_ms(*call.timeout) / 1000)};
+    if (problem) ::kill(call.own_session ? -pid : pid, SIGKILL);
     pollfd exit{process.get(), POLLIN, 0};
     ::poll(&exit, 1, 20);
   }
@@ -76,18 +114,16 @@ Result<int> await_program(const ProgramCall& call, pid_t pid, const Fd& output) 
 
 }  // namespace
 
-// Output goes to a file in memory, because a pipe would stay open in what the program leaves running.
 Result<ProgramEnd> run_program(ProgramCall call) {
   if (call.words.empty()) return fail(Errc::kInvalidArgument, "The command is empty");
-  const Fd output(::memfd_create("output", MFD_CLOEXEC));
+  const Streams streams;
   const auto status =
-      start_program(call, output).and_then([&](pid_t pid) { return await_program(call, pid, output); });
+      start_program(call, streams).and_then([&](pid_t pid) { return await_program(call, pid, streams); });
   if (!status) return fail(status.error());
-  ProgramEnd end{WIFEXITED(*status) ? WEXITSTATUS(*status) : 128 + WTERMSIG(*status),
-                 std::string(static_cast<std::size_t>(std::min(size_of(output), kOutputKept)), '\0')};
-  const ssize_t size = ::pread(output.get(), end.output.data(), end.output.size(), 0);
-  end.output.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-  return end;
+  const int signal = WIFSIGNALED(*status) ? WTERMSIG(*status) : 0;
+  return ProgramEnd{signal == 0 ? WEXITSTATUS(*status) : 128 + signal,
+                    content_of(streams.output, call.most_kept), content_of(streams.errors, call.most_kept),
+                    signal};
 }
 
 }  // namespace systole

@@ -1,31 +1,46 @@
-// Runs a program to its end and returns what it printed. It blocks, so it is for agents and tools, not for
-// the daemon. The program stays in the caller's process group.
+// Runs a program to its end and returns what it printed. It blocks, so it is for agents, tools and worker
+// threads, not for the daemon.
 #pragma once
 
-#include <chrono>
+#include <sys/types.h>
 #include <optional>
 #include <string>
 #include <vector>
-
 #include "base/result.h"
+#include "base/time.h"
 
 namespace systole {
 
 struct ProgramCall {
+  enum class Capture {
+    kOutput,  // Standard error stays the caller's.
+    kMerged,  // Both streams go into the output.
+    kApart,
+    kNothing,
+  };
+  struct Identity {
+    uid_t user = 0;
+    gid_t group = 0;
+  };
+
   std::vector<std::string> words;  // The first is searched in PATH unless it has a slash.
   std::optional<std::vector<std::string>> environment;  // NAME=VALUE; by default the caller's.
   std::string input;
-  bool with_errors = false;  // Standard error goes into the output too, instead of to the caller's.
-  std::optional<std::chrono::seconds> timeout;
+  Capture capture = Capture::kOutput;
+  std::optional<Duration> timeout;
+  bool own_session = false;  // A timeout then kills what it has started, too.
+  std::optional<Identity> identity;
+  std::size_t most_kept = 1 << 20;  // Bytes of each stream.
 };
 
 struct ProgramEnd {
-  int code = 0;        // Exit status, or 128 plus the signal.
-  std::string output;  // The first MiB.
+  int code = 0;  // Exit status, or 128 plus the signal.
+  std::string output, errors;
+  int signal = 0;
 };
 
-// kNotFound: there is no such program. kIo: it could not be started, or it was killed because it ran out of
-// time or printed more than 64 MiB. Processes that it leaves running are not waited for.
+// kNotFound: there is no such program. kTimeout. kIo: it could not be started, or it was killed because it
+// printed more than 64 MiB. Processes that it leaves running are not waited for.
 Result<ProgramEnd> run_program(ProgramCall call);
 
 }  // namespace systole

@@ -10,7 +10,7 @@ TEST(RunProgram, PassesInputAndEnvironmentAndReturnsOutputAndStatus) {
       run_program({.words = {"sh", "-c", "read -r line; echo $line $name; echo warning >&2; exit 3"},
                    .environment = std::vector<std::string>{"name=n1"},
                    .input = "node\n",
-                   .with_errors = true});
+                   .capture = ProgramCall::Capture::kMerged});
   ASSERT_TRUE(end);
   EXPECT_EQ(end->code, 3);
   EXPECT_EQ(end->output, "node n1\nwarning\n");

@@ -26,9 +26,9 @@ class AgentTool : public ::testing::Test {
   void TearDown() override {
     EXPECT_TRUE(write_file(path_, script_, 0755));
     EXPECT_TRUE(
-        run_program({path_, "stop"},
-                    {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESOURCE_INSTANCE=agent-test"}, "",
-                    Seconds(60)));
+        run_isolated({path_, "stop"},
+                     {"PATH=/usr/bin:/bin", "HA_RSCTMP=" + directory_, "OCF_RESOURCE_INSTANCE=agent-test"},
+                     "", Seconds(60)));
     std::filesystem::remove_all(directory_);
   }
 
@@ -59,11 +59,11 @@ class AgentTool : public ::testing::Test {
     EXPECT_EQ(::kill(pid, SIGKILL), 0);
   }
 
-  Ran traced(const std::string& action, const std::string& where) {
-    return run_program({path_, action},
-                       {"PATH=/usr/bin:/bin", "OCF_RESOURCE_INSTANCE=web", "HA_RSCTMP=" + directory_,
-                        "OCF_RESKEY_trace_ra=1", "OCF_RESKEY_" + where},
-                       "", Seconds(60))
+  ProgramEnd traced(const std::string& action, const std::string& where) {
+    return run_isolated({path_, action},
+                        {"PATH=/usr/bin:/bin", "OCF_RESOURCE_INSTANCE=web", "HA_RSCTMP=" + directory_,
+                         "OCF_RESKEY_trace_ra=1", "OCF_RESKEY_" + where},
+                        "", Seconds(60))
         .value();
   }
 

@@ -65,8 +65,8 @@ Result<Answer> LocalSubject::run(const std::string& action, const Parameters& pa
   for (const auto& [name, value] : all) variables.push_back(fmt::format("{}={}", name, value));
 
   const auto began = std::chrono::steady_clock::now();
-  Result<Ran> ran;
-  Descendants::while_collecting([&] { ran = run_program({path_, action}, variables, "", timeout); });
+  Result<ProgramEnd> ran;
+  Descendants::while_collecting([&] { ran = run_isolated({path_, action}, variables, "", timeout); });
   if (!ran) return fail(std::move(ran.error()));
   return Answer{ran->code, std::move(ran->output), std::move(ran->errors),
                 std::chrono::duration_cast<Milliseconds>(std::chrono::steady_clock::now() - began)};

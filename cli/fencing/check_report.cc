@@ -8,6 +8,7 @@
 #include "cli/fencing/outage.h"
 #include "cli/session/live_session.h"
 #include "cli/session/output.h"
+#include "report/format/json_line.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::cli {
@@ -198,45 +199,49 @@ std::string target_text(const FenceCheck& check, const FenceCheck::Target& targe
                                      tenths_text(check.detection_ms()), tenths_text(target.fencing_ms())));
 }
 
-template <typename Items, typename Format>
-std::string json_array(const Items& items, Format format) {
-  std::string text;
-  for (const auto& item : items) text += (text.empty() ? "" : ",") + format(item);
-  return "[" + text + "]";
+OrderedJson number_if(bool known, std::uint64_t number) {
+  return known ? OrderedJson(number) : OrderedJson();
 }
 
-std::string device_json(const FenceCheck::Device& device) {
-  return fmt::format(R"({{"id":{},"agent":{},"outlet":{},"miswired":{},"readings":{}}})",
-                     json_string(device.id()), json_string(device.agent()), json_string(device.outlet()),
-                     device.miswired(), json_array(device.readings(), [](const Reading& r) {
-                       return fmt::format(R"({{"from":{},"state":"{}","message":{},"took_ms":{}}})",
-                                          json_string(r.from()), reading_word(r), json_string(r.message()),
-                                          r.took_ms());
-                     }));
+OrderedJson device_json(const FenceCheck::Device& device) {
+  const auto reading_json = [](const Reading& r) {
+    return OrderedJson{
+        {"from", r.from()}, {"state", reading_word(r)}, {"message", r.message()}, {"took_ms", r.took_ms()}};
+  };
+  return {{"id", device.id()},
+          {"agent", device.agent()},
+          {"outlet", device.outlet()},
+          {"miswired", device.miswired()},
+          {"readings", json_array(device.readings(), reading_json)}};
 }
 
-std::string expected_json(const FenceCheck& check, const FenceCheck::Target& target) {
+OrderedJson expected_json(const FenceCheck& check, const FenceCheck::Target& target) {
   const auto outage = expected_outage(check, target);
-  if (!outage) return "null";
+  if (!outage) return nullptr;
   const FenceCheck::Forecast& forecast = target.forecast();
-  return fmt::format(
-      R"({{"least_ms":{},"most_ms":{},"complete":{},"notice_ms":{},"executor":{},"wait":"{}","device_ms":{},"too_slow":{}}})",
-      outage->least, outage->most, outage->complete, check.usual_detection_ms(),
-      json_string(forecast.executor()), wait_name(plain_wait(forecast.wait())),
-      forecast.measured() ? std::to_string(forecast.device_ms()) : "null", forecast.too_slow());
+  return {{"least_ms", outage->least},
+          {"most_ms", outage->most},
+          {"complete", outage->complete},
+          {"notice_ms", check.usual_detection_ms()},
+          {"executor", forecast.executor()},
+          {"wait", wait_name(plain_wait(forecast.wait()))},
+          {"device_ms", number_if(forecast.measured(), forecast.device_ms())},
+          {"too_slow", forecast.too_slow()}};
 }
 
-std::string target_json(const FenceCheck& check, const FenceCheck::Target& target) {
+OrderedJson target_json(const FenceCheck& check, const FenceCheck::Target& target) {
   std::set<std::string> able = able_members(target);
   able.erase(target.node());
-  return fmt::format(
-      R"({{"name":{},"member":{},"fenceable_from":{},"levels":{},"watchdog_ms":{},"worst_case_ms":{},"expected":{}}})",
-      json_string(target.node()), target.member(), json_array(able, json_string),
-      json_array(target.levels(),
-                 [](const FenceCheck::Level& level) { return json_array(level.devices(), device_json); }),
-      target.watchdog_ms() > 0 ? std::to_string(target.watchdog_ms()) : "null",
-      has_a_way(target) ? std::to_string(check.detection_ms() + target.fencing_ms()) : "null",
-      expected_json(check, target));
+  const auto level_json = [](const FenceCheck::Level& level) {
+    return json_array(level.devices(), device_json);
+  };
+  return {{"name", target.node()},
+          {"member", target.member()},
+          {"fenceable_from", able},
+          {"levels", json_array(target.levels(), level_json)},
+          {"watchdog_ms", number_if(target.watchdog_ms() > 0, target.watchdog_ms())},
+          {"worst_case_ms", number_if(has_a_way(target), check.detection_ms() + target.fencing_ms())},
+          {"expected", expected_json(check, target)}};
 }
 
 }  // namespace
@@ -276,17 +281,16 @@ std::string check_json(const ipc::FenceCheck& given, const std::vector<Finding>&
     const char* grade = f.grade == Finding::Grade::kWrong  ? "wrong"
                         : f.grade == Finding::Grade::kNote ? "note"
                                                            : "ok";
-    return fmt::format(R"({{"grade":"{}","subject":{},"text":{},"remedy":{}}})", grade, json_string(f.area),
-                       json_string(f.text), json_string(f.remedy));
+    return OrderedJson{{"grade", grade}, {"subject", f.area}, {"text", f.text}, {"remedy", f.remedy}};
   };
-  return fmt::format(
-      R"({{"ok":{},"enabled":{},"action":{},"detection_ms":{},"not_asked":{},"nodes":{},"findings":{}}})"
-      "\n",
-      !any_wrong(findings), check.enabled(), json_string(check.action()), check.detection_ms(),
-      json_array(not_asked, json_string),
-      json_array(check.targets(),
-                 [&check](const FenceCheck::Target& target) { return target_json(check, target); }),
-      json_array(findings, finding_json));
+  const auto node_json = [&check](const FenceCheck::Target& target) { return target_json(check, target); };
+  return json_line({{"ok", !any_wrong(findings)},
+                    {"enabled", check.enabled()},
+                    {"action", check.action()},
+                    {"detection_ms", check.detection_ms()},
+                    {"not_asked", not_asked},
+                    {"nodes", json_array(check.targets(), node_json)},
+                    {"findings", json_array(findings, finding_json)}});
 }
 
 }  // namespace systole::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/session/output.h"
+#include "report/format/json_line.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::cli {
@@ -88,25 +89,28 @@ void add_event_xml(pugi::xml_node parent, const FenceEvent& event) {
 }
 
 std::string history_json(const std::vector<FenceEvent>& events) {
-  std::vector<std::string> objects;
-  for (const FenceEvent& e : events) {
-    std::vector<std::string> attempts;
-    std::ranges::transform(e.failed_attempts, std::back_inserter(attempts), json_string);
-    std::vector<std::string> miswired;
-    miswired.reserve(e.miswired.size());
-    for (const FenceEvent::Miswired& each : e.miswired)
-      miswired.push_back(
-          fmt::format(R"({{"node":{},"device":{}}})", json_string(each.node), json_string(each.device)));
-    const std::string wait = fmt::format(R"(,"wait":"{}","time_left_ms":{},"since":{})", wait_name(e.wait),
-                                         e.time_left.count(), e.since);
-    objects.push_back(fmt::format(
-        R"({{"target":{},"action":{},"status":"{}","called_off":{},"survived":{},"device":{},"delegate":{},"origin":{},"completed":{},"reason":{},"failed_attempts":[{}],"instead_of":{},"miswired":[{}]{}}})",
-        json_string(e.target), json_string(e.action), event_status(e), e.called_off, e.survived,
-        json_string(e.device), json_string(e.executed_by), json_string(e.origin), e.completed,
-        json_string(e.pending() ? progress_text(e) : e.reason), fmt::join(attempts, ","),
-        json_string(e.instead_of), fmt::join(miswired, ","), e.pending() ? wait : ""));
-  }
-  return fmt::format("{{\"events\":[{}]}}\n", fmt::join(objects, ","));
+  const auto miswired_json = [](const FenceEvent::Miswired& each) {
+    return OrderedJson{{"node", each.node}, {"device", each.device}};
+  };
+  const auto event_json = [&](const FenceEvent& e) {
+    OrderedJson json{{"target", e.target},
+                     {"action", e.action},
+                     {"status", event_status(e)},
+                     {"called_off", e.called_off},
+                     {"survived", e.survived},
+                     {"device", e.device},
+                     {"delegate", e.executed_by},
+                     {"origin", e.origin},
+                     {"completed", e.completed},
+                     {"reason", e.pending() ? progress_text(e) : e.reason},
+                     {"failed_attempts", e.failed_attempts},
+                     {"instead_of", e.instead_of},
+                     {"miswired", json_array(e.miswired, miswired_json)}};
+    if (e.pending())
+      json.update({{"wait", wait_name(e.wait)}, {"time_left_ms", e.time_left.count()}, {"since", e.since}});
+    return json;
+  };
+  return json_line({{"events", json_array(events, event_json)}});
 }
 
 std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::string& node) {

@@ -43,7 +43,7 @@ std::vector<std::string> environment(const ResourceCall& call, const Agent& agen
   return all;
 }
 
-Result<Ran> run(const ResourceCall& call, const Agent& agent, const std::string& action) {
+Result<ProgramEnd> run(const ResourceCall& call, const Agent& agent, const std::string& action) {
   const auto program = local_agent_program(call.context.paths, agent.agent_class, agent.provider, agent.type);
   if (!program) return fail(program.error());
   if (agent.agent_class == "heartbeat")
@@ -55,12 +55,12 @@ Result<Ran> run(const ResourceCall& call, const Agent& agent, const std::string&
   const auto limit =
       parse_interval(call.parsed.value("timeout", unit ? "100" : "20")).value_or(Milliseconds(20000));
   if (unit) {
-    return run_program({*program, action == "monitor" ? "probe" : action, lrmd::unit_name(agent.type),
-                        std::to_string(limit.count())},
-                       {}, "", limit);
+    return run_isolated({*program, action == "monitor" ? "probe" : action, lrmd::unit_name(agent.type),
+                         std::to_string(limit.count())},
+                        {}, "", limit);
   }
-  return run_program({*program, script && action == "monitor" ? "status" : action},
-                     environment(call, agent, action), "", limit);
+  return run_isolated({*program, script && action == "monitor" ? "status" : action},
+                      environment(call, agent, action), "", limit);
 }
 
 int force(const ResourceCall& call, const std::string& command, const cib::Document& document,

@@ -2,14 +2,11 @@
 
 #include <dirent.h>
 #include <fcntl.h>
-#include <poll.h>
 #include <pwd.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/timex.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -22,8 +19,6 @@
 
 namespace systole::cli {
 namespace {
-
-constexpr std::size_t kMaxOutput = 1 << 20;
 
 tl::unexpected<Error> failed(const char* verb, const std::string& path) {
   const int error = errno;
@@ -41,41 +36,6 @@ bool write_all(int fd, std::string_view content) {
     content.remove_prefix(static_cast<std::size_t>(n));
   }
   return true;
-}
-
-// What a child has written, read as it comes; false when the stream has ended.
-bool drain(int fd, std::string& into) {
-  char buffer[16384];
-  const ssize_t n = ::read(fd, buffer, sizeof buffer);
-  if (n < 0) return errno == EINTR || errno == EAGAIN;
-  if (n == 0) return false;
-  if (into.size() < kMaxOutput) into.append(buffer, static_cast<std::size_t>(n));
-  return true;
-}
-
-Result<pid_t> spawn(const std::vector<std::string>& argv, const std::vector<std::string>& environment, int in,
-                    int out, int err) {
-  std::vector<char*> arguments, variables;
-  for (const std::string& a : argv) arguments.push_back(const_cast<char*>(a.c_str()));
-  arguments.push_back(nullptr);
-  for (const std::string& e : environment) variables.push_back(const_cast<char*>(e.c_str()));
-  variables.push_back(nullptr);
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, in, 0);
-  posix_spawn_file_actions_adddup2(&files, out, 1);
-  posix_spawn_file_actions_adddup2(&files, err, 2);
-  posix_spawnattr_t attributes;
-  posix_spawnattr_init(&attributes);
-  posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETPGROUP);
-  posix_spawnattr_setpgroup(&attributes, 0);
-  pid_t pid = 0;
-  const int error =
-      posix_spawn(&pid, argv[0].c_str(), &files, &attributes, arguments.data(), variables.data());
-  posix_spawn_file_actions_destroy(&files);
-  posix_spawnattr_destroy(&attributes);
-  if (error != 0) return fail(Errc::kIo, "cannot run {}: {}", argv[0], std::strerror(error));
-  return pid;
 }
 
 }  // namespace
@@ -199,54 +159,10 @@ std::optional<bool> clock_synchronised() {
   return state != TIME_ERROR && (now.status & STA_UNSYNC) == 0;
 }
 
-Result<Ran> run_program(const std::vector<std::string>& argv, const std::vector<std::string>& environment,
-                        std::string_view input, Duration timeout) {
-  int in[2], out[2], err[2];
-  if (::pipe2(in, O_CLOEXEC) != 0) return failed("make a pipe for", argv[0]);
-  Fd in_read(in[0]), in_write(in[1]);
-  if (::pipe2(out, O_CLOEXEC) != 0) return failed("make a pipe for", argv[0]);
-  Fd out_read(out[0]), out_write(out[1]);
-  if (::pipe2(err, O_CLOEXEC) != 0) return failed("make a pipe for", argv[0]);
-  Fd err_read(err[0]), err_write(err[1]);
-  const auto pid = spawn(argv, environment, in_read.get(), out_write.get(), err_write.get());
-  if (!pid) return fail(pid.error());
-  in_read.reset();
-  out_write.reset();
-  err_write.reset();
-  // Inputs are small option lists that fit into a pipe's buffer; a child that does not read gets none.
-  ::signal(SIGPIPE, SIG_IGN);
-  ::fcntl(in_write.get(), F_SETFL, O_NONBLOCK);
-  write_all(in_write.get(), input);
-  in_write.reset();
-
-  Ran ran;
-  const auto end = std::chrono::steady_clock::now() + timeout;
-  bool timed_out = false, out_open = true, err_open = true;
-  while (out_open || err_open) {
-    const auto left = to_ms(end - std::chrono::steady_clock::now());
-    pollfd polled[2] = {{out_open ? out_read.get() : -1, POLLIN, 0},
-                        {err_open ? err_read.get() : -1, POLLIN, 0}};
-    // A daemon that the program started may keep the pipes open, so the program's end counts too.
-    siginfo_t ended{};
-    ::waitid(P_PID, static_cast<id_t>(*pid), &ended, WEXITED | WNOHANG | WNOWAIT);
-    const int ready = left <= 0 ? 0 : ::poll(polled, 2, ended.si_pid != 0 ? 0 : 50);
-    if (ready < 0 && errno == EINTR) continue;
-    if (ready == 0 && ended.si_pid != 0) break;
-    if (ready < 0 || left <= 0) {
-      timed_out = true;
-      break;
-    }
-    if (polled[0].revents != 0) out_open = drain(out_read.get(), ran.output);
-    if (polled[1].revents != 0) err_open = drain(err_read.get(), ran.errors);
-  }
-  if (timed_out) ::kill(-*pid, SIGKILL);
-  int status = 0;
-  while (::waitpid(*pid, &status, 0) < 0 && errno == EINTR) {
-  }
-  if (timed_out)
-    return fail(Errc::kTimeout, "{} did not end within {} s and was killed", argv[0], to_ms(timeout) / 1000);
-  ran.code = WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
-  return ran;
+Result<ProgramEnd> run_isolated(const std::vector<std::string>& argv,
+                                const std::vector<std::string>& environment, std::string_view input,
+                                Duration timeout) {
+  return run_program({argv, environment, std::string(input), ProgramCall::Capture::kApart, timeout, true});
 }
 
 }  // namespace systole::cli

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/os/run_program.h"
 #include "base/result.h"
 #include "base/time.h"
 
@@ -38,13 +39,10 @@ Result<DiskSpace> disk_space(const std::string& path);
 // Whether something (NTP, PTP) disciplines this host's clock. Nothing: the kernel does not say.
 std::optional<bool> clock_synchronised();
 
-struct Ran {
-  int code = 0;  // Exit status; 128 + signal.
-  std::string output, errors;
-};
 // Runs argv[0] (an absolute path) with only `environment`, `input` on its standard input, and kills its
 // process group after `timeout`. Output above 1 MiB is dropped. kTimeout, kIo.
-Result<Ran> run_program(const std::vector<std::string>& argv, const std::vector<std::string>& environment,
-                        std::string_view input, Duration timeout);
+Result<ProgramEnd> run_isolated(const std::vector<std::string>& argv,
+                                const std::vector<std::string>& environment, std::string_view input,
+                                Duration timeout);
 
 }  // namespace systole::cli

@@ -127,7 +127,7 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
                                              "LC_ALL=C",
                                              "PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
   const std::string plugin = *program == glue_adapter(paths) ? "plugin=" + type + "\n" : "";
-  const auto ran = run_program(
+  const auto ran = run_isolated(
       fence ? std::vector<std::string>{*program} : std::vector<std::string>{*program, "meta-data"},
       environment, fence ? plugin + "action=metadata\n" : "", Seconds(20));
   if (!ran) return fail(ran.error());

@@ -98,13 +98,13 @@ TEST(Session, QuotesAnyTextForXPath) {
 }
 
 TEST(RunProgram, KillsWhatDoesNotEnd) {
-  const auto ran = run_program({"/bin/sleep", "60"}, {}, "", Milliseconds(50));
+  const auto ran = run_isolated({"/bin/sleep", "60"}, {}, "", Milliseconds(50));
   ASSERT_FALSE(ran);
   EXPECT_EQ(ran.error().code, Errc::kTimeout);
 }
 
 TEST(RunProgram, SaysWhenThereIsNoProgram) {
-  EXPECT_FALSE(run_program({"/nonexistent"}, {}, "", Seconds(1)));
+  EXPECT_FALSE(run_isolated({"/nonexistent"}, {}, "", Seconds(1)));
 }
 
 }  // namespace

@@ -78,8 +78,8 @@ class ApiTest : public crm::ClusterShellTest {
 
   // Lets a Unix shell read `command`, and runs the call of crm that it comes to.
   void run_in_shell(const std::string& command) {
-    const auto ran = cli::run_program({"/bin/sh", "-c", "crm() { printf '%s\\0' \"$@\"; cat; }\n" + command},
-                                      {"PATH=/usr/bin:/bin"}, "", Seconds(30));
+    const auto ran = cli::run_isolated({"/bin/sh", "-c", "crm() { printf '%s\\0' \"$@\"; cat; }\n" + command},
+                                       {"PATH=/usr/bin:/bin"}, "", Seconds(30));
     ASSERT_TRUE(ran);
     cli::Context c = cluster_context();
     c.environment["PATH"] = "/usr/bin:/bin";

@@ -12,7 +12,7 @@ Result<std::string> run_systemd_tool(const std::string& tool, std::vector<std::s
   const std::string shown = fmt::format("{} {}", tool, fmt::join(arguments, " "));
   arguments.insert(arguments.begin(),
                    (cli::is_executable("/usr/bin/" + tool) ? "/usr/bin/" : "/bin/") + tool);
-  auto ran = cli::run_program(arguments, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, kSystemctlLimit);
+  auto ran = cli::run_isolated(arguments, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, kSystemctlLimit);
   if (!ran) return fail(ran.error());
   std::string& text = ran->code == 0 ? ran->output : ran->errors;
   while (text.ends_with('\n')) text.pop_back();

@@ -7,6 +7,7 @@
 #include "cli/crm/takeover/takeover.h"
 #include "cli/session/output.h"
 #include "importers/import.h"
+#include "report/format/json_line.h"
 
 namespace systole::crm {
 namespace {
@@ -71,15 +72,14 @@ Result<void> write_corosync_conf(const std::string& path, const std::string& tex
 }
 
 std::string import_json(const importers::Imported& imported) {
-  Words reports;
-  for (const Report& report : imported.reports) {
-    reports.push_back(fmt::format(R"({{"kind": "{}", "place": {}, "message": {}}})",
-                                  report.kind == Report::Kind::kWarning ? "warning" : "note",
-                                  cli::json_string(report.place), cli::json_string(report.message)));
-  }
-  return fmt::format("{{\"configuration\": {},\n \"corosync_conf\": {},\n \"reports\": [{}]}}\n",
-                     cli::json_string(imported.configuration), cli::json_string(imported.corosync_conf),
-                     join(reports, ",\n  "));
+  const auto report_json = [](const Report& report) {
+    return cli::OrderedJson{{"kind", report.kind == Report::Kind::kWarning ? "warning" : "note"},
+                            {"place", report.place},
+                            {"message", report.message}};
+  };
+  return cli::json_line({{"configuration", imported.configuration},
+                         {"corosync_conf", imported.corosync_conf},
+                         {"reports", cli::json_array(imported.reports, report_json)}});
 }
 
 // Standard output is the configuration alone, so that it can be redirected.

@@ -204,7 +204,7 @@ TEST_F(Levels, AReportHasNoSecrets) {
   std::ofstream(path("log")) << "login with hunter<2 failed at https://bob:url3@host/\ntoken: lost\n";
   run_ok(fmt::format("report -p 'si.e' -l {} {}", path("log"), path("r")));
   const auto unpacked =
-      cli::run_program({"/bin/tar", "-xzOf", path("r.tar.gz")}, {"PATH=/usr/bin:/bin"}, "", Seconds(60));
+      cli::run_isolated({"/bin/tar", "-xzOf", path("r.tar.gz")}, {"PATH=/usr/bin:/bin"}, "", Seconds(60));
   ASSERT_TRUE(unpacked);
   for (const char* kept :
        {"primitive s Dummy", "<primitive id=\"s\"", "login with ****** failed", "token: lost", "token: 1000"})

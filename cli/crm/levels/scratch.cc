@@ -27,24 +27,18 @@ Result<std::string> ScratchDirectory::write(const std::string& name, std::string
   return cli::write_file(file.string(), content).map([&] { return file.string(); });
 }
 
-Result<cli::Ran> run_with_input(const cli::Context& context, const Words& argv, std::string_view input) {
+Result<ProgramEnd> run_with_input(const cli::Context& context, const Words& argv, std::string_view input) {
   constexpr Duration kLongestRun = Seconds(300);
-  const ScratchDirectory scratch(context);
-  const auto in = scratch.write("in", input);
-  if (!in) return fail(in.error());
-  const std::string out = scratch.path() + "/out";
-  // Through files, because run_program() limits what goes through its pipes.
-  Words command = {"/bin/sh", "-c", R"(exec <"$1" >"$2"; shift 2; exec "$@")", "crm", *in, out};
-  command.insert(command.end(), argv.begin(), argv.end());
   Words environment;
   for (const auto& [name, value] : context.environment)
     environment.push_back(fmt::format("{}={}", name, value));
-  auto ran = cli::run_program(command, environment, "", kLongestRun);
-  if (!ran) return ran;
-  auto output = cli::read_file(out);
-  if (!output) return fail(output.error());
-  ran->output = std::move(*output);
-  return ran;
+  return run_program({.words = argv,
+                      .environment = environment,
+                      .input = std::string(input),
+                      .capture = ProgramCall::Capture::kApart,
+                      .timeout = kLongestRun,
+                      .own_session = true,
+                      .most_kept = SIZE_MAX});
 }
 
 Result<std::string> output_of(const cli::Context& context, const Words& argv, std::string_view input) {

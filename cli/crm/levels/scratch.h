@@ -27,7 +27,8 @@ class ScratchDirectory {
 };
 
 // Runs a program of $PATH with the caller's environment. Its output may have up to 64 MiB.
-Result<cli::Ran> run_with_input(const cli::Context& context, const Words& argv, std::string_view input = {});
+Result<ProgramEnd> run_with_input(const cli::Context& context, const Words& argv,
+                                  std::string_view input = {});
 // The same; kIo unless it ends with 0.
 Result<std::string> output_of(const cli::Context& context, const Words& argv, std::string_view input = {});
 // `command` is a line for /bin/sh, which the user has written as such.
