@@ -1,9 +1,9 @@
 # Apart: tools do not need SQLite, and would load it at each start.
 set_source_files_properties(journal/journal_restore.cc journal/sqlite_journal.cc journal/sqlite_store.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-compile_apart(document/topology.cc document_test.cc ops/ops_test.cc)
+compile_apart( document_test.cc ops/ops_test.cc)
 find_library(BZIP2_LIBRARY bz2 REQUIRED)
 component(cib
-  DIRECTORIES . document schema ops acl journal replica
+  DIRECTORIES . document rules fencing schema ops acl journal replica
   USES base
   LINKS PkgConfig::PUGIXML SQLite::SQLite3 OpenSSL::Crypto Threads::Threads ${BZIP2_LIBRARY})
 microbench(cib_bench SOURCES testing/cib_bench.cc USES cib)

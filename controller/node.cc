@@ -5,7 +5,6 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
 #include "controller/failure_log.h"
-#include "controller/fencing/device_rules.h"
 #include "controller/fencing/fence_reaction.h"
 #include "controller/node_state.h"
 #include "controller/records/attributes.h"
@@ -74,9 +73,7 @@ Node::State::State(Parts p)
               },
               [this](const stonith::Outcome& o) { on_outcome(o); },
               [this]() -> const cib::Document& { return replica.document(); },
-              [this](pugi::xml_node rule, const std::string& node, pugi::xml_node agent) {
-                return device_rule_holds(replica.document(), parts.local_now(), rule, node, agent);
-              },
+              [this] { return parts.local_now(); },
               [this] {
                 const auto* own = parts.config.find(parts.self.node);
                 return own != nullptr && parts.lacks_carrier && parts.lacks_carrier(own->addresses);

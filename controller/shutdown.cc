@@ -70,7 +70,7 @@ void Shutdown::watch() {
   const bool stood_still = now - std::exchange(watched_, now) > 2 * kShutdownLook;
   if (parts_.has_dc() || stood_still) dc_seen_ = now;
   if (now - dc_seen_ > kNoDcPatience) return go_unasked("there is no DC");
-  const Milliseconds most = pengine::ClusterProperties(parts_.replica.document().root(), parts_.local_now())
+  const Milliseconds most = cib::ClusterProperties(parts_.replica.document().root(), parts_.local_now())
                                 .duration("shutdown-escalation");
   if (most > Milliseconds::zero() && now - requested_at_ > most && !parts_.runner.stopping())
     return go_unasked("the DC did not confirm the shutdown in time");

@@ -6,8 +6,8 @@
 #include <set>
 
 #include "pengine/analysis/simulate.h"
+#include "pengine/config/basics.h"
 #include "pengine/config/digest.h"
-#include "pengine/config/rules.h"
 #include "pengine/plan_fixtures.h"
 #include "pengine/scheduler.h"
 #include "report/crm_simulate.h"

@@ -99,6 +99,7 @@ std::string survey_text(const Survey& s, bool doubles) {
                                  counted(s.simulations, "simulation"));
   if (!s.independent)
     text += "(The placement strategy ties all resources together, so every case was simulated.)\n";
+  for (const std::string& assumption : s.assumptions) text += fmt::format("(assumed: {})\n", assumption);
   if (!s.never_run.empty()) text += fmt::format("Not running even now: {}\n", fmt::join(s.never_run, " "));
   if (s.casualties.empty())
     return text + fmt::format("\nEvery service{} survives every {} failure.\n",
@@ -124,6 +125,7 @@ void survey_tree(const Survey& s, bool doubles, pugi::xml_node parent) {
                                  {"devices", std::to_string(s.devices)},
                                  {"cases", std::to_string(s.cases)},
                                  {"simulations", std::to_string(s.simulations)}});
+  for (const std::string& a : s.assumptions) element(root, "assumption", {{"text", a}});
   for (const std::string& id : s.never_run) element(root, "not-running", {{"id", id}});
   for (const Casualty& c : s.casualties) {
     pugi::xml_node n = element(root, "case", {});

@@ -12,7 +12,7 @@ Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::s
                 outbox.push_back(encode(message));
                 flush();
               }},
-      devices(context, std::move(paths), effects.document, effects.rule_holds),
+      devices(context, std::move(paths), effects.document, effects.local_now),
       roster(context, devices.registry()),
       orders(context),
       race(context, roster, devices, times, effects.lacks_carrier),

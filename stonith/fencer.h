@@ -130,7 +130,7 @@ class Fencer {
     std::function<void(const Outcome&)> outcome;
     // For devices that depend on rules, which are evaluated again before each use. May be empty.
     std::function<const cib::Document&()> document;
-    RuleTest rule_holds;
+    std::function<LocalTime()> local_now;
     // Whether none of this node's cluster links has a carrier. May be empty.
     std::function<bool()> lacks_carrier{};
     // Keeps a record for restore() of a later start. May be empty.

@@ -8,7 +8,7 @@
 
 #include "base/ids.h"
 #include "base/time.h"
-#include "stonith/devices/registry.h"
+#include "stonith/configuration.h"
 
 namespace systole::stonith {
 

@@ -270,7 +270,7 @@ Step Shot::step_of(const Device& device) const {
 void Shot::use(const Device& device, Next next) {
   // The levels may have been planned before the agent's metadata was known.
   const AgentFacts& facts = world_.runner->known_facts(device);
-  const std::string unfit = why_out_of_reach(registry_, {}, device, facts, request_.target);
+  const std::string unfit = why_out_of_reach(registry_, {}, device, facts.one_machine(), request_.target);
   if (!unfit.empty() && !mutation("level-reach-ignored")) return next(false, unfit);
   const Step step = step_of(device);
   if (!facts.offers(step.action) && device.action_names.count(step.action) == 0)

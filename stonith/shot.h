@@ -12,8 +12,8 @@
 #include <functional>
 #include <memory>
 
+#include "stonith/configuration.h"
 #include "stonith/devices/device_runner.h"
-#include "stonith/devices/reach.h"
 #include "stonith/fencer.h"
 #include "stonith/requests/head_start.h"
 

@@ -37,7 +37,7 @@ MAY_USE = {
 LAYERS = {
     "base": "os",
     "membership": "config crypto transport quorum totem node corosync",
-    "cib": "document schema ops acl journal replica",
+    "cib": "document rules fencing schema ops acl journal replica",
     "pengine": "config observed verify placement lifecycle dependencies graph replan analysis",
     "report": "format status availability",
     "lrmd": "execd secrets systemd",

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <unordered_map>
 #include <vector>
+#include "cib/document/references.h"
 
 namespace systole::cib {
 
@@ -27,11 +28,8 @@ class ConfigurationIndex {
   std::string_view agent_part(pugi::xml_node primitive, const char* part);
 
  private:
-  pugi::xml_node by_id(std::string_view id);
-  pugi::xml_node resolved(pugi::xml_node element);
-
   pugi::xml_node configuration_;
-  std::unordered_map<std::string_view, pugi::xml_node> ids_;  // Filled at the first reference.
+  References references_;
 };
 
 }  // namespace systole::cib

@@ -143,4 +143,29 @@ std::optional<Milliseconds> parse_stored_duration(std::string_view text) {
   return Milliseconds(duration->ms);
 }
 
+std::optional<std::int64_t> parse_int(std::string_view text) {
+  const auto space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
+  while (!text.empty() && space(text.front())) text.remove_prefix(1);
+  if (!text.empty() && text.front() == '+') text.remove_prefix(1);
+  std::int64_t value = 0;
+  const auto error = std::from_chars(text.data(), text.data() + text.size(), value).ec;
+  if (error == std::errc::result_out_of_range) return text.front() == '-' ? INT64_MIN : INT64_MAX;
+  if (error != std::errc{}) return std::nullopt;
+  return value;
+}
+
+int parse_score(std::string_view text, int fallback) {
+  if (text.empty()) return fallback;
+  if (const auto value = parse_int(text))
+    return static_cast<int>(std::clamp<std::int64_t>(*value, -kInfiniteScore, kInfiniteScore));
+  if (text == "-INFINITY" || text == "-infinity" || equal_ignoring_case(text, "red")) return -kInfiniteScore;
+  if (text == "INFINITY" || text == "+INFINITY" || text == "infinity") return kInfiniteScore;
+  if (equal_ignoring_case(text, "green") || equal_ignoring_case(text, "yellow")) return 0;
+  return fallback;
+}
+
+std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback) {
+  return parse_stored_duration(text).value_or(Milliseconds(fallback)).count();
+}
+
 }  // namespace systole::cib

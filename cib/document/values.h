@@ -22,4 +22,10 @@ std::optional<Milliseconds> parse_duration(std::string_view text, Milliseconds b
 // one that is too long is shortened, and an ISO 8601 duration without a number ("PT") is 0.
 std::optional<Milliseconds> parse_stored_duration(std::string_view text);
 
+inline constexpr int kInfiniteScore = 1'000'000;
+int parse_score(std::string_view text, int fallback = 0);
+// The number that the text begins with; out of range is the nearest one that fits.
+std::optional<std::int64_t> parse_int(std::string_view text);
+std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback = 0);
+
 }  // namespace systole::cib

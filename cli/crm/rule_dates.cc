@@ -3,9 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "cib/document/values.h"
+#include "cib/rules/rules.h"
 #include "cli/crm/language/xml.h"
 #include "pengine/config/basics.h"
-#include "pengine/config/rules.h"
 
 namespace systole::crm {
 namespace {
@@ -29,7 +30,7 @@ constexpr std::array<CalendarField, 10> kCalendarFields = {{{"seconds", 0, 59},
 // Nothing unless it is all digits.
 std::optional<std::int64_t> calendar_number(std::string_view text) {
   if (text.empty() || text.find_first_not_of("0123456789") != std::string_view::npos) return std::nullopt;
-  return pengine::engine::parse_int(text);
+  return cib::parse_int(text);
 }
 
 void check_calendar_field(const std::string& owner, pugi::xml_attribute given, Checked& checked) {
@@ -55,7 +56,7 @@ void check_calendar_field(const std::string& owner, pugi::xml_attribute given, C
 
 void check_date_expression(const std::string& owner, pugi::xml_node expression, Checked& checked) {
   for (const char* limit : {"start", "end"}) {
-    if (expression.attribute(limit) && !pengine::engine::parse_date(attr(expression, limit)))
+    if (expression.attribute(limit) && !cib::rules::parse_date(attr(expression, limit)))
       checked.errors.push_back(
           fmt::format("{}: invalid date '{}'; write it like 2026-12-24 or \"2026-12-24 18:00\"", owner,
                       attr(expression, limit)));

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "cib/document/configuration_index.h"
+#include "cib/document/values.h"
 #include "cli/session/output.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/secrets/secret.h"
@@ -58,8 +59,7 @@ bool is_banned_for_good(const cib::Document& document, const std::string& resour
                 return std::string_view(location.name()) == "rsc_location" &&
                        resource == location.attribute("rsc").value() &&
                        node == location.attribute("node").value() &&
-                       pengine::engine::parse_score(location.attribute("score").value()) <=
-                           -pengine::kInfinity;
+                       cib::parse_score(location.attribute("score").value()) <= -pengine::kInfinity;
               })
               .empty();
 }

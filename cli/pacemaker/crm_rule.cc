@@ -1,10 +1,10 @@
 // crm_rule: whether a rule's date expression is in effect. pcs asks it which constraints have expired.
+#include "cib/rules/rules.h"
 #include "cli/session/document_session.h"
 #include "cli/session/input_text.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
-#include "pengine/config/rules.h"
 
 namespace systole::cli {
 namespace {
@@ -31,12 +31,12 @@ struct RuleVerdict {
 constexpr RuleVerdict kInEffect{0, "is still in effect"}, kExpired{110, "is expired"},
     kNotYet{111, "has not yet taken effect"}, kUnsatisfied{113, "does not satisfy conditions"};
 
-RuleVerdict judge_date(const pengine::engine::Rule& date, const LocalTime& local, std::int64_t now) {
-  pengine::engine::RuleInput input;
+RuleVerdict judge_date(const cib::rules::Rule& date, const LocalTime& local, std::int64_t now) {
+  cib::rules::RuleInput input;
   input.now = local;
-  if (pengine::engine::evaluate(date, input)) return kInEffect;
+  if (cib::rules::evaluate(date, input)) return kInEffect;
   if (date.operation == "date_spec") return kUnsatisfied;
-  const auto start = pengine::engine::parse_date(date.start, local.utc_offset);
+  const auto start = cib::rules::parse_date(date.start, local.utc_offset);
   return date.operation != "lt" && start && *start >= now ? kNotYet : kExpired;
 }
 
@@ -51,15 +51,14 @@ RuleVerdict judge_rule(const cib::Document& document, const std::string& id, Wal
     return {3, "cannot be evaluated: its date_spec recurs"};
   pugi::xml_document alone;
   add(alone, "rule").append_copy(date);
-  const auto parsed = pengine::engine::parse_rule(alone.document_element());
+  const auto parsed = cib::rules::parse_rule(alone.document_element());
   if (parsed.children.empty()) return {3, "cannot be evaluated: its date expression is not valid"};
   return judge_date(parsed.children.front(), local_time(when), epoch_seconds(when));
 }
 
 Result<WallTime> rule_date(const Context& context, const Parsed& parsed) {
   if (!parsed.has("date")) return context.now();
-  const auto seconds =
-      pengine::engine::parse_date(parsed.value("date"), local_time(context.now()).utc_offset);
+  const auto seconds = cib::rules::parse_date(parsed.value("date"), local_time(context.now()).utc_offset);
   if (seconds) return WallTime(Seconds(*seconds));
   return fail(Errc::kInvalidArgument, "--date: \"{}\" is not a date; use for example 2030-01-31",
               parsed.value("date"));

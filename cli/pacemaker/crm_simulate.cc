@@ -8,12 +8,12 @@
 
 #include "base/os/heap.h"
 #include "cib/document/saved.h"
+#include "cib/rules/rules.h"
 #include "cli/session/host.h"
 #include "cli/session/node_names.h"
 #include "cli/session/options.h"
 #include "cli/session/output.h"
 #include "cli/tools.h"
-#include "pengine/config/rules.h"
 #include "report/simulation_lines.h"
 #include "report/status/simulation_tree.h"
 
@@ -78,7 +78,7 @@ Manual crm_simulate_manual() {
 std::optional<WallTime> moment_of(const std::string& text, WallTime now) {
   const bool digits = text.find_first_not_of("0123456789") == std::string::npos;
   if (digits && text.size() > 4 && text.size() < 15) return WallTime(Seconds(std::stoll(text)));
-  const auto seconds = pengine::engine::parse_date(text, local_time(now).utc_offset);
+  const auto seconds = cib::rules::parse_date(text, local_time(now).utc_offset);
   return seconds ? std::optional(WallTime(Seconds(*seconds))) : std::nullopt;
 }
 

@@ -4,13 +4,13 @@
 
 #include "cib/document/options.h"
 #include "cib/document/values.h"
+#include "cib/rules/rules.h"
 #include "controller/dc/cluster_properties.h"
-#include "pengine/config/rules.h"
 
 namespace systole::controller {
 namespace {
 
-using AlertSettings = pengine::engine::AttributeMap;
+using AlertSettings = cib::rules::AttributeMap;
 
 bool selects(pugi::xml_node alert, const AlertEvent& event) {
   static constexpr std::array kFilters = {"select_nodes", "select_fencing", "select_resources",
@@ -29,9 +29,9 @@ AlertSettings settings_of(pugi::xml_node alert, pugi::xml_node recipient, const 
   AlertSettings settings;
   for (const pugi::xml_node owner : {recipient, alert}) {
     if (!owner) continue;
-    std::vector<pengine::engine::NvSet> sets;
-    pengine::engine::parse_sets(owner, tag, sets);
-    pengine::engine::evaluate_sets(sets, {.now = now}, settings);
+    std::vector<cib::rules::NvSet> sets;
+    cib::rules::parse_sets(owner, tag, sets);
+    cib::rules::evaluate_sets(sets, {.now = now}, settings);
   }
   return settings;
 }

@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "base/text.h"
+#include "cib/document/references.h"
 #include "cib/document/values.h"
 
 namespace systole::controller::availability {
@@ -19,22 +20,10 @@ class Catalog::Reader {
   }
 
  private:
-  pugi::xml_node referenced(pugi::xml_node element, const char* reference) {
-    const pugi::xml_attribute id = element.attribute(reference);
-    if (!id) return {};
-    const auto [known, fresh] = references_.try_emplace(id.value());
-    if (fresh) {
-      known->second = document_.section("configuration").find_node([&id](pugi::xml_node candidate) {
-        return std::string_view(id.value()) == candidate.attribute("id").value();
-      });
-    }
-    return known->second;
-  }
-
   std::optional<std::string_view> meta(pugi::xml_node element, const char* name) {
-    for (const pugi::xml_node holder : {element, referenced(element, "template")}) {
+    for (const pugi::xml_node holder : {element, references_.template_of(element)}) {
       for (pugi::xml_node set : holder.children("meta_attributes")) {
-        if (set.attribute("id-ref")) set = referenced(set, "id-ref");
+        set = references_.resolve(set);
         const pugi::xml_node pair = set.find_child_by_attribute("nvpair", "name", name);
         if (pair && !set.child("rule")) return pair.attribute("value").value();
       }
@@ -109,7 +98,7 @@ class Catalog::Reader {
   const cib::Document& document_;
   Catalog& catalog_;
   std::map<std::string, std::string> links_;
-  std::map<std::string, pugi::xml_node> references_;
+  cib::References references_;
 };
 
 Catalog::Catalog(const cib::Document& document) { Reader(document, *this).read(); }

@@ -228,7 +228,7 @@ void Tracker::replace_instances(NodeId node, std::int64_t at, const Entry& reaso
 
 Tracker::Settings Tracker::read_settings() const {
   const cib::Document& document = inputs_.document();
-  const pengine::ClusterProperties properties(document.root(), inputs_.local_time());
+  const cib::ClusterProperties properties(document.root(), inputs_.local_time());
   Settings settings{properties.flag("stonith-enabled"),
                     properties.flag("maintenance-mode"),
                     properties.flag("stop-all-resources"),

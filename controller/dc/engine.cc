@@ -331,8 +331,8 @@ void Engine::due(bool status, std::string why, PlanCause cause) {
 
 Milliseconds Engine::duration_property(std::string_view name) const {
   constexpr Milliseconds kLongest = std::chrono::hours(24 * 365);
-  return std::min(
-      kLongest, pengine::ClusterProperties(replica_.document().root(), effects_.local_now()).duration(name));
+  return std::min(kLongest,
+                  cib::ClusterProperties(replica_.document().root(), effects_.local_now()).duration(name));
 }
 
 void Engine::poke() {

@@ -23,7 +23,7 @@ std::optional<Duration> recheck_after(const pengine::Graph& graph, const cib::Do
                                       LocalTime now, std::optional<Duration> at_most) {
   const auto shorten = [&](Duration wait) { at_most = std::min(at_most.value_or(wait), wait); };
   const Milliseconds interval =
-      pengine::ClusterProperties(document.root(), now).duration("cluster-recheck-interval");
+      cib::ClusterProperties(document.root(), now).duration("cluster-recheck-interval");
   if (interval > Milliseconds::zero()) shorten(interval);
   // A second's fraction later: what expires is judged in whole seconds.
   if (graph.recheck_by) shorten(std::max<Duration>(*graph.recheck_by - now, Duration::zero()) + Seconds(1));

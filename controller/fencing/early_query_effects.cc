@@ -39,7 +39,7 @@ stonith::EarlyQuery::Effects Node::State::early_query_effects() {
     if (shutdown.left() || !quorum.quorate || view.members.size() < parts.config.nodes.size() ||
         !replica.synced())
       return false;
-    const pengine::ClusterProperties properties(replica.document().root(), parts.local_now());
+    const cib::ClusterProperties properties(replica.document().root(), parts.local_now());
     return properties.flag("stonith-early-query") && properties.flag("stonith-enabled") &&
            !properties.flag("maintenance-mode");
   };

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "cib/document/values.h"
 #include "controller/dc/transition_runner.h"
 #include "controller/fencing/detection.h"
 #include "controller/fencing/history_keeper.h"
@@ -245,7 +246,7 @@ std::vector<std::string> timeout_conflicts(const stonith::Device& device, const 
     const auto value = device.parameters.find(name);
     return value == device.parameters.end()
                ? Milliseconds::zero()
-               : stonith::parse_span(value->second).value_or(Milliseconds::zero());
+               : cib::parse_duration(value->second).value_or(Milliseconds::zero());
   };
   const Milliseconds wait = parameter("power_wait"), power = parameter("power_timeout");
   if (step.agent_delay + wait >= step.timeout) {

@@ -11,7 +11,7 @@
 namespace systole::controller {
 namespace {
 
-Milliseconds signed_watchdog_timeout(const pengine::ClusterProperties& properties) {
+Milliseconds signed_watchdog_timeout(const cib::ClusterProperties& properties) {
   return cib::parse_stored_duration(properties.text("stonith-watchdog-timeout"))
       .value_or(Milliseconds::zero());
 }
@@ -30,7 +30,7 @@ const char* why_quorum_is_ambiguous(const membership::ClusterConfig& config) {
   return nullptr;
 }
 
-const char* why_properties_rule_out_watchdog(const pengine::ClusterProperties& properties) {
+const char* why_properties_rule_out_watchdog(const cib::ClusterProperties& properties) {
   if (!properties.flag("stonith-enabled")) return "fencing is disabled (stonith-enabled=false)";
   if (properties.flag("maintenance-mode")) return "the cluster is in maintenance mode";
   if (properties.text("no-quorum-policy") == "ignore")
@@ -49,13 +49,13 @@ std::string first_value(pugi::xml_node primitive, const char* sets, const char* 
 }  // namespace
 
 bool asks_for_watchdog(const cib::Document& document, LocalTime now) {
-  return signed_watchdog_timeout(pengine::ClusterProperties(document.root(), now)) != Milliseconds::zero();
+  return signed_watchdog_timeout(cib::ClusterProperties(document.root(), now)) != Milliseconds::zero();
 }
 
 Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime now,
                                       const membership::ClusterConfig& config,
                                       std::optional<Seconds> local_timeout) {
-  const pengine::ClusterProperties properties(document.root(), now);
+  const cib::ClusterProperties properties(document.root(), now);
   const Milliseconds timeout = signed_watchdog_timeout(properties);
   if (timeout == Milliseconds::zero()) return fail(Errc::kUnsupported, "stonith-watchdog-timeout is not set");
   for (const char* why : {why_properties_rule_out_watchdog(properties), why_quorum_is_ambiguous(config)}) {

@@ -51,7 +51,7 @@ void add_enclosing_resources(InputNote& note, const cib::Document& input) {
 InputNote note_of(const pengine::Plan& plan, int transition, std::string cause, const cib::Document& document,
                   LocalTime now) {
   InputNote note{.series = series_of(plan), .transition = transition, .cause = std::move(cause)};
-  const pengine::ClusterProperties properties(document.root(), now);
+  const cib::ClusterProperties properties(document.root(), now);
   for (std::size_t i = 0; i < kInputSeries.size(); ++i)
     note.limits[i] =
         parse_number(properties.text(fmt::format("{}-series-max", kInputSeries[i]))).value_or(-1);

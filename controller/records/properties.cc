@@ -6,7 +6,7 @@
 namespace systole::controller {
 
 std::optional<std::string> property(const cib::Document& document, std::string_view name, LocalTime now) {
-  const pengine::ClusterProperties properties(document.root(), now);
+  const cib::ClusterProperties properties(document.root(), now);
   const auto value = properties.configured(name);
   return value ? std::optional<std::string>(*value) : std::nullopt;
 }

@@ -9,7 +9,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "cib/document.h"
-#include "pengine/config/properties.h"
+#include "cib/rules/properties.h"
 
 namespace systole::controller {
 

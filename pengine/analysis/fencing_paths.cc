@@ -1,100 +1,114 @@
 #include "pengine/analysis/fencing_paths.h"
 
 #include <algorithm>
-
-#include "cib/document/topology.h"
-#include "cib/document/values.h"
-
-#include "base/text.h"
+#include "base/ocf.h"
 #include "pengine/analysis/watchdogs.h"
 
 namespace systole::pengine {
 namespace {
 
-std::string pair_of(pugi::xml_node owner, const char* sets, const char* name) {
-  for (const pugi::xml_node set : owner.children(sets))
-    for (const pugi::xml_node pair : set.children("nvpair"))
-      if (std::string_view(pair.attribute("name").value()) == name) return pair.attribute("value").value();
-  return "";
+bool lives(pugi::xml_node state) {
+  const std::string_view crmd = state.attribute("crmd").value();
+  return !crmd.empty() && crmd != "offline" && crmd != "0";
+}
+
+// Whether the last start failed, or a probe found that the device cannot work there.
+bool cannot_start(pugi::xml_node history) {
+  pugi::xml_node last;
+  for (const pugi::xml_node op : history.children("lrm_rsc_op")) {
+    const std::string_view task = op.attribute("operation").value();
+    const int code = op.attribute("rc-code").as_int();
+    const bool tells = task == "start" || code == ocf::kNotInstalled || code == ocf::kNotConfigured;
+    if (tells && op.attribute("op-status").as_int() >= 0 &&
+        op.attribute("call-id").as_int() >= last.attribute("call-id").as_int())
+      last = op;
+  }
+  return last.attribute("rc-code").as_int() != ocf::kOk;
 }
 
 }  // namespace
 
-FencingPaths::FencingPaths(const cib::Document& document) {
-  const pugi::xml_node resources = document.section("resources");
-  resources.find_node([&](pugi::xml_node n) {
-    if (std::string_view(n.name()) != "primitive") return false;
-    const pugi::xml_node from =
-        n.attribute("template")
-            ? resources.find_child_by_attribute("template", "id", n.attribute("template").value())
-            : n;
-    if (std::string_view(from.attribute("class").value()) != "stonith") return false;
-    const auto parameter = [&](const char* name) {
-      const std::string own = pair_of(n, "instance_attributes", name);
-      return own.empty() ? pair_of(from, "instance_attributes", name) : own;
-    };
-    Device d;
-    d.id = n.attribute("id").value();
-    d.disabled = pair_of(n, "meta_attributes", "target-role") == "Stopped";
-    for (std::string& host : split(parameter("pcmk_host_list"), " ,;\t\n")) d.hosts.insert(std::move(host));
-    for (const std::string& entry : split(parameter("pcmk_host_map"), " ;\t\n"))
-      d.hosts.insert(entry.substr(0, entry.find_first_of(":=")));
-    const std::string check = parameter("pcmk_host_check");
-    d.any = check == "none" || (check != "static-list" && d.hosts.empty());
-    if (!d.disabled) names_.push_back(d.id);
-    devices_.push_back(std::move(d));
-    return false;
-  });
+std::set<std::string> living_nodes(const cib::Document& document) {
+  std::set<std::string> names;
   for (const pugi::xml_node state : document.section("status").children("node_state"))
-    if (has_armed_watchdog(state)) watchdogs_.insert(state.attribute("uname").value());
-  const auto levels = cib::read_fencing_levels(document.section("fencing-topology"));
-  for (const pugi::xml_node node : document.section("nodes").children("node")) {
-    const std::string name = node.attribute("uname").value();
-    const auto attribute = [&](const std::string& key) {
-      return pair_of(node, "instance_attributes", key.c_str());
-    };
-    for (const cib::FencingLevel& level : cib::levels_of(levels, name, attribute))
-      levels_.push_back({name, {level.index, level.devices}});
-  }
+    if (lives(state) && !state.attribute("remote_node").as_bool())
+      names.insert(state.attribute("uname").value());
+  return names;
 }
 
-bool FencingPaths::Device::reaches(const std::string& node) const {
-  return any || std::ranges::any_of(hosts, [&](const auto& host) { return equal_ignoring_case(host, node); });
+FencingPaths::FencingPaths(const cib::Document& document, LocalTime now)
+    : registry_(cib::fencing::parse_registry(document.root(), "", now)), living_(living_nodes(document)) {
+  for (const auto& [id, device] : registry_.devices) names_.push_back(id);
+  if (registry_.has_rules)
+    for (const auto& [node, id] : registry_.nodes)
+      by_executor_[node] = cib::fencing::parse_registry(document.root(), node, now);
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    const std::string node = state.attribute("uname").value();
+    if (has_armed_watchdog(state)) watchdogs_.insert(node);
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
+      const std::string_view instance = history.attribute("id").value();
+      const std::string id(instance.substr(0, instance.find(':')));
+      if (is_device(id) && cannot_start(history)) failed_on_[node].insert(id);
+    }
+  }
 }
 
 bool FencingPaths::is_device(const std::string& id) const {
-  return std::any_of(devices_.begin(), devices_.end(), [&](const Device& d) { return d.id == id; });
+  return registry_.devices.contains(id) || registry_.stopped.contains(id);
 }
 
-std::vector<FencingPath> FencingPaths::paths(const std::string& node) const {
-  std::vector<FencingPath> out;
-  bool has_topology = false;
-  for (const auto& [name, path] : levels_) {
-    if (name != node) continue;
-    has_topology = true;
-    const auto is_for_others = [&node, &ids = path.devices](const Device& d) {
-      return !d.reaches(node) && std::ranges::count(ids, d.id) != 0;
-    };
-    if (std::ranges::none_of(devices_, is_for_others)) out.push_back(path);
+std::optional<cib::fencing::Obstacles> FencingPaths::obstacles(const std::string& node,
+                                                               const std::set<std::string>& executors,
+                                                               const std::set<std::string>& failed) const {
+  if (watchdogs_.contains(node)) return std::nullopt;
+  cib::fencing::Obstacles found;
+  for (const std::string& executor : executors) {
+    std::set<std::string> unusable = failed;
+    if (const auto there = failed_on_.find(executor); there != failed_on_.end())
+      unusable.insert(there->second.begin(), there->second.end());
+    const auto own = by_executor_.find(executor);
+    if (cib::fencing::can_fence(own == by_executor_.end() ? registry_ : own->second, {}, node, executor,
+                                unusable, found))
+      return std::nullopt;
   }
-  if (has_topology) return out;
-  for (const Device& d : devices_)
-    if (!d.disabled && d.reaches(node)) out.push_back({0, {d.id}});
-  return out;
+  return found;
 }
 
-bool FencingPaths::usable(const std::string& id, const std::set<std::string>& failed) const {
-  return !failed.contains(id) && std::any_of(devices_.begin(), devices_.end(),
-                                             [&](const Device& d) { return d.id == id && !d.disabled; });
+std::set<std::string> FencingPaths::peers_of(const std::string& node) const {
+  std::set<std::string> peers = living_;
+  peers.erase(node);
+  if (peers.empty())
+    for (const auto& [other, id] : registry_.nodes)
+      if (other != node) peers.insert(other);
+  return peers;
 }
 
-bool FencingPaths::possible(const std::string& node, const std::set<std::string>& failed) const {
-  if (watchdogs_.contains(node)) return true;
-  const auto all = paths(node);
-  return std::any_of(all.begin(), all.end(), [&](const FencingPath& path) {
-    return !path.devices.empty() && std::all_of(path.devices.begin(), path.devices.end(),
-                                                [&](const std::string& id) { return usable(id, failed); });
-  });
+std::vector<std::string> FencingPaths::assumptions(const std::string& node) const {
+  std::vector<std::string> assumed;
+  if (const auto found = obstacles(node, peers_of(node))) {
+    for (const auto& [obstacle, nodes] : *found)
+      if (obstacle.kind == cib::fencing::Obstacle::Kind::kFailed)
+        assumed.push_back(fmt::format("device {} still fails, as its last start did", obstacle.device));
+    return assumed;
+  }
+  std::set<std::string> doubtful;
+  for (const cib::fencing::Level& level : cib::fencing::levels_for(registry_, {}, node)) {
+    for (const std::string& id : level.devices) {
+      const auto device = registry_.devices.find(id);
+      if (device == registry_.devices.end()) continue;
+      const bool unlisted =
+          !device->second.lists_hosts() && device->second.host_check != cib::fencing::HostCheck::kNone;
+      if (unlisted ||
+          std::ranges::any_of(failed_on_, [&](const auto& there) { return there.second.contains(id); }))
+        doubtful.insert(id);
+    }
+  }
+  if (!possible(node, doubtful))
+    for (const std::string& id : doubtful)
+      assumed.push_back(fmt::format(
+          "device {} can fence, although it {}; crm fencing check tests that", id,
+          registry_.devices.at(id).lists_hosts() ? "has failed on a node" : "has no pcmk_host_list"));
+  return assumed;
 }
 
 }  // namespace systole::pengine

@@ -1,43 +1,40 @@
-// Which fencing devices can shoot which node, as the configuration says it: fencing topology, pcmk_host_list,
-// pcmk_host_map, pcmk_host_check. For "what if": the fencer itself asks the devices.
+// Whether a node could be fenced, by the fencer's own reading of the devices and by the failures that the CIB
+// records of them. No device is asked. Pure.
 #pragma once
 
-#include <set>
-#include <string>
-#include <vector>
-
 #include "cib/document.h"
+#include "cib/fencing/levels.h"
 
 namespace systole::pengine {
 
-struct FencingPath {
-  int level = 0;                     // 0: no topology, any device on its own.
-  std::vector<std::string> devices;  // All of them must work.
-};
+// The cluster nodes whose daemons run.
+std::set<std::string> living_nodes(const cib::Document& document);
 
 class FencingPaths {
  public:
-  explicit FencingPaths(const cib::Document& document);
+  explicit FencingPaths(const cib::Document& document, LocalTime now = {});
 
-  const std::vector<std::string>& devices() const { return names_; }  // That are not disabled.
+  const std::vector<std::string>& devices() const { return names_; }  // That are not stopped.
   bool is_device(const std::string& id) const;
-  std::vector<FencingPath> paths(const std::string& node) const;
-  // Whether the node can still be fenced while these devices do not work. An armed watchdog counts.
-  bool possible(const std::string& node, const std::set<std::string>& failed) const;
+  // Nothing if one of `executors` can fence the node without the `failed` devices. An armed watchdog counts.
+  std::optional<cib::fencing::Obstacles> obstacles(const std::string& node,
+                                                   const std::set<std::string>& executors,
+                                                   const std::set<std::string>& failed = {}) const;
+  // The nodes that would be left to fence `node`: the other living ones or, if there are none, all others.
+  std::set<std::string> peers_of(const std::string& node) const;
+  bool possible(const std::string& node, const std::set<std::string>& failed) const {
+    return !obstacles(node, peers_of(node), failed);
+  }
+  // What the answer for this node takes for granted, because only the devices know it.
+  std::vector<std::string> assumptions(const std::string& node) const;
 
  private:
-  struct Device {
-    std::string id;
-    std::set<std::string> hosts;  // Empty and `any`: whatever it is asked for.
-    bool any = false, disabled = false;
-    bool reaches(const std::string& node) const;
-  };
-  bool usable(const std::string& id, const std::set<std::string>& failed) const;
-
-  std::vector<Device> devices_;
+  cib::fencing::Registry registry_;
+  std::map<std::string, cib::fencing::Registry> by_executor_;  // Where rules make them differ.
   std::vector<std::string> names_;
-  std::set<std::string> watchdogs_;                          // Nodes that have armed one.
-  std::vector<std::pair<std::string, FencingPath>> levels_;  // Node and level, in order of level.
+  std::set<std::string> living_, watchdogs_;
+  std::map<std::string, std::set<std::string>>
+      failed_on_;  // By node, the devices that could not start there.
 };
 
 }  // namespace systole::pengine

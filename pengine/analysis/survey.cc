@@ -5,6 +5,7 @@
 #include <map>
 #include <numeric>
 #include <set>
+#include "cib/rules/properties.h"
 
 namespace systole::pengine {
 namespace {
@@ -92,11 +93,11 @@ class Surveyor {
   Surveyor(const cib::Document& document, LocalTime now, const SurveyOptions& options)
       : now_(now),
         options_(options),
-        fencing_(document),
+        fencing_(document, now),
         base_{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false} {}
 
   Survey go() {
-    settle(base_, now_, fencing_);
+    settle(base_, now_, options_.votes);
     base_ = base_.copy();
     for (const Service& s : services_of(base_.document, now_)) {
       if (fencing_.is_device(s.id)) continue;
@@ -112,6 +113,8 @@ class Surveyor {
     const std::size_t all = result_.nodes + result_.resources + result_.devices;
     result_.cases = options_.doubles ? all * (all - 1) / 2 : all;
     result_.independent = independent_;
+    for (std::string& assumed : vote_assumptions(options_.votes))
+      result_.assumptions.insert(std::move(assumed));
     plan_total();
     singles();
     if (options_.doubles) {
@@ -143,13 +146,8 @@ class Surveyor {
       if (std::string_view(state.attribute("crmd").value()) == "offline" || !state) continue;
       nodes_.emplace_back(node.attribute("uname").value());
     }
-    std::string strategy;
-    base_.document.section("crm_config").find_node([&](pugi::xml_node n) {
-      const std::string_view name = n.attribute("name").value();
-      if (name == "placement-strategy") strategy = n.attribute("value").value();
-      return false;
-    });
-    independent_ = strategy.empty() || strategy == "default";
+    independent_ =
+        cib::ClusterProperties(base_.document.root(), now_).text("placement-strategy") == "default";
     Components components(base_.document);
     const pugi::xml_node resources = base_.document.section("resources");
     for (const Service& s : expected_) {
@@ -197,7 +195,7 @@ class Surveyor {
   }
 
   Outcome run(Situation& s) {
-    settle(s, now_, fencing_);
+    settle(s, now_, options_.votes);
     Outcome out;
     std::map<std::string, Service> now;
     for (Service& service : services_of(s.document, now_)) now.emplace(service.id, std::move(service));
@@ -312,6 +310,7 @@ class Surveyor {
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
       casualty({{Fault::Kind::kNode, nodes_[i]}}, of_node[i], {});
       node_outcome_[nodes_[i]] = of_node[i];
+      result_.assumptions.merge(after_node_[i].assumptions);
       after_node_[i] = after_node_[i].copy();
     }
     for (const Target& t : targets_) casualty({{Fault::Kind::kResource, t.id}}, row_.of[t.id], {});
@@ -402,7 +401,7 @@ class Surveyor {
       const Target& a = *alone_[i];
       Situation first = base_.copy();
       fail_resource(first, expected_, a.id, "", true, now_);
-      settle(first, now_, fencing_);
+      settle(first, now_, options_.votes);
       std::vector<const Target*> others;
       for (const Target& t : targets_) {
         const auto at = std::find(alone_.begin(), alone_.end(), &t);

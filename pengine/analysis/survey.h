@@ -34,6 +34,7 @@ struct Survey {
   std::size_t simulations = 0;
   std::vector<std::string> never_run;  // Do not run even without a failure.
   bool independent = true;             // Unrelated services were taken together.
+  std::set<std::string> assumptions;
 };
 
 struct SurveyOptions {

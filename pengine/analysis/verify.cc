@@ -1,8 +1,7 @@
 #include "pengine/analysis/verify.h"
 
 #include <fmt/format.h>
-
-#include "pengine/config/rules.h"
+#include "pengine/config/basics.h"
 
 namespace systole::pengine {
 namespace {

@@ -13,11 +13,6 @@ namespace {
 
 using Fate = ServiceOutcome::Fate;
 
-bool lives(pugi::xml_node state) {
-  const std::string_view crmd = state.attribute("crmd").value();
-  return !crmd.empty() && crmd != "offline" && crmd != "0";
-}
-
 std::string base_id(const std::string& id) { return id.substr(0, id.find(':')); }
 
 void gather(const ResourceStatus& r, const std::set<std::string>& alive,
@@ -43,15 +38,15 @@ void note_touched(Situation& s, const Plan& plan) {
   }
 }
 
-std::set<std::string> unfenceable(Situation& s, const Plan& plan, const FencingPaths& fencing) {
+std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now) {
   std::set<std::string> out;
+  std::optional<FencingPaths> fencing;
   for (const Action& a : plan.graph.actions) {
     if (a.task != "stonith" || a.kind != Action::Kind::kCluster) continue;
     s.node_effects = true;
-    if (fencing.possible(a.node, s.failed_devices))
-      s.fenced.insert(a.node);
-    else
-      out.insert(a.node);
+    if (!fencing) fencing.emplace(s.document, now);
+    for (std::string& assumed : fencing->assumptions(a.node)) s.assumptions.insert(std::move(assumed));
+    (fencing->obstacles(a.node, living_nodes(s.document), s.failed_devices) ? out : s.fenced).insert(a.node);
   }
   return out;
 }
@@ -65,8 +60,9 @@ void finish_shutdowns(Situation& s, const Plan& plan) {
 // The living node with the lowest id decides.
 void choose_dc(cib::Document& document) {
   pugi::xml_node best;
+  const std::set<std::string> living = living_nodes(document);
   for (const pugi::xml_node state : document.section("status").children("node_state")) {
-    if (!lives(state) || std::string_view(state.attribute("remote_node").value()) == "true") continue;
+    if (!living.contains(state.attribute("uname").value())) continue;
     if (!best || state.attribute("id").as_llong() < best.attribute("id").as_llong()) best = state;
   }
   if (best) set(document.root(), "dc-uuid", best.attribute("id").value());
@@ -79,7 +75,7 @@ Situation Situation::copy() const {
   return s;
 }
 
-void settle(Situation& s, LocalTime now, const FencingPaths& fencing, int most) {
+void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
   Options options;
   options.now = now;
   for (s.rounds = 0; s.rounds < most; ++s.rounds) {
@@ -88,7 +84,7 @@ void settle(Situation& s, LocalTime now, const FencingPaths& fencing, int most) 
                                    [](const Action& a) { return a.kind != Action::Kind::kPseudo; });
     s.unfenced.clear();
     if (idle) return;
-    s.unfenced = unfenceable(s, plan, fencing);
+    s.unfenced = unfenceable(s, plan, now);
     Simulation done = simulate(s.document, plan, now, {s.failing, s.unfenced, true});
     // Nothing could be done but to fail at fencing again.
     const bool stuck = done.executed == 0 && done.failed == 0;
@@ -96,8 +92,14 @@ void settle(Situation& s, LocalTime now, const FencingPaths& fencing, int most) 
       if (step.kind != SimulatedStep::Kind::kAttribute) s.steps.push_back(std::move(step));
     if (stuck) return;
     note_touched(s, plan);
+    const std::set<std::string> living = living_nodes(s.document);
     s.document = std::move(done.after);
     finish_shutdowns(s, plan);
+    if (living_nodes(s.document) != living) {
+      follow_membership(s.document, votes);
+      if (std::ranges::any_of(living, [&](const std::string& node) { return s.fenced.contains(node); }))
+        s.assumptions.emplace("a node that is fenced stays down");
+    }
   }
   s.settled = false;
 }
@@ -108,19 +110,36 @@ void fail_node(Situation& s, const std::string& node, const Votes& votes) {
 }
 
 void follow_membership(cib::Document& document, const Votes& votes) {
-  int members = 0, alive = 0;
+  const std::set<std::string> living = living_nodes(document);
+  int all = votes.device, present = living.empty() ? 0 : votes.device;
+  std::map<std::int64_t, bool> lives_by_id;
   for (const pugi::xml_node node : document.section("nodes").children("node")) {
     const std::string_view type = node.attribute("type").value();
     if (type == "remote" || type == "ping") continue;
-    ++members;
-    const pugi::xml_node state =
-        document.section("status").find_child_by_attribute("node_state", "id", node.attribute("id").value());
-    if (lives(state)) ++alive;
+    const std::string name = node.attribute("uname").value();
+    const int own = votes.of_node.contains(name) ? votes.of_node.at(name) : 1;
+    all += own;
+    if (living.contains(name)) present += own;
+    lives_by_id.emplace(node.attribute("id").as_llong(), living.contains(name));
   }
-  const int expected = votes.expected > 0 ? votes.expected : members;
-  const bool quorate = alive * 2 > expected || (votes.two_node && expected == 2 && alive > 0);
+  const int expected = votes.expected > 0 ? votes.expected : all;
+  const bool wins_tie = (votes.two_node && expected == 2) ||
+                        (votes.tie_breaker && !lives_by_id.empty() && lives_by_id.begin()->second);
+  const bool had_quorum = document.root().attribute("have-quorum").as_bool();
+  const bool quorate = present * 2 > expected || (present * 2 == expected && wins_tie);
   inject_quorum(document, quorate);
+  if (had_quorum && !quorate) set(document.root(), "no-quorum-panic", "1");  // As the DC tells its scheduler.
   choose_dc(document);
+}
+
+std::vector<std::string> vote_assumptions(const Votes& votes) {
+  std::vector<std::string> assumed;
+  if (votes.assumed)
+    assumed.emplace_back(votes.two_node ? "one vote per node; with two nodes, one alone keeps quorum"
+                                        : "one vote per node");
+  if (votes.device > 0) assumed.emplace_back("the quorum device votes for the nodes that remain");
+  if (votes.tie_breaker) assumed.emplace_back("the node with the lowest id breaks a tie");
+  return assumed;
 }
 
 bool fail_resource(Situation& s, const std::vector<Service>& services, const std::string& resource,
@@ -186,20 +205,13 @@ Fate fate_of(const Service& before, const Service& after, bool touched) {
   return fewer ? Fate::kFewer : Fate::kMoves;
 }
 
-std::string fencing_reason(const Situation& s, const FencingPaths& fencing, const std::string& node) {
-  const auto paths = fencing.paths(node);
-  if (paths.empty()) return fmt::format("{} cannot be fenced: no device is configured for it", node);
-  std::vector<std::string> all;
-  all.reserve(paths.size());
-  for (const FencingPath& path : paths)
-    all.push_back(fmt::format("{}{}", path.level > 0 ? fmt::format("level {}: ", path.level) : "",
-                              fmt::join(path.devices, " and ")));
-  return fmt::format("{} cannot be fenced: {} would be needed, and {} failed", node, fmt::join(all, " or "),
-                     fmt::join(s.failed_devices, ", "));
-}
-
-void dead_ends(const Situation& s, LocalTime now, const FencingPaths& fencing, WhatIf& out) {
-  for (const std::string& node : s.unfenced) out.dead_ends.push_back(fencing_reason(s, fencing, node));
+void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
+  for (const std::string& node : s.unfenced)
+    if (const auto obstacles =
+            FencingPaths(s.document, now).obstacles(node, living_nodes(s.document), s.failed_devices))
+      out.dead_ends.push_back(fmt::format("{} cannot be fenced: {}; {}", node,
+                                          cib::fencing::cause_text(*obstacles),
+                                          cib::fencing::remedy_text(*obstacles)));
   Options options;
   options.now = now;
   options.reasons = true;
@@ -233,10 +245,10 @@ void dead_ends(const Situation& s, LocalTime now, const FencingPaths& fencing, W
 
 Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::vector<std::string>& events,
                        const Votes& votes) {
-  const FencingPaths fencing(document);
+  const FencingPaths fencing(document, now);
   Situation s{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false};
   WhatIf out;
-  settle(s, now, fencing);
+  settle(s, now, votes);
   if (s.rounds > 0)
     out.assumptions.push_back("pending actions finish first; \"before\" is the state after them");
   const std::vector<Service> before = services_of(s.document, now);
@@ -246,10 +258,9 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
     if (!understood) return tl::make_unexpected(understood.error());
     out.events.push_back(std::move(*understood));
   }
-  if (votes.assumed)
-    out.assumptions.push_back(votes.two_node ? "one vote per node; with two nodes, one alone keeps quorum"
-                                             : "one vote per node");
-  settle(s, now, fencing);
+  settle(s, now, votes);
+  for (std::string& assumed : vote_assumptions(votes)) out.assumptions.push_back(std::move(assumed));
+  out.assumptions.insert(out.assumptions.end(), s.assumptions.begin(), s.assumptions.end());
   const std::vector<Service> after = services_of(s.document, now);
   for (const Service& was : before) {
     ServiceOutcome o{was.id, Fate::kUntouched, was.nodes, {}, was.promoted, {}};
@@ -263,7 +274,7 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   }
   for (const NodeStatus& node : cluster_status(s.document, now).nodes)
     out.node_states.push_back(fmt::format("{}: {}", node.name, node.state_text()));
-  dead_ends(s, now, fencing, out);
+  dead_ends(s, now, out);
   out.steps = std::move(s.steps);
   out.rounds = s.rounds;
   out.settled = s.settled;

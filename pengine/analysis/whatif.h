@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include <map>
 #include "base/time.h"
 #include "cib/document.h"
 #include "pengine/analysis/fencing_paths.h"
@@ -21,7 +22,12 @@ struct Votes {
   int expected = 0;  // 0: the number of cluster nodes.
   bool two_node = true;
   bool assumed = true;  // Not what the running cluster says.
+  std::map<std::string, int> of_node = {};  // Others have one vote.
+  int device = 0;                           // Of a quorum device that votes now.
+  bool tie_breaker = false;                 // auto_tie_breaker
 };
+
+std::vector<std::string> vote_assumptions(const Votes& votes);
 
 // A cluster on paper: the document and what is broken beyond it.
 struct Situation {
@@ -35,11 +41,12 @@ struct Situation {
   std::set<std::string> fenced, unfenced;  // Unfenced: to be fenced, but no device can.
   std::set<std::string> touched;           // Configured primitives of which something was stopped or demoted.
   bool node_effects = false;               // A node was fenced, or was to be.
+  std::set<std::string> assumptions = {};  // What only the devices or the nodes know.
 
   Situation copy() const;  // Of document and faults; nothing of what happened.
 };
 // Schedules and executes on paper until nothing is left to do, at most `most` times.
-void settle(Situation& s, LocalTime now, const FencingPaths& fencing, int most = 20);
+void settle(Situation& s, LocalTime now, const Votes& votes = {}, int most = 20);
 
 // Node failures and the like on a document. Quorum and DC follow.
 void fail_node(Situation& s, const std::string& node, const Votes& votes);

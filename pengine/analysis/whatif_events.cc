@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/text.h"
 #include "pengine/analysis/explain.h"
 #include "pengine/config/basics.h"
 
@@ -98,7 +99,7 @@ std::string node_event(Scene& scene, const std::string& node, const std::string&
   }
   if (one_of(verb, {"leaves", "stops", "shutdown"})) {
     set_node_attribute(d, node, "shutdown", "1");
-    settle(scene.s, scene.now, scene.fencing);
+    settle(scene.s, scene.now, scene.votes);
     while (pugi::xml_node pair = d.section("nodes")
                                      .find_child_by_attribute("node", "uname", node.c_str())
                                      .child("instance_attributes")
@@ -204,16 +205,7 @@ std::string event_help() {
 Result<std::string> apply_event(const std::string& text, Situation& s, const FencingPaths& fencing,
                                 const Votes& votes, LocalTime now) {
   Scene scene{s, fencing, votes, now};
-  Words words;
-  std::string word;
-  for (const char c : text + " ") {
-    if (c != ' ' && c != '\t' && c != '\n') {
-      word += c;
-    } else if (!word.empty()) {
-      words.push_back(std::move(word));
-      word.clear();
-    }
-  }
+  const Words words = split(text, " \t\n");
   if (words.size() < 2) return unknown(scene, text, "an event is a name and what happens to it");
   const std::string& first = words[0];
   if (first == "quorum") {

@@ -68,31 +68,6 @@ std::string op_key(std::string_view resource, std::string_view task, Millisecond
   return key;
 }
 
-std::optional<std::int64_t> parse_int(std::string_view text) {
-  const auto space = [](char c) { return c == ' ' || (c >= '\t' && c <= '\r'); };
-  while (!text.empty() && space(text.front())) text.remove_prefix(1);
-  if (!text.empty() && text.front() == '+') text.remove_prefix(1);
-  std::int64_t value = 0;
-  const auto error = std::from_chars(text.data(), text.data() + text.size(), value).ec;
-  if (error == std::errc::result_out_of_range) return text.front() == '-' ? INT64_MIN : INT64_MAX;
-  if (error != std::errc{}) return std::nullopt;
-  return value;
-}
-
-int parse_score(std::string_view text, int fallback) {
-  if (text.empty()) return fallback;
-  if (const auto value = parse_int(text))
-    return static_cast<int>(std::clamp<std::int64_t>(*value, -kInfinity, kInfinity));
-  if (text == "-INFINITY" || text == "-infinity" || equal_ignoring_case(text, "red")) return -kInfinity;
-  if (text == "INFINITY" || text == "+INFINITY" || text == "infinity") return kInfinity;
-  if (equal_ignoring_case(text, "green") || equal_ignoring_case(text, "yellow")) return 0;
-  return fallback;
-}
-
-std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback) {
-  return cib::parse_stored_duration(text).value_or(Milliseconds(fallback)).count();
-}
-
 int compare_numeric(std::string_view a, std::string_view b) {
   while (!a.empty() && !b.empty()) {
     if (is_digit(a.front()) && is_digit(b.front())) {

@@ -10,6 +10,8 @@
 #include <string_view>
 #include <vector>
 
+#include "cib/document/values.h"
+#include "cib/rules/rules.h"
 #include "pengine/scheduler.h"
 
 namespace systole::pengine::engine {
@@ -112,14 +114,15 @@ Task opposite(Task task);  // Start and stop, promote and demote; any other is i
 // "web_monitor_10000"
 std::string op_key(std::string_view resource, std::string_view task, Milliseconds interval = {});
 
-// Scores are added with add_scores() of scheduler.h.
-int parse_score(std::string_view text, int fallback = 0);
-// The number that the text begins with; out of range is the nearest one that fits.
-std::optional<std::int64_t> parse_int(std::string_view text);
-std::int64_t parse_interval_ms(std::string_view text, std::int64_t fallback = 0);
 // Orders names as people do: "n2" before "n10", without letter case. Below, at or above zero.
 int compare_numeric(std::string_view a, std::string_view b);
 // "web" of "web:1".
 std::string_view without_instance(std::string_view id);
+
+using cib::parse_int, cib::parse_interval_ms, cib::parse_score;
+
+using cib::References, cib::rules::AttributeMap, cib::rules::NvSet, cib::rules::Rule, cib::rules::RuleInput;
+using cib::rules::evaluate, cib::rules::evaluate_sets, cib::rules::parse_date, cib::rules::parse_rule,
+    cib::rules::parse_sets, cib::rules::with_matches;
 
 }  // namespace systole::pengine::engine

@@ -9,9 +9,7 @@
 #include <vector>
 
 #include "base/local_time.h"
-#include "pengine/config/attribute_map.h"
 #include "pengine/config/basics.h"
-#include "pengine/config/rules.h"
 #include "pengine/config/words.h"
 
 namespace systole::pengine::engine {

@@ -4,22 +4,22 @@
 #include "base/mutation.h"
 #include "cib/document/check.h"
 #include "cib/document/values.h"
-#include "pengine/config/properties.h"
+#include "cib/rules/properties.h"
 #include "pengine/config/reader.h"
 
 namespace systole::pengine::engine {
 namespace {
 
-Milliseconds duration_property(const ClusterProperties& properties, std::string_view name) {
+Milliseconds duration_property(const cib::ClusterProperties& properties, std::string_view name) {
   return Milliseconds(parse_interval_ms(properties.text(name), properties.duration(name).count()));
 }
 
-int limit_property(const ClusterProperties& properties, std::string_view name, int none) {
+int limit_property(const cib::ClusterProperties& properties, std::string_view name, int none) {
   return static_cast<int>(
       std::clamp<std::int64_t>(parse_int(properties.text(name)).value_or(none), none, INT32_MAX));
 }
 
-FencingPolicy fencing_policy(const ClusterProperties& properties) {
+FencingPolicy fencing_policy(const cib::ClusterProperties& properties) {
   const std::string_view action = properties.text("stonith-action");
   return {.enabled = properties.flag("stonith-enabled"),
           .has_device = properties.flag("have-watchdog"),
@@ -57,7 +57,7 @@ Strategy strategy_from(std::string_view name) {
 }  // namespace
 
 void read_policy(Reading& reading) {
-  const ClusterProperties properties(reading.cib, reading.config.now, &reading.config.recheck_by);
+  const cib::ClusterProperties properties(reading.cib, reading.config.now, &reading.config.recheck_by);
   Policy& policy = reading.config.policy;
   policy.properties = properties.all();
   policy.fencing = fencing_policy(properties);

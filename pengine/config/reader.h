@@ -6,8 +6,8 @@
 #include <unordered_set>
 #include <vector>
 
+#include "pengine/config/basics.h"
 #include "pengine/config/configuration.h"
-#include "pengine/config/references.h"
 
 namespace systole::pengine::engine {
 

@@ -1,7 +1,7 @@
 #include "report/status/cluster_view.h"
 
 #include "cib/document/values.h"
-#include "pengine/config/properties.h"
+#include "cib/rules/properties.h"
 #include "report/status/cluster_view_parts.h"
 
 namespace systole::cli {
@@ -88,7 +88,7 @@ bool is_true(std::string_view text) { return cib::is_true(text); }
 
 std::string property(const cib::Document& document, WallTime now, std::string_view name,
                      std::string_view otherwise) {
-  const pengine::ClusterProperties properties(document.root(), local_time(now));
+  const cib::ClusterProperties properties(document.root(), local_time(now));
   return std::string(properties.configured(name).value_or(otherwise));
 }
 

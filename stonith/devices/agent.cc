@@ -4,8 +4,7 @@
 
 #include <algorithm>
 #include <cstring>
-
-#include "stonith/devices/reach.h"
+#include "stonith/configuration.h"
 
 namespace systole::stonith {
 namespace {

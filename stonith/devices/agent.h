@@ -6,7 +6,7 @@
 
 #include "base/paths.h"
 #include "base/ports.h"
-#include "stonith/devices/registry.h"
+#include "stonith/configuration.h"
 
 namespace systole::stonith {
 

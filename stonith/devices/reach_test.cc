@@ -1,6 +1,6 @@
 // A device is used only for a node that it can fence, with the outlet that was configured.
-#include "stonith/devices/reach.h"
 
+#include "stonith/configuration.h"
 #include "stonith/testing/test_cluster.h"
 
 namespace systole::stonith {

@@ -1,8 +1,9 @@
 // What a CIB's stonith resources and topology are understood as; the two brakes.
-#include "stonith/devices/registry.h"
 
 #include <gtest/gtest.h>
 
+#include "cib/document/values.h"
+#include "stonith/configuration.h"
 #include "stonith/guard.h"
 #include "stonith/shot.h"
 
@@ -33,9 +34,9 @@ TEST(ParseSpan, ReadsTheFieldsWaysToWriteTime) {
   const std::pair<const char*, std::int64_t> good[] = {
       {"30", 30000},  {"0", 0},        {"5s", 5000},     {"5sec", 5000},  {"100ms", 100}, {"2min", 120000},
       {"2m", 120000}, {"1h", 3600000}, {"PT30S", 30000}, {"10 s", 10000}, {"1500us", 1}};
-  for (const auto& [text, ms] : good) EXPECT_EQ(parse_span(text), Milliseconds(ms)) << text;
+  for (const auto& [text, ms] : good) EXPECT_EQ(cib::parse_duration(text), Milliseconds(ms)) << text;
   for (const char* text : {"", "s", "-1", "5x", "99999999999999999999", "PT5", "1e3", "5 s 3"}) {
-    EXPECT_FALSE(parse_span(text)) << text;
+    EXPECT_FALSE(cib::parse_duration(text)) << text;
   }
 }
 

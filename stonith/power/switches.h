@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
+#include "stonith/configuration.h"
 #include "stonith/devices/agent.h"
-#include "stonith/devices/registry.h"
 
 namespace systole::stonith {
 

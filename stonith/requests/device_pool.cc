@@ -24,11 +24,11 @@ DeviceReply reply_to(const std::string& action, const DeviceRunner::Answer& answ
 }  // namespace
 
 DevicePool::DevicePool(const Context& context, Paths paths, std::function<const cib::Document&()> document,
-                       RuleTest rule_holds)
+                       std::function<LocalTime()> local_now)
     : context_(context),
       paths_(std::move(paths)),
       document_(std::move(document)),
-      rule_holds_(std::move(rule_holds)),
+      local_now_(std::move(local_now)),
       runner_(context.ports, context.log, paths_, context.name) {}
 
 void DevicePool::evaluate_rules() {
@@ -36,11 +36,12 @@ void DevicePool::evaluate_rules() {
 }
 
 void DevicePool::configure(const cib::Document& document) {
-  Registry before = std::exchange(registry_, parse_registry(document.root(), context_.name, rule_holds_));
+  const LocalTime now = local_now_ ? local_now_() : LocalTime();
+  Registry before = std::exchange(registry_, parse_registry(document.root(), context_.name, now));
   elsewhere_.clear();
   for (const auto& [node, id] : registry_.nodes)
     if (registry_.has_rules && node != context_.name)
-      elsewhere_[node] = parse_registry(document.root(), node, rule_holds_);
+      elsewhere_[node] = parse_registry(document.root(), node, now);
   for (const auto& [id, device] : registry_.devices) {
     const auto known = before.devices.find(id);
     const bool same = known != before.devices.end() && known->second.type == device.type &&
@@ -103,7 +104,7 @@ std::string DevicePool::why_not_asked(const std::string& id, const std::string& 
   if (action != "status") return {};
   // The answer would be about another machine.
   return target.empty() ? "needs a node for status"
-                        : why_out_of_reach(registry_, lists_, device, facts, target);
+                        : why_out_of_reach(registry_, lists_, device, facts.one_machine(), target);
 }
 
 DeviceRunner::Id DevicePool::query(const std::string& id, const std::string& action,

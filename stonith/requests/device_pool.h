@@ -13,9 +13,9 @@ namespace systole::stonith {
 
 class DevicePool {
  public:
-  // `document` and `rule_holds` are those of Fencer::Effects.
+  // `document` and `local_now` are those of Fencer::Effects.
   DevicePool(const Context& context, Paths paths, std::function<const cib::Document&()> document,
-             RuleTest rule_holds);
+             std::function<LocalTime()> local_now);
   ~DevicePool() { alive_.end(); }
   DevicePool(const DevicePool&) = delete;
   DevicePool& operator=(const DevicePool&) = delete;
@@ -51,7 +51,7 @@ class DevicePool {
   const Context& context_;
   Paths paths_;
   std::function<const cib::Document&()> document_;
-  RuleTest rule_holds_;
+  std::function<LocalTime()> local_now_;
   DeviceRunner runner_;
   Registry registry_;
   std::map<std::string, Registry> elsewhere_;  // As the other nodes see it, if there are rules.

@@ -138,10 +138,13 @@ void Origin::issue(Key key) {
     if (!chosen && !p.failures.empty())
       return devices_failed(key, fmt::format("{}", fmt::join(p.failures, "; ")));
     if (!chosen) {
+      cib::fencing::Obstacles obstacles;
+      for (const NodeLife& member : roster.view().members)
+        cib::fencing::can_fence(parts_.devices.registry(), parts_.devices.lists(), p.request.target,
+                                roster.name_of(member.node), {}, obstacles);
       return devices_failed(
-          key, fmt::format("no device and node can fence {}: configure a stonith resource for it, and check "
-                           "pcmk_host_list, pcmk_host_map and the fencing topology",
-                           p.request.target));
+          key, fmt::format("no device and node can fence {}: {}; {}", p.request.target,
+                           cib::fencing::cause_text(obstacles), cib::fencing::remedy_text(obstacles)));
     }
     p.executor = *chosen;
     p.ordered = false;

@@ -3,47 +3,11 @@
 #include <algorithm>
 
 #include "base/mutation.h"
+#include "cib/document/values.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::stonith {
 namespace {
-
-bool has_device(const Level& level, const std::string& id) {
-  return std::ranges::find(level.devices, id) != level.devices.end();
-}
-
-// The watchdog is no device that an agent drives: the fencer turns to it after the last level.
-bool names_watchdog(const Registry& registry, const std::string& id) {
-  const auto device = registry.devices.find(id);
-  return device == registry.devices.end() ? id == kWatchdogDevice : device->second.type == kWatchdogAgent;
-}
-
-std::vector<Level> merged_by_index(const std::vector<Level>& topology) {
-  std::vector<Level> levels;
-  for (const Level& level : topology) {
-    if (levels.empty() || levels.back().index != level.index) {
-      levels.push_back(level);
-    } else {
-      levels.back().devices.insert(levels.back().devices.end(), level.devices.begin(), level.devices.end());
-    }
-  }
-  return levels;
-}
-
-// No level may succeed without the devices in `needed`.
-void require_unfencing(std::vector<Level>& levels, const Level& needed) {
-  bool in_topology = false;
-  for (Level& level : levels) {
-    for (const std::string& id : needed.devices) {
-      if (has_device(level, id)) {
-        in_topology = true;
-      } else {
-        level.devices.push_back(id);
-      }
-    }
-  }
-  if (!in_topology) levels.push_back(needed);
-}
 
 // What pcmk_ACTION_action puts in the place of `action`; empty if nothing does.
 std::string renamed(const Device& device, const std::string& action) {
@@ -81,34 +45,9 @@ Milliseconds step_time(const Step& step, bool shared) {
 
 std::vector<Level> select_levels(const Registry& registry, const Lists& lists, const std::string& target,
                                  const std::string& action, const FactsOf& facts) {
-  const auto reaches = [&](const Device& device) {
-    return why_out_of_reach(registry, lists, device, {}, target).empty();
-  };
-  std::vector<Level> levels = merged_by_index(registry.topology_of(target));
-  const bool has_topology = !levels.empty();
-  std::erase_if(levels, [&](const Level& level) {
-    return std::ranges::any_of(level.devices, [&](const std::string& id) {
-      if (names_watchdog(registry, id)) return true;
-      return registry.devices.contains(id) && !reaches(registry.devices.at(id)) &&
-             !mutation("level-reach-ignored");
-    });
+  return cib::fencing::levels_for(registry, lists, target, [&](const Device& device) {
+    return action == "on" && (device.unfences || (facts && facts(device).unfences));
   });
-  std::vector<const Device*> usable;
-  Level unfencing{.index = 0};
-  for (const auto& [id, device] : registry.devices) {
-    if (device.type == kWatchdogAgent || !reaches(device)) continue;
-    if (device.defect.empty()) usable.push_back(&device);
-    if (action == "on" && (device.unfences || (facts && facts(device).unfences)))
-      unfencing.devices.push_back(id);
-  }
-  if (!unfencing.devices.empty()) {
-    require_unfencing(levels, unfencing);
-  } else if (!has_topology) {
-    std::stable_sort(usable.begin(), usable.end(),
-                     [](const Device* a, const Device* b) { return a->priority > b->priority; });
-    for (const Device* device : usable) levels.push_back({.index = 0, .devices = {device->id}});
-  }
-  return levels;
 }
 
 std::vector<std::vector<std::string>> plan_levels(const Registry& registry, const Lists& lists,
@@ -136,14 +75,13 @@ Step plan_step(const Device& device, const AgentFacts& facts, const Task& task, 
   step.delay = device.delay_for(task.target);
   step.delay_max = std::max(step.delay, device.delay_max);
   if (const auto own = device.parameters.find("delay"); own != device.parameters.end())
-    step.agent_delay = parse_span(own->second).value_or(Milliseconds::zero());
+    step.agent_delay = cib::parse_duration(own->second).value_or(Milliseconds::zero());
   return step;
 }
 
 Plan plan_fencing(const Registry& registry, const Lists& lists, const FactsOf& facts, const Task& task) {
   const auto allowed = [&](const std::string& id) {
-    const auto device = registry.devices.find(id);
-    return device != registry.devices.end() && !device->second.banned_nodes.contains(task.executor);
+    return cib::fencing::may_run(registry, id, task.executor);
   };
   Plan plan;
   for (const Level& level : select_levels(registry, lists, task.target, task.action, facts)) {

@@ -4,17 +4,15 @@
 #include <functional>
 #include <string>
 #include <vector>
-
-#include "stonith/devices/reach.h"
+#include "stonith/configuration.h"
+#include "stonith/devices/agent.h"
 
 namespace systole::stonith {
 
 // What is known of a device's agent. An empty function: nothing.
 using FactsOf = std::function<AgentFacts(const Device&)>;
 
-// The levels to try, in order; all devices of a level must succeed. Without a topology each device is a level
-// with index 0. A level with a device that cannot fence `target` is left out. For "on", every level includes
-// the devices that need unfencing.
+// cib::fencing::levels_for(), with what the agents say about unfencing.
 std::vector<Level> select_levels(const Registry& registry, const Lists& lists, const std::string& target,
                                  const std::string& action, const FactsOf& facts = {});
 // The same, as device ids.

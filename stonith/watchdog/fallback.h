@@ -6,14 +6,11 @@
 
 #include "base/result.h"
 #include "base/time.h"
+#include "stonith/configuration.h"
 
 namespace systole::stonith {
 
 struct Request;
-
-constexpr std::string_view kWatchdogDevice = "watchdog";  // Outcome::device of a success.
-constexpr std::string_view kWatchdogAgent =
-    "fence_watchdog";  // Its resources only limit which nodes arm one.
 
 class Fallback {
  public:

@@ -4,6 +4,7 @@
 
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
+#include "cib/rules/properties.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
 #include "cli/crm/commands/definitions.h"
@@ -17,7 +18,6 @@
 #include "cli/crm/properties.h"
 #include "cli/crm/select.h"
 #include "cli/crm/simulate.h"
-#include "pengine/config/properties.h"
 
 namespace systole::crm {
 
@@ -199,7 +199,7 @@ bool run_get_property(Shell& shell, const Invocation& call) {
   if (names.empty()) shell.out(join(known, "\n") + '\n');
   auto configuration = edited(shell);
   if (!configuration) return false;
-  const pengine::ClusterProperties properties(configuration->cib(), local_time(shell.context().now()));
+  const cib::ClusterProperties properties(configuration->cib(), local_time(shell.context().now()));
   for (const auto& name : names) {
     std::string_view value = properties.text(name);
     if (as_boolean) value = cib::is_true(value) ? "true" : "false";

@@ -42,7 +42,7 @@ class ClusterShellTest : public ShellTest {
   }
   void settle(std::vector<pengine::InjectedOp> failing = {}) {
     pengine::Situation situation{cluster_.document.clone(), std::move(failing)};
-    pengine::settle(situation, local_time(context({}).now()), pengine::FencingPaths(cluster_.document));
+    pengine::settle(situation, local_time(context({}).now()));
     cluster_.document = std::move(situation.document);
   }
 

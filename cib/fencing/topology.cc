@@ -1,4 +1,4 @@
-#include "cib/document/topology.h"
+#include "cib/fencing/topology.h"
 
 #include <algorithm>
 #include "base/pattern.h"

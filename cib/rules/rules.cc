@@ -1,14 +1,15 @@
 // Rules: parsing and evaluation.
-#include "pengine/config/rules.h"
+#include "cib/rules/rules.h"
 
 #include <algorithm>
 #include <cctype>
 #include <cstdlib>
 #include <ctime>
 
-#include "pengine/config/basics.h"
+#include "cib/document.h"
+#include "cib/document/values.h"
 
-namespace systole::pengine::engine {
+namespace systole::cib::rules {
 namespace {
 
 using pugi::xml_node;
@@ -537,4 +538,4 @@ void evaluate_sets(const std::vector<NvSet>& sets, const RuleInput& in, Attribut
   }
 }
 
-}  // namespace systole::pengine::engine
+}  // namespace systole::cib::rules

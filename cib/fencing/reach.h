@@ -8,10 +8,9 @@
 #include <set>
 #include <string>
 
-#include "stonith/devices/agent.h"
-#include "stonith/devices/registry.h"
+#include "cib/fencing/registry.h"
 
-namespace systole::stonith {
+namespace systole::cib::fencing {
 
 // By device, the names that its action "list" returned. The single name "" marks a device that controls one
 // machine and does not say which.
@@ -20,9 +19,9 @@ using Lists = std::map<std::string, std::set<std::string>>;
 // The outlet that the parameter `plug` or `port` ties the device to; empty if there is none.
 std::string fixed_outlet(const Device& device);
 
-// Why `device` must not be used to fence `target`, as a predicate of the device; empty if it may. `facts` may
-// be unknown, and then only the configuration and `lists` count.
+// Why `device` must not be used to fence `target`, as a predicate of the device; empty if it may.
+// `has_no_outlets` says that, by its agent's metadata, it controls one machine.
 std::string why_out_of_reach(const Registry& registry, const Lists& lists, const Device& device,
-                             const AgentFacts& facts, const std::string& target);
+                             bool has_no_outlets, const std::string& target);
 
-}  // namespace systole::stonith
+}  // namespace systole::cib::fencing

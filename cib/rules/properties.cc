@@ -1,10 +1,10 @@
-#include "pengine/config/properties.h"
+#include "cib/rules/properties.h"
 
 #include "cib/document/options.h"
 #include "cib/document/values.h"
-#include "pengine/config/rules.h"
+#include "cib/rules/rules.h"
 
-namespace systole::pengine {
+namespace systole::cib {
 namespace {
 
 std::string_view default_of_property(std::string_view name) {
@@ -16,12 +16,12 @@ std::string_view default_of_property(std::string_view name) {
 
 ClusterProperties::ClusterProperties(pugi::xml_node cib, LocalTime now,
                                      std::optional<WallTime>* next_change) {
-  std::vector<engine::NvSet> sets;
-  engine::parse_sets(cib.child("configuration").child("crm_config"), "cluster_property_set", sets);
-  engine::RuleInput input;
+  std::vector<rules::NvSet> sets;
+  rules::parse_sets(cib.child("configuration").child("crm_config"), "cluster_property_set", sets);
+  rules::RuleInput input;
   input.now = now;
   input.next_change = next_change;
-  engine::evaluate_sets(sets, input, values_, false, "cib-bootstrap-options");
+  rules::evaluate_sets(sets, input, values_, false, "cib-bootstrap-options");
 }
 
 std::optional<std::string_view> ClusterProperties::configured(std::string_view name) const {
@@ -48,4 +48,4 @@ Milliseconds ClusterProperties::duration(std::string_view name) const {
   return cib::parse_duration(default_of_property(name)).value_or(Milliseconds::zero());
 }
 
-}  // namespace systole::pengine
+}  // namespace systole::cib

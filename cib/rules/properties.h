@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "base/local_time.h"
-#include "pengine/config/attribute_map.h"
+#include "cib/rules/attribute_map.h"
 
-namespace systole::pengine {
+namespace systole::cib {
 
 class ClusterProperties {
  public:
@@ -26,10 +26,10 @@ class ClusterProperties {
   bool flag(std::string_view name) const;
   Milliseconds duration(std::string_view name) const;  // Never negative.
 
-  const engine::AttributeMap& all() const { return values_; }  // Under the names that the CIB has.
+  const rules::AttributeMap& all() const { return values_; }  // Under the names that the CIB has.
 
  private:
-  engine::AttributeMap values_;
+  rules::AttributeMap values_;
 };
 
-}  // namespace systole::pengine
+}  // namespace systole::cib

@@ -1,4 +1,4 @@
-#include "stonith/devices/registry.h"
+#include "cib/fencing/registry.h"
 
 #include <fmt/format.h>
 
@@ -8,67 +8,10 @@
 #include "base/text.h"
 #include "cib/document/options.h"
 #include "cib/document/values.h"
+#include "cib/rules/resolver.h"
 
-namespace systole::stonith {
+namespace systole::cib::fencing {
 namespace {
-
-using Pairs = std::map<std::string, std::string>;
-
-// The element itself, or the one its id-ref names.
-pugi::xml_node resolved(pugi::xml_node cib, pugi::xml_node node, const char* name) {
-  const char* ref = node.attribute("id-ref").value();
-  if (*ref == '\0') return node;
-  return cib.find_node([&](pugi::xml_node n) {
-    return std::strcmp(n.name(), name) == 0 && std::strcmp(n.attribute("id").value(), ref) == 0;
-  });
-}
-
-int score_of(std::string_view text) {
-  constexpr int kInfinity = 1'000'000;
-  if (text.starts_with('+')) text.remove_prefix(1);
-  if (equal_ignoring_case(text, "INFINITY")) return kInfinity;
-  if (equal_ignoring_case(text, "-INFINITY")) return -kInfinity;
-  return std::clamp(number_from<int>(text).value_or(0), -kInfinity, kInfinity);
-}
-
-// The document, and the node for which its rules are evaluated.
-struct Reading {
-  pugi::xml_node cib;
-  const std::string& node;
-  const RuleTest& test;
-  bool& has_rules;
-  pugi::xml_node agent;
-
-  bool holds(pugi::xml_node rule) const {
-    has_rules = true;
-    return test && test(resolved(cib, rule, "rule"), node, agent);
-  }
-  Reading on(const std::string& other) const { return {cib, other, test, has_rules, agent}; }
-};
-
-// Name-value pairs of the sets called `set_name` below `owner` whose rule holds. The first to name one wins:
-// cib-bootstrap-options, then by score.
-void read_pairs(const Reading& reading, pugi::xml_node owner, const char* set_name, Pairs& into) {
-  const pugi::xml_node cib = reading.cib;
-  std::vector<pugi::xml_node> sets;
-  for (const auto set : owner.children(set_name)) sets.push_back(resolved(cib, set, set_name));
-  const auto rank = [](pugi::xml_node set) {
-    return std::pair(std::strcmp(set.attribute("id").value(), "cib-bootstrap-options") == 0,
-                     score_of(set.attribute("score").value()));
-  };
-  std::stable_sort(sets.begin(), sets.end(), [&](auto a, auto b) { return rank(a) > rank(b); });
-  for (const auto set : sets) {
-    const auto rules = set.children("rule");
-    const auto holds = [&](pugi::xml_node rule) { return reading.holds(rule); };
-    if (set.child("rule") && std::none_of(rules.begin(), rules.end(), holds)) continue;
-    for (const auto pair : set.children("nvpair")) {
-      const auto real = resolved(cib, pair, "nvpair");
-      const char* name =
-          pair.attribute("name") ? pair.attribute("name").value() : real.attribute("name").value();
-      if (*name != '\0') into.emplace(name, real.attribute("value").value());
-    }
-  }
-}
 
 void read_host_map(std::string_view text, Device& device) {
   for (const auto& entry : split(text, "; \t\n")) {
@@ -82,13 +25,13 @@ void read_host_map(std::string_view text, Device& device) {
 }
 
 void read_delay_base(const std::string& text, Device& device) {
-  if (const auto span = parse_span(text)) {
+  if (const auto span = parse_duration(text)) {
     device.delay_base = *span;
     return;
   }
   for (const auto& entry : split(text, "; \t\n")) {
     const auto colon = entry.find(':');
-    const auto span = colon == std::string::npos ? std::nullopt : parse_span(entry.substr(colon + 1));
+    const auto span = colon == std::string::npos ? std::nullopt : parse_duration(entry.substr(colon + 1));
     if (!span) {
       device.defect = fmt::format("pcmk_delay_base has \"{}\" where a time or node:time is expected", entry);
       return;
@@ -123,7 +66,7 @@ void read_action_parameter(const std::string& name, const std::string& value, De
   if (ends_with(name, "_action")) {
     device.action_names[middle("_action")] = value;
   } else if (ends_with(name, "_timeout")) {
-    if (const auto span = parse_span(value); span && *span > Milliseconds::zero()) {
+    if (const auto span = parse_duration(value); span && *span > Milliseconds::zero()) {
       device.timeouts[middle("_timeout")] = *span;
     } else {
       device.defect = fmt::format("Invalid duration for {}: \"{}\" (examples: 30s, 2min)", name, value);
@@ -147,7 +90,7 @@ void read_special(const std::string& name, const std::string& value, Device& dev
   } else if (name == "pcmk_delay_base") {
     read_delay_base(value, device);
   } else if (name == "pcmk_delay_max") {
-    device.delay_max = parse_span(value).value_or(Milliseconds::zero());
+    device.delay_max = parse_duration(value).value_or(Milliseconds::zero());
   } else if (name == "pcmk_action_limit") {
     const int limit = number_from<int>(value).value_or(1);
     device.action_limit = limit == 0 ? 1 : limit;
@@ -170,33 +113,27 @@ void read_parameter(const std::string& name, const std::string& value, Device& d
   if (name != "action" && name != "option") device.parameters[name] = value;
 }
 
-std::optional<Device> read_device(Reading reading, pugi::xml_node primitive) {
-  const pugi::xml_node cib = reading.cib;
-  pugi::xml_node type_holder = primitive;
-  pugi::xml_node found_template;
-  if (const char* name = primitive.attribute("template").value(); *name != '\0') {
-    found_template = cib.find_node([&](pugi::xml_node n) {
-      return std::strcmp(n.name(), "template") == 0 && std::strcmp(n.attribute("id").value(), name) == 0;
-    });
-    type_holder = found_template;
+// The outermost resource whose target-role stops the primitive; empty if none does.
+std::string stopping_resource(rules::Resolver& resolver, pugi::xml_node primitive, const std::string& node) {
+  std::string id;
+  for (pugi::xml_node owner = primitive; owner.attribute("id"); owner = owner.parent()) {
+    if (!equal_ignoring_case(resolver.meta(owner, node).get("target-role"), "Stopped")) break;
+    id = owner.attribute("id").value();
   }
-  if (std::strcmp(type_holder.attribute("class").value(), "stonith") != 0) return std::nullopt;
-  reading.agent = type_holder;
-  Pairs parameters, meta;
-  for (const auto owner : {primitive, found_template}) {
-    read_pairs(reading, owner, "instance_attributes", parameters);
-    read_pairs(reading, owner, "meta_attributes", meta);
-  }
-  for (auto p = primitive.parent(); p; p = p.parent()) read_pairs(reading, p, "meta_attributes", meta);
-  read_pairs(reading, cib.child("configuration").child("rsc_defaults"), "meta_attributes", meta);
-  if (equal_ignoring_case(meta["target-role"], "Stopped")) return std::nullopt;
+  return id;
+}
+
+Device read_device(rules::Resolver& resolver, pugi::xml_node primitive, const std::string& node) {
+  const rules::AttributeMap parameters = resolver.parameters(primitive, node),
+                            meta = resolver.meta(primitive, node);
   Device device;
   device.id = primitive.attribute("id").value();
-  device.type = type_holder.attribute("type").value();
-  device.priority = number_from<int>(meta["priority"]).value_or(0);
-  device.unfences = meta["provides"] == "unfencing" || parameters["provides"] == "unfencing";
-  parameters.erase("provides");
-  for (const auto& [name, value] : parameters) read_parameter(name, value, device);
+  device.type = resolver.definition(primitive).attribute("type").value();
+  device.priority = number_from<int>(meta.get("priority")).value_or(0);
+  device.unfences = meta.get("provides") == "unfencing" || parameters.get("provides") == "unfencing";
+  device.stopped_by = stopping_resource(resolver, primitive, node);
+  for (const auto& [name, value] : parameters)
+    if (name != "provides") read_parameter(name, value, device);
   return device;
 }
 
@@ -221,30 +158,17 @@ bool constrains(pugi::xml_node location, pugi::xml_node primitive) {
                                   : cib::matches_pattern(pattern, top);
 }
 
-void read_bans(const Reading& reading, const Registry& registry, pugi::xml_node primitive, Device& device) {
-  const auto bans = [](pugi::xml_node e) { return score_of(e.attribute("score").value()) <= -1'000'000; };
-  for (const auto location :
-       reading.cib.child("configuration").child("constraints").children("rsc_location")) {
-    const bool by_rule = !location.child("rule").empty();
-    if (!(by_rule || bans(location)) || !constrains(location, primitive)) continue;
-    if (!by_rule) device.banned_nodes.insert(location.attribute("node").value());
-    for (const auto rule : location.children("rule")) {
-      if (!bans(resolved(reading.cib, rule, "rule"))) continue;
-      for (const auto& [node, id] : registry.nodes)
-        if (reading.on(node).holds(rule)) device.banned_nodes.insert(node);
-    }
-  }
+void read_bans(rules::Resolver& resolver, const Registry& registry, pugi::xml_node location, Device& device) {
+  const auto judge = [&](const std::string& node) {
+    if (resolver.location_score(location, node) == -kInfiniteScore) device.banned_nodes.insert(node);
+  };
+  if (!location.child("rule")) return judge(location.attribute("node").value());
+  for (const auto& [node, id] : registry.nodes) judge(node);
 }
 
-void read_properties(const Reading& reading, Registry& registry) {
-  Pairs set;
-  read_pairs(reading, reading.cib.child("configuration").child("crm_config"), "cluster_property_set", set);
+void read_properties(const ClusterProperties& properties, Registry& registry) {
   const auto value = [&](std::string_view name) {
-    const auto* option = cib::find_option(cib::OptionScope::kCluster, name);
-    if (const auto own = set.find(std::string(name)); own != set.end()) return own->second;
-    for (const auto& [alias, text] : set)
-      if (cib::find_option(cib::OptionScope::kCluster, alias) == option) return text;
-    return std::string();
+    return std::string(properties.configured(name).value_or(""));
   };
   registry.timeout = cib::parse_stored_duration(value("stonith-timeout")).value_or(registry.timeout);
   registry.priority_delay =
@@ -259,8 +183,6 @@ void read_properties(const Reading& reading, Registry& registry) {
 }
 
 }  // namespace
-
-std::optional<Milliseconds> parse_span(std::string_view text) { return cib::parse_duration(text); }
 
 bool Device::names_host(const std::string& node) const {
   const auto is_node = [&](const std::string& host) { return equal_ignoring_case(host, node); };
@@ -290,24 +212,28 @@ std::vector<Level> Registry::topology_of(const std::string& target) const {
   });
 }
 
-Registry parse_registry(pugi::xml_node cib, const std::string& node, const RuleTest& holds) {
+Registry parse_registry(pugi::xml_node cib, const std::string& node, LocalTime now) {
   Registry registry;
-  const Reading reading{cib, node, holds, registry.has_rules, {}};
+  rules::Resolver resolver(cib, now);
   const auto configuration = cib.child("configuration");
   for (const auto element : configuration.child("nodes").children("node")) {
     const std::string name = element.attribute("uname").value();
     registry.nodes[name] = NodeId{element.attribute("id").as_uint()};
-    read_pairs(reading.on(name), element, "instance_attributes", registry.attributes[name]);
+    const rules::AttributeMap attributes = resolver.permanent_attributes(name);
+    registry.attributes[name] = {attributes.begin(), attributes.end()};
   }
   for (const auto found : configuration.child("resources").select_nodes(".//primitive")) {
-    auto device = read_device(reading, found.node());
-    if (!device || device->id.empty()) continue;
-    read_bans(reading, registry, found.node(), *device);
-    registry.devices.emplace(device->id, std::move(*device));
+    if (std::string_view(resolver.definition(found.node()).attribute("class").value()) != "stonith") continue;
+    Device device = read_device(resolver, found.node(), node);
+    if (device.id.empty()) continue;
+    for (const auto location : configuration.child("constraints").children("rsc_location"))
+      if (constrains(location, found.node())) read_bans(resolver, registry, location, device);
+    (device.stopped_by.empty() ? registry.devices : registry.stopped).emplace(device.id, device);
   }
-  read_properties(reading, registry);
+  read_properties(resolver.properties(), registry);
+  registry.has_rules = resolver.met_rules();
   registry.levels = cib::read_fencing_levels(configuration.child("fencing-topology"));
   return registry;
 }
 
-}  // namespace systole::stonith
+}  // namespace systole::cib::fencing

@@ -11,10 +11,10 @@
 #include <vector>
 
 #include "base/local_time.h"
-#include "pengine/config/attribute_map.h"
-#include "pengine/config/references.h"
+#include "cib/document/references.h"
+#include "cib/rules/attribute_map.h"
 
-namespace systole::pengine::engine {
+namespace systole::cib::rules {
 
 struct Rule {
   enum class Kind : std::uint8_t { kAll, kAny, kAttribute, kDate, kResource, kOperation, kInvalid };
@@ -71,4 +71,4 @@ void evaluate_sets(const std::vector<NvSet>& sets, const RuleInput& input, Attri
 // begins in UTC.
 std::optional<std::int64_t> parse_date(std::string_view text, Seconds utc_offset = {});
 
-}  // namespace systole::pengine::engine
+}  // namespace systole::cib::rules

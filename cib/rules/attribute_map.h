@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace systole::pengine::engine {
+namespace systole::cib::rules {
 
 class AttributeMap {
  public:
@@ -94,4 +94,4 @@ class AttributeMap {
   std::shared_ptr<Entries> entries_;
 };
 
-}  // namespace systole::pengine::engine
+}  // namespace systole::cib::rules

@@ -14,13 +14,15 @@
 #include <vector>
 
 #include "base/ids.h"
+#include "base/local_time.h"
 #include "base/time.h"
-#include "cib/document/topology.h"
+#include "cib/fencing/topology.h"
 
-namespace systole::stonith {
+namespace systole::cib::fencing {
 
-// cib::parse_duration(): a number alone counts seconds.
-std::optional<Milliseconds> parse_span(std::string_view text);
+constexpr std::string_view kWatchdogDevice = "watchdog";  // Outcome::device of a success.
+constexpr std::string_view kWatchdogAgent =
+    "fence_watchdog";  // Its resources only limit which nodes arm one.
 
 // How the nodes that a device can fence are found.
 enum class HostCheck { kDefault, kStaticList, kDynamicList, kStatus, kNone };
@@ -43,6 +45,7 @@ struct Device {
   bool unfences = false;               // Meta attribute provides=unfencing.
   std::set<std::string> banned_nodes;  // By location constraints of -INFINITY: not run there.
   std::string defect;                  // Why it cannot be used; empty: it can.
+  std::string stopped_by;              // Itself, or the group or clone whose target-role is Stopped.
 
   bool lists_hosts() const { return !hosts.empty() || !host_map.empty(); }
   bool names_host(const std::string& node) const;
@@ -54,6 +57,7 @@ using Level = cib::FencingLevel;
 
 struct Registry {
   std::map<std::string, Device> devices;
+  std::map<std::string, Device> stopped;  // These are not used.
   std::vector<Level> levels;
   std::map<std::string, NodeId> nodes;                                   // Configured cluster nodes.
   std::map<std::string, std::map<std::string, std::string>> attributes;  // Permanent, by node.
@@ -71,11 +75,8 @@ struct Registry {
   std::vector<Level> topology_of(const std::string& target) const;
 };
 
-// Whether a <rule> holds on `node`. `agent` is the element with the device's class and type, or null.
-using RuleTest = std::function<bool(pugi::xml_node rule, const std::string& node, pugi::xml_node agent)>;
-
-// The devices as `node` runs them. Without `holds`, no rule holds.
+// The devices as `node` runs them.
 // Whatever the document holds; what cannot be understood is left out, or becomes a device's defect.
-Registry parse_registry(pugi::xml_node cib, const std::string& node = "", const RuleTest& holds = {});
+Registry parse_registry(pugi::xml_node cib, const std::string& node = "", LocalTime now = {});
 
-}  // namespace systole::stonith
+}  // namespace systole::cib::fencing

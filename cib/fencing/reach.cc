@@ -1,10 +1,10 @@
-#include "stonith/devices/reach.h"
+#include "cib/fencing/reach.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-namespace systole::stonith {
+namespace systole::cib::fencing {
 namespace {
 
 bool has_static_hosts(const Device& device) {
@@ -39,7 +39,7 @@ std::string fixed_outlet(const Device& device) {
 }
 
 std::string why_out_of_reach(const Registry& registry, const Lists& lists, const Device& device,
-                             const AgentFacts& facts, const std::string& target) {
+                             bool has_no_outlets, const std::string& target) {
   const std::string outlet = fixed_outlet(device), mapped = device.port_of(target);
   if (!outlet.empty() && mapped != target && mapped != outlet) {
     return fmt::format(
@@ -50,7 +50,7 @@ std::string why_out_of_reach(const Registry& registry, const Lists& lists, const
 
   const auto found = lists.find(device.id);
   const std::set<std::string> listed = found == lists.end() ? std::set<std::string>{} : found->second;
-  const bool one_machine = !outlet.empty() || facts.one_machine() || listed.contains("");
+  const bool one_machine = !outlet.empty() || has_no_outlets || listed.contains("");
   if (has_static_hosts(device) || (one_machine && device.lists_hosts())) {
     if (device.names_host(target)) return {};
     return fmt::format("does not have {} in its pcmk_host_list or pcmk_host_map", target);
@@ -65,4 +65,4 @@ std::string why_out_of_reach(const Registry& registry, const Lists& lists, const
   return fmt::format("does not list {}: set pcmk_host_map if the device has another name for it", target);
 }
 
-}  // namespace systole::stonith
+}  // namespace systole::cib::fencing

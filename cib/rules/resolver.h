@@ -1,0 +1,41 @@
+// Resolver: the attributes of nodes and resources as they apply at one time, after references, scores, rules,
+// templates, containers and defaults. Valid while the CIB is unchanged. Pure.
+#pragma once
+
+#include <map>
+#include "cib/rules/properties.h"
+#include "cib/rules/rules.h"
+
+namespace systole::cib::rules {
+
+class Resolver {
+ public:
+  Resolver(pugi::xml_node cib, LocalTime now);
+
+  const ClusterProperties& properties() const { return properties_; }
+  // The element that names a primitive's agent: its template, or itself.
+  pugi::xml_node definition(pugi::xml_node primitive);
+  AttributeMap parameters(pugi::xml_node resource, const std::string& node);
+  AttributeMap meta(pugi::xml_node resource, const std::string& node);
+  AttributeMap permanent_attributes(const std::string& node);
+  // The score that a location constraint gives the node.
+  int location_score(pugi::xml_node location, const std::string& node);
+  // Whether an answer so far may differ on another node or at another time.
+  bool met_rules() const { return met_rules_; }
+
+ private:
+  const AttributeMap& all_attributes(const std::string& node);
+  void add_sets(pugi::xml_node owner, const char* tag, const RuleInput& input, AttributeMap& values);
+  AttributeMap inherited(pugi::xml_node resource, const char* tag, const std::string& node,
+                         pugi::xml_node defaults);
+  pugi::xml_node node_entry(const std::string& node) const;
+
+  pugi::xml_node cib_;
+  LocalTime now_;
+  ClusterProperties properties_;
+  References references_;
+  std::map<std::string, AttributeMap> nodes_;
+  bool met_rules_ = false;
+};
+
+}  // namespace systole::cib::rules
