@@ -12,19 +12,6 @@
 namespace systole::lrmd {
 namespace {
 
-// Shorter values would match all over the text.
-constexpr std::size_t kShortestSecret = 4;
-
-std::string without_secrets(std::string text, const Operation& op) {
-  constexpr std::string_view kHidden = "***";
-  for (const auto& [name, value] : op.parameters) {
-    if (value.size() < kShortestSecret || !is_secret_name(name)) continue;
-    for (auto at = text.find(value); at != std::string::npos; at = text.find(value, at + kHidden.size()))
-      text.replace(at, value.size(), kHidden);
-  }
-  return text;
-}
-
 std::vector<std::string_view> nonblank_lines(std::string_view text) {
   std::vector<std::string_view> lines;
   while (!text.empty()) {
@@ -38,7 +25,7 @@ std::vector<std::string_view> nonblank_lines(std::string_view text) {
 void log_stream(const Logger& log, Level level, const Operation& op, const char* stream,
                 const std::string& text) {
   constexpr std::size_t kHalf = AgentLog::kMostLines / 2;
-  const std::string clean = without_secrets(text, op);
+  const std::string clean = without_secrets(text, op.parameters);
   const auto lines = nonblank_lines(clean);
   for (std::size_t i = 0; i < lines.size(); ++i) {
     if (i == kHalf && lines.size() > AgentLog::kMostLines) {

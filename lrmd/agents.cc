@@ -111,6 +111,9 @@ Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& 
   if (!is_plain_name(agent.type) || (agent.agent_class == "ocf" && !is_plain_name(agent.provider))) {
     return fail(Errc::kInvalidArgument, "{} is not a valid agent name", to_string(agent));
   }
+  // Pacemaker installs a placeholder of this name, whose probe and stop always fail.
+  if (agent.agent_class == "ocf" && agent.provider == "pacemaker" && agent.type == "remote")
+    return fail(Errc::kNotFound, "{} cannot be run: remote nodes are not implemented", to_string(agent));
   const auto places = places_of(agent, paths);
   if (places.empty()) {
     return fail(

@@ -93,6 +93,7 @@ struct Decision {
 struct Problem {
   enum class Severity { kError, kWarning, kNotice } severity = Severity::kError;
   std::string message;
+  std::string object = {};  // The id of the resource or constraint that it is about; may be empty.
 };
 // Harm that an action would do in some order that the graph allows. It shows a fault of the scheduler.
 struct Violation {

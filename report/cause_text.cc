@@ -207,6 +207,9 @@ std::string transition_text(const pengine::Reasons& reasons,
       {reasons.quorum, reasons.maintenance_mode, reasons.stop_all, reasons.fencing_without_device});
   for (const pengine::UnfencedNode& node : reasons.unfenced) text += node.reason + ".\n";
   text += blocked_text(reasons.blocked);
+  for (const InstancePlacement& placement : reasons.placements)
+    if (placement.blocked && placement.failed)
+      text += fmt::format("{0} is blocked after a failure; see: crm explain {0}\n", placement.configured);
   if (const auto ids = without_a_node(reasons); !ids.empty() && !reasons.quorum.matters())
     text += fmt::format("No node can run {}; see: crm explain {}\n", fmt::join(ids, ", "), ids.front());
   if (text.empty()) return actions.empty() ? "The cluster has nothing to do.\n" : actions_text(actions);

@@ -42,8 +42,7 @@ Result<std::string> query(const Document& document, const Permissions& permissio
 }
 
 Result<Op> authorize(const Document& document, const Permissions& permissions, const Op& op) {
-  if (std::ranges::count(permissions, Permission::Kind::kWrite, &Permission::kind) == 0)
-    return fail(Errc::kDenied, "may not change any part of the CIB");
+  if (is_read_only(permissions)) return fail(Errc::kDenied, "may not change any part of the CIB");
   if (auto ok = admit(document, op); !ok) return fail(std::move(ok.error()));
   const bool of_root = op.kind == Op::Kind::kBump || op.kind == Op::Kind::kUpgrade;
   if (of_root && !Rights(permissions, document).of(document.root()).write)

@@ -72,6 +72,12 @@ Rights::Access Rights::of(pugi::xml_node node, Access parent) const {
 
 bool Rights::may_write_all(pugi::xml_node node) const { return all_writable(*this, node, of(node)); }
 
+bool Rights::may_read_all(pugi::xml_node node) const {
+  return of(node).read && (!has_denial_ || !node.find_node([this](pugi::xml_node part) {
+           return !of(part, {.read = true}).read;
+         }));
+}
+
 bool Rights::may_read_something() const {
   return std::ranges::any_of(marks_,
                              [](const auto& entry) { return entry.second != Permission::Kind::kDeny; });
@@ -81,6 +87,19 @@ Document readable_part(const Permissions& permissions, const Document& document)
   Document part = document.clone();
   remove_unreadable(Rights(permissions, part), part.root(), {});
   return part;
+}
+
+bool is_read_only(const Permissions& permissions) {
+  return std::ranges::count(permissions, Permission::Kind::kWrite, &Permission::kind) == 0;
+}
+
+bool has_partial_view(const Permissions& permissions, const Document& document) {
+  const Rights rights(permissions, document);
+  for (const pugi::xml_node section : document.section("configuration").children()) {
+    const std::string_view name = section.name();
+    if (name != "acls" && name != "alerts" && !rights.may_read_all(section)) return true;
+  }
+  return !rights.of(document.root()).read || !rights.may_read_all(document.section("status"));
 }
 
 }  // namespace systole::cib::acl

@@ -23,6 +23,7 @@ class Rights {
   // The same, given the access to its parent.
   Access of(pugi::xml_node node, Access parent) const;
   bool may_write_all(pugi::xml_node node) const;  // The element and everything in it.
+  bool may_read_all(pugi::xml_node node) const;
   bool may_read_something() const;
   // Whether the user may read the element and whatever it ever contained: no denial applies to this user.
   bool may_always_read(pugi::xml_node node) const { return !has_denial_ && of(node).read; }
@@ -38,5 +39,10 @@ class Rights {
 // The document as the user may see it. An unreadable element that contains readable ones keeps only its id;
 // <cib> always keeps its version and schema, which tools need to submit a change.
 Document readable_part(const Permissions& permissions, const Document& document);
+
+bool is_read_only(const Permissions& permissions);
+// Whether the scheduler reads something that the user may not, so that a plan made from readable_part() may
+// be wrong.
+bool has_partial_view(const Permissions& permissions, const Document& document);
 
 }  // namespace systole::cib::acl

@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <set>
 
+#include <map>
 #include "base/text.h"
 #include "cib/acl/permission.h"
 #include "cib/document/agent_limits.h"
 #include "cib/document/configuration_index.h"
+#include "cib/document/values.h"
 
 namespace systole::cib {
 namespace {
@@ -89,24 +91,48 @@ class ConfigurationCheck {
                OptionScope::kOperation);
     check_features();
     for (Unpassable& each : unpassable_parameters(document_))
-      add("", {ProblemKind::kUnpassable, std::move(each.message)});
+      add("", {ProblemKind::kUnpassable, std::move(each.message), false, each.resource});
     return std::move(problems_);
   }
 
  private:
   void add(std::string_view owner, ConfigProblem problem) {
+    if (!owner.empty()) problem.object = owner.substr(0, owner.find(':'));
     if (!owner.empty()) problem.message = fmt::format("{}: {}", excerpt(owner), problem.message);
     if (seen_.insert(problem.message).second) problems_.push_back(std::move(problem));
   }
 
   void check_sets(std::string_view owner, pugi::xml_node element, const char* set_tag, OptionScope scope) {
+    check_aliases(owner, element, set_tag, scope);
     for (const auto& pair : index_.pairs(element, set_tag))
       if (auto problem = check_option(scope, pair.name, pair.value)) add(owner, std::move(*problem));
   }
 
+  void check_aliases(std::string_view owner, pugi::xml_node element, const char* set_tag, OptionScope scope) {
+    std::map<std::string_view, std::string_view> values;
+    for (const auto& pair : index_.pairs(element, set_tag))
+      if (!pair.value.empty()) values.emplace(pair.name, pair.value);
+    for (const auto& [name, value] : values) {
+      const Option* option = find_option(scope, name);
+      if (option == nullptr) continue;
+      for (const std::string_view alias : option->names()) {
+        const auto first = values.find(alias);
+        if (first == values.end()) continue;
+        if (first->second != value &&
+            (!parse_boolean(value) || parse_boolean(value) != parse_boolean(first->second)))
+          add(owner, {ProblemKind::kOverridden,
+                      fmt::format("{} {}={} has no effect: {}={} is the same option and overrides it",
+                                  scope_noun(scope), name, excerpt(value), alias, excerpt(first->second))});
+        break;
+      }
+    }
+  }
+
   void check_properties() {
+    check_aliases("", configuration_.child("crm_config"), "cluster_property_set", OptionScope::kCluster);
     for (const auto& pair : index_.pairs(configuration_.child("crm_config"), "cluster_property_set")) {
       if (auto problem = check_option(OptionScope::kCluster, pair.name, pair.value)) {
+        problem->object = pair.name;
         add("", std::move(*problem));
       } else if (pair.set == "cib-bootstrap-options" && !find_option(OptionScope::kCluster, pair.name)) {
         // Agents keep their properties in sets of their own.

@@ -18,6 +18,7 @@ struct ConfigProblem {
     kUnpassable,      // A parameter that no agent can be given (agent_limits.h).
     kCannotRun,       // A resource of a class that is not implemented.
     kBadValue,        // A known option with a value that its readers do not understand.
+    kOverridden,      // Another name of the same option has another value, and takes precedence.
     kNotImplemented,  // An option or feature that has no effect.
     kMistyped,        // An unknown name that resembles an option, or an option in the wrong place.
     kUnknown,         // An unknown cluster property that resembles nothing: perhaps the user's own.
@@ -27,6 +28,7 @@ struct ConfigProblem {
   // same problem in two versions has the same message.
   std::string message;
   bool fails_verify = false;  // A bad value for which Pacemaker's crm_verify fails too.
+  std::string object = {};    // The id of the resource, node or alert, or the name of the cluster property.
 };
 
 // In the order of the document, each message once.

@@ -53,4 +53,14 @@ std::string_view ConfigurationIndex::agent_part(pugi::xml_node primitive, const 
   return template_of(primitive).attribute(part).value();
 }
 
+std::string_view owner_id(pugi::xml_node element) {
+  for (; element; element = element.parent()) {
+    const std::string_view tag = element.name();
+    if (tag == "primitive" || tag == "group" ||
+        std::string_view(element.parent().parent().name()) == "configuration")
+      break;
+  }
+  return element.attribute("id").value();
+}
+
 }  // namespace systole::cib

@@ -32,4 +32,7 @@ class ConfigurationIndex {
   References references_;
 };
 
+// The id of the resource, constraint or other top-level object that an element is part of.
+std::string_view owner_id(pugi::xml_node element);
+
 }  // namespace systole::cib

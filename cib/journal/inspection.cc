@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/document/author.h"
 #include "cib/journal/delta.h"
 #include "cib/journal/notes.h"
 #include "cib/ops/ops.h"
@@ -71,9 +72,7 @@ struct DivergedChange {
   Delta delta;
 };
 
-bool is_made_by_cluster(const JournalEntry& entry) {
-  return entry.author.starts_with("hacluster") && entry.author.find(" via crmd") != std::string::npos;
-}
+bool is_made_by_cluster(const JournalEntry& entry) { return Author::parse(entry.author).is_cluster(); }
 
 // The paths that the changes, taken together, leave different from the winner.
 std::set<std::string> lost_paths(const std::vector<DivergedChange>& changes,

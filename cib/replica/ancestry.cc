@@ -4,18 +4,12 @@
 
 #include <algorithm>
 #include <set>
+#include "cib/document/author.h"
 
 namespace systole::cib {
 namespace {
 
 constexpr std::size_t kStepDigestLength = 16;
-
-// "n1" of "root@n1 via crm".
-std::string origin_of_author(std::string_view author) {
-  author = author.substr(0, author.find(" via "));
-  const std::size_t at = author.rfind('@');
-  return at == std::string_view::npos ? std::string() : std::string(author.substr(at + 1));
-}
 
 Version previous_epoch(const Version& version) {
   return {version.admin_epoch, std::max<std::uint64_t>(version.epoch, 1) - 1, 0};
@@ -32,7 +26,7 @@ Ancestry Ancestry::from_journal(const Document& document, const std::vector<Jour
   Ancestry ancestry;
   ancestry.steps_.clear();
   for (const JournalEntry& entry : history) {
-    Step step = make_step(entry.version, entry.digest, origin_of_author(entry.author));
+    Step step = make_step(entry.version, entry.digest, Author::parse(entry.author).node);
     if (!ancestry.steps_.empty() && step.version >= ancestry.steps_.front().version) break;
     ancestry.steps_.push_front(std::move(step));
     if (entry.patch.empty()) break;  // An adopted or restored CIB need not descend from the entry before.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/mutation.h"
+#include "cib/document/author.h"
 #include "cib/ops/admission.h"
 #include "cib/ops/formats.h"
 #include "cib/replica/replica_state.h"
@@ -11,12 +12,7 @@ namespace systole::cib {
 namespace {
 
 constexpr std::size_t kRememberedDigests = 512;
-std::string author_of(const Op& op) {
-  std::string author = op.user.empty() ? "?" : op.user;
-  if (!op.origin.empty()) author += "@" + op.origin;
-  if (!op.client.empty()) author += " via " + op.client;
-  return author;
-}
+std::string author_of(const Op& op) { return Author{op.user, op.origin, op.client}.text(); }
 
 }  // namespace
 

@@ -7,6 +7,7 @@
 #include <unordered_map>
 
 #include "base/text.h"
+#include "cib/document/configuration_index.h"
 #include "cib/document/digest.h"
 #include "cib/document/edit.h"
 #include "cib/schema/schema_grammar.h"
@@ -127,6 +128,7 @@ class Validator {
     finding.reference = reference;
     finding.line = pretty_line(element);
     finding.message = std::move(message);
+    finding.object = owner_id(element);
     findings_.push_back(std::move(finding));
   }
 

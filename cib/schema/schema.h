@@ -20,6 +20,7 @@ struct Finding {
   bool reference = false;  // About an id that is named somewhere and defined nowhere.
   int line = 0;            // Of the serialised or given document; 0: unknown.
   std::string message;
+  std::string object = {};  // owner_id() of the element.
 };
 // Structure and references: what makes a document refused when written. With validate-with="none" only what
 // would make it unusable. At most 100 findings.

@@ -172,9 +172,7 @@ class RequestRules {
       case ipc::ControlRequest::CHECK_FILES:
         return {};
       case ipc::ControlRequest::RECHECK:
-        return need(std::ranges::count(context_.permissions, cib::acl::Permission::Kind::kWrite,
-                                       &cib::acl::Permission::kind) > 0,
-                    "run the scheduler", "a write permission");
+        return need(!cib::acl::is_read_only(context_.permissions), "run the scheduler", "a write permission");
       case ipc::ControlRequest::REPROBE:
         return cleanup("", body.node());
       case ipc::ControlRequest::SHUTDOWN:
@@ -272,6 +270,11 @@ Result<void> check_request(const AccessContext& context, const ipc::Request& req
 void hide_unreadable(const AccessContext& context, const ipc::Request& request, ipc::Response& response) {
   if (request.has_attribute() && only_reads(request))
     return hide_attributes(context, request.attribute(), response);
+  if (response.has_status()) {
+    response.mutable_status()->set_read_only(cib::acl::is_read_only(context.permissions));
+    response.mutable_status()->set_partial_view(
+        cib::acl::has_partial_view(context.permissions, context.document));
+  }
   if (response.has_availability()) return hide_availability(context, *response.mutable_availability());
   const bool lists_devices = request.has_fence() && request.fence().kind() == ipc::FenceRequest::DEVICES;
   if (!lists_devices && response.journal().empty() && response.status().warnings().empty()) return;

@@ -136,6 +136,7 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
         // Whoever may read the status section may ask, so devices and their parameters are left out.
         target.clear_levels();
         target.clear_conflicts();
+        target.clear_watchdog_problem();
       }
       break;
     case ipc::FenceRequest::HISTORY:

@@ -10,11 +10,10 @@
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "controller/records/results.h"
 
 namespace systole::controller {
 namespace {
-
-constexpr const char* kNodeStates = "node states";
 
 constexpr Duration kJoinLook = Seconds(1);  // Between looks whether all members have said what runs there.
 
@@ -191,7 +190,8 @@ void Engine::try_to_act() {
 
 void Engine::write_view(const std::vector<NodeId>& joined) {
   if (auto update = view_update(replica_.document(), view_, quorum_, joined, config_)) {
-    submit(std::move(*update), kNodeStates, true);
+    // The quorum may change while this is under way.
+    submit(std::move(*update), "node states", true, [this] { write_view({}); });
   }
 }
 
@@ -222,9 +222,9 @@ cib::Op Engine::as_dc(cib::Op op) const {
   return op;
 }
 
-void Engine::submit(cib::Op op, const char* what, bool wait) {
+void Engine::submit(cib::Op op, const char* what, bool wait, const std::function<void()>& then) {
   if (wait) ++*writes_;
-  effects_.submit(as_dc(std::move(op)), [this, what, wait, writes = writes_,
+  effects_.submit(as_dc(std::move(op)), [this, what, wait, then, writes = writes_,
                                          alive = alive_.watch()](const Result<cib::Applied>& applied) {
     if (!alive) return;
     // Of an earlier view it is another DC's business, or is written again. What is not found
@@ -233,9 +233,7 @@ void Engine::submit(cib::Op op, const char* what, bool wait) {
       log_.error("The DC could not record {} in the CIB: {}", what, applied.error().message);
     if (!wait) return;
     --*writes;
-    // The quorum may have changed while this was under way, when the document did not say so
-    // yet.
-    if (what == kNodeStates && applied && acting_) write_view({});
+    if (then && applied && acting_) then();
     if (*writes == 0) poke();
   });
 }
@@ -307,7 +305,8 @@ void Engine::on_change(const cib::Change& change) {
   // Agents change them within their notifications: a promotion that waits for these would never begin.
   if (client != clients::kAttributes) return due(true, "the status changed");
   if (changes_only_private(change.patch)) return;
-  due(false, "a node attribute changed",
+  const std::string leaving = asks_for_shutdown(change.op->xml, replica_.document());
+  due(false, leaving.empty() ? "a node attribute changed" : leaving + " asked to shut down",
       runner_.runs_agent_at(change.patch) ? PlanCause::kAgent : PlanCause::kOutside);
 }
 
@@ -541,8 +540,8 @@ void Engine::on_results(const cib::Op& op) {
     const std::string key = entry.attribute("transition-key").value();
     // One operation may leave two entries.
     if (!keys.insert(key).second) continue;
-    if (!runner_.on_result(key, entry.attribute("rc-code").as_int(-1),
-                           entry.attribute("op-status").as_int(-1)))
+    if (!runner_.on_result(key, effective_rc(entry.attribute("rc-code").as_int(-1)),
+                           entry.attribute("op-status").as_int(-1), entry.attribute("exit-reason").value()))
       unexpected = true;
   }
   if (unexpected) due(true, "an unexpected operation result arrived");

@@ -84,8 +84,8 @@ class Engine {
   void must_be_unfenced(const std::string& name);
   bool speaks_for_who_stayed(const std::vector<NodeId>& joined) const;
   cib::Op as_dc(cib::Op op) const;
-  void submit(cib::Op op, const char* what,
-              bool wait = false);  // wait: nothing is planned before it is applied.
+  void submit(cib::Op op, const char* what, bool wait = false,
+              const std::function<void()>& then = {});  // wait: nothing is planned before it is applied.
 
   // `status`: no plan that was made before may be used.
   void due(bool status, std::string why, PlanCause cause = PlanCause::kOutside);

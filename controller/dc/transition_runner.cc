@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "base/mutation.h"
 #include "base/ocf.h"
+#include "base/secrets.h"
 #include "cib/document/fail_counts.h"
 #include "controller/actions.h"
 #include "controller/records/attributes.h"
@@ -210,7 +211,7 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
   }
   const std::uint64_t token = action.task == "start" ? effects_.next_activation() : 0;
   const wire::Action& sent = *batch.add_actions() = to_wire(action, *target, transition_->graph(), token);
-  log_.info("{} on {}", action.key, action.node);
+  log_.info("{}{} on {}", action.task == "cancel" ? "cancelling " : "", action.key, action.node);
   // An older daemon answers a late start only when it has run.
   if (action_attribute(action, "CRM_meta_op_no_wait") == "true" || starts_late(sent)) {
     transition_->confirm(index, true);
@@ -361,7 +362,7 @@ void TransitionRunner::end_lock(const pengine::Action& action) {
   effects_.submit(std::move(op), "the end of a shutdown lock", true);
 }
 
-void TransitionRunner::confirm(int index, bool succeeded) {
+void TransitionRunner::confirm(int index, bool succeeded, const std::string& detail) {
   if (!transition_ || !transition_->confirm(index, succeeded)) return;
   if (const auto timer = patience_.find(index); timer != patience_.end()) {
     ports_.timers->cancel(timer->second);
@@ -370,7 +371,7 @@ void TransitionRunner::confirm(int index, bool succeeded) {
   note_owed(notifications_.ended(index));
   if (!succeeded && transition_->aborted()) {
     const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
-    log_.warning("transition {}: {} on {} failed", transition_->id(), action.key, action.node);
+    log_.warning("transition {}: {} on {} failed{}", transition_->id(), action.key, action.node, detail);
   }
   run();
 }
@@ -449,7 +450,7 @@ void TransitionRunner::drop() {
 
 // --- Results ----------------------------------------------------------------------------------------------
 
-bool TransitionRunner::on_result(const std::string& text, int rc, int status) {
+bool TransitionRunner::on_result(const std::string& text, int rc, int status, std::string_view exit_reason) {
   const auto key = parse_transition_key(text);
   const int index = key ? in_flight(*key) : -1;
   if (index < 0) return false;
@@ -459,7 +460,14 @@ bool TransitionRunner::on_result(const std::string& text, int rc, int status) {
   const bool ignored = !succeeded && action.task == "notify";
   if (ignored)
     log_.warning("{} on {} failed with exit code {}; the transition goes on", action.key, action.node, rc);
-  confirm(index, succeeded || ignored);
+  std::string detail;
+  if (!succeeded)
+    detail = fmt::format(": {}", status == static_cast<int>(lrmd::OpStatus::kTimedOut) ? "timed out"
+                                 : rc == ocf::kOk                                      ? "it is running"
+                                                                                       : ocf_text(rc));
+  if (!succeeded && !exit_reason.empty())
+    detail += fmt::format(" ({})", without_secrets(std::string(exit_reason), action.attributes));
+  confirm(index, succeeded || ignored, detail);
   return true;
 }
 

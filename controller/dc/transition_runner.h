@@ -70,7 +70,8 @@ class TransitionRunner {
   Ending complete();            // Once finished().
   void drop();                  // Forgets the transition; what is in flight goes on.
 
-  bool on_result(const std::string& transition_key, int rc, int status);  // False: not an action in flight.
+  bool on_result(const std::string& transition_key, int rc, int status,
+                 std::string_view exit_reason = {});  // False: not an action in flight.
   void on_waiting(const wire::Waiting& waiting);
   void on_delivered(const wire::ActionBatch& batch);
 
@@ -93,7 +94,7 @@ class TransitionRunner {
   void clear_failcount(const pengine::Action& action);
   void end_lock(const pengine::Action& action);
   void note_unfenced(const pengine::Action& action);
-  void confirm(int index, bool succeeded);
+  void confirm(int index, bool succeeded, const std::string& detail = {});
   void await(int index, Duration longer);
   void give_up(const wire::ActionBatch& unsent);
   void out_of_patience(int index);

@@ -190,7 +190,7 @@ void add_watchdog(Node& node, Check::Target& target, NodeLife life, const std::s
   if (time)
     target.set_watchdog_ms(check_ms(*time));
   else if (time.error().code != Errc::kUnsupported && target.member())
-    target.add_conflicts(time.error().message);
+    target.add_conflicts(*target.mutable_watchdog_problem() = time.error().message);
 }
 
 // The node that wins a tie among the members; 0: none does.

@@ -186,8 +186,8 @@ bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
   if (!stays && !watch.tester) return true;
   note_losses(target, watch);
   if (watch.others_lost.empty()) {
-    if (!stays && watch.held && watch.success && !history_.survived(watch.success))
-      release(watch, watch.success);
+    if (!stays && watch.held && watch.success && !history_.survived(*watch.success))
+      release(watch, *watch.success);
     return !stays;
   }
   // Without quorum, it may be this node that is cut off. The only witness cannot leave it to others, and
@@ -195,7 +195,7 @@ bool WiringWatch::judge_view(const std::string& target, Watch& watch) {
   if (!node_.quorum().quorate && !watch.only_witness) watch.others_lost.clear();
   record_others_lost(target, watch);
   // It has helped to form this view, after its success was announced.
-  if (stays && watch.success) record_survival(watch.success, false);
+  if (stays && watch.success) record_survival(*watch.success, false);
   return !stays || watch.success.has_value();
 }
 
@@ -253,7 +253,7 @@ void WiringWatch::end(const std::string& target) {
   Watch& watch = ended.mapped();
   timers_.cancel(watch.end);
   if (!watch.held || !watch.success) return;
-  stonith::Outcome failure = watch.success;
+  stonith::Outcome failure = *watch.success;
   failure.succeeded = false;
   failure.reason =
       fmt::format("{} reported success in a test, but the membership did not confirm that {} went down",

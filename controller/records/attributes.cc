@@ -164,4 +164,15 @@ std::map<std::string, std::string> attribute_values(const cib::Document& documen
   return values;
 }
 
+std::string asks_for_shutdown(std::string_view update, const cib::Document& document) {
+  pugi::xml_document xml;
+  xml.load_buffer(update.data(), update.size());
+  const pugi::xml_node state =
+      xml.select_node("//node_state[.//nvpair[@name='shutdown' and @value!='0']]").node();
+  return document.section("status")
+      .find_child_by_attribute("node_state", "id", state.attribute("id").value())
+      .attribute("uname")
+      .value();
+}
+
 }  // namespace systole::controller

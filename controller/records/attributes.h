@@ -32,4 +32,7 @@ std::map<std::string, std::string> attribute_values(const cib::Document& documen
                                                     bool permanent);
 std::string counted(const std::string& present, const std::string& expression);
 
+// The node whose attribute `shutdown` this update of the status section sets; empty if there is none.
+std::string asks_for_shutdown(std::string_view update, const cib::Document& document);
+
 }  // namespace systole::controller

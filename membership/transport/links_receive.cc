@@ -218,15 +218,19 @@ void Links::answer_beat(NodeId to, unsigned number, Link& link, bool ask) {
 
 void Links::probe_sizes(unsigned number, Link& link, Time now) {
   for (auto& [peer, path] : link.paths) {
+    if (!path.up() || path.size.size() >= path.lost_size) path.lost_size = 0;
     if (!path.up()) continue;
     for (;;) {
       const auto before = path.size.size();
       const auto size = path.size.probe(now, path.latency());
       if (path.size.size() != before) {
-        parts_.log.warning("link {} to node {} no longer carries packets of {} bytes; trying {}", number,
-                           raw(peer), before, path.size.size());
+        // A peer that has died answers no size, so the log waits until it answers a smaller one.
+        path.lost_size = std::max(path.lost_size, before);
         compute_budget();
       }
+      if (path.lost_size > path.size.size() && path.size.found())
+        parts_.log.warning("link {} to node {} no longer carries packets of {} bytes; using {}", number,
+                           raw(peer), std::exchange(path.lost_size, 0), path.size.size());
       if (!size) break;
       frame_.clear();
       encode_size_probe(frame_, {*size}, headers(path.remote));

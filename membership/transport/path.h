@@ -30,6 +30,7 @@ class Path {
 
   Endpoint remote;
   PathSize size;
+  std::uint16_t lost_size = 0;  // Packets of this size have stopped passing, and the log does not say so yet.
 
   // Takes a beat of the peer's life `from`. True: the path came up.
   bool beat(Incarnation from, const Beat& beat, const Beat::Echo* echo, const PathTimes& times, Time now);

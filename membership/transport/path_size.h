@@ -21,6 +21,7 @@ class PathSize {
   void configure(std::uint16_t most, Duration interval, Time now);
 
   std::uint16_t size() const { return size_; }  // Bytes of an IP packet.
+  bool found() const { return asking_ == 0 && !confirming_; }  // The search is over, and size() was answered.
   // Asks soon: the path has come up, or something large did not pass.
   void ask(Time now);
   // The same, but at most once in a second: something large got no answer, which has other reasons too.

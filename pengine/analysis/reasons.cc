@@ -48,13 +48,19 @@ std::string quorum_loss(const Quorum& quorum) {
 
 std::string quorum_remedy(const Quorum& quorum) {
   if (quorum.absent.empty()) return "Check the votes with corosync-quorumtool";
-  const bool pair = quorum.present.size() == 1 && quorum.absent.size() == 1;
-  return fmt::format("Bring {} back. To survive such a loss, add a node or a quorum device{}",
+  if (quorum.waits_for_all)
+    return fmt::format(
+        "After a start, wait_for_all waits until every node has been seen. Start {}; if you have verified "
+        "that the missing nodes are off: {}",
+        fmt::join(quorum.absent, " and "), kCancelWaitForAll);
+  const bool pair =
+      quorum.present.size() == 1 && quorum.absent.size() == 1 && !quorum.two_node.value_or(false);
+  return fmt::format("Bring {} back. To survive such a loss, add a node or a quorum device{}{}",
                      fmt::join(quorum.absent, quorum.absent.size() == 2 ? " or " : ", "),
-                     pair
-                         ? ", or set two_node: 1 in corosync.conf and use fencing. If that is set, a node "
-                           "that has started alone waits for the other (wait_for_all): see crm cluster health"
-                         : "");
+                     pair ? ", or set two_node: 1 in corosync.conf and use fencing" : "",
+                     pair && !quorum.two_node ? ". If that is set, a node that has started alone waits for "
+                                                "the other (wait_for_all): see crm cluster health"
+                                              : "");
 }
 
 }  // namespace systole::pengine

@@ -128,10 +128,15 @@ struct Quorum {
   bool held = true;
   std::string policy;                        // no-quorum-policy
   std::vector<std::string> present, absent;  // Cluster nodes.
+  // The CIB does not hold these; only a running cluster can say them.
+  std::optional<bool> two_node = {};
+  bool waits_for_all = false;
   bool matters() const { return !held && policy != "ignore"; }
 };
 std::string quorum_lack(const Quorum& quorum);    // "n2 alone has no quorum"
 std::string quorum_loss(const Quorum& quorum);    // The same, and what the policy makes of it.
+inline constexpr const char* kCancelWaitForAll =
+    "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1 (they are then fenced, which may switch them on)";
 std::string quorum_remedy(const Quorum& quorum);  // "Bring n1 back…"
 
 struct Reasons {

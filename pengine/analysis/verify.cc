@@ -1,6 +1,7 @@
 #include "pengine/analysis/verify.h"
 
 #include <fmt/format.h>
+#include "cib/document/configuration_index.h"
 #include "pengine/config/basics.h"
 
 namespace systole::pengine {
@@ -30,7 +31,8 @@ class RuleReader : public pugi::xml_tree_walker {
 
  private:
   void say(pugi::xml_node n, const std::string& what) {
-    out_.push_back({Severity::kError, fmt::format("{} '{}': {}", n.name(), id_of(n), what)});
+    out_.push_back({Severity::kError, fmt::format("{} '{}': {}", n.name(), id_of(n), what),
+                    std::string(cib::owner_id(n))});
   }
 
   void date(pugi::xml_node n) {

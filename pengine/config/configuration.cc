@@ -26,7 +26,7 @@ void check_fencing(Reading& reading) {
 }  // namespace
 
 void Reading::say(Problem::Severity severity, std::string message) {
-  if (said.insert(message).second) config.problems.push_back({severity, std::move(message)});
+  if (said.insert(message).second) config.problems.push_back({severity, std::move(message), subject});
 }
 
 RuleInput Reading::rule_input() { return {.now = config.now, .next_change = &config.recheck_by}; }

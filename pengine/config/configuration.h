@@ -36,6 +36,7 @@ struct Policy {
   Strategy strategy = Strategy::kDefault;
   std::string health_strategy = "none";
   bool symmetric = true, maintenance = false, stop_all = false;
+  bool remote_nodes = true;  // False if Systole is the DC: it cannot connect to them.
   bool stop_removed = true, cancel_removed = true, remove_after_stop = false;
   bool start_failure_fatal = true, probes = true;
   bool shutdown_lock = false;

@@ -375,8 +375,11 @@ void read_constraints(Reading& reading) {
            reading.leaves_out(xml.attribute("rsc").as_string(xml.attribute("first").value()));
   };
   for (const pugi::xml_node xml :
-       sorted_children(reading.configuration.child("constraints"), "id", is_left_out))
+       sorted_children(reading.configuration.child("constraints"), "id", is_left_out)) {
+    reading.subject = xml.attribute("id").value();
     reader.read(xml);
+  }
+  reading.subject.clear();
 }
 
 }  // namespace systole::pengine::engine

@@ -164,6 +164,7 @@ void settle_options(Reading& reading, Definition& definition) {
 Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId parent) {
   const std::string_view tag = xml.name();
   Definition definition{.id = xml.attribute("id").value(), .parent = parent};
+  reading.subject = definition.id;
   definition.cloned = tag == "clone" || tag == "master";
   definition.arrangement.promotable = tag == "master";
   std::vector<NvSet> meta = reading.sets(xml, "meta_attributes"),
@@ -194,7 +195,10 @@ Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId pa
   AttributeMap amounts;
   evaluate_sets(utilization, reading.rule_input(), amounts);
   definition.utilization = reading.utilization(amounts);
+  if (is_connection(definition.agent) && !reading.config.policy.remote_nodes)
+    definition.meta["target-role"] = "Stopped";
   settle_options(reading, definition);
+  reading.subject.clear();
   return definition;
 }
 

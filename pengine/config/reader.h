@@ -21,8 +21,10 @@ struct Reading {
   TextTable<pugi::xml_node> templates;
   TextTable<std::vector<std::string>> aliases;  // Tags and templates, with the ids that they stand for.
   std::unordered_set<std::string> said;
+  std::string subject = {};  // The id of the object that is being read, for Problem::object.
 
   bool leaves_out(std::string_view id) const { return left_out && left_out(id); }
+
   void error(std::string message) { say(Problem::Severity::kError, std::move(message)); }
   void warning(std::string message) { say(Problem::Severity::kWarning, std::move(message)); }
   void say(Problem::Severity severity, std::string message);

@@ -71,6 +71,9 @@ struct ClusterInfo {
   std::string state;       // Of the local controller: "S_IDLE"…
   std::string ring_state;  // "OPERATIONAL"…
   bool synced = false, shutting_down = false;
+  // Of the user who asked, as in ipc::Status. An older daemon says neither.
+  bool read_only = false, partial_view = false;
+  std::vector<std::string> warnings;  // Of this node: alert agents that fail, files that cannot be saved.
   std::map<std::string, std::uint64_t> counters;
   std::vector<Link> links;       // With `ring` only.
   std::vector<Refused> refused;  // The trouble that began last comes first.

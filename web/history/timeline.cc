@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/availability/figures.h"
 #include "report/status/fencing_words.h"
@@ -250,8 +251,7 @@ class Timeline {
         object.name = node->second;
       if (objects.size() < kListedObjects) objects.push_back(object.name);
     }
-    const std::string user =
-        version.author.substr(0, version.author.substr(0, version.author.find(" via ")).rfind('@'));
+    const std::string user = cib::Author::parse(version.author).user;
     add("change", version.when * 1000, change_text(user, cib::note_for_display(version.note), patched),
         {{"version", version.version},
          {"entry", version.entry},

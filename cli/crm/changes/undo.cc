@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/changes/forecast.h"
 #include "cli/crm/changes/sides.h"
@@ -16,23 +17,11 @@ namespace systole::crm {
 namespace {
 
 constexpr unsigned kUndoDepth = 1000;  // Journal entries.
-// Ends the author of an undo, before the version that it took back: "root@n1 via crm undo 0.12.0".
-constexpr std::string_view kUndoMark = "undo ";
 
 struct PastChange {
   cli::JournalVersion entry;
   Sides sides;
 };
-
-bool is_clusters_own(const cli::JournalVersion& entry) {
-  return entry.author.starts_with("hacluster") && entry.author.find(" via crmd") != std::string::npos;
-}
-
-// The version that the entry took back; empty if it is no undo.
-std::string undone_by(const cli::JournalVersion& entry) {
-  const auto at = entry.author.rfind(fmt::format(" {}", kUndoMark));
-  return at == std::string::npos ? "" : entry.author.substr(at + 1 + kUndoMark.size());
-}
 
 bool alters_configuration(const Sides& sides) {
   return attr(sides.before.root(), "validate-with") != attr(sides.after.root(), "validate-with") ||
@@ -53,8 +42,8 @@ Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::J
   std::set<std::string> undone;
   for (const cli::JournalVersion& entry : entries) {
     if (!entry.patch.empty()) {
-      if (is_clusters_own(entry) || undone.erase(entry.version) > 0) continue;
-      if (std::string target = undone_by(entry); !target.empty()) {
+      if (cib::Author::parse(entry.author).is_cluster() || undone.erase(entry.version) > 0) continue;
+      if (std::string target = cib::Author::parse(entry.author).undoes; !target.empty()) {
         undone.insert(std::move(target));
         continue;
       }
@@ -136,7 +125,7 @@ bool run_undo(Shell& shell, const Invocation& call) {
 
   const cli::JournalVersion& entry = change->entry;
   WorkingCopy copy{std::move(*live), std::move(*result)};
-  copy.remark = fmt::format("{}{}", kUndoMark, entry.version);
+  copy.remark = cib::undo_remark(entry.version);
   if (!copy.changed())
     return shell.error(fmt::format("Nothing of {} is in effect, so there is nothing to undo", entry.version));
   shell.info(cli::printable(fmt::format("Undo of {}, made by {} at {}", entry.version, entry.author,
@@ -159,7 +148,8 @@ Words undoable_versions(Shell& shell) {
       shell.session().and_then([](cli::Session* session) { return session->history(kOffered); });
   if (!entries) return versions;
   for (const cli::JournalVersion& entry : *entries)
-    if (!entry.patch.empty() && !is_clusters_own(entry)) versions.push_back(entry.version);
+    if (!entry.patch.empty() && !cib::Author::parse(entry.author).is_cluster())
+      versions.push_back(entry.version);
   return versions;
 }
 
