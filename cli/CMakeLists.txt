@@ -1,9 +1,9 @@
 # The tools. `cli` is what they and the crm shell share; `systole` is the one program with many names.
 compile_apart(ring_view_test.cc status_test.cc tools_test.cc)
 component(cli
-  DIRECTORIES . session fencing findings pacemaker corosync agent
+  DIRECTORIES . tool fencing pacemaker corosync agent
   WITHOUT main.cc
-  USES ipc report_status report pengine cib lrmd_agents base
+  USES admin
   LINKS ${NCURSES_LINK_LIBRARIES})
 add_subdirectory(crm)
 

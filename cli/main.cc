@@ -5,8 +5,8 @@
 #include <cstdio>
 
 #include "cli/crm/main.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

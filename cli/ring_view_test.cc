@@ -3,11 +3,11 @@
 
 #include <gtest/gtest.h>
 
-#include "cli/findings/failed_resources.h"
-#include "cli/findings/health.h"
-#include "cli/session/document_session.h"
-#include "cli/session/output.h"
+#include "admin/findings/failed_resources.h"
+#include "admin/findings/health.h"
+#include "admin/session/document_session.h"
 #include "cli/testing/tools_test_support.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 namespace {

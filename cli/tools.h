@@ -4,7 +4,7 @@
 #include <span>
 #include <string_view>
 
-#include "cli/session/context.h"
+#include "admin/session/context.h"
 
 namespace systole::cli {
 

@@ -26,8 +26,9 @@ MAY_USE = {
     "balancer": {"base", "cib"},
     "agents": {"base", "balancer", "lrmd"},
     "importers": {"base", "cib", "balancer"},
-    "cli": {"importers", "base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
-    "web": {"base", "ipc", "cib", "pengine", "report", "balancer", "lrmd", "cli"},
+    "admin": {"base", "ipc", "cib", "pengine", "report", "lrmd", "balancer"},
+    "cli": {"admin", "importers", "base", "ipc", "cib", "pengine", "report", "lrmd", "membership", "stonith", "balancer"},
+    "web": {"base", "ipc", "cib", "pengine", "report", "balancer", "lrmd", "admin"},
     "daemon": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "ipc", "controller"},
     "sim": {"base", "membership", "qdevice", "cib", "pengine", "lrmd", "stonith", "controller"},
 }
@@ -45,8 +46,9 @@ LAYERS = {
     "qdevice": "votes qnetd net disk",
     "controller": "records attributes inputs local dc alerts fencing availability access api",
     "balancer": "config checks ipvs director",
-    "cli": "session fencing findings agent pacemaker corosync crm",
-    "cli/crm": "language edit changes bootstrap fencing takeover import levels commands availability lvs",
+    "admin": "language edit session state changes findings checks operations",
+    "cli": "tool fencing agent pacemaker corosync crm",
+    "cli/crm": "support bootstrap commands fencing takeover import availability lvs levels",
     "web": "http access api history metrics console server",
     "sim": "world ring cluster faults fencing checks",
 }
@@ -56,10 +58,6 @@ SHARED = {
     "cib/acl/permission.h",  # The configuration check names defective permissions.
     "controller/fencing/watchdog_policy.h",  # Pure; the DC writes have-watchdog by it.
     "cib/schema/schema.h",  # kFeatureSet.
-    "cli/findings/health.h",  # The type Finding.
-    # Commands that the further levels reuse.
-    "cli/crm/commands/attribute_commands.h", "cli/crm/commands/configure_commands.h", "cli/crm/commands/move.h",
-    "cli/crm/availability/availability_command.h",
     "sim/fencing/wiring.h",  # The cabling is part of the simulated world.
 }
 # Subdirectories that must not use a lower one either: the verifier shares no code with what it judges.

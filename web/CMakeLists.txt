@@ -16,7 +16,10 @@ component(web_console DIRECTORIES console USES web_access ipc)
 compile_apart(server/asio_ssl_impl.cc server/tls.cc)
 component(web_server DIRECTORIES server USES web_access LINKS OpenSSL::SSL)
 
-component(web_api DIRECTORIES api USES web_http crm_shell cli LINKS nlohmann_json::nlohmann_json)
+component(web_api DIRECTORIES api USES web_http admin LINKS nlohmann_json::nlohmann_json)
+if(TARGET web_api_test)
+  target_link_libraries(web_api_test PRIVATE crm_shell)  # It runs the commands that previews show.
+endif()
 component(web_history DIRECTORIES history USES web_api)
 component(web_metrics DIRECTORIES metrics USES web_api)
 

@@ -6,10 +6,10 @@
 #include <cstdio>
 #include <sstream>
 
+#include "admin/session/live_session.h"
 #include "base/command_line.h"
 #include "base/paths.h"
 #include "base/version.h"
-#include "cli/session/live_session.h"
 #include "web/access/login_helper.h"
 #include "web/access/pam_account.h"
 #include "web/access/privileges.h"

@@ -5,7 +5,7 @@
 #include <csignal>
 #include <filesystem>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 #include "cli/testing/tools_test_support.h"
 
 namespace systole::cli {

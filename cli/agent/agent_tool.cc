@@ -3,14 +3,14 @@
 #include <array>
 #include <filesystem>
 
+#include "admin/session/host.h"
+#include "admin/session/local_agents.h"
 #include "cib/document/nearest.h"
 #include "cli/agent/first_line.h"
 #include "cli/agent/local_subject.h"
 #include "cli/agent/skeleton.h"
-#include "cli/session/host.h"
-#include "cli/session/local_agents.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

@@ -9,8 +9,8 @@
 #include <map>
 #include <sstream>
 
+#include "admin/session/host.h"
 #include "base/text.h"
-#include "cli/session/host.h"
 
 namespace systole::cli::agent {
 namespace {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <pugixml.hpp>
 
-#include "cli/session/options.h"
+#include "cli/tool/options.h"
 
 namespace systole::cli::agent {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/ocf.h"
 #include "base/text.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "lrmd/invocation.h"
 
 namespace systole::cli::agent {

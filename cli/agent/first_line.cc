@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 
 namespace systole::cli::agent {
 

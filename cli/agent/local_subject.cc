@@ -5,7 +5,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 #include "lrmd/invocation.h"
 
 namespace systole::cli::agent {

@@ -4,9 +4,9 @@
 
 #include <memory>
 
+#include "admin/session/context.h"
 #include "cli/agent/descendants.h"
 #include "cli/agent/exercise.h"
-#include "cli/session/context.h"
 
 namespace systole::cli::agent {
 

@@ -3,7 +3,7 @@
 #include <set>
 
 #include "cli/corosync/corosync_tools.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "report/status/ring_view.h"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "cli/session/session.h"
+#include "admin/session/session.h"
 
 namespace systole::cli {
 

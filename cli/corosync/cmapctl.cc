@@ -1,10 +1,10 @@
 // corosync-cmapctl: the ring's settings, state and counters as keys. It reads, and sets one key, with which
 // scripts end the waiting of wait_for_all. What else may be changed has its own place, and a key that is not
 // to be set is refused with a word on where that is.
+#include "admin/session/host.h"
 #include "cli/corosync/cmap.h"
 #include "cli/corosync/corosync_tools.h"
-#include "cli/session/host.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

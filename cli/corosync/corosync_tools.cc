@@ -1,7 +1,7 @@
 #include "cli/corosync/corosync_tools.h"
 
 #include "base/text.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 

@@ -3,8 +3,8 @@
 
 #include <string>
 
-#include "cli/session/context.h"
-#include "cli/session/options.h"
+#include "admin/session/context.h"
+#include "cli/tool/options.h"
 
 namespace systole::cli {
 

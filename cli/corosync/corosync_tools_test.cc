@@ -2,8 +2,8 @@
 // own tools give them, for people, pcs, crmsh and exporters.
 #include <gtest/gtest.h>
 
+#include "admin/session/document_session.h"
 #include "cli/corosync/cmap.h"
-#include "cli/session/document_session.h"
 #include "cli/testing/tools_test_support.h"
 
 namespace systole::cli {

@@ -1,6 +1,6 @@
 // corosync-quorumtool: quorum, votes and members.
 #include "cli/corosync/corosync_tools.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

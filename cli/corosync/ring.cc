@@ -1,7 +1,7 @@
 // systole ring: the ring as this node sees it, once or live.
-#include "cli/session/options.h"
-#include "cli/session/output.h"
-#include "cli/session/screen.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
+#include "cli/tool/screen.h"
 #include "cli/tools.h"
 #include "report/status/ring_view.h"
 

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "admin/language/cursor.h"
+#include "admin/language/text.h"
 #include "cli/crm/command.h"
-#include "cli/crm/language/cursor.h"
-#include "cli/crm/language/text.h"
 
 namespace systole::crm {
 namespace {

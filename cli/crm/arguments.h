@@ -1,7 +1,7 @@
 // The arguments of `crm COMMAND ...` as the shell's words. Pure.
 #pragma once
 
-#include "cli/crm/language/words.h"
+#include "admin/language/words.h"
 
 namespace systole::crm {
 

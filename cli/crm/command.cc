@@ -3,11 +3,11 @@
 #include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/import/import_level.h"
-#include "cli/crm/levels/not_offered.h"
-#include "cli/crm/levels/wrap.h"
 #include "cli/crm/lvs/lvs.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
+#include "cli/crm/support/not_offered.h"
+#include "cli/crm/support/wrap.h"
 
 namespace systole::crm {
 namespace {

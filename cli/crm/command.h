@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "cli/crm/language/words.h"
+#include "admin/language/words.h"
 
 namespace systole::crm {
 

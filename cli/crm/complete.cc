@@ -2,12 +2,12 @@
 // has.
 #include <algorithm>
 
-#include "cli/crm/changes/undo.h"
-#include "cli/crm/language/cursor.h"
-#include "cli/crm/language/xml.h"
+#include "admin/language/cursor.h"
+#include "admin/language/xml.h"
+#include "admin/session/host.h"
+#include "cli/crm/commands/undo.h"
 #include "cli/crm/properties.h"
 #include "cli/crm/shell.h"
-#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -1,11 +1,11 @@
 #include "cli/crm/main.h"
 
+#include "admin/language/cursor.h"
+#include "admin/session/host.h"
 #include "base/version.h"
-#include "cli/crm/commands/level_options.h"
-#include "cli/crm/language/cursor.h"
+#include "cli/crm/levels/level_options.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/terminal.h"
-#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

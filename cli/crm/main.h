@@ -1,7 +1,7 @@
 // crm: the program. Options, then one command, a batch, or the interactive shell.
 #pragma once
 
-#include "cli/session/context.h"
+#include "admin/session/context.h"
 
 namespace systole::crm {
 

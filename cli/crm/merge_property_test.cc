@@ -5,11 +5,11 @@
 
 #include <algorithm>
 
+#include "admin/edit/merge.h"
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
 #include "base/check.h"
 #include "cli/crm/commands/attribute_commands.h"
-#include "cli/crm/edit/merge.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

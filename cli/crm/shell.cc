@@ -2,15 +2,15 @@
 
 #include <algorithm>
 
+#include "admin/language/cursor.h"
+#include "admin/language/text.h"
+#include "admin/language/xml.h"
+#include "admin/session/rest.h"
 #include "base/text.h"
 #include "cli/crm/arguments.h"
 #include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/commit.h"
-#include "cli/crm/language/cursor.h"
-#include "cli/crm/language/text.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/levels/not_offered.h"
-#include "cli/session/rest.h"
+#include "cli/crm/support/not_offered.h"
 
 namespace systole::crm {
 namespace {

@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
+#include "admin/edit/agents.h"
+#include "admin/edit/configuration.h"
+#include "admin/session/context.h"
 #include "cib/document.h"
 #include "cli/crm/command.h"
-#include "cli/crm/edit/agents.h"
-#include "cli/crm/edit/configuration.h"
-#include "cli/session/context.h"
 
 namespace systole::crm {
 

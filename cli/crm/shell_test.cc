@@ -1,9 +1,9 @@
 // The shell as people use it: lines in, text and a changed CIB out.
+#include "admin/edit/merge.h"
+#include "admin/edit/select.h"
+#include "admin/session/host.h"
 #include "cli/crm/commands/move.h"
-#include "cli/crm/edit/merge.h"
-#include "cli/crm/select.h"
 #include "cli/crm/testing/shell_test_support.h"
-#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "cli/crm/language/xml.h"
-#include "cli/crm/running.h"
+#include "admin/language/xml.h"
+#include "admin/state/running.h"
 #include "pengine/scheduler.h"
 #include "report/crm_simulate.h"
 

@@ -15,7 +15,7 @@
 #include <cstring>
 #include <cwchar>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 
 extern char** environ;
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <set>
 
-#include "cli/fencing/outage.h"
-#include "cli/session/live_session.h"
-#include "cli/session/output.h"
+#include "admin/findings/outage.h"
+#include "admin/session/live_session.h"
+#include "cli/tool/output.h"
 #include "report/format/json_line.h"
 #include "report/status/fencing_words.h"
 

@@ -1,7 +1,7 @@
 // What `crm fencing check` makes of the devices' answers. Pure.
 #pragma once
 
-#include "cli/findings/health.h"
+#include "admin/findings/health.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::cli {

@@ -2,8 +2,8 @@
 #include <algorithm>
 
 #include "cli/fencing/secrets.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

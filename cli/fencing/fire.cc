@@ -4,10 +4,10 @@
 
 #include <algorithm>
 
-#include "cli/fencing/events.h"
-#include "cli/fencing/requests.h"
-#include "cli/session/host.h"
-#include "cli/session/output.h"
+#include "admin/findings/fence_events.h"
+#include "admin/session/fence_requests.h"
+#include "admin/session/host.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 namespace {

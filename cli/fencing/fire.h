@@ -1,7 +1,7 @@
 // `crm fencing check --fire`: fences a member for real, and watches which nodes go down.
 #pragma once
 
-#include "cli/findings/health.h"
+#include "admin/findings/health.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::cli {

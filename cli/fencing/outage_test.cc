@@ -1,4 +1,4 @@
-#include "cli/fencing/outage.h"
+#include "admin/findings/outage.h"
 
 #include <gmock/gmock.h>
 

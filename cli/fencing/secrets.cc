@@ -1,9 +1,9 @@
 #include "cli/fencing/secrets.h"
 
-#include "cli/fencing/requests.h"
-#include "cli/session/document_session.h"
-#include "cli/session/nvpairs.h"
-#include "cli/session/output.h"
+#include "admin/session/document_session.h"
+#include "admin/session/fence_requests.h"
+#include "admin/session/nvpairs.h"
+#include "cli/tool/output.h"
 #include "lrmd/secrets/secret.h"
 #include "report/status/resource_tree.h"
 

@@ -4,8 +4,8 @@
 
 #include <functional>
 
-#include "cli/fencing/secret_files.h"
-#include "cli/session/context.h"
+#include "admin/session/context.h"
+#include "admin/session/secret_files.h"
 
 namespace systole::cli {
 

@@ -1,10 +1,10 @@
 // attrd_updater and crm_failcount: transient attributes as agents set them, and fail counts.
+#include "admin/session/document_session.h"
+#include "admin/session/node_names.h"
 #include "cib/document/fail_counts.h"
-#include "cli/session/attributes.h"
-#include "cli/session/document_session.h"
-#include "cli/session/node_names.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/attributes.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

@@ -5,8 +5,8 @@
 #include "cib/schema/upgrade.h"
 #include "cli/pacemaker/relax_ng.h"
 #include "cli/pacemaker/restore.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

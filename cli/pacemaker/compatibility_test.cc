@@ -5,12 +5,12 @@
 #include <filesystem>
 #include <fstream>
 
+#include "admin/session/host.h"
+#include "admin/session/input_text.h"
+#include "admin/session/node_list.h"
 #include "cib/document/portable.h"
-#include "cli/session/host.h"
-#include "cli/session/input_text.h"
-#include "cli/session/node_list.h"
-#include "cli/session/output.h"
 #include "cli/testing/tools_test_support.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli::compatibility {
 namespace {

@@ -1,8 +1,8 @@
 // crm_attribute, crm_standby and crm_master: attributes of the cluster, of nodes, and promotion scores.
-#include "cli/findings/option_guard.h"
-#include "cli/session/attributes.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/attributes.h"
+#include "cli/tool/option_guard.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "report/status/cluster_view.h"
 

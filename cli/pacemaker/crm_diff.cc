@@ -1,9 +1,9 @@
 // crm_diff: the patch between two CIBs, and its application.
+#include "admin/session/host.h"
+#include "admin/session/input_text.h"
 #include "cib/ops/ops.h"
-#include "cli/session/host.h"
-#include "cli/session/input_text.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

@@ -3,9 +3,9 @@
 
 #include <charconv>
 
-#include "cli/session/exit_codes.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/exit_codes.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

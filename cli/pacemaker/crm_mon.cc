@@ -5,10 +5,10 @@
 
 #include <sstream>
 
-#include "cli/session/host.h"
-#include "cli/session/node_names.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "admin/session/host.h"
+#include "admin/session/node_names.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "report/status/status_words.h"
 

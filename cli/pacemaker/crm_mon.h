@@ -1,7 +1,7 @@
 // The parts of crm_mon: what is shown, and its live screen (screen.h).
 #pragma once
 
-#include "cli/session/context.h"
+#include "admin/session/context.h"
 #include "report/status/status.h"
 
 namespace systole::cli {

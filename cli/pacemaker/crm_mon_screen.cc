@@ -2,7 +2,7 @@
 #include <optional>
 
 #include "cli/pacemaker/crm_mon.h"
-#include "cli/session/screen.h"
+#include "cli/tool/screen.h"
 
 namespace systole::cli {
 namespace {

@@ -1,12 +1,12 @@
 // crm_node and crmadmin: nodes and controllers.
 
+#include "admin/session/document_session.h"
+#include "admin/session/node_names.h"
+#include "admin/session/rest.h"
 #include "base/text.h"
-#include "cli/session/attributes.h"
-#include "cli/session/document_session.h"
-#include "cli/session/node_names.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
-#include "cli/session/rest.h"
+#include "cli/tool/attributes.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "report/status/cluster_view.h"
 

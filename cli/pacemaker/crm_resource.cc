@@ -2,10 +2,10 @@
 // themselves are in resource_*.cc.
 #include "cli/pacemaker/crm_resource.h"
 
+#include "admin/session/node_names.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/nearest.h"
-#include "cli/session/node_names.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

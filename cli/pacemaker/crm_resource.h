@@ -1,8 +1,8 @@
 // The parts of crm_resource. Each runs one command and gives its exit code.
 #pragma once
 
-#include "cli/session/context.h"
-#include "cli/session/options.h"
+#include "admin/session/context.h"
+#include "cli/tool/options.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {

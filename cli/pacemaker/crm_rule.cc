@@ -1,9 +1,9 @@
 // crm_rule: whether a rule's date expression is in effect. pcs asks it which constraints have expired.
+#include "admin/session/document_session.h"
+#include "admin/session/input_text.h"
 #include "cib/rules/rules.h"
-#include "cli/session/document_session.h"
-#include "cli/session/input_text.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

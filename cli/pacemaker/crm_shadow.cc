@@ -1,9 +1,9 @@
 // crm_shadow: configurations to try changes on. They are files DIR/shadow.NAME, which CIB_shadow=NAME
 // selects.
+#include "admin/session/host.h"
 #include "cib/ops/ops.h"
-#include "cli/session/host.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

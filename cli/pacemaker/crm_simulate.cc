@@ -6,13 +6,13 @@
 #include <ctime>
 #include <filesystem>
 
+#include "admin/session/host.h"
+#include "admin/session/node_names.h"
 #include "base/os/heap.h"
 #include "cib/document/saved.h"
 #include "cib/rules/rules.h"
-#include "cli/session/host.h"
-#include "cli/session/node_names.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "report/simulation_lines.h"
 #include "report/status/simulation_tree.h"

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 #include "cli/testing/tools_test_support.h"
 
 namespace systole::cli {

@@ -3,9 +3,9 @@
 #include <map>
 #include <optional>
 
-#include "cli/session/document_session.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "admin/session/document_session.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "report/status/cluster_view.h"
 

@@ -1,10 +1,10 @@
 // crm_verify: is this configuration valid, and would the cluster act on it?
+#include "admin/session/host.h"
+#include "admin/session/input_text.h"
 #include "cib/document/check.h"
 #include "cib/schema/schema.h"
-#include "cli/session/host.h"
-#include "cli/session/input_text.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 #include "pengine/analysis/verify.h"
 

@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "cib/document/options.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "cib/schema/schema_grammar.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 namespace {

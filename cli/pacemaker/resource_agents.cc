@@ -1,5 +1,5 @@
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 namespace {

@@ -1,11 +1,11 @@
 #include <algorithm>
 #include <functional>
 
+#include "admin/session/document_session.h"
+#include "admin/session/nvpairs.h"
+#include "admin/session/rest.h"
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/session/document_session.h"
-#include "cli/session/nvpairs.h"
-#include "cli/session/output.h"
-#include "cli/session/rest.h"
+#include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::cli {

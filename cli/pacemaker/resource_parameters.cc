@@ -1,8 +1,8 @@
-#include "cli/findings/option_guard.h"
+#include "admin/session/document_session.h"
+#include "admin/session/nvpairs.h"
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/session/document_session.h"
-#include "cli/session/nvpairs.h"
-#include "cli/session/output.h"
+#include "cli/tool/option_guard.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 namespace {

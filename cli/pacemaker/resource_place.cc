@@ -1,10 +1,10 @@
 #include <ctime>
 #include <set>
 
+#include "admin/session/document_session.h"
+#include "admin/session/node_names.h"
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/session/document_session.h"
-#include "cli/session/node_names.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::cli {

@@ -1,6 +1,6 @@
 #include "cli/pacemaker/restore.h"
 
-#include "cli/session/node_list.h"
+#include "admin/session/node_list.h"
 
 namespace systole::cli {
 namespace {

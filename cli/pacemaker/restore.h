@@ -1,8 +1,8 @@
 // `cibadmin --replace` with a backup, on a running cluster.
 #pragma once
 
+#include "admin/session/context.h"
 #include "cib/ops/ops.h"
-#include "cli/session/context.h"
 
 namespace systole::cli {
 

@@ -1,11 +1,11 @@
 // stonith_admin: fencing devices, fencing by hand, and its history.
 #include <algorithm>
 
-#include "cli/fencing/events.h"
-#include "cli/fencing/requests.h"
-#include "cli/session/node_names.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "admin/findings/fence_events.h"
+#include "admin/session/fence_requests.h"
+#include "admin/session/node_names.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 #include "cli/tools.h"
 
 namespace systole::cli {

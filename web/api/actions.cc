@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "admin/language/xml.h"
 #include "cli/crm/commands/move.h"
-#include "cli/crm/language/xml.h"
 #include "web/api/configuration_text.h"
 #include "web/api/equivalent_command.h"
 #include "web/api/resource_form.h"

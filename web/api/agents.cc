@@ -1,9 +1,9 @@
 #include "web/api/agents.h"
 
+#include "admin/edit/agents.h"
+#include "admin/language/parse.h"
+#include "admin/language/xml.h"
 #include "base/secrets.h"
-#include "cli/crm/edit/agents.h"
-#include "cli/crm/language/parse.h"
-#include "cli/crm/language/xml.h"
 #include "web/api/mask.h"
 
 namespace systole::web {

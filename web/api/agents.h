@@ -1,7 +1,7 @@
 // Installed agents and their metadata, for forms.
 #pragma once
 
-#include "cli/session/session.h"
+#include "admin/session/session.h"
 #include "web/api/json.h"
 
 namespace systole::web {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cli/crm/running.h"
+#include "admin/state/running.h"
 #include "pengine/analysis/survey.h"
 #include "report/explain_text.h"
 #include "web/api/mask.h"

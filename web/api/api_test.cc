@@ -1,8 +1,8 @@
 // The API's routes on a FakeCluster.
 #include <gmock/gmock.h>
 
+#include "admin/session/host.h"
 #include "cli/crm/testing/cluster_test_support.h"
-#include "cli/session/host.h"
 #include "web/api/json.h"
 #include "web/api/routes.h"
 

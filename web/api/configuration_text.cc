@@ -1,9 +1,9 @@
 #include "web/api/configuration_text.h"
 
+#include "admin/edit/select.h"
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
 #include "base/sha256.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/select.h"
 #include "web/api/mask.h"
 
 namespace systole::web {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "admin/edit/configuration.h"
+#include "admin/language/format.h"
+#include "admin/language/rules.h"
+#include "admin/language/xml.h"
 #include "base/pattern.h"
 #include "cib/document/values.h"
-#include "cli/crm/edit/configuration.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/rules.h"
-#include "cli/crm/language/xml.h"
 #include "web/api/mask.h"
 
 namespace systole::web {

@@ -2,12 +2,12 @@
 
 #include <algorithm>
 
+#include "admin/edit/fit.h"
+#include "admin/edit/select.h"
+#include "admin/language/attributes.h"
+#include "admin/language/comments.h"
+#include "admin/language/xml.h"
 #include "cli/crm/commands/configure_files.h"
-#include "cli/crm/edit/fit.h"
-#include "cli/crm/language/attributes.h"
-#include "cli/crm/language/comments.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/select.h"
 
 namespace systole::web {
 namespace {

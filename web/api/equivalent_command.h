@@ -1,8 +1,8 @@
 // The text for a Unix shell that does what an action of the console does. Pure.
 #pragma once
 
+#include "admin/language/words.h"
 #include "cib/document.h"
-#include "cli/crm/language/words.h"
 #include "web/api/json.h"
 
 namespace systole::web {

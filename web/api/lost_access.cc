@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "admin/edit/configuration.h"
 #include "cib/acl/rights.h"
 #include "cib/document/values.h"
-#include "cli/crm/edit/configuration.h"
 
 namespace systole::web {
 namespace {

@@ -2,12 +2,12 @@
 
 #include <random>
 
+#include "admin/changes/difference.h"
+#include "admin/edit/configuration.h"
+#include "admin/edit/fit.h"
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
 #include "base/sha256.h"
-#include "cli/crm/changes/difference.h"
-#include "cli/crm/edit/configuration.h"
-#include "cli/crm/edit/fit.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/xml.h"
 #include "web/api/json.h"
 
 namespace systole::web {

@@ -4,8 +4,8 @@
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
+#include "admin/edit/redactor.h"
 #include "cib/document.h"
-#include "cli/crm/levels/redactor.h"
 
 namespace systole::web {
 

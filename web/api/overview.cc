@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "admin/changes/forecast.h"
+#include "admin/findings/daemon_warnings.h"
+#include "admin/findings/fence_events.h"
+#include "admin/findings/holdups.h"
+#include "admin/state/running.h"
 #include "base/ocf.h"
-#include "cli/crm/changes/forecast.h"
 #include "cli/crm/lvs/lvs_status.h"
-#include "cli/crm/running.h"
-#include "cli/fencing/events.h"
-#include "cli/findings/daemon_warnings.h"
-#include "cli/findings/holdups.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/fencing_words.h"

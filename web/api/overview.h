@@ -1,7 +1,7 @@
 // The cluster's state as one JSON object. See docs/reference/web-api.md.
 #pragma once
 
-#include "cli/session/context.h"
+#include "admin/session/context.h"
 #include "web/api/json.h"
 
 namespace systole::web {

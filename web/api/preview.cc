@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <sstream>
 
-#include "cli/crm/changes/difference.h"
-#include "cli/crm/changes/forecast.h"
+#include "admin/changes/difference.h"
+#include "admin/changes/forecast.h"
 #include "ipc/peer.h"
 #include "web/api/actions.h"
 #include "web/api/lost_access.h"

@@ -1,7 +1,7 @@
 // The two steps of an action: its preview, and its confirmation.
 #pragma once
 
-#include "cli/session/context.h"
+#include "admin/session/context.h"
 #include "web/api/json.h"
 
 namespace systole::web {

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "admin/edit/configuration.h"
+#include "admin/language/xml.h"
+#include "admin/session/document_session.h"
 #include "cib/document/fail_counts.h"
-#include "cli/crm/edit/configuration.h"
-#include "cli/crm/language/xml.h"
-#include "cli/session/document_session.h"
 #include "ipc/systole.pb.h"
 #include "pengine/analysis/whatif_events.h"
 #include "report/status/cluster_view_parts.h"

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "cli/crm/edit/agents.h"
-#include "cli/crm/edit/configuration.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/xml.h"
+#include "admin/edit/agents.h"
+#include "admin/edit/configuration.h"
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
 #include "web/api/configuration_text.h"
 #include "web/api/mask.h"
 

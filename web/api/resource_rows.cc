@@ -4,9 +4,9 @@
 #include <deque>
 #include <unordered_map>
 
+#include "admin/edit/configuration.h"
+#include "admin/language/xml.h"
 #include "base/text.h"
-#include "cli/crm/edit/configuration.h"
-#include "cli/crm/language/xml.h"
 
 namespace systole::web {
 namespace {

@@ -1,6 +1,6 @@
 #include <gmock/gmock.h>
 
-#include "cli/crm/testing/fake_cluster.h"
+#include "admin/testing/fake_cluster.h"
 #include "web/history/routes.h"
 #include "web/history/timeline.h"
 

@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "admin/changes/sides.h"
+#include "admin/state/figures.h"
 #include "base/text.h"
-#include "cli/crm/availability/figures.h"
-#include "cli/crm/changes/sides.h"
 #include "web/history/timeline.h"
 
 namespace systole::web {

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "admin/state/figures.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
-#include "cli/crm/availability/figures.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::web {

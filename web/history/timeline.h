@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "cli/session/session.h"
+#include "admin/session/session.h"
 #include "web/api/json.h"
 #include "web/api/mask.h"
 

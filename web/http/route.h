@@ -14,7 +14,7 @@
 #include "base/result.h"
 
 namespace systole::cli {
-class Session;  // cli/session/session.h
+class Session;  // admin/session/session.h
 }
 
 namespace systole::web {

@@ -3,11 +3,11 @@
 #include <ctime>
 #include <limits>
 
+#include "admin/language/words.h"
+#include "admin/language/xml.h"
 #include "base/secrets.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
-#include "cli/crm/language/words.h"
-#include "cli/crm/language/xml.h"
 #include "pengine/analysis/cluster_status.h"
 #include "report/status/resource_tree.h"
 #include "web/api/mask.h"

@@ -1,6 +1,6 @@
 #include "web/metrics/routes.h"
 
-#include "cli/crm/availability/figures.h"
+#include "admin/state/figures.h"
 #include "web/api/overview.h"
 #include "web/metrics/collectors.h"
 

@@ -1,7 +1,7 @@
 // Availability, fencing and load balancer pools.
 #include <nlohmann/json.hpp>
 
-#include "cli/crm/availability/figures.h"
+#include "admin/state/figures.h"
 #include "web/metrics/collectors.h"
 
 namespace systole::web {

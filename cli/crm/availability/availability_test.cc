@@ -2,8 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "admin/state/figures.h"
 #include "cli/crm/availability/availability_text.h"
-#include "cli/crm/availability/figures.h"
 #include "cli/crm/commands/explain_time.h"
 
 namespace systole::crm {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "cli/crm/availability/figures.h"
+#include "admin/state/figures.h"
 #include "report/format/output.h"
 
 namespace systole::crm {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -3,8 +3,8 @@
 #include <span>
 
 #include "cli/crm/bootstrap/bootstrap.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

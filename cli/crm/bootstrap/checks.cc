@@ -4,7 +4,7 @@
 #include <map>
 
 #include "cli/crm/bootstrap/addresses.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -7,11 +7,11 @@
 #include <csignal>
 #include <cstring>
 
+#include "admin/session/host.h"
 #include "cli/crm/bootstrap/arguments.h"
 #include "cli/crm/bootstrap/local_host.h"
 #include "cli/crm/bootstrap/ssh.h"
 #include "cli/crm/shell.h"
-#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -5,7 +5,7 @@
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "membership/crypto/key.h"
 
 namespace systole::crm::bootstrap {

@@ -10,7 +10,7 @@
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -7,12 +7,12 @@
 #include <cerrno>
 #include <cstring>
 
+#include "admin/session/document_session.h"
+#include "admin/session/host.h"
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/network.h"
 #include "cli/crm/bootstrap/state_directory.h"
 #include "cli/crm/bootstrap/systemctl.h"
-#include "cli/session/document_session.h"
-#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <memory>
 
+#include "admin/session/context.h"
 #include "cli/crm/bootstrap/host.h"
-#include "cli/session/context.h"
 
 namespace systole::crm::bootstrap {
 

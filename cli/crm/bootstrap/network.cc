@@ -11,7 +11,7 @@
 #include <memory>
 #include <sstream>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

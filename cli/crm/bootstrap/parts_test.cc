@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "admin/session/host.h"
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/ssh.h"
@@ -9,7 +10,6 @@
 #include "cli/crm/bootstrap/systemctl.h"
 #include "cli/crm/bootstrap/undo_log.h"
 #include "cli/crm/bootstrap/wire.h"
-#include "cli/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

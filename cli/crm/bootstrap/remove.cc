@@ -7,7 +7,7 @@
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -4,7 +4,7 @@
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/steps.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -15,7 +15,7 @@
 #include "base/os/fd.h"
 #include "cli/crm/bootstrap/conf_file.h"
 #include "cli/crm/bootstrap/wire.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstring>
 #include <vector>
 
-#include "cli/session/host.h"
+#include "admin/session/host.h"
 
 namespace systole::crm::bootstrap {
 namespace {

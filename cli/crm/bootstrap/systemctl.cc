@@ -1,7 +1,7 @@
 #include "cli/crm/bootstrap/systemctl.h"
 
-#include "cli/session/host.h"
-#include "cli/session/output.h"
+#include "admin/session/host.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
 namespace {

@@ -1,8 +1,8 @@
 #include "cli/crm/commands/attribute_commands.h"
 
+#include "admin/language/attributes.h"
+#include "admin/language/xml.h"
 #include "cli/crm/commit.h"
-#include "cli/crm/language/attributes.h"
-#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

@@ -1,8 +1,8 @@
 // Nothing is accepted and then ignored: what the shell and the tools say to faulty options and names.
 #include <gmock/gmock.h>
 
+#include "admin/findings/options.h"
 #include "cli/crm/testing/shell_test_support.h"
-#include "cli/findings/options.h"
 #include "cli/tools.h"
 
 namespace systole::crm {

@@ -2,22 +2,22 @@
 
 #include <algorithm>
 
+#include "admin/edit/agents.h"
+#include "admin/edit/follow.h"
+#include "admin/edit/select.h"
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
+#include "admin/operations/definitions.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
 #include "cib/rules/properties.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
-#include "cli/crm/commands/definitions.h"
 #include "cli/crm/commit.h"
-#include "cli/crm/edit/agents.h"
-#include "cli/crm/edit/follow.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/levels/not_offered.h"
-#include "cli/crm/levels/tools.h"
 #include "cli/crm/properties.h"
-#include "cli/crm/select.h"
 #include "cli/crm/simulate.h"
+#include "cli/crm/support/not_offered.h"
+#include "cli/crm/support/tools.h"
 
 namespace systole::crm {
 

@@ -4,15 +4,15 @@
 
 #include <algorithm>
 
+#include "admin/edit/follow.h"
+#include "admin/edit/select.h"
+#include "admin/language/attributes.h"
+#include "admin/language/text.h"
+#include "admin/language/xml.h"
+#include "admin/operations/definitions.h"
+#include "admin/session/host.h"
 #include "cli/crm/commands/configure_commands.h"
-#include "cli/crm/commands/definitions.h"
-#include "cli/crm/edit/follow.h"
-#include "cli/crm/language/attributes.h"
-#include "cli/crm/language/text.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/levels/scratch.h"
-#include "cli/crm/select.h"
-#include "cli/session/host.h"
+#include "cli/crm/support/scratch.h"
 
 namespace systole::crm {
 namespace {

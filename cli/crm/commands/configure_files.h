@@ -1,7 +1,7 @@
 // load, save, edit and filter: the configuration as text outside of the shell.
 #pragma once
 
-#include "cli/crm/commands/definitions.h"
+#include "admin/operations/definitions.h"
 #include "cli/crm/shell.h"
 
 namespace systole::crm {

@@ -7,10 +7,10 @@
 #include <filesystem>
 #include <random>
 
+#include "admin/edit/select.h"
+#include "admin/language/xml.h"
+#include "admin/session/host.h"
 #include "cib/ops/ops.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/select.h"
-#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -4,8 +4,8 @@
 #include <ctime>
 #include <sstream>
 
+#include "admin/language/words.h"
 #include "base/text.h"
-#include "cli/crm/language/words.h"
 
 namespace systole::crm {
 namespace {

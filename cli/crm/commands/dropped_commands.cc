@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "admin/edit/merge.h"
+#include "admin/language/xml.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commit.h"
-#include "cli/crm/edit/merge.h"
-#include "cli/crm/language/xml.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm {
 namespace {

@@ -1,9 +1,9 @@
 #include "cli/crm/commands/explain.h"
 
+#include "admin/session/host.h"
 #include "cib/document/saved.h"
 #include "cli/crm/commands/explain_past.h"
-#include "cli/session/host.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "report/cause_text.h"
 #include "report/crm_simulate.h"
 #include "report/explain_text.h"

@@ -5,7 +5,7 @@
 #include "cib/document/saved.h"
 #include "cli/crm/commands/earlier_inputs.h"
 #include "cli/crm/commands/explain_time.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::crm {

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <ctime>
 
+#include "admin/changes/forecast.h"
+#include "admin/changes/move_obstacle.h"
+#include "admin/edit/agents.h"
+#include "admin/language/xml.h"
+#include "admin/state/running.h"
 #include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
-#include "cli/crm/changes/forecast.h"
-#include "cli/crm/changes/move_obstacle.h"
-#include "cli/crm/edit/agents.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/running.h"
 
 namespace systole::crm {
 namespace {

@@ -1,13 +1,13 @@
 // The fencing level: check, history and cleanup.
 #include <algorithm>
 
+#include "admin/findings/fence_events.h"
+#include "admin/session/fence_requests.h"
 #include "cli/crm/shell.h"
 #include "cli/fencing/check_report.h"
-#include "cli/fencing/events.h"
 #include "cli/fencing/fire.h"
-#include "cli/fencing/requests.h"
-#include "cli/session/options.h"
-#include "cli/session/output.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm {
 namespace {

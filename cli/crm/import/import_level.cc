@@ -5,7 +5,7 @@
 #include "base/os/asio_runtime.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/takeover/takeover.h"
-#include "cli/session/output.h"
+#include "cli/tool/output.h"
 #include "importers/import.h"
 #include "report/format/json_line.h"
 

@@ -1,7 +1,7 @@
 // The assist level: edits of the working copy that make several objects at once.
+#include "admin/language/format.h"
+#include "admin/language/xml.h"
 #include "cli/crm/commands/configure_commands.h"
-#include "cli/crm/language/format.h"
-#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

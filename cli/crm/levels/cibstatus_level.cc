@@ -1,12 +1,12 @@
 // The cibstatus level: a copy of the status section to make up events in, for simulations.
 #include <algorithm>
 
+#include "admin/language/xml.h"
+#include "admin/session/host.h"
+#include "admin/state/running.h"
 #include "cib/document/saved.h"
 #include "cib/document/values.h"
-#include "cli/crm/language/xml.h"
-#include "cli/crm/running.h"
 #include "cli/crm/simulate.h"
-#include "cli/session/host.h"
 #include "report/crm_simulate.h"
 
 namespace systole::crm {

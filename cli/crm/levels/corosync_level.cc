@@ -3,11 +3,11 @@
 
 #include "base/text.h"
 #include "cli/crm/bootstrap/conf_file.h"
-#include "cli/crm/levels/conf_options.h"
-#include "cli/crm/levels/node_files.h"
-#include "cli/crm/levels/scratch.h"
-#include "cli/crm/levels/tools.h"
-#include "cli/session/output.h"
+#include "cli/crm/commands/node_files.h"
+#include "cli/crm/support/conf_options.h"
+#include "cli/crm/support/scratch.h"
+#include "cli/crm/support/tools.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm {
 namespace {

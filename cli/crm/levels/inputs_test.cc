@@ -1,10 +1,10 @@
 // Files that administrators bring (tests/inputs/crm), and their kinds.
 #include <gmock/gmock.h>
 
+#include "admin/edit/fit.h"
+#include "admin/session/host.h"
 #include "cli/crm/commands/configure_files.h"
-#include "cli/crm/edit/fit.h"
 #include "cli/crm/testing/shell_test_support.h"
-#include "cli/session/host.h"
 #include "places.h"
 
 namespace systole::crm {

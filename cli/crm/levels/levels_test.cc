@@ -1,11 +1,11 @@
 // Every command of crmsh 4.4's help either works here or says what to use instead.
 #include <gmock/gmock.h>
 
-#include "cli/crm/levels/conf_options.h"
-#include "cli/crm/levels/not_offered.h"
-#include "cli/crm/levels/redactor.h"
+#include "admin/edit/redactor.h"
+#include "admin/session/host.h"
+#include "cli/crm/support/conf_options.h"
+#include "cli/crm/support/not_offered.h"
 #include "cli/crm/testing/shell_test_support.h"
-#include "cli/session/host.h"
 
 namespace systole::crm {
 namespace {

@@ -1,9 +1,9 @@
 // The maintenance level: the cluster leaves resources alone, and their agents are run by hand.
 #include <algorithm>
 
-#include "cli/crm/language/xml.h"
-#include "cli/crm/levels/tools.h"
-#include "cli/crm/running.h"
+#include "admin/language/xml.h"
+#include "admin/state/running.h"
+#include "cli/crm/support/tools.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {

@@ -1,7 +1,7 @@
 // The site level: tickets.
-#include "cli/crm/language/xml.h"
-#include "cli/crm/levels/tools.h"
-#include "cli/session/output.h"
+#include "admin/language/xml.h"
+#include "cli/crm/support/tools.h"
+#include "cli/tool/output.h"
 
 namespace systole::crm {
 namespace {

@@ -4,10 +4,10 @@
 #include <filesystem>
 #include <sstream>
 
+#include "admin/language/xml.h"
 #include "balancer/config/load.h"
 #include "base/text.h"
 #include "cli/crm/commands/attribute_commands.h"
-#include "cli/crm/language/xml.h"
 
 namespace systole::crm {
 namespace {

@@ -9,10 +9,10 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
+#include "admin/state/running.h"
 #include "base/local_time.h"
 #include "base/os/fd.h"
 #include "cli/crm/lvs/lvs.h"
-#include "cli/crm/running.h"
 
 namespace systole::crm {
 namespace {

@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/session/document_session.h"
+#include "admin/session/node_list.h"
+#include "admin/session/node_names.h"
+#include "admin/session/plan.h"
+#include "admin/session/session.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
-#include "cli/session/document_session.h"
-#include "cli/session/node_list.h"
-#include "cli/session/node_names.h"
-#include "cli/session/output.h"
-#include "cli/session/plan.h"
-#include "cli/session/session.h"
+#include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
+#include "admin/session/session.h"
 #include "cib/document.h"
-#include "cli/session/session.h"
 
 namespace systole::crm::takeover {
 

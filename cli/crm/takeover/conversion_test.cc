@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "admin/session/session.h"
 #include "cib/schema/schema.h"
-#include "cli/session/session.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {

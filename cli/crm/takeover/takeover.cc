@@ -2,13 +2,13 @@
 
 #include <algorithm>
 
+#include "admin/session/host.h"
+#include "admin/session/input_text.h"
+#include "admin/session/rest.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/takeover/conversion.h"
-#include "cli/session/host.h"
-#include "cli/session/input_text.h"
-#include "cli/session/output.h"
-#include "cli/session/rest.h"
+#include "cli/tool/output.h"
 #include "membership/config/config.h"
 
 namespace systole::crm {

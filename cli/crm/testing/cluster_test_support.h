@@ -1,7 +1,7 @@
 // A shell on a FakeCluster of three online nodes, whose transitions are carried out on request.
 #pragma once
 
-#include "cli/crm/testing/fake_cluster.h"
+#include "admin/testing/fake_cluster.h"
 #include "cli/crm/testing/shell_test_support.h"
 #include "pengine/analysis/whatif.h"
 

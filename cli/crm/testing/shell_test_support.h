@@ -9,10 +9,10 @@
 #include <filesystem>
 #include <fstream>
 
+#include "admin/session/document_session.h"
 #include "cib/document.h"
 #include "cli/crm/main.h"
 #include "cli/crm/shell.h"
-#include "cli/session/document_session.h"
 
 namespace systole::crm {
 

@@ -1,0 +1,10 @@
+# The administration library, below the tools and the console: docs/design/admin.md.
+component(crm_language
+  DIRECTORIES language edit
+  USES cib base
+  LINKS PkgConfig::PUGIXML)
+fuzzer(crm_language_fuzz SOURCES testing/language_fuzz.cc USES crm_language)
+
+component(admin
+  DIRECTORIES session state changes findings checks operations
+  USES crm_language ipc report_status report pengine balancer_config cib lrmd_agents base)

@@ -1,0 +1,77 @@
+#include "admin/changes/forecast.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "admin/changes/difference.h"
+#include "pengine/analysis/reasons.h"
+#include "report/format/output.h"
+
+namespace systole::crm {
+namespace {
+
+// A decision's text is padded to the widest of its plan, so it cannot be compared between plans. A blocked
+// step does not happen, so it does not matter where it would lead.
+std::string decision_key(const pengine::Decision& d) {
+  return fmt::format("{} {} {} {} {} {} {}", d.action, d.resource, d.from, d.blocked ? "" : d.to, d.role,
+                     d.next_role, d.blocked);
+}
+
+// The scheduler gives one reason for all that may run nowhere. Where a setting stops the resource, that
+// setting is named instead.
+void name_stop_settings(std::vector<ForecastStep>& steps, const cib::Document& after,
+                        pengine::Options options) {
+  constexpr std::string_view kNowhere = "node availability";
+  const auto is_vague = [&](const ForecastStep& step) { return step.decision.reason == kNowhere; };
+  if (std::ranges::none_of(steps, is_vague)) return;
+  options.reasons = true;
+  const auto reasons = pengine::schedule(after, options).reasons;
+  if (!reasons) return;
+  std::map<std::string_view, std::string_view> settings;
+  for (const pengine::Reason& reason : reasons->records)
+    if (reason.cause == pengine::Cause::kStopped && !reason.promotion && !reason.id.empty())
+      settings.emplace(reason.resource, reason.id);
+  for (ForecastStep& step : steps) {
+    pengine::Decision& decision = step.decision;
+    const auto setting = settings.find(decision.resource);
+    if (!is_vague(step) || setting == settings.end()) continue;
+    decision.reason = setting->second;
+    if (const auto at = decision.text.rfind(kNowhere); at != std::string::npos)
+      decision.text.replace(at, kNowhere.size(), decision.reason);
+  }
+}
+
+}  // namespace
+
+std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now) {
+  const pengine::Options options{.now = local_time(now), .attributes = false};
+  std::vector<ForecastStep> steps;
+  for (pengine::Decision& decision : pengine::schedule(after, options).decisions)
+    steps.push_back({std::move(decision)});
+  if (steps.empty()) return steps;
+  name_stop_settings(steps, after, options);
+  std::set<std::string> anyway;
+  for (const pengine::Decision& decision : pengine::schedule(before, options).decisions)
+    anyway.insert(decision_key(decision));
+  for (ForecastStep& step : steps) step.caused = !anyway.contains(decision_key(step.decision));
+  return steps;
+}
+
+bool has_status(const cib::Document& document) { return !document.section("status").empty(); }
+
+std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now) {
+  const auto changes = object_changes(before, after);
+  std::string text =
+      "Changes:\n" + (changes.empty() ? "  none in any definition\n" : difference_text(changes));
+  text += "\nTransition Summary:\n";
+  if (!has_status(after))
+    return cli::printable_lines(text + "  * unknown: the status section is not readable\n");
+  const auto steps = forecast(before, after, now);
+  for (const ForecastStep& step : steps)
+    text += fmt::format("  * {}{}\n", step.decision.text, step.caused ? "" : "  [also without this change]");
+  if (steps.empty()) text += "  * nothing would change\n";
+  return cli::printable_lines(text);
+}
+
+}  // namespace systole::crm

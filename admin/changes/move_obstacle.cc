@@ -1,0 +1,65 @@
+#include "admin/changes/move_obstacle.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "report/explain_text.h"
+
+namespace systole::crm {
+namespace {
+
+// The clauses that speak against the node; those that count for it would only distract.
+std::vector<std::string> objections_to(const pengine::Explanation& explanation,
+                                       const pengine::InstanceExplanation& instance,
+                                       pengine::NodeExplanation node) {
+  std::erase_if(node.reasons,
+                [](const pengine::Reason& reason) { return reason.score > -pengine::kInfinity; });
+  return report::placement_clauses(explanation, instance, node);
+}
+
+bool is_to_be_stopped(const pengine::InstanceExplanation& instance) {
+  return std::ranges::any_of(instance.nodes, [](const pengine::NodeExplanation& node) {
+    return std::ranges::any_of(node.reasons, [](const pengine::Reason& reason) {
+      return reason.cause == pengine::Cause::kStopped && reason.id == "target-role" && !reason.promotion;
+    });
+  });
+}
+
+std::optional<std::string> promotion_obstacle(const pengine::Explanation& explanation,
+                                              const std::string& node) {
+  for (const pengine::InstanceExplanation& instance : explanation.instances) {
+    const pengine::InstancePlacement& placement = instance.placement;
+    const bool stays = placement.to == node && placement.from == std::vector{node};
+    if (stays && placement.promotable && placement.next_role != "Promoted")
+      return fmt::format("{} will not be promoted on {}: {}", explanation.resource, node,
+                         fmt::join(report::promotion_clauses(explanation, instance), "; "));
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::string> move_obstacle(const cib::Document& moved, WallTime now,
+                                         const std::string& resource, const std::string& node) {
+  const auto explanation =
+      pengine::explain(moved, local_time(now), resource, {.node = node, .max_trials = 0});
+  if (!explanation || explanation->instances.empty()) return std::nullopt;
+  const auto arrives = [&](const pengine::InstanceExplanation& instance) {
+    return node.empty() ? !instance.placement.to.empty() : instance.placement.to == node;
+  };
+  if (std::ranges::any_of(explanation->instances, arrives))
+    return node.empty() ? std::nullopt : promotion_obstacle(*explanation, node);
+  if (node.empty()) return fmt::format("No other node can run {}, so it will stop", resource);
+  const pengine::InstanceExplanation& first = explanation->instances.front();
+  if (is_to_be_stopped(first))
+    return fmt::format("{} will not run on {} while its target-role is Stopped", resource, node);
+  for (const pengine::NodeExplanation& target : first.nodes)
+    if (target.verdict.node == node)
+      return fmt::format("{} will not move to {}: {}", resource, node,
+                         fmt::join(objections_to(*explanation, first, target), "; "));
+  return std::nullopt;
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,15 @@
+// The configuration before and after one entry of the journal.
+#pragma once
+
+#include "admin/session/session.h"
+
+namespace systole::crm {
+
+struct Sides {
+  cib::Document before, after;  // Without status.
+};
+
+// `entry` is JournalVersion::entry. Errors: kUnsupported if the daemon is too old, kNotFound, kDenied.
+Result<Sides> sides_of(cli::Session& session, std::int64_t entry);
+
+}  // namespace systole::crm

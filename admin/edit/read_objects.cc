@@ -1,0 +1,143 @@
+// read_objects: a file in the shell's language, or a CIB's XML, as single objects.
+#include <algorithm>
+
+#include "admin/language/comments.h"
+#include "admin/language/format.h"
+#include "admin/language/text.h"
+#include "admin/language/xml.h"
+#include "admin/operations/definitions.h"
+#include "admin/session/input_text.h"
+#include "cib/document/nearest.h"
+#include "cib/schema/upgrade.h"
+#include "cli/crm/commands/configure_files.h"
+
+namespace systole::crm {
+namespace {
+
+class ObjectReader {
+ public:
+  explicit ObjectReader(const Configuration* current) : current_(current) {}
+
+  ReadObjects take() { return std::move(read_); }
+
+  void read_text(std::string_view text) {
+    for (const auto& line : logical_lines(text)) {
+      if (line.text.starts_with("monitor ")) {
+        read_monitor(line);
+      } else if (auto object = parse_line(line); !object) {
+        read_.errors.push_back(object.error().message);
+      } else if (object->kind->container && !object->node().child(kMember)) {
+        split(object->node(), line.number);
+        read_.objects.back().warnings = std::move(object->warnings);
+      } else {
+        add(std::move(*object));
+      }
+    }
+  }
+
+  void read_xml(std::string_view bytes) {
+    const auto text = cli::decode_xml(std::string(bytes));
+    auto tree = text ? cib::parse_xml(*text) : fail(text.error());
+    if (!tree) return read_.errors.push_back("XML: " + tree.error().message);
+    auto root = tree->document_element();
+    std::optional<cib::Upgraded> upgraded;
+    if (name_of(root) == "cib") {
+      if (const auto document = cib::Document::parse(*text)) upgraded = cib::upgraded(*document);
+      if (upgraded) read_.warnings = upgraded->notes;
+      root = (upgraded ? upgraded->document.root() : root).child("configuration");
+      if (!root) return read_.errors.emplace_back("XML: the <cib> has no <configuration>"), void();
+    }
+    referenced_ = referenced_ids(root);
+    if (name_of(root) != "configuration") return read_section(root);
+    for (const auto section : elements(root)) read_section(section);
+  }
+
+ private:
+  // A section of the configuration, or an object by itself.
+  void read_section(pugi::xml_node section) {
+    if (kind_of(section) != nullptr) return split(section, 0);
+    Words names;
+    for (const Kind& kind : kinds()) names.emplace_back(kind.section);
+    if (std::ranges::find(names, name_of(section)) == names.end())
+      return read_.errors.push_back(fmt::format("XML: <{}> is not a section of a configuration{}",
+                                                name_of(section),
+                                                cib::did_you_mean(name_of(section), names)));
+    for (const auto element : elements(section)) {
+      const Kind* kind = kind_of(element);
+      if (kind != nullptr && kind->section == name_of(section))
+        split(element, 0);
+      else
+        read_.errors.push_back(fmt::format("XML: <{} id=\"{}\"> does not belong in <{}>", name_of(element),
+                                           attr(element, "id"), name_of(section)));
+    }
+  }
+
+  // Members first, then their container with placeholders for them.
+  void split(pugi::xml_node element, int line) {
+    Object object{kind_of(element), std::make_unique<pugi::xml_document>()};
+    object.line = line;
+    const auto copy = object.document->append_copy(element);
+    if (object.kind->container) {
+      with_placeholders(copy);
+      for (const auto part : elements(element))
+        if (is_resource(part)) split(part, line);
+    }
+    walk(copy, [&](pugi::xml_node part) {
+      const std::string id(attr(part, "id"));
+      if (part != copy && has_unique_id(part) && referenced_.contains(id)) object.given_ids.insert(id);
+    });
+    add(std::move(object));
+  }
+
+  void add(Object object) {
+    const auto node = object.node();
+    const bool adds_up = object.kind->attribute_set || object.kind->keyword == "node";
+    const auto [entry, first] =
+        places_.emplace(has_unique_id(node) ? object_id(node) : describe(node), read_.objects.size());
+    if (first || adds_up || same_definition(read_.objects[entry->second].node(), node))
+      return read_.objects.push_back(std::move(object));
+    const int earlier = read_.objects[entry->second].line;
+    read_.errors.push_back(earlier == 0 ? fmt::format("XML: {} is defined twice", object_id(node))
+                                        : fmt::format("line {}: {} is defined already, in line {}",
+                                                      object.line, object_id(node), earlier));
+    read_.objects.push_back(std::move(object));
+  }
+
+  void read_monitor(const LogicalLine& line) {
+    const Words words = split_words(line.text).value_or(Words{});
+    const std::string id = words.size() == 3 ? words[1].substr(0, words[1].find(':')) : "";
+    if (current_ != nullptr && !places_.contains(id)) {
+      if (const auto known = current_->find_resource(id); name_of(known) == "primitive")
+        split(known, line.number);
+    }
+    const auto place = places_.find(id);
+    const auto primitive = place == places_.end() ? pugi::xml_node{} : read_.objects[place->second].node();
+    auto used = ids_in(primitive);
+    const auto added =
+        name_of(primitive) == "primitive"
+            ? add_monitor(primitive, words[1], words[2], used)
+            : fail(Errc::kParse, "expected monitor ID[:ROLE] INTERVAL[:TIMEOUT], of a primitive above");
+    if (!added) read_.errors.push_back(fmt::format("line {}: {}", line.number, added.error().message));
+  }
+
+  const Configuration* current_;
+  ReadObjects read_;
+  std::map<std::string, std::size_t> places_;  // In read_.objects, by id.
+  Ids referenced_;
+};
+
+}  // namespace
+
+ReadObjects read_objects(std::string_view text, bool xml, const Configuration* current) {
+  ObjectReader reader(current);
+  const auto decoded = decode_text(text);
+  if (xml || trim_blanks(decoded ? std::string_view(*decoded) : text).starts_with('<'))
+    reader.read_xml(text);
+  else if (decoded)
+    reader.read_text(*decoded);
+  else
+    return {{}, {decoded.error().message}, {}};
+  return reader.take();
+}
+
+}  // namespace systole::crm

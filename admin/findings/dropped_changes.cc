@@ -1,0 +1,23 @@
+#include "admin/findings/dropped_changes.h"
+
+#include "report/format/output.h"
+
+namespace systole::cli {
+
+std::vector<Finding> dropped_change_findings(const std::vector<DroppedChange>& changes) {
+  constexpr std::size_t kNamed = 20;
+  std::vector<Finding> findings;
+  const auto add = [&](const std::string& text) {
+    findings.push_back({Finding::Grade::kWrong, "changes", printable(text), ""});
+  };
+  for (std::size_t i = 0; i < std::min(changes.size(), kNamed); ++i)
+    add(fmt::format("change {} by {} was dropped when partitions merged: {}", changes[i].version,
+                    changes[i].author, changes[i].summary));
+  if (changes.size() > kNamed) add(fmt::format("{} more changes were dropped", changes.size() - kNamed));
+  if (!findings.empty())
+    findings.back().remedy =
+        "apply again: crm history reapply; list: crm history dropped; discard: crm history dismiss";
+  return findings;
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,82 @@
+#include "admin/findings/failed_resources.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+
+#include "report/format/output.h"
+
+namespace systole::cli {
+namespace {
+
+std::string without_instance(const std::string& id) { return id.substr(0, id.find(':')); }
+
+using NewestFailures = std::map<std::string, const OperationView*>;  // By node.
+
+// "n1, n3 (start: disk full); n2 (monitor: query timed out)"
+std::string failures_text(const NewestFailures& failures) {
+  std::vector<std::pair<std::string, std::vector<std::string>>> nodes_by_reason;
+  for (const auto& [node, failure] : failures) {
+    const std::string reason =
+        failure->exit_reason.empty() ? failure->task : failure->task + ": " + failure->exit_reason;
+    auto same = std::ranges::find_if(nodes_by_reason, [&](const auto& each) { return each.first == reason; });
+    if (same == nodes_by_reason.end()) same = nodes_by_reason.insert(same, {reason, {}});
+    same->second.push_back(node);
+  }
+  std::vector<std::string> parts;
+  parts.reserve(nodes_by_reason.size());
+  for (const auto& [reason, nodes] : nodes_by_reason)
+    parts.push_back(fmt::format("{} ({})", fmt::join(nodes, ", "), reason));
+  return fmt::format("{}", fmt::join(parts, "; "));
+}
+
+}  // namespace
+
+std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info) {
+  std::set<std::string> wanted, working;
+  std::map<std::string, std::set<std::string>> blocked_on;
+  for (const ResourceView& resource : view.resources) {
+    for (const ResourceView* primitive : primitives_of(resource)) {
+      if (!primitive->disabled && !primitive->orphaned) wanted.insert(without_instance(primitive->id));
+      if (primitive->active() && !primitive->failed) working.insert(without_instance(primitive->id));
+      if (primitive->blocked && primitive->active() && (primitive->failed || primitive->nodes.size() > 1))
+        blocked_on[without_instance(primitive->id)].insert(primitive->nodes.begin(), primitive->nodes.end());
+    }
+  }
+  std::map<std::string, NewestFailures> failed_on;
+  for (const OperationView& failure : view.failures) {
+    const OperationView*& newest = failed_on[without_instance(failure.resource)][failure.node];
+    if (newest == nullptr ||
+        std::tie(newest->last_change, newest->call) < std::tie(failure.last_change, failure.call))
+      newest = &failure;
+  }
+  std::vector<Finding> findings;
+  findings.reserve(blocked_on.size());
+  for (const auto& [id, nodes] : blocked_on)
+    findings.push_back(
+        {Finding::Grade::kWrong, "resource",
+         printable(
+             fmt::format("{} is blocked on {} after a failure: the cluster recovers neither it nor what "
+                         "depends on it",
+                         id, fmt::join(nodes, ", "))),
+         printable(fmt::format("crm explain {0}; fix the cause and stop it there by hand, then: "
+                               "crm resource cleanup {0}",
+                               id))});
+  for (const auto& [id, nodes] : failed_on) {
+    if (!wanted.contains(id) || working.contains(id) || blocked_on.contains(id)) continue;
+    bool everywhere = true;
+    for (const ClusterInfo::Node& node : info.nodes)
+      everywhere = everywhere && (!node.member || nodes.contains(node.name));
+    findings.push_back(
+        {Finding::Grade::kWrong, "resource",
+         printable(fmt::format("{} is not running and has failed on {}{}", id,
+                               everywhere ? "all nodes: " : "", failures_text(nodes))),
+         printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}", id))});
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,11 @@
+// For `crm cluster health`: resources that a failure blocks, and those that have failed and run nowhere.
+#pragma once
+
+#include "admin/findings/health.h"
+#include "report/status/cluster_view.h"
+
+namespace systole::cli {
+
+std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info);
+
+}  // namespace systole::cli

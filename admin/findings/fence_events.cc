@@ -1,0 +1,170 @@
+#include "admin/findings/fence_events.h"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "report/format/json_line.h"
+#include "report/format/output.h"
+#include "report/status/fencing_words.h"
+
+namespace systole::cli {
+namespace {
+
+// An origin reads "CLIENT on NODE".
+std::pair<std::string, std::string> client_and_node(const FenceEvent& event) {
+  const std::size_t on = event.origin.rfind(" on ");
+  if (on == std::string::npos) return {"systoled", event.origin};
+  return {event.origin.substr(0, on), event.origin.substr(on + 4)};
+}
+
+// The target rejoined, or the partition lost its right to fence. Old daemons say so only in the reason,
+// and old tools look only there, so the fencer must keep these phrases.
+bool was_withdrawn(const FenceEvent& event) {
+  return event.called_off || event.reason.find(" is a member") != std::string::npos ||
+         event.reason.find(" since it was asked") != std::string::npos;
+}
+
+Finding pending_finding(const FenceEvent& event) {
+  return {Finding::Grade::kNote, "fencing", printable(pending_text(event)),
+          printable(fmt::format("wait for its result: crm fencing history {}", event.target))};
+}
+
+// What to do about a lost node whose last fencing failed. `next`: the request that follows it, or null.
+std::string unfenced_remedy(const std::string& target, const FenceEvent* next) {
+  if (next != nullptr && next->wait != FenceWait::kNone)
+    return "another attempt is pending: wait for its result";
+  return fmt::format(
+      "{}repair its device or, if you have verified that it is off: stonith_admin --confirm {}",
+      next != nullptr ? "another attempt is under way; if that fails too, " : "", target);
+}
+
+std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, const FenceEvent* next) {
+  const std::string target = printable(event.target), remark = printable(event_remark(event));
+  const std::string check =
+      fmt::format("crm fencing check {0}; after fixing the cause: crm fencing cleanup {0}", target);
+  const auto finding = [](Finding::Grade grade, std::string text, std::string remedy) {
+    return Finding{grade, "fencing", std::move(text), std::move(remedy)};
+  };
+  if (event.succeeded) {
+    if (!needs_attention(event)) return std::nullopt;
+    return finding(Finding::Grade::kNote,
+                   fmt::format("{} was fenced by {}, but {}", target, printable(event.device), remark),
+                   check);
+  }
+  if (was_withdrawn(event) && (member || event.called_off)) {
+    if (event.failed_attempts.empty()) return std::nullopt;
+    return finding(Finding::Grade::kNote, fmt::format("the fencing of {} was called off: {}", target, remark),
+                   check);
+  }
+  return finding(Finding::Grade::kWrong,
+                 fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
+                 member ? check : unfenced_remedy(target, next));
+}
+
+}  // namespace
+
+std::string history_line(const FenceEvent& event) {
+  const auto [client, node] = client_and_node(event);
+  const std::string remark = event_remark(event), aside = remark.empty() ? "" : " (" + remark + ")";
+  if (event.pending())
+    return printable(fmt::format("{}: client={}, origin={}{}", event_headline(event), client, node, aside));
+  return printable(fmt::format("{}: delegate={}, client={}, origin={}, {}='{}'{}{}", event_headline(event),
+                               event.executed_by, client, node, event.succeeded ? "completed" : "last-failed",
+                               ctime_text(event.completed),
+                               event.device.empty() ? "" : ", device=" + event.device, aside));
+}
+
+void add_event_xml(pugi::xml_node parent, const FenceEvent& event) {
+  const pugi::xml_node element = add(parent, "fence_event");
+  const auto [client, node] = client_and_node(event);
+  set(element, "action", event.action);
+  set(element, "target", event.target);
+  set(element, "client", client);
+  set(element, "origin", node);
+  set(element, "status", event_status(event));
+  if (!event.executed_by.empty()) set(element, "delegate", event.executed_by);
+  if (event.completed != 0) set(element, "completed", iso_text(event.completed));
+  if (const std::string remark = event_remark(event); !remark.empty()) set(element, "exit-reason", remark);
+}
+
+std::string history_json(const std::vector<FenceEvent>& events) {
+  const auto miswired_json = [](const FenceEvent::Miswired& each) {
+    return OrderedJson{{"node", each.node}, {"device", each.device}};
+  };
+  const auto event_json = [&](const FenceEvent& e) {
+    OrderedJson json{{"target", e.target},
+                     {"action", e.action},
+                     {"status", event_status(e)},
+                     {"called_off", e.called_off},
+                     {"survived", e.survived},
+                     {"device", e.device},
+                     {"delegate", e.executed_by},
+                     {"origin", e.origin},
+                     {"completed", e.completed},
+                     {"reason", e.pending() ? progress_text(e) : e.reason},
+                     {"failed_attempts", e.failed_attempts},
+                     {"instead_of", e.instead_of},
+                     {"miswired", json_array(e.miswired, miswired_json)}};
+    if (e.pending())
+      json.update({{"wait", wait_name(e.wait)}, {"time_left_ms", e.time_left.count()}, {"since", e.since}});
+    return json;
+  };
+  return json_line({{"events", json_array(events, event_json)}});
+}
+
+std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::string& node) {
+  if (!node.empty() && node != "*")
+    std::erase_if(events, [&](const FenceEvent& event) { return event.target != node; });
+  return events;
+}
+
+bool fenced_since(const std::vector<FenceEvent>& events, const std::string& node, const std::string& action,
+                  std::int64_t since) {
+  return std::ranges::any_of(events, [&](const FenceEvent& e) {
+    return e.succeeded && !e.survived && e.target == node && e.action == action && e.completed >= since;
+  });
+}
+
+const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node) {
+  const auto found = std::ranges::find_if(events, [&](const FenceEvent& event) {
+    return event.pending() && event.target == node && event.action != "on";
+  });
+  return found == events.end() ? nullptr : &*found;
+}
+
+Finding miswiring_finding(const FenceEvent& event) {
+  std::vector<std::string> unused;
+  unused.reserve(event.miswired.size());
+  for (const FenceEvent::Miswired& each : event.miswired) unused.push_back(each.device + " for " + each.node);
+  const std::string seen = event.instead_of.empty()
+                               ? fmt::format("{} was still running after it was fenced", event.target)
+                               : event_headline(event);
+  return {Finding::Grade::kWrong, "fencing",
+          printable(fmt::format("{}, so the cluster does not use {}", seen, fmt::join(unused, ", "))),
+          "correct the cables, the devices' addresses or pcmk_host_map, then run: crm fencing cleanup " +
+              printable(event.target)};
+}
+
+std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info) {
+  std::vector<Finding> findings;
+  std::map<std::string, const FenceEvent*> last;
+  for (const FenceEvent& event : events) {
+    if (event.pending()) findings.push_back(pending_finding(event));
+    if (!event.miswired.empty()) findings.push_back(miswiring_finding(event));
+    if (event.pending() || !event.instead_of.empty()) continue;
+    const auto found = last.find(event.target);
+    // Newest first, so of two in one second the first counts.
+    if (found == last.end() || found->second->completed < event.completed) last[event.target] = &event;
+  }
+  for (const auto& [target, event] : last) {
+    const ClusterInfo::Node* node = info.find(target);
+    if (!event->miswired.empty()) continue;
+    if (auto finding =
+            finding_of_event(*event, node != nullptr && node->member, pending_fencing(events, target)))
+      findings.push_back(std::move(*finding));
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,32 @@
+// Fencing events as the tools show them. Pure.
+#pragma once
+
+#include <pugixml.hpp>
+
+#include "admin/findings/health.h"
+
+namespace systole::cli {
+
+// As stonith_admin --history prints it.
+std::string history_line(const FenceEvent& event);
+// Appends Pacemaker's <fence_event>.
+void add_event_xml(pugi::xml_node parent, const FenceEvent& event);
+std::string history_json(const std::vector<FenceEvent>& events);
+// Those of one node; "*" or an empty name: all.
+std::vector<FenceEvent> events_of(std::vector<FenceEvent> events, const std::string& node);
+
+// Whether `action` has succeeded for `node` since then (Unix seconds), and the node did not survive it.
+bool fenced_since(const std::vector<FenceEvent>& events, const std::string& node, const std::string& action,
+                  std::int64_t since);
+
+// The open request to cut off `node`, or null.
+const FenceEvent* pending_fencing(const std::vector<FenceEvent>& events, const std::string& node);
+
+// Of an event that has shown devices to be miswired.
+Finding miswiring_finding(const FenceEvent& event);
+
+// For `crm cluster health`: pending requests, miswired devices, and what the last fencing of each node says
+// about its devices.
+std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info);
+
+}  // namespace systole::cli

@@ -1,0 +1,477 @@
+#include "admin/findings/health.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <set>
+
+#include "admin/findings/blocked_resources.h"
+#include "admin/findings/dropped_changes.h"
+#include "admin/findings/failed_resources.h"
+#include "admin/findings/fence_events.h"
+#include "admin/findings/holdups.h"
+#include "admin/findings/options.h"
+#include "admin/findings/unfenceable_nodes.h"
+#include "report/format/output.h"
+#include "report/status/cluster_view.h"
+#include "report/status/ring_view.h"
+
+namespace systole::cli {
+namespace {
+
+using Grade = Finding::Grade;
+
+constexpr double kLossWrong = 0.05, kLossNoted = 0.01;
+constexpr std::uint64_t kDiskLeast = 64ULL << 20;
+constexpr std::int64_t kClockAhead = 60;    // Seconds.
+constexpr std::int64_t kClockOff = 10'000;  // Milliseconds.
+constexpr unsigned kSmallestPacket = 1280;
+
+bool is_loopback(const std::string& address) { return address.starts_with("127.") || address == "::1"; }
+
+const char* absence(const ClusterInfo::Node& node) {
+  return node.joins > 0 ? "is lost" : "was not seen since this node's start";
+}
+
+class Checks {
+ public:
+  explicit Checks(const HealthInput& input) : in_(input), info_(input.info) {}
+
+  std::vector<Finding> run() {
+    check_ring();
+    check_nodes();
+    check_quorum();
+    check_links();
+    check_refused();
+    check_clock();
+    check_disk();
+    check_files();
+    check_fencing();
+    if (in_.document != nullptr) {
+      for (Finding& each : holdup_findings(*in_.document)) findings_.push_back(std::move(each));
+      for (Finding& each : option_findings(*in_.document)) findings_.push_back(std::move(each));
+    }
+    for (Finding& each : dropped_change_findings(in_.dropped)) findings_.push_back(std::move(each));
+    return std::move(findings_);
+  }
+
+ private:
+  void begin(const char* area) {
+    area_ = area;
+    clean_ = true;
+  }
+  void add(Grade grade, std::string text, std::string remedy) {
+    findings_.push_back({grade, area_, std::move(text), std::move(remedy)});
+    clean_ = false;
+  }
+  void wrong(std::string text, std::string remedy) { add(Grade::kWrong, std::move(text), std::move(remedy)); }
+  void note(std::string text, std::string remedy) { add(Grade::kNote, std::move(text), std::move(remedy)); }
+  // What is said of an area in which nothing was found.
+  void good(std::string text) {
+    if (clean_) findings_.push_back({Grade::kGood, area_, std::move(text), ""});
+  }
+
+  std::uint64_t token_us() const {
+    const auto found = info_.totem.find("token");
+    return (found == info_.totem.end() ? 1000 : found->second) * 1000;
+  }
+  std::size_t members() const {
+    return static_cast<std::size_t>(
+        std::count_if(info_.nodes.begin(), info_.nodes.end(), [](const auto& n) { return n.member; }));
+  }
+  const ClusterInfo::Peer* peer(std::uint32_t id) const {
+    for (const auto& each : info_.peers) {
+      if (each.id == id) return &each;
+    }
+    return nullptr;
+  }
+
+  // Why this node takes no frames of one that is missing; null: none were refused that it needs.
+  const ClusterInfo::Refused* refused_of(const ClusterInfo::Node& node) const;
+  // A missing node runs: what is meant for nodes that are off would make two clusters of one.
+  bool missing_runs() const {
+    return std::ranges::any_of(info_.nodes, [this](const auto& node) {
+      const auto* seen = peer(node.id);
+      return !node.member && ((seen != nullptr && seen->heard) || refused_of(node) != nullptr);
+    });
+  }
+
+  // Fencing also leaves a node expected to be down, but erases its incarnation.
+  bool shut_down_cleanly(const ClusterInfo::Node& node) const {
+    if (in_.document == nullptr) return false;
+    const pugi::xml_node state = in_.document->section("status").find_child_by_attribute(
+        "node_state", "id", std::to_string(node.id).c_str());
+    return std::string_view(state.attribute("expected").value()) == "down" &&
+           !state.attribute("incarnation").empty();
+  }
+
+  void check_ring();
+  void check_level();
+  void check_nodes();
+  void check_quorum();
+  void check_device();
+  std::string votes_remedy() const;
+  void check_loopback();
+  void check_networks();
+  void check_links();
+  void check_refused();
+  void check_clock();
+  void check_disk();
+  void check_files();
+  void check_fencing();
+
+  const HealthInput& in_;
+  const ClusterInfo& info_;
+  std::vector<Finding> findings_;
+  const char* area_ = "";
+  bool clean_ = true;
+};
+
+void Checks::check_ring() {
+  begin("ring");
+  if (info_.engine && info_.engine->settings.empty())
+    wrong("Corosync, the membership provider, is not running on this host",
+          "start it (systemctl start corosync), and check its log if it exits");
+  else if (info_.ring_state != "OPERATIONAL")
+    wrong(fmt::format("it is in the state {}: a view is being formed", info_.ring_state),
+          "if this lasts, look at the links and at the log");
+  if (info_.dc.empty())
+    wrong("there is no DC, so no resource is started, stopped or recovered",
+          "a member becomes DC once the membership has formed; check quorum and the log if this lasts");
+  if (!info_.synced)
+    wrong("this node does not have the cluster's configuration yet", "wait; see the log if this lasts");
+  if (info_.token_rotation_us > token_us() / 2)
+    wrong(fmt::format("a token rotation takes {} ms, and the token timeout is {} ms",
+                      info_.token_rotation_us / 1000, token_us() / 1000),
+          "raise totem.token in corosync.conf and run: crm cluster reload; find out which host or network is "
+          "slow");
+  if (info_.delays > 0)
+    note(fmt::format("the membership thread ran late {} times, at worst {} ms", info_.delays,
+                     info_.worst_delay_us / 1000),
+         "this host was overloaded or paused: check its load and its hypervisor");
+  if (!info_.key_waiting_for.empty())
+    note(fmt::format("a key rotation is waiting for {} nodes", info_.key_waiting_for.size()),
+         "systole ring -1 names them");
+  check_level();
+  good(fmt::format("{}, view {}, DC {}", info_.ring_state, view_id(info_), info_.dc));
+}
+
+// The ring's level rises once all nodes are here and speak a higher one: an upgrade is not over, or nodes are
+// not there yet.
+void Checks::check_level() {
+  if (info_.level >= info_.levels.newest) return;
+  std::vector<std::string> names;
+  bool upgrade = false;
+  for (const auto& node : info_.nodes) {
+    const auto* seen = peer(node.id);
+    const bool older =
+        seen != nullptr && seen->levels.newest != 0 && seen->levels.newest < info_.levels.newest;
+    upgrade |= older;
+    if (!node.member || older) names.push_back(node_name(info_, node.id));
+  }
+  if (names.empty()) return;
+  note(fmt::format("the cluster uses protocol level {}, and this node supports {}: it waits for {}",
+                   info_.level, info_.levels.newest, fmt::join(names, ", ")),
+       fmt::format("{}; remove permanently retired nodes from corosync.conf and run: crm cluster reload",
+                   upgrade ? "finish the upgrade" : "start them"));
+}
+
+const ClusterInfo::Refused* Checks::refused_of(const ClusterInfo::Node& node) const {
+  constexpr std::string_view kHarmless[] = {"crossed", "reflected", "replay"};
+  const auto latest = std::ranges::find_if(info_.refused, [&](const auto& each) {
+    return each.sender == fmt::format("node {}", node.id) &&
+           std::ranges::find(kHarmless, each.reason) == std::end(kHarmless);
+  });
+  return node.member || latest == info_.refused.end() ? nullptr : &*latest;
+}
+
+void Checks::check_nodes() {
+  begin("nodes");
+  const bool twin = std::ranges::any_of(info_.refused, [](const auto& r) { return r.reason == "twin"; });
+  for (const auto& node : info_.nodes) {
+    const std::string name = node_name(info_, node.id);
+    const auto* seen = peer(node.id);
+    const FenceEvent* fencing = node.member ? nullptr : pending_fencing(in_.fencing, node.name);
+    if (seen != nullptr && seen->quarantine_ms > 0) {
+      wrong(fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
+                        (seen->quarantine_ms + 999) / 1000),
+            "find out why it flaps (its links, its load, its log); it is admitted again after that time");
+    } else if (!node.member && seen != nullptr && info_.shares_no_level(*seen)) {
+      wrong(fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
+                        levels_text(seen->levels), levels_text(info_.levels)),
+            seen->levels.newest < info_.levels.newest
+                ? "install on it the version of Systole that this node has"
+                : "install on this node the version of Systole that it has");
+    } else if (const auto* refused = refused_of(node)) {
+      const RefusalWords words = refusal_words(refused->reason);
+      wrong(fmt::format("{} is kept out, its frames are refused: {}", name, words.what), words.remedy);
+    } else if (fencing != nullptr && fencing->wait == FenceWait::kRestart) {
+      // Its links still count as up for some seconds.
+      wrong(fmt::format("the daemon of {} has ended, and the node is fenced unless it restarts", name),
+            "see its log; the entries on fencing below give the time left");
+    } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us && twin) {
+      wrong(fmt::format("{} ignores this node, because another host uses this node's id", name),
+            refusal_words("twin").remedy);
+    } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us) {
+      wrong(fmt::format("{} reaches this node, but does not receive this node's traffic", name),
+            "look at the firewall for UDP in its direction, and at its log for refused frames");
+    } else if (!node.member && seen != nullptr && seen->heard && info_.nodes.size() > 2) {
+      wrong(fmt::format("{} is running and reachable from this node, but another node cannot reach one of "
+                        "the two, so they cannot share a membership",
+                        name),
+            "check the network between it and the other nodes; this node's log names the two that cannot "
+            "reach each other");
+    } else if (fencing != nullptr) {
+      wrong(fmt::format("{} {}, and is being fenced", name, absence(node)),
+            "see the entries on fencing below");
+    } else if (!node.member && seen != nullptr && seen->heard && !shut_down_cleanly(node)) {
+      wrong(fmt::format("{} was heard a moment ago, but is not a member", name),
+            "check again in a few seconds; if this stays, read the logs of both nodes");
+    } else if (!node.member && shut_down_cleanly(node)) {
+      wrong(fmt::format("{} is stopped: it shut down cleanly", name), "run on that node: crm cluster start");
+    } else if (!node.member) {
+      wrong(fmt::format("{} {}", name, absence(node)),
+            "start it (crm cluster start there), or look at the links to it");
+    } else if (seen != nullptr && seen->flaps > 0) {
+      note(fmt::format("{} left {} times recently", name, seen->flaps), "look at its links, load and log");
+    }
+  }
+  good(fmt::format("all {} are members", info_.nodes.size()));
+}
+
+// What brings votes back that are expected and not here.
+std::string Checks::votes_remedy() const {
+  if (missing_runs()) return "fix what keeps the running nodes out: see their entries above";
+  if (members() < info_.nodes.size()) return "bring the missing nodes back";
+  if (info_.device_votes > 0 && !info_.device_casts) return "restore the quorum device's vote";
+  return fmt::format(
+      "all nodes are present, so too many votes are expected: correct expected_votes in corosync.conf on all "
+      "nodes, and run: corosync-quorumtool -e {}",
+      info_.votes);
+}
+
+// A node that gets no vote of the device stops when its partners are lost, and nothing else shows it before.
+void Checks::check_device() {
+  if (info_.device_votes == 0) return;
+  if (!info_.device_problem.empty()) {
+    wrong(printable(info_.device_problem),
+          "repair it: without the device this node has no quorum once the others are lost");
+  } else if (!info_.device_casts) {
+    wrong(fmt::format("the quorum device does not vote (its {} votes are missing)", info_.device_votes),
+          "look at the arbitrator or the quorum disk, and at the log");
+  }
+  if (!info_.device_casts || info_.device_is_disk) return;
+  for (const auto& node : info_.nodes) {
+    if (!node.member || node.device_casts) continue;
+    if (!node.local)
+      note(fmt::format("{} does not get the quorum device's vote, so it has no quorum on its own",
+                       node_name(info_, node.id)),
+           "run there: crm cluster health");
+    else if (info_.device_problem.empty())
+      wrong("this node does not get the quorum device's vote, but other nodes do",
+            "look at the arbitrator (systole-qnetd-tool -l there) and at this node's log");
+  }
+}
+
+void Checks::check_quorum() {
+  begin("quorum");
+  if (!info_.quorate && info_.waiting_for_all) {
+    wrong(fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
+          missing_runs() ? votes_remedy()
+                         : "start the missing nodes; if you have verified that they are off: "
+                           "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1");
+  } else if (!info_.quorate) {
+    wrong(fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
+          members() < info_.nodes.size() && !missing_runs()
+              ? votes_remedy() +
+                    "; if you have verified that they are off and will stay off: corosync-quorumtool -e VOTES"
+              : votes_remedy());
+  } else if (info_.votes < info_.expected_votes && info_.votes <= info_.threshold && !info_.two_node) {
+    note(fmt::format("{} of {} votes, {} needed: losing one more node loses quorum", info_.votes,
+                     info_.expected_votes, info_.threshold),
+         votes_remedy());
+  }
+  check_device();
+  if (info_.nodes.size() == 2 && !info_.two_node && info_.device_votes == 0)
+    note("two nodes without two_node and without a device: the loss of one stops the other",
+         "set two_node: 1 in the quorum section of corosync.conf, or add a quorum device");
+  good(fmt::format("{} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold));
+}
+
+// From a loopback address no other host is reached: what Debian's /etc/hosts says of a host's own name.
+void Checks::check_loopback() {
+  std::set<std::uint32_t> told;
+  for (const auto& link : info_.links) {
+    const bool inside = is_loopback(link.local);
+    if (inside == is_loopback(link.remote) || !told.insert(link.link).second) continue;
+    wrong(fmt::format("link {}: {} resolves to {} on this host, which other hosts cannot reach", link.link,
+                      inside ? "this node" : node_name(info_, link.peer),
+                      printable(inside ? link.local : link.remote)),
+          fmt::format("correct its name in /etc/hosts, or write the address into ring{}_addr in "
+                      "corosync.conf; then restart this node",
+                      link.link));
+  }
+}
+
+void Checks::check_networks() {
+  if (info_.nodes.size() < 2) return;
+  std::vector<std::string> single;
+  for (const auto& node : info_.nodes) {
+    const auto networks = std::count_if(node.addresses.begin(), node.addresses.end(),
+                                        [](const std::string& address) { return !address.empty(); });
+    if (networks <= 1) single.push_back(node_name(info_, node.id));
+  }
+  if (single.size() == info_.nodes.size())
+    note("there is one network only: its loss splits the cluster",
+         "give every node a ring1_addr in corosync.conf and run: crm cluster reload");
+  else if (!single.empty())
+    note(fmt::format("{} {} only one network, and the others have more: its loss isolates {}",
+                     fmt::join(single, ", "), single.size() == 1 ? "has" : "have",
+                     single.size() == 1 ? "that node" : "those nodes"),
+         "add the missing ringX_addr in corosync.conf on all nodes, and run: crm cluster reload");
+}
+
+void Checks::check_links() {
+  begin("links");
+  check_loopback();
+  std::size_t looked_at = 0;
+  for (const auto& link : info_.links) {
+    const auto* node = info_.find(link.peer);
+    if (node == nullptr || !node->member) continue;  // It is told of as a node.
+    ++looked_at;
+    const std::string name = fmt::format("link {} to {}", link.link, node_name(info_, link.peer));
+    const std::string addresses = fmt::format("{} -> {}", printable(link.local), printable(link.remote));
+    if (!link.up) {
+      wrong(fmt::format("{} is down ({})", name, addresses),
+            "look at its cable, switch, address and firewall (UDP)");
+      continue;
+    }
+    if (link.loss >= kLossNoted)
+      add(link.loss >= kLossWrong ? Grade::kWrong : Grade::kNote,
+          fmt::format("{} loses {:.1f}% of its heartbeats ({})", name, 100 * link.loss, addresses),
+          "look at the network's errors and load");
+    if (link.latency_us > token_us() / 4)
+      wrong(fmt::format("{} has a latency of {} ms", name, link.latency_us / 1000),
+            "prefer another network, or raise totem.token in corosync.conf and run: crm cluster reload");
+    if (link.mtu != 0 && link.mtu < kSmallestPacket)
+      note(fmt::format("{} carries packets of at most {} bytes", name, link.mtu),
+           "look at the MTU of the interfaces on it");
+  }
+  check_networks();
+  good(looked_at == 0 ? "none: this node is the only member"
+                      : fmt::format("all {} to members are up", looked_at));
+}
+
+void Checks::check_refused() {
+  if (info_.engine) return;  // Corosync does not tell.
+  begin("frames");
+  for (const auto& each : info_.refused) {
+    const RefusalWords words = refusal_words(each.reason);  // Where it keeps a node out, that says so too.
+    note(fmt::format("{} of {} were refused recently: {}", each.frames, printable(each.sender), words.what),
+         words.remedy);
+  }
+  good("none was refused");
+}
+
+void Checks::check_clock() {
+  begin("clock");
+  const std::int64_t now = epoch_seconds(in_.now);
+  for (const auto& [name, ahead] : info_.clock_ahead_ms) {
+    if (std::abs(ahead) <= kClockOff) continue;
+    wrong(fmt::format("the clock of {} is {} s {} this host's", printable(name), std::abs(ahead) / 1000,
+                      ahead > 0 ? "ahead of" : "behind"),
+          "synchronise the nodes' clocks (chrony); the one that differs from most others is wrong");
+  }
+  if (in_.last_change && in_.last_change->when > now + kClockAhead)
+    wrong(fmt::format("the last change ({}) is dated {} s ahead of this host's clock",
+                      printable(in_.last_change->author), in_.last_change->when - now),
+          "the nodes' clocks differ: synchronise them (chrony)");
+  if (in_.clock_synchronised == false)
+    note("this host's clock is not synchronised", "run chrony, or another NTP client, on every node");
+  good(in_.clock_synchronised ? "this host's clock is synchronised, and not behind the last change"
+                              : "this host's clock is not behind the last change");
+}
+
+void Checks::check_disk() {
+  begin("disk");
+  if (!in_.disk || in_.disk->size == 0) {
+    note("its free space could not be determined", "check the state directory with df");
+    return;
+  }
+  const auto& disk = *in_.disk;
+  const std::string text =
+      fmt::format("{}: {} MiB of {} MiB are free", printable(disk.path), disk.free >> 20, disk.size >> 20);
+  const std::string remedy = "free some space: a change that cannot be written is not acknowledged";
+  if (disk.free < kDiskLeast || disk.free < disk.size / 50)
+    wrong(text, remedy);
+  else if (disk.free < disk.size / 10)
+    note(text, remedy);
+  good(text);
+}
+
+// What is wrong with them shows at the next start, when nobody thinks of it any more.
+void Checks::check_files() {
+  begin("files");
+  if (!in_.files)
+    return note("corosync.conf and the key on this node's disk could not be checked",
+                "see this node's log; after an upgrade restart the cluster on it");
+  const FilesOnDisk& files = *in_.files;
+  if (!files.conf_problem.empty())
+    wrong("this node would not start again: " + printable(files.conf_problem),
+          "correct corosync.conf, or copy it from another node, before anything is restarted");
+  if (files.conf_differs)
+    note("corosync.conf on this node's disk differs from the running configuration",
+         "copy the same file to all nodes and run: crm cluster reload; or restore the old one");
+  if (!files.key_problem.empty())
+    wrong("this node would not start again: " + printable(files.key_problem),
+          "copy authkey from another node, before this one is restarted");
+  if (files.key_differs)
+    wrong(
+        "the key on this node's disk differs from the key in use: this node could not rejoin after a restart",
+        "copy authkey from another node; to replace the key on all nodes, run: crm cluster rotate-key");
+  good("corosync.conf and the key match the running configuration");
+}
+
+void Checks::check_fencing() {
+  begin("fencing");
+  if (in_.document == nullptr) return;
+  const ClusterView view = view_cluster(*in_.document, in_.now);
+  std::set<std::string> devices;
+  for (const ResourceView& resource : view.resources) {
+    for (const ResourceView* primitive : primitives_of(resource)) {
+      if (primitive->agent.starts_with("stonith:")) devices.insert(primitive->id);
+    }
+  }
+  if (!view.fencing)
+    wrong("it is disabled (stonith-enabled=false): a lost node's resources may run twice",
+          std::string(devices.empty() ? "configure a device, then: " : "") +
+              "crm configure property stonith-enabled=true");
+  else if (!view.status.properties.can_fence)
+    wrong("it is enabled, but there is no device: resources are not started",
+          "configure one: crm ra list stonith; crm configure primitive ... stonith:...");
+  else
+    for (const Finding& node : unfenceable_node_findings(*in_.document)) wrong(node.text, node.remedy);
+  for (const Finding& event : history_findings(in_.fencing, info_))
+    add(event.grade, event.text, event.remedy);
+  for (const Finding& blocked : blocked_resource_findings(*in_.document, in_.now))
+    wrong(blocked.text, blocked.remedy);
+  good(devices.empty() ? "by watchdog"
+                       : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));
+  for (Finding& each : failed_resource_findings(view, info_)) findings_.push_back(std::move(each));
+}
+
+}  // namespace
+
+std::vector<Finding> check_health(const HealthInput& input) { return Checks(input).run(); }
+
+std::string health_text(const std::vector<Finding>& findings) {
+  std::string text;
+  for (const Finding& each : findings) {
+    const char* grade = each.grade == Grade::kGood ? "ok" : each.grade == Grade::kNote ? "note" : "WRONG";
+    text += fmt::format("{:<6} {:<8} {}\n", grade, each.area, each.text);
+    if (!each.remedy.empty()) text += fmt::format("{:<15} -> {}\n", "", each.remedy);
+  }
+  return text;
+}
+
+}  // namespace systole::cli

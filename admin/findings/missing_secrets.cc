@@ -1,0 +1,118 @@
+#include "admin/findings/missing_secrets.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+#include "cib/document/configuration_index.h"
+#include "cib/document/values.h"
+#include "ipc/systole.pb.h"
+#include "lrmd/secrets/secret.h"
+#include "pengine/config/basics.h"
+#include "report/format/output.h"
+
+namespace systole::cli {
+namespace {
+
+// Longer than the wait by which a member with an old daemon is recognised.
+constexpr Seconds kSecretCheckTime{8};
+
+struct UsedSecret {
+  std::string resource, parameter;
+  bool fences = false;
+};
+
+std::vector<UsedSecret> used_secrets(const cib::Document& document) {
+  std::vector<UsedSecret> secrets;
+  cib::ConfigurationIndex index(document.root().child("configuration"));
+  for (const pugi::xml_node resource : index.resources()) {
+    if (std::string_view(resource.name()) != "primitive") continue;
+    std::set<std::string_view> seen;
+    for (const pugi::xml_node owner : {resource, index.template_of(resource)}) {
+      for (const cib::ConfigurationIndex::Pair& pair : index.pairs(owner, "instance_attributes")) {
+        if (!seen.insert(pair.name).second || pair.value != lrmd::kSecretReference) continue;
+        secrets.push_back({resource.attribute("id").value(), std::string(pair.name),
+                           index.agent_part(resource, "class") == "stonith"});
+      }
+    }
+  }
+  return secrets;
+}
+
+Result<ipc::Response> check_on_members(Session& session, const UsedSecret& secret) {
+  ipc::Request request;
+  request.mutable_secret()->set_kind(ipc::SecretRequest::CHECK);
+  request.mutable_secret()->set_resource(secret.resource);
+  request.mutable_secret()->set_parameter(secret.parameter);
+  return session.ask_daemon(request, kSecretCheckTime);
+}
+
+bool gave_no_answer(const ipc::NodeAnswer& answer) {
+  return answer.state() == ipc::NodeAnswer::OLD_DAEMON || answer.timed_out();
+}
+
+// A ban by a rule may end at any time, so it does not count.
+bool is_banned_for_good(const cib::Document& document, const std::string& resource, const std::string& node) {
+  return !document.section("constraints")
+              .find_child([&](pugi::xml_node location) {
+                return std::string_view(location.name()) == "rsc_location" &&
+                       resource == location.attribute("rsc").value() &&
+                       node == location.attribute("node").value() &&
+                       cib::parse_score(location.attribute("score").value()) <= -pengine::kInfinity;
+              })
+              .empty();
+}
+
+// `all.items()` names the members whose value differs. Nobody knows then which value is the stale one.
+std::string secret_remedy(const UsedSecret& secret, const ipc::Response& all) {
+  const std::string set = fmt::format("crm resource secret {} set {}", secret.resource, secret.parameter);
+  if (!all.items().empty()) return "the members' values differ, so store the right one again: " + set;
+  const auto holder = std::ranges::find(all.answers(), ipc::NodeAnswer::DONE, &ipc::NodeAnswer::state);
+  if (holder == all.answers().end()) return "no member that answered has it: " + set;
+  return fmt::format("run on a node with the right value ({} has one): cibsecret sync", holder->node());
+}
+
+Finding lacking_secret(const cib::Document& document, const UsedSecret& secret, const ipc::NodeAnswer& answer,
+                       const ipc::Response& all) {
+  const bool fences_there = secret.fences && !is_banned_for_good(document, secret.resource, answer.node());
+  return {fences_there ? Finding::Grade::kWrong : Finding::Grade::kNote, "secrets",
+          printable(fmt::format("{} cannot rely on secret {} of {}{}: {}", answer.node(), secret.parameter,
+                                secret.fences ? "fencing device " : "", secret.resource, answer.message())),
+          printable(secret_remedy(secret, all))};
+}
+
+Finding unchecked_secrets(const std::string& why) {
+  return {Finding::Grade::kNote, "secrets", "they were not checked everywhere: " + printable(why),
+          "run this as root while all members answer"};
+}
+
+}  // namespace
+
+std::vector<Finding> secret_findings(Session& session, const cib::Document& document) {
+  const std::vector<UsedSecret> secrets = used_secrets(document);
+  std::vector<Finding> findings;
+  std::set<std::string> silent;
+  for (const UsedSecret& secret : secrets) {
+    // Each question waits for a silent member again. Only a fencing device is worth that.
+    if (!silent.empty() && !secret.fences) continue;
+    const auto response = check_on_members(session, secret);
+    if (!response) {
+      findings.push_back(unchecked_secrets(response.error().message));
+      return findings;
+    }
+    for (const ipc::NodeAnswer& answer : response->answers()) {
+      if (gave_no_answer(answer)) {
+        if (silent.insert(answer.node()).second)
+          findings.push_back(unchecked_secrets(fmt::format("{}: {}", answer.node(), answer.message())));
+      } else if (answer.state() == ipc::NodeAnswer::FAILED) {
+        findings.push_back(lacking_secret(document, secret, answer, *response));
+      }
+    }
+  }
+  if (findings.empty() && !secrets.empty())
+    findings.push_back({Finding::Grade::kGood, "secrets", "they are intact and the same on all members", ""});
+  return findings;
+}
+
+}  // namespace systole::cli

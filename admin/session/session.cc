@@ -1,0 +1,106 @@
+#include "admin/session/session.h"
+
+#include <cstdlib>
+
+#include "admin/session/document_session.h"
+#include "admin/session/host.h"
+#include "admin/session/input_text.h"
+#include "admin/session/live_session.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::cli {
+namespace {
+
+std::string variable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+// A shadow is ours and replaced whole. CIB_file is the caller's, who may hold it open, as pcs does.
+DocumentSession::Storage file_storage(const std::string& path, bool in_place) {
+  return {[path] { return read_file(path).and_then(decode_xml); },
+          [path, in_place](const cib::Document& document) {
+            const std::string xml = document.serialize(true);
+            return in_place && is_regular_file(path) ? overwrite_file(path, xml) : write_file(path, xml);
+          }};
+}
+
+}  // namespace
+
+const ClusterInfo::Node* ClusterInfo::find(std::string_view wanted) const {
+  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const Node& n) { return n.name == wanted; });
+  return at == nodes.end() ? nullptr : &*at;
+}
+bool ClusterInfo::shares_no_level(const Peer& peer) const {
+  return peer.levels.newest != 0 && levels.newest != 0 &&
+         std::max(peer.levels.oldest, levels.oldest) > std::min(peer.levels.newest, levels.newest);
+}
+
+const ClusterInfo::Node* ClusterInfo::find(std::uint32_t wanted) const {
+  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const Node& n) { return n.id == wanted; });
+  return at == nodes.end() ? nullptr : &*at;
+}
+
+Result<std::string> Session::history_difference(std::int64_t) {
+  return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
+}
+
+Result<std::vector<DroppedChange>> Session::dropped_changes(const std::vector<std::string>&) {
+  return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
+}
+
+Result<ipc::Response> Session::ask_daemon(const ipc::Request&, Duration) {
+  return fail(Errc::kUnavailable, "{} is only a configuration: this command needs a running cluster", name());
+}
+
+SessionChoice choice_from_environment() {
+  return {variable("CIB_file"), variable("CIB_shadow"), variable("CIB_shadow_dir"), variable("CIB_user")};
+}
+
+bool run_by_agent() {
+  return !(variable("OCF_RESOURCE_INSTANCE") + variable("CRM_alert_kind") + variable("DRBD_RESOURCE"))
+              .empty();
+}
+
+Result<std::string> shadow_path(const SessionChoice& choice, const Paths& paths, const std::string& name) {
+  if (name.empty() || name[0] == '.' || name.find('/') != std::string::npos) {
+    return fail(Errc::kInvalidArgument, "\"{}\" is not a shadow's name: use letters, digits, '-' and '_'",
+                name);
+  }
+  return (choice.shadow_dir.empty() ? paths.cib : choice.shadow_dir) + "/shadow." + name;
+}
+
+std::string shadow_base_path(std::string shadow_path) {
+  return shadow_path.insert(shadow_path.rfind('/') + 1, "base-of-");
+}
+
+Result<std::unique_ptr<Session>> open_session(const SessionChoice& choice, const Paths& paths,
+                                              const std::string& client) {
+  const std::string user = choice.user.empty() ? user_name() : choice.user;
+  const auto on_file = [&](Session::Place place, const std::string& name, const std::string& path) {
+    auto session = std::make_unique<DocumentSession>(
+        place, name, file_storage(path, place == Session::Place::kFile), paths, client, user);
+    if (!choice.user.empty()) session->apply_acls();
+    return session;
+  };
+  if (!choice.file.empty()) return on_file(Session::Place::kFile, choice.file, choice.file);
+  if (!choice.shadow.empty()) {
+    const auto path = shadow_path(choice, paths, choice.shadow);
+    if (!path) return fail(path.error());
+    return on_file(Session::Place::kShadow, choice.shadow, *path);
+  }
+  return live_session(paths, client, choice.user);
+}
+
+std::unique_ptr<Session> memory_session(cib::Document& document, const Paths& paths,
+                                        const std::string& client) {
+  DocumentSession::Storage storage{[&document]() -> Result<std::string> { return document.serialize(); },
+                                   [&document](const cib::Document& changed) -> Result<void> {
+                                     document = changed.clone();
+                                     return {};
+                                   }};
+  return std::make_unique<DocumentSession>(Session::Place::kFile, "memory", std::move(storage), paths, client,
+                                           "root");
+}
+
+}  // namespace systole::cli

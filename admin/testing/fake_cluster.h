@@ -1,0 +1,95 @@
+// A running cluster for tests, without a daemon: one CIB with ACLs and a journal, shared by any number of
+// sessions.
+#pragma once
+
+#include "admin/session/document_session.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::crm {
+
+struct FakeCluster {
+  struct Entry {
+    cli::JournalVersion version;
+    std::string before, after;
+  };
+  cib::Document document = cib::Document::empty();
+  Paths paths;
+  cli::ClusterInfo info;
+  std::vector<cli::FenceEvent> fencing;
+  std::vector<Entry> journal;           // Oldest first.
+  std::vector<std::string> requests;    // Those that are no change of the CIB: "fence node2".
+  std::function<void()> before_commit;  // Called once, when a patch has been made and is not yet applied.
+
+  std::unique_ptr<cli::Session> session(const std::string& user = "root");
+};
+
+class FakeClusterSession : public cli::DocumentSession {
+ public:
+  FakeClusterSession(FakeCluster& cluster, const std::string& user)
+      : DocumentSession(Place::kLive, "live", {}, cluster.paths, "crm", user),
+        cluster_(cluster),
+        author_(user) {}
+
+  Result<std::string> cib(cib::Op op, bool dry_run) override {
+    if (op.kind == cib::Op::Kind::kPatch && !dry_run && cluster_.before_commit)
+      std::exchange(cluster_.before_commit, nullptr)();
+    const std::string author =
+        fmt::format("{}@node1 via crm{}{}", author_, op.client.empty() ? "" : " ", op.client);
+    const auto save = [&](const cib::Document& changed) -> Result<void> {
+      if (changed.version().epoch != cluster_.document.version().epoch)
+        cluster_.journal.push_back(
+            {{cib::to_string(changed.version()), author, "", cib::diff(cluster_.document, changed, true),
+              1'790'000'000, std::ssize(cluster_.journal) + 1},
+             cluster_.document.serialize(),
+             changed.serialize()});
+      cluster_.document = changed.clone();
+      return {};
+    };
+    DocumentSession now(Place::kLive, "live", {[&] { return cluster_.document.serialize(); }, save},
+                        cluster_.paths, "crm", author_);
+    now.apply_acls();
+    return now.cib(std::move(op), dry_run);
+  }
+  Result<cib::Document> document() override {
+    return cib({}, false).and_then([](const std::string& xml) { return cib::Document::parse(xml); });
+  }
+  Result<std::vector<cli::FenceEvent>> fence_history() override { return cluster_.fencing; }
+  Result<cli::ClusterInfo> info(bool) override { return cluster_.info; }
+
+  Result<std::vector<cli::JournalVersion>> history(unsigned most) override {
+    std::vector<cli::JournalVersion> versions;
+    for (auto entry = cluster_.journal.rbegin(); entry != cluster_.journal.rend() && versions.size() < most;
+         ++entry)
+      versions.push_back(entry->version);
+    return versions;
+  }
+  Result<ipc::Response> ask_daemon(const ipc::Request& request, Duration) override {
+    ipc::Response response;
+    if (!request.history().sides()) return response;
+    const FakeCluster::Entry& entry =
+        cluster_.journal.at(static_cast<std::size_t>(request.history().entry() - 1));
+    response.add_items(entry.before);
+    response.add_items(entry.after);
+    return response;
+  }
+
+  Result<void> cleanup(const cli::Cleanup& what) override {
+    cluster_.requests.push_back(fmt::format("cleanup {} {}", what.resource, what.node));
+    return {};
+  }
+  Result<std::vector<cli::FenceEvent>> fence(const std::string& target, const std::string&,
+                                             Milliseconds) override {
+    cluster_.requests.push_back("fence " + target);
+    return std::vector<cli::FenceEvent>{};
+  }
+
+ private:
+  FakeCluster& cluster_;
+  std::string author_;
+};
+
+inline std::unique_ptr<cli::Session> FakeCluster::session(const std::string& user) {
+  return std::make_unique<FakeClusterSession>(*this, user);
+}
+
+}  // namespace systole::crm

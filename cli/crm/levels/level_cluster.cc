@@ -1,0 +1,280 @@
+// The cluster level: setting up nodes, their daemons, and how the membership is.
+#include "admin/findings/daemon_warnings.h"
+#include "admin/findings/health.h"
+#include "admin/findings/missing_secrets.h"
+#include "admin/findings/outage.h"
+#include "admin/session/fence_requests.h"
+#include "admin/session/host.h"
+#include "cli/crm/bootstrap/commands.h"
+#include "cli/crm/bootstrap/systemctl.h"
+#include "cli/crm/commands/node_files.h"
+#include "cli/crm/shell.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
+#include "report/status/ring_view.h"
+
+namespace systole::crm {
+namespace {
+
+constexpr Duration kStartupTimeout = Seconds(60);
+constexpr Duration kExitTimeout = Seconds(10);
+
+// A start that follows at once would find the unit still active, and do nothing.
+void wait_for_unit_to_end() {
+  constexpr Duration kStep = Milliseconds(100);
+  for (Duration waited{}; waited < kExitTimeout; waited += kStep) {
+    if (const auto unit = bootstrap::query_unit(bootstrap::kUnit); !unit || !unit->active) return;
+    cli::sleep_for(kStep);
+  }
+}
+
+// Asked of the daemon itself: it moves its resources away and leaves in order.
+bool run_stop(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return bootstrap::run_bootstrap(shell, call);
+  auto session = shell.context().cluster();
+  if (!session) return shell.error(session.error());
+  auto info = (*session)->info();
+  if (!info && info.error().code == Errc::kUnavailable) {
+    // systemd may be about to restart a daemon that has failed.
+    if (const auto unit = bootstrap::query_unit(bootstrap::kUnit); unit && unit->active && unit->failed)
+      return bootstrap::run_bootstrap(shell, call);
+    shell.info("the cluster is not running on this node");
+    return true;
+  }
+  if (!info) return shell.error(info.error());
+  if (auto done = (*session)->shutdown(info->local_node); !done) return shell.error(done.error());
+  wait_for_unit_to_end();
+  shell.info("cluster stopped on this node");
+  return true;
+}
+
+bool run_wait_for_startup(Shell& shell, const Invocation& call) {
+  Duration most = kStartupTimeout;
+  if (call.args.size() > 1) return shell.usage(call);
+  if (!call.args.empty()) {
+    const auto given = cli::parse_interval(call.args.front());
+    if (!given)
+      return shell.error(
+          fmt::format("'{}' is not a duration (examples: 60, 90s, 2min)", cli::printable(call.args.front())));
+    most = *given;
+  }
+  const WallTime end = shell.context().now() + most;
+  for (;;) {
+    auto session = shell.context().cluster();
+    if (!session) return shell.error(session.error());
+    const auto info = (*session)->info();
+    if (info && info->synced && info->state != "S_STARTING") return true;
+    if (info || info.error().code == Errc::kUnavailable) {
+      if (shell.context().now() >= end)
+        return shell.error(info ? fmt::format("this node is still in the state {}", info->state)
+                                : info.error().message);
+    } else {
+      return shell.error(info.error());
+    }
+    cli::sleep_for(Milliseconds(200));
+  }
+}
+
+bool run_status(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return shell.usage(call);
+  auto session = shell.context().cluster();
+  if (!session) return shell.error(session.error());
+  auto info = (*session)->info(true);
+  if (!info) return shell.error(info.error());
+  shell.out(fmt::format("Node {} of cluster {}\n  State:     {}{}\n  DC:        {}\n\n",
+                        cli::printable(info->local_node), cli::printable(info->cluster_name), info->state,
+                        info->shutting_down ? ", shutting down" : "", info->dc.empty() ? "NONE" : info->dc));
+  shell.out(cli::ring_text({std::move(*info), shell.context().now()}));
+  return true;
+}
+
+bool run_health(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return shell.usage(call);
+  auto session = shell.context().cluster();
+  if (!session) return shell.error(session.error());
+  auto info = (*session)->info(true);
+  if (!info) {
+    if (info.error().code != Errc::kUnavailable) return shell.error(info.error());
+    return shell.error(info.error().message + " (crm cluster start starts it)");
+  }
+  auto document = (*session)->document();
+  if (!document) return shell.error(document.error());
+  cli::HealthInput input;
+  input.info = std::move(*info);
+  input.document = &*document;
+  input.now = shell.context().now();
+  if (auto events = (*session)->fence_history()) input.fencing = std::move(*events);
+  if (auto versions = (*session)->history(1); versions && !versions->empty())
+    input.last_change = versions->front();
+  if (auto dropped = (*session)->dropped_changes({})) input.dropped = std::move(*dropped);
+  input.clock_synchronised = cli::clock_synchronised();
+  const std::string& state = shell.context().paths.state;
+  if (const auto space = cli::disk_space(state)) input.disk = {state, space->free, space->size};
+  if (auto files = (*session)->check_files()) input.files = std::move(*files);
+  auto findings = cli::check_health(input);
+  if (const auto forecast = cli::forecast_fencing(**session))
+    for (auto& finding : cli::outage_findings(*forecast)) findings.push_back(std::move(finding));
+  for (auto& finding : cli::secret_findings(**session, *document)) findings.push_back(std::move(finding));
+  for (auto& finding : cli::daemon_warning_findings(**session)) findings.push_back(std::move(finding));
+  shell.out(cli::health_text(findings));
+  const auto wrong = std::count_if(findings.begin(), findings.end(),
+                                   [](const auto& f) { return f.grade == cli::Finding::Grade::kWrong; });
+  if (wrong == 0) return true;
+  return shell.error(fmt::format("{} thing{} wrong", wrong, wrong == 1 ? " is" : "s are"));
+}
+
+bool run_reload(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return shell.usage(call);
+  auto session = shell.context().cluster();
+  if (!session) return shell.error(session.error());
+  const auto warnings = (*session)->reload_ring();
+  if (!warnings) return shell.error(warnings.error());
+  for (const std::string& warning : *warnings) shell.warn("corosync.conf: " + warning);
+  shell.info("all members have reloaded corosync.conf");
+  // Which nodes are configured is what the new file says.
+  if (const auto info = (*session)->info()) {
+    if (const std::string missed = cli::reload_missed(*info); !missed.empty()) shell.warn(missed);
+  }
+  return true;
+}
+
+bool run_rotate_key(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return shell.usage(call);
+  auto session = shell.context().cluster();
+  if (!session) return shell.error(session.error());
+  if (auto done = (*session)->rotate_key(); !done) return shell.error(done.error());
+  shell.info("the cluster has a new key, and every node has stored it");
+  return true;
+}
+
+constexpr Command kCommands[] = {
+    {.name = "init",
+     .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I]",
+     .brief = "create a cluster on this node",
+     .help = "Checks this host, writes corosync.conf and the cluster key, and starts and enables "
+             "systole.service.\n"
+             "It can be run again. A failure undoes its changes.\n\n"
+             "  -n, --name NAME         the cluster's name (default: hacluster)\n"
+             "  -N, --node NODE         also join this host, over ssh as root; may be repeated\n"
+             "  -i, --interface IF      the interface or address of a link; once for each link\n"
+             "  -M, --multi-heartbeats  use a second interface for a second link\n"
+             "  -I, --ipv6              use IPv6 addresses\n"
+             "  -u, --unicast           use unicast (the default)\n"
+             "  -y, --yes               do not ask\n"
+             "  -q, --quiet             print only warnings and errors\n\n"
+             "  crm cluster init -y -n web -N node2",
+     .run = bootstrap::run_bootstrap},
+    {.name = "join",
+     .usage = "[-y] [-q] -c HOST [-i IF]...",
+     .brief = "add this node to a cluster",
+     .help = "Needs ssh as root from this host to all nodes of the cluster. Checks names, clocks, ports and "
+             "services\n"
+             "first. It can be run again. A failure undoes its changes on all nodes.\n\n"
+             "  -c, --cluster-node HOST  a running node of the cluster\n"
+             "  -i, --interface IF       the interface or address of a link; once for each link\n"
+             "  -y, --yes                do not ask\n"
+             "  -q, --quiet              print only warnings and errors\n\n"
+             "  crm cluster join -y -c node1",
+     .run = bootstrap::run_bootstrap},
+    {.name = "remove",
+     .usage = "[-y] [-q] [-F] [-c] NODE...",
+     .brief = "take nodes out of the cluster",
+     .help = "Stops and disables each node, deletes it from corosync.conf and the CIB, and keeps its files "
+             "under\n"
+             "names that contain \"saved-\". Needs ssh as root to all nodes.\n\n"
+             "  -c, --cluster-node NODE  the node's name or ring address\n"
+             "  -F, --force              allow this node, or a node that is down and cannot be reached\n"
+             "  -y, --yes                do not ask\n"
+             "  -q, --quiet              print only warnings and errors",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
+    {.name = "start",
+     .usage = "[--all | NODE...]",
+     .brief = "start the cluster on this node, or on others",
+     .help = "Starts systole.service; on other nodes over ssh as root. Without systemd, start the program "
+             "systoled.",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
+    {.name = "stop",
+     .usage = "[--all | NODE...]",
+     .brief = "stop the cluster on this node, or on others",
+     .help = "Resources move to other nodes first; the command returns when the nodes have left.",
+     .run = run_stop,
+     .args = {Arg::kNode}},
+    {.name = "restart",
+     .usage = "[--all | NODE...]",
+     .brief = "stop and start",
+     .help = "Stops all of the nodes, then starts them.",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
+    {.name = "enable",
+     .usage = "[--all | NODE...]",
+     .brief = "start the cluster at boot",
+     .help = "systemctl enable systole",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
+    {.name = "disable",
+     .usage = "[--all | NODE...]",
+     .brief = "do not start the cluster at boot",
+     .help = "systemctl disable systole",
+     .run = bootstrap::run_bootstrap,
+     .args = {Arg::kNode}},
+    {.name = "wait_for_startup",
+     .usage = "[TIME]",
+     .brief = "wait until this node has joined",
+     .help = "At most TIME (60s).",
+     .run = run_wait_for_startup},
+    {.name = "reload",
+     .usage = "",
+     .brief = "reload corosync.conf on all members",
+     .help =
+         "Nodes and links are added and removed, timers changed, while the cluster runs. The file must be "
+         "the same\n"
+         "on all members. If one is not ready, nothing changes. A node is stopped before it is removed.",
+     .run = run_reload},
+    {.name = "rotate-key",
+     .usage = "",
+     .brief = "a new cluster key on all nodes",
+     .help =
+         "All configured nodes must be in the ring. Both keys are valid until every node has the new one.",
+     .run = run_rotate_key},
+    {.name = "status", .usage = "", .brief = "membership, quorum, links", .help = "", .run = run_status},
+    {.name = "health",
+     .usage = "",
+     .brief = "what is wrong, and what to do about it",
+     .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, and this host's clock, disk, "
+             "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.",
+     .run = run_health},
+    {.name = "copy",
+     .usage = "FILE [NODE...]",
+     .brief = "copy a file to the other nodes",
+     .help = "Over ssh as root, to the same path, with its mode; at most 1 MiB.",
+     .run = run_cluster_copy,
+     .args = {Arg::kFile, Arg::kNode},
+     .minor = true},
+    {.name = "diff",
+     .usage = "FILE [--checksum] [NODE...]",
+     .brief = "compare a file between nodes",
+     .help = "Over ssh as root. One node is compared with this one, several with the first. Checksums are "
+             "SHA-256.",
+     .run = run_cluster_diff,
+     .args = {Arg::kFile, Arg::kNode},
+     .minor = true},
+    {.name = "serve",
+     .usage = "",
+     .brief = "internal: what init, join and the others run over ssh",
+     .help = "",
+     .run = bootstrap::run_serve},
+};
+
+constexpr Level kLevel = {
+    .name = "cluster",
+    .brief = "set up, start and stop nodes; the membership",
+    .help = "Creating a cluster; adding, removing, starting and stopping nodes; the state of the membership.",
+    .commands = kCommands};
+
+}  // namespace
+
+const Level& cluster_level() { return kLevel; }
+
+}  // namespace systole::crm

@@ -1,0 +1,512 @@
+// The resource level: what is done to resources that are configured already.
+#include <algorithm>
+
+#include "admin/language/attributes.h"
+#include "admin/language/xml.h"
+#include "admin/session/document_session.h"
+#include "admin/state/running.h"
+#include "base/text.h"
+#include "cib/document/fail_counts.h"
+#include "cib/document/values.h"
+#include "cli/crm/commands/attribute_commands.h"
+#include "cli/crm/commands/move.h"
+#include "cli/crm/commands/operations.h"
+#include "cli/crm/shell.h"
+#include "cli/crm/simulate.h"
+#include "cli/crm/support/tools.h"
+#include "cli/fencing/secrets.h"
+#include "pengine/analysis/holdups.h"
+#include "report/status/cluster_view.h"
+#include "report/status/status.h"
+
+namespace systole::crm {
+namespace {
+
+Result<cib::Document> live_document(Shell& shell) {
+  auto session = shell.session();
+  if (!session) return fail(session.error());
+  return (*session)->document();
+}
+
+// A set must stay if another resource shares it, or if a user may have the right to its pairs only.
+bool may_remove_set(const Configuration& configuration, pugi::xml_node set) {
+  return !configuration.node().find_node([&](pugi::xml_node node) {
+    if (name_of(node) != "acl_permission") return attr(node, "id-ref") == attr(set, "id");
+    return attr(node, "xpath").find("nvpair") != std::string_view::npos ||
+           attr(node, "object-type") == "nvpair";
+  });
+}
+
+// Members that say otherwise would win over their container: what they say is taken away.
+void clear_members(const Configuration& configuration, pugi::xml_node resource, std::string_view name,
+                   std::vector<std::string>& cleared) {
+  for (auto member : elements(resource)) {
+    if (!is_resource(member)) continue;
+    for (auto set : elements(member)) {
+      if (name_of(set) != "meta_attributes" || !set.remove_child(find_nvpair(set, name))) continue;
+      cleared.emplace_back(attr(member, "id"));
+      if (!set.first_child() && may_remove_set(configuration, set)) member.remove_child(set);
+    }
+    clear_members(configuration, member, name, cleared);
+  }
+}
+
+// A tag stands for the resources in it.
+Words without_tags(const Configuration& configuration, const Words& ids) {
+  Words resources;
+  for (const auto& id : ids) {
+    const auto tag = configuration.find("tag:" + id);
+    if (!tag) resources.push_back(id);
+    for (const auto ref : tag.children("obj_ref"))
+      if (configuration.find_resource(attr(ref, "id"))) resources.emplace_back(attr(ref, "id"));
+  }
+  return resources;
+}
+
+// Sets a meta attribute on every resource named.
+bool set_meta(Shell& shell, const Words& ids, const char* name, const char* value) {
+  std::vector<std::string> cleared;
+  const bool done = shell.change([&](Configuration& configuration) -> Result<void> {
+    for (const auto& id : without_tags(configuration, ids)) {
+      const auto resource = configuration.find_resource(id);
+      if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
+      set_resource_attribute(configuration, resource, "meta_attributes", name, value);
+      if (shell.options().clear_children) clear_members(configuration, resource, name, cleared);
+    }
+    return {};
+  });
+  if (done)
+    for (const auto& id : cleared)
+      shell.info(fmt::format("{} of member {} removed, so that the container's value applies", name, id));
+  return done;
+}
+
+template <const char* kName, const char* kValue>
+bool run_set_meta(Shell& shell, const Invocation& call) {
+  if (call.args.empty()) return shell.usage(call);
+  return set_meta(shell, call.args, kName, kValue) && shell.settle();
+}
+
+constexpr char kTargetRole[] = "target-role", kIsManaged[] = "is-managed";
+constexpr char kStarted[] = "Started", kStopped[] = "Stopped", kPromoted[] = "Promoted",
+               kUnpromoted[] = "Unpromoted";
+constexpr char kTrue[] = "true", kFalse[] = "false";
+
+// By id, of a resource and its members; none: not set.
+using TargetRoles = std::map<std::string, std::optional<std::string>>;
+
+void note_roles(pugi::xml_node resource, TargetRoles& roles) {
+  roles[std::string(attr(resource, "id"))] = read_attribute(resource, "meta_attributes", kTargetRole);
+  for (const auto member : elements(resource))
+    if (is_resource(member)) note_roles(member, roles);
+}
+
+Result<void> put_roles(Configuration& configuration, const TargetRoles& roles) {
+  for (const auto& [id, role] : roles) {
+    const auto resource = configuration.find_resource(id);
+    if (!resource) continue;  // Deleted meanwhile.
+    if (role)
+      set_resource_attribute(configuration, resource, "meta_attributes", kTargetRole, *role);
+    else
+      delete_attribute(resource, "meta_attributes", kTargetRole);
+  }
+  return {};
+}
+
+bool is_managed(const pengine::ResourceStatus& r) {
+  if (r.children.empty()) return r.managed && !r.maintenance;
+  return std::all_of(r.children.begin(), r.children.end(), is_managed);
+}
+
+// Waits for one half of a restart. Work that the DC has left undone is an error only if it includes that
+// half.
+bool await_restart(Shell& shell, const Words& ids, bool running) {
+  if (!shell.settle(true)) return false;
+  const auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  if (pengine::read_holdups(*document).holdups.empty()) return true;
+  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
+  for (const auto& id : ids)
+    if (places_of(status, id).empty() == running)
+      return shell.error(
+          fmt::format("resource {} did not {}, and the DC has left work undone: see crm cluster health", id,
+                      running ? "start again" : "stop"));
+  return true;
+}
+
+bool run_restart(Shell& shell, const Invocation& call) {
+  if (call.args.empty()) return shell.usage(call);
+  auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  const Configuration configuration(document->root());
+  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
+  TargetRoles before;
+  const Words ids = without_tags(configuration, call.args);
+  for (const auto& id : ids) {
+    const auto resource = configuration.find_resource(id);
+    if (!resource) return shell.error(configuration.missing("resource", id));
+    if (places_of(status, id).empty())
+      return shell.error(fmt::format("resource {} is not running: `resource start {}`", id, id));
+    const auto* state = cli::find_status(status.resources, id);
+    if (state != nullptr && !is_managed(*state))
+      return shell.error(fmt::format("resource {} is not managed, so it would not be stopped", id));
+    note_roles(resource, before);
+  }
+  const std::string names = join(call.args, " ");
+  shell.info(fmt::format("ordering {} to stop", names));
+  TargetRoles stopped;
+  for (const auto& [id, role] : before) stopped[id] = std::nullopt;
+  for (const auto& id : ids) stopped[id] = kStopped;
+  if (!shell.change([&](Configuration& c) { return put_roles(c, stopped); })) return false;
+  // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
+  const bool waited = await_restart(shell, ids, false);
+  shell.info(fmt::format("ordering {} to start", names));
+  return shell.change([&](Configuration& c) { return put_roles(c, before); }) && waited &&
+         (!shell.options().wait || await_restart(shell, ids, true));
+}
+
+bool run_maintenance(Shell& shell, const Invocation& call) {
+  if (call.args.empty() || call.args.size() > 2) return shell.usage(call);
+  const std::string state = call.args.size() == 2 ? lower_case(call.args[1]) : "on";
+  if (!cib::parse_boolean(state).has_value()) return shell.usage(call);
+  return set_meta(shell, {call.args[0]}, "maintenance", cib::is_true(state) ? "true" : "false") &&
+         shell.settle();
+}
+
+std::string where(const pengine::ClusterStatus& status, const std::string& id) {
+  const auto places = places_of(status, id);
+  if (places.empty()) return fmt::format("resource {} is NOT running\n", id);
+  std::string text;
+  for (const auto& place : places) {
+    const std::string note = place.note.empty() ? "" : fmt::format("({})", place.note);
+    text += fmt::format("resource {} is running on: {} {}{}\n", id, place.node,
+                        place.promoted ? "Promoted" : "", note);
+  }
+  return text;
+}
+
+bool run_locate(Shell& shell, const Invocation& call) {
+  auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
+  Words ids = without_tags(Configuration(document->root()), call.args);
+  if (call.args.empty())
+    for (const auto resource : Configuration(document->root()).resources())
+      ids.push_back(object_id(resource));
+  for (const auto& id : ids) {
+    if (!Configuration(document->root()).find_resource(id))
+      return shell.error(Configuration(document->root()).missing("resource", id));
+    shell.out(where(status, id));
+  }
+  return true;
+}
+
+bool run_status(Shell& shell, const Invocation& call) {
+  if (!call.args.empty()) return run_locate(shell, call);
+  auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  cli::StatusOptions options;
+  options.inactive = true;
+  options.header = options.nodes = options.failures = options.times = options.stack = options.dc =
+      options.counts = false;
+  options.fence_history = 0;
+  cli::StatusInput input;
+  input.document = &*document;
+  input.now = shell.context().now();
+  shell.out(cli::render_status(input, options));
+  return true;
+}
+
+bool clean(Shell& shell, const Invocation& call, bool refresh) {
+  Words args = call.args;
+  if (args.size() > 1 && args.back() == "force") args.pop_back();  // Only what is named is cleaned anyway.
+  if (args.size() > 2) return shell.usage(call);
+  auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  cli::Cleanup what;
+  if (!args.empty()) what.resource = args[0];
+  if (args.size() > 1) what.node = args[1];
+  what.refresh = refresh;
+  const Configuration configuration(document->root());
+  // A deleted resource keeps its history until it has stopped, which may never happen.
+  const auto is_history = [&](pugi::xml_node node) {
+    const std::string_view id = node.attribute("id").value();
+    return std::string_view(node.name()) == "lrm_resource" &&
+           (id == what.resource || id.substr(0, id.rfind(':')) == what.resource);
+  };
+  if (!what.resource.empty() && !configuration.find_resource(what.resource) &&
+      !document->section("status").find_node(is_history))
+    return shell.error(configuration.missing("resource", what.resource));
+  if (!what.node.empty() && !configuration.find_node(what.node))
+    return shell.error(configuration.missing("node", what.node));
+  if (!what.node.empty()) what.node = object_id(configuration.find_node(what.node));
+  if (auto done = (*shell.session())->cleanup(what); !done) return shell.error(done.error());
+  for (const auto& node : node_states(*document))
+    if (node.online && (what.node.empty() || what.node == node.name))
+      shell.out(fmt::format("Cleaned up {} on {}\n", what.resource.empty() ? "all resources" : what.resource,
+                            node.name));
+  return shell.settle();
+}
+
+bool run_cleanup(Shell& shell, const Invocation& call) { return clean(shell, call, false); }
+bool run_refresh(Shell& shell, const Invocation& call) { return clean(shell, call, true); }
+
+bool run_param(Shell& shell, const Invocation& call) {
+  return resource_attribute_command(shell, call, "instance_attributes");
+}
+bool run_meta(Shell& shell, const Invocation& call) {
+  return resource_attribute_command(shell, call, "meta_attributes");
+}
+bool run_utilization(Shell& shell, const Invocation& call) {
+  return resource_attribute_command(shell, call, "utilization");
+}
+
+bool run_failcount(Shell& shell, const Invocation& call) {
+  // RSC {show|set|delete} NODE [VALUE [OPERATION [INTERVAL]]]
+  Words a = call.args;
+  const bool known =
+      a.size() >= 3 && (a[1] == "show" || a[1] == "delete" ||
+                        (a[1] == "set" && a.size() >= 4 && a.size() <= 6 && !parse_score(a[3]).empty() &&
+                         (a.size() < 6 || parse_interval(a[5]) >= 0)));
+  if (!known) return shell.usage(call);
+  auto document = live_document(shell);
+  if (!document) return shell.error(document.error());
+  if (!Configuration(document->root()).find_resource(a[0]))
+    return shell.error(Configuration(document->root()).missing("resource", a[0]));
+  if (!Configuration(document->root()).find_node(a[2]))
+    return shell.error(Configuration(document->root()).missing("node", a[2]));
+  a[2] = object_id(Configuration(document->root()).find_node(a[2]));
+  if (a[1] == "show") {
+    const int count = fail_count(*document, a[0], a[2]);
+    shell.out(fmt::format("scope=status  name=fail-count-{} value={}\n", a[0],
+                          count >= 1'000'000 ? "INFINITY" : std::to_string(count)));
+    return true;
+  }
+  if (a[1] == "delete") {
+    auto done = (*shell.session())->cleanup({.resource = a[0], .node = a[2]});
+    return done ? shell.settle() : shell.error(done.error());
+  }
+  // The cluster counts by operation ("fail-count-web#monitor_10000"), and the sum is what matters.
+  std::string name = cib::kFailCount + a[0];
+  if (a.size() > 4) name += fmt::format("#{}_{}", a[4], a.size() == 6 ? parse_interval(a[5]) : 0);
+  for (const auto& counted : cli::transient_attributes(*document, "", a[2]))
+    if (counted.name.starts_with(name + '#'))
+      if (auto done = (*shell.session())->delete_attribute(a[2], counted.name); !done)
+        return shell.error(done.error());
+  auto done = (*shell.session())->set_attribute(a[2], name, parse_score(a[3]));
+  return done ? shell.settle() : shell.error(done.error());
+}
+
+bool run_constraints(Shell& shell, const Invocation& call) {
+  if (call.args.size() != 1) return shell.usage(call);
+  return run_tool(shell, "crm_resource", {"--stack", "--resource", call.args[0]});
+}
+
+bool run_operations(Shell& shell, const Invocation& call) {
+  if (call.args.size() > 2) return shell.usage(call);
+  Words args = {"--list-operations"};
+  if (!call.args.empty()) args.insert(args.end(), {"--resource", call.args[0]});
+  if (call.args.size() == 2) args.insert(args.end(), {"--node", call.args[1]});
+  return run_tool(shell, "crm_resource", std::move(args));
+}
+
+bool run_secret(Shell& shell, const Invocation& call) {
+  const Words& a = call.args;
+  if (a.size() != 3 && (a.size() != 4 || a[1] != "set")) return shell.usage(call);
+  const auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  cli::Secrets secrets(shell.context().paths, **session,
+                       [&shell](const std::string& text) { shell.warn(text); });
+  const auto text = secrets.run(*shell.context().console, a[1], {a[0], a[2]},
+                                a.size() == 4 ? std::optional(a[3]) : std::nullopt);
+  if (!text) return shell.error(text.error());
+  shell.out(*text);
+  return a[1] == "show" || a[1] == "check" || shell.settle();
+}
+
+constexpr Command kCommands[] = {
+    {.name = "status",
+     .usage = "[<rsc>...]",
+     .brief = "all resources, or where one runs",
+     .help = "  status\n  status WebIP",
+     .run = run_status,
+     .args = {Arg::kResource},
+     .other_names = "list,show"},
+    {.name = "start",
+     .usage = "<rsc> [<rsc>...]",
+     .brief = "let the cluster start it",
+     .help = "Sets target-role=Started. The cluster starts it where it may run; with -w the command waits "
+             "until then.",
+     .run = run_set_meta<kTargetRole, kStarted>,
+     .args = {Arg::kResource}},
+    {.name = "stop",
+     .usage = "<rsc> [<rsc>...]",
+     .brief = "let the cluster stop it",
+     .help = "Sets target-role=Stopped: it stays stopped until `start`.",
+     .run = run_set_meta<kTargetRole, kStopped>,
+     .args = {Arg::kResource}},
+    {.name = "restart",
+     .usage = "<rsc> [<rsc>...]",
+     .brief = "stop, wait, start",
+     .help = "What depends on it is stopped and started too.",
+     .run = run_restart,
+     .args = {Arg::kResource}},
+    {.name = "promote",
+     .usage = "<clone>",
+     .brief = "let instances be promoted",
+     .help = "Sets target-role=Promoted on a promotable clone.",
+     .run = run_set_meta<kTargetRole, kPromoted>,
+     .args = {Arg::kResource}},
+    {.name = "demote",
+     .usage = "<clone>",
+     .brief = "demote all instances",
+     .help = "Sets target-role=Unpromoted on a promotable clone.",
+     .run = run_set_meta<kTargetRole, kUnpromoted>,
+     .args = {Arg::kResource}},
+    {.name = "move",
+     .usage = "<rsc> [<node>] [<lifetime>] [force]",
+     .brief = "move it to another node",
+     .help =
+         "Makes a location constraint: with a node one that prefers it (cli-prefer-RSC), without one that "
+         "keeps the resource\n"
+         "off the node where it runs now. It stays until `clear`, or for the lifetime (PT1H, 30min, 2h).\n\n"
+         "  move WebIP node2\n  clear WebIP",
+     .run = run_move,
+     .args = {Arg::kResource, Arg::kNode, Arg::kNone},
+     .other_names = "migrate"},
+    {.name = "ban",
+     .usage = "<rsc> [<node>] [<lifetime>] [force]",
+     .brief = "keep it off a node",
+     .help = "Makes the location constraint cli-ban-RSC-on-NODE; `clear` removes it.",
+     .run = run_ban,
+     .args = {Arg::kResource, Arg::kNode, Arg::kNone}},
+    {.name = "clear",
+     .usage = "<rsc> [<node>]",
+     .brief = "remove the constraints of move and ban",
+     .help = "Those of its members and of its group or clone stay, and are named.",
+     .run = run_clear,
+     .args = {Arg::kResource, Arg::kNode, Arg::kNone},
+     .other_names = "unmove,unmigrate,unban"},
+    {.name = "cleanup",
+     .usage = "[<rsc>] [<node>]",
+     .brief = "forget failures",
+     .help = "Clears failed operations and fail counts, of one resource or all; the cluster probes again and "
+             "recovers.",
+     .run = run_cleanup,
+     .args = {Arg::kResource, Arg::kNode, Arg::kNone}},
+    {.name = "refresh",
+     .usage = "[<rsc>] [<node>]",
+     .brief = "clear all history and probe again",
+     .help = "Like cleanup, and also where nothing failed.",
+     .run = run_refresh,
+     .args = {Arg::kResource, Arg::kNode, Arg::kNone},
+     .other_names = "reprobe"},
+    {.name = "locate",
+     .usage = "[<rsc>...]",
+     .brief = "where it runs",
+     .help = "",
+     .run = run_locate,
+     .args = {Arg::kResource}},
+    {.name = "manage",
+     .usage = "<rsc>...",
+     .brief = "let the cluster manage it again",
+     .help = "Sets is-managed=true.",
+     .run = run_set_meta<kIsManaged, kTrue>,
+     .args = {Arg::kResource}},
+    {.name = "unmanage",
+     .usage = "<rsc>...",
+     .brief = "stop managing it",
+     .help = "Sets is-managed=false: it is monitored, but not started or stopped.",
+     .run = run_set_meta<kIsManaged, kFalse>,
+     .args = {Arg::kResource}},
+    {.name = "maintenance",
+     .usage = "<rsc> [on|off]",
+     .brief = "stop managing and monitoring it",
+     .help = "Sets the meta attribute maintenance.",
+     .run = run_maintenance,
+     .args = {Arg::kResource, Arg::kOnOff, Arg::kNone}},
+    {.name = "param",
+     .usage = "<rsc> {set <name> <value> | delete <name> | show <name>}",
+     .brief = "parameters of the agent",
+     .help = "  param WebIP set ip 192.0.2.11\n  param WebIP show ip",
+     .run = run_param,
+     .args = {Arg::kResource, Arg::kAction, Arg::kParameter, Arg::kNone}},
+    {.name = "secret",
+     .usage = "<rsc> {set <name> [<value>] | {stash|unstash|delete|show|check} <name>}",
+     .brief = "parameters that stay out of the CIB",
+     .help = "The value is kept in a file on every member, and the CIB has lrm:// instead. Without a value, "
+             "set reads\n"
+             "standard input. stash moves a value out of the CIB, unstash moves it back, check compares the "
+             "members' files.\n"
+             "  secret ipmi1 set password < file\n  secret ipmi1 check password",
+     .run = run_secret,
+     .args = {Arg::kPrimitive, Arg::kAction, Arg::kParameter, Arg::kNone}},
+    {.name = "meta",
+     .usage = "<rsc> {set <name> <value> | delete <name> | show <name>}",
+     .brief = "meta attributes",
+     .help = "  meta WebIP set priority 10",
+     .run = run_meta,
+     .args = {Arg::kResource, Arg::kAction, Arg::kMetaAttribute, Arg::kNone}},
+    {.name = "utilization",
+     .usage = "<rsc> {set <name> <value> | delete <name> | show <name>}",
+     .brief = "the capacity that it uses",
+     .help = "  utilization db set memory 4096",
+     .run = run_utilization,
+     .args = {Arg::kResource, Arg::kAction, Arg::kNone}},
+    {.name = "failcount",
+     .usage = "<rsc> {show <node> | delete <node> | set <node> <value> [<operation> [<interval>]]}",
+     .brief = "how often it failed on a node",
+     .help = "  failcount WebIP show node1",
+     .run = run_failcount,
+     .args = {Arg::kResource, Arg::kAction, Arg::kNode, Arg::kNone}},
+    {.name = "constraints",
+     .usage = "<rsc>",
+     .brief = "the locations and colocations that affect it",
+     .help = "",
+     .run = run_constraints,
+     .args = {Arg::kResource},
+     .minor = true},
+    {.name = "operations",
+     .usage = "[<rsc> [<node>]]",
+     .brief = "the operations that are active",
+     .help = "",
+     .run = run_operations,
+     .args = {Arg::kResource, Arg::kNode},
+     .minor = true},
+    {.name = "trace",
+     .usage = "<primitive> [<operation> [<interval>]] [<directory>]",
+     .brief = "let its agent log each command",
+     .help = "Sets trace_ra=1 on the operation, or on all. OCF agents that use ocf-shellfuncs or come from "
+             "`systole agent new` then write one file for each run, which may hold passwords. The parameters "
+             "of start change, so tracing it restarts the "
+             "resource.\n\n"
+             "  trace WebFS monitor\n  trace WebFS probe /var/log/trace",
+     .run = run_trace,
+     .args = {Arg::kPrimitive, Arg::kNone},
+     .minor = true},
+    {.name = "untrace",
+     .usage = "<primitive> [<operation> [<interval>]]",
+     .brief = "stop tracing",
+     .help = "",
+     .run = run_untrace,
+     .args = {Arg::kPrimitive, Arg::kNone},
+     .minor = true},
+    {.name = "scores",
+     .usage = "",
+     .brief = "the scores of all resources on all nodes",
+     .help = "",
+     .run = run_scores},
+};
+
+constexpr Level kLevel = {.name = "resource",
+                          .brief = "start, stop, move, clean up resources",
+                          .help =
+                              "Commands on configured resources. They take effect at once; with `crm -w` "
+                              "they wait until the\ncluster is idle again.",
+                          .commands = kCommands};
+
+}  // namespace
+
+const Level& resource_level() { return kLevel; }
+
+}  // namespace systole::crm

@@ -1,0 +1,167 @@
+// The top: status, verify, explain, whatif; everything else is a level below.
+#include <algorithm>
+
+#include "cli/crm/availability/availability_command.h"
+#include "cli/crm/commands/explain.h"
+#include "cli/crm/commands/report.h"
+#include "cli/crm/commands/whatif.h"
+#include "cli/crm/commit.h"
+#include "cli/crm/shell.h"
+#include "cli/crm/simulate.h"
+#include "report/status/status.h"
+
+namespace systole::crm {
+namespace {
+
+struct Word {
+  std::string_view name;
+  void (*apply)(cli::StatusOptions&);
+};
+
+// crmsh's words and what crm_mon calls them.
+constexpr Word kWords[] = {
+    {"bynode", [](cli::StatusOptions& o) { o.by_node = true; }},
+    {"inactive", [](cli::StatusOptions& o) { o.inactive = true; }},
+    {"ops", [](cli::StatusOptions& o) { o.operations = true; }},
+    {"timing", [](cli::StatusOptions& o) { o.operations = o.timing = true; }},
+    {"failcounts", [](cli::StatusOptions& o) { o.failcounts = true; }},
+    {"verbose", [](cli::StatusOptions& o) { o.detail = true; }},
+    {"quiet", [](cli::StatusOptions& o) { o.header = false; }},
+    {"xml", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kLegacyXml; }},
+    {"html", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kHtml; }},
+    {"json", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kJson; }},
+    {"simple", [](cli::StatusOptions& o) { o.format = cli::StatusFormat::kSimple; }},
+    {"tickets", [](cli::StatusOptions& o) { o.tickets = true; }},
+    {"noheaders", [](cli::StatusOptions& o) { o.header = false; }},
+    {"detail", [](cli::StatusOptions& o) { o.detail = true; }},
+    {"brief", [](cli::StatusOptions& o) { o.brief = true; }},
+    {"full",
+     [](cli::StatusOptions& o) {
+       o.by_node = o.inactive = o.operations = o.timing = o.failcounts = o.tickets = true;
+     }},
+};
+
+bool run_status(Shell& shell, const Invocation& call) {
+  cli::StatusOptions options;
+  options.inactive = call.args.empty();
+  options.colour = shell.options().colour && shell.context().console->colour();
+  options.request = "crm status";
+  for (const auto& word : call.args) {
+    const Word* found = nullptr;
+    for (const auto& known : kWords)
+      if (known.name.starts_with(word)) {
+        found = &known;
+        if (known.name == word) break;
+      }
+    if (found == nullptr) return shell.usage(call);
+    found->apply(options);
+  }
+  auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  auto document = (*session)->document();
+  if (!document) return shell.error(document.error());
+  cli::StatusInput input;
+  input.document = &*document;
+  input.now = shell.context().now();
+  if (shell.live()) {
+    if (auto info = (*session)->info()) input.info = std::move(*info);
+    if (auto events = (*session)->fence_history()) input.fencing = std::move(*events);
+  }
+  shell.out(cli::render_status(input, options));
+  return true;
+}
+
+bool run_verify(Shell& shell, const Invocation& call) {
+  if (!call.args.empty() && call.args != Words{"scores"}) return shell.usage(call);
+  auto session = shell.session();
+  if (!session) return shell.error(session.error());
+  auto document = (*session)->document();
+  if (!document) return shell.error(document.error());
+  const bool good = judge(shell, nullptr, *document, true).report(shell);
+  return (call.args.empty() || run_scores(shell, call)) && good;
+}
+
+constexpr Command kCommands[] = {
+    {.name = "status",
+     .usage = "[bynode] [inactive] [ops] [timing] [failcounts] [verbose] [quiet] [html] [xml] [json] "
+              "[simple] [tickets] "
+              "[noheaders] [detail] [brief] [full]",
+     .brief = "nodes, resources and failures, now",
+     .help = "  status            everything at a glance\n  status bynode     resources under their nodes\n"
+             "  status full       with operations, fail counts and tickets\n  status xml        for programs",
+     .run = run_status},
+    {.name = "verify",
+     .usage = "[scores]",
+     .brief = "check the cluster's configuration for errors",
+     .help = "Structure, references, the agents' parameters and timeouts, and the scheduler's errors and "
+             "warnings.",
+     .run = run_verify},
+    {.name = "report",
+     .usage = "[-f <time>] [-t <time>] [-l <log file>]... [-p <pattern>]... [-d] [-Z] [<name>]",
+     .brief = "an archive of configuration, status, history and logs",
+     .help =
+         "Writes NAME.tar.gz with this node's view of the cluster and its logs. Passwords, keys and tokens "
+         "are replaced by ******, also where a log repeats them.\n\n"
+         "  -f, -t TIME  the part of the system journal (default: the last 12 hours)\n"
+         "  -l, -E FILE  another log file\n"
+         "  -p PATTERN   also hide attributes whose names match this regular expression\n"
+         "  -d           write a directory, not an archive\n"
+         "  -Z           overwrite an earlier report\n\n"
+         "  report -f '2026-03-01 02:00' failover",
+     .run = run_report,
+     .args = {Arg::kFile},
+     .minor = true},
+    {.name = "explain",
+     .usage = "[<resource> [on <node>]] [--at <time> | -x <file>] [--output-as=text|json|xml]",
+     .brief = "why a resource is where it is, and what would change that",
+     .help = "Names every constraint, score and failure that counts, node by node, what the cluster is about "
+             "to do\n"
+             "and why. Every change that is suggested has been simulated on a copy of the configuration.\n"
+             "  explain                           planned actions, and blocked ones with their cause\n"
+             "  explain WebIP                     why it runs where it does, or why it does not run\n"
+             "  explain WebIP on node2            only why (not) there\n"
+             "  explain WebIP --at 02:14          why it last moved, started or stopped up to then\n"
+             "  explain WebIP -x pe-input-7.bz2   of a saved input or configuration\n"
+             "Times: 02:14, yesterday 23:10, 2026-03-01 02:14:30, 2h ago, now, @UNIXSECONDS\n",
+     .run = run_explain,
+     .args = {Arg::kResource, Arg::kNode}},
+    {.name = "whatif",
+     .usage = "'<event>' ['<event>'…] | --all-single | --all-double  [--all] [-x <file>] "
+              "[--output-as=text|json|xml]",
+     .brief = "what a failure or an intervention would lead to",
+     .help = "Simulates the events. Shows where resources end up, which stop, and what cannot be recovered.\n"
+             "Events:\n"
+             "  NODE dies | leaves | returns | standby | online | maintenance\n"
+             "  RESOURCE fails [for good] [on NODE] | stops | starts\n"
+             "  device DEVICE fails\n"
+             "  ticket TICKET revoked | granted | standby | active\n"
+             "  quorum lost | regained\n"
+             "Examples:\n"
+             "  whatif 'node2 dies' 'device pdu1 fails'\n"
+             "  whatif node2 dies and web fails on node1\n"
+             "  whatif --all-single               every node, resource and fencing device, one at a time\n"
+             "  whatif --all-double -x cib.xml    every pair of them\n",
+     .run = run_whatif,
+     .args = {Arg::kObject}},
+    kAvailabilityCommand,
+};
+
+constexpr Level kLevel = {
+    .name = "",
+    .brief = "",
+    .help =
+        "crm, the shell of the cluster. `crm LEVEL COMMAND …` does one thing, `crm` alone opens the "
+        "shell.\n\n"
+        "First steps:\n"
+        "  crm status                        what runs where\n"
+        "  crm ra info ocf:heartbeat:IPaddr2  an agent's parameters\n"
+        "  crm configure primitive WebIP ocf:heartbeat:IPaddr2 params ip=192.0.2.10\n"
+        "  crm resource move WebIP node2     and `crm resource clear WebIP` afterwards\n"
+        "  crm node standby node1            before maintenance, then `crm node online node1`",
+    .commands = kCommands};
+
+}  // namespace
+
+const Level& root_level() { return kLevel; }
+
+}  // namespace systole::crm

@@ -1,0 +1,155 @@
+#include "cli/tool/screen.h"
+
+#include <ncurses.h>
+
+#include <clocale>
+#include <cstdio>
+
+#include "admin/session/host.h"
+#include "cli/tool/output.h"
+
+namespace systole::cli {
+namespace {
+
+using Paint = LiveView::Paint;
+
+chtype attributes_of(Paint paint) {
+  switch (paint) {
+    case Paint::kBold:
+      return A_BOLD;
+    case Paint::kGood:
+    case Paint::kWarning:
+    case Paint::kBad:
+      return static_cast<chtype>(COLOR_PAIR(static_cast<int>(paint)));
+    case Paint::kPlain:
+      break;
+  }
+  return A_NORMAL;
+}
+
+// While newterm() has one.
+class Screen {
+ public:
+  Screen() {
+    cbreak();
+    noecho();
+    nodelay(stdscr, TRUE);
+    keypad(stdscr, TRUE);
+    curs_set(0);
+    if (has_colors()) {
+      start_color();
+      use_default_colors();
+      init_pair(static_cast<short>(Paint::kGood), COLOR_GREEN, -1);
+      init_pair(static_cast<short>(Paint::kWarning), COLOR_YELLOW, -1);
+      init_pair(static_cast<short>(Paint::kBad), COLOR_RED, -1);
+    }
+  }
+  Screen(const Screen&) = delete;
+  Screen& operator=(const Screen&) = delete;
+  ~Screen() { endwin(); }
+
+  void show(const std::string& text, int& top, const LiveView& view) {
+    std::vector<std::pair<std::string, Paint>> lines;
+    for (std::size_t at = 0; at < text.size();) {
+      const std::size_t end = std::min(text.find('\n', at), text.size());
+      const std::string line = text.substr(at, end - at);
+      for (std::string& row : wrapped(line, COLS)) lines.emplace_back(std::move(row), view.paint(line));
+      at = end + 1;
+    }
+    top = std::clamp(top, 0, std::max(0, static_cast<int>(lines.size()) - LINES + 1));
+    erase();
+    const auto first = static_cast<std::size_t>(top);
+    for (int row = 0; row < LINES && first + static_cast<std::size_t>(row) < lines.size(); ++row) {
+      const auto& [line, paint] = lines[first + static_cast<std::size_t>(row)];
+      attrset(static_cast<int>(attributes_of(paint)));
+      mvaddstr(row, 0, line.c_str());
+    }
+    attrset(A_NORMAL);
+    refresh();
+  }
+};
+
+// False: leave.
+bool key_pressed(int key, const LiveView& view, int& top, bool& help) {
+  switch (key) {
+    case 'q':
+    case 'Q':
+      return false;
+    case '?':
+    case 'h':
+      help = !help;
+      break;
+    case KEY_DOWN:
+      ++top;
+      break;
+    case KEY_UP:
+      --top;
+      break;
+    case KEY_NPAGE:
+    case ' ':
+      top += LINES - 1;
+      break;
+    case KEY_PPAGE:
+      top -= LINES - 1;
+      break;
+    case KEY_HOME:
+      top = 0;
+      break;
+    default:
+      view.key(key);
+  }
+  return true;
+}
+
+}  // namespace
+
+bool has_any(const std::string& line, std::initializer_list<const char*> words) {
+  return std::any_of(words.begin(), words.end(),
+                     [&](const char* w) { return line.find(w) != std::string::npos; });
+}
+
+int run_live(Context& context, Session& session, const LiveView& view, Duration interval) {
+  if (const auto first = view.take(); !first) {
+    context.console->err(fmt::format("{}: Connection to cluster failed: {}\n", context.name,
+                                     printable(first.error().message)));
+    return exit_code(first.error().code);
+  }
+  std::setlocale(LC_CTYPE, "");
+  if (newterm(nullptr, stdout, stdin) == nullptr) {
+    context.console->err(fmt::format("{}: unknown terminal type \"{}\" (TERM): correct it, or use -1\n",
+                                     context.name, printable(context.variable("TERM"))));
+    return exit_code(Errc::kUnsupported);
+  }
+  Screen screen;
+  std::string trouble;
+  int top = 0;
+  bool help = false, stale = false;
+  WallTime taken = context.now();
+  for (;;) {
+    std::string text = trouble.empty() ? "" : "NOT CONNECTED: " + printable(trouble) + "\n\n";
+    text += view.draw(COLS);
+    screen.show(help ? text + view.help : text, top, view);
+    for (bool redraw = false; !redraw;) {
+      for (int key = getch(); key != ERR; key = getch()) {
+        if (!key_pressed(key, view, top, help)) return 0;
+        redraw = true;
+      }
+      if (redraw) break;
+      const auto changed = session.wait_change(Milliseconds(100));
+      if (!changed) {
+        stale = true;
+        trouble = changed.error().message;
+        sleep_for(Milliseconds(500));
+      }
+      if (stale || (changed && *changed) || context.now() - taken >= interval) {
+        const auto next = view.take();
+        trouble = next ? "" : next.error().message;
+        stale = !next;
+        taken = context.now();
+        redraw = true;
+      }
+    }
+  }
+}
+
+}  // namespace systole::cli
