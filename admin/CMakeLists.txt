@@ -1,7 +1,7 @@
 # The administration library, below the tools and the console: docs/design/admin.md.
 component(crm_language
   DIRECTORIES language edit
-  USES cib base
+  USES report_status cib base
   LINKS PkgConfig::PUGIXML)
 fuzzer(crm_language_fuzz SOURCES testing/language_fuzz.cc USES crm_language)
 

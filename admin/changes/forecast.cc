@@ -60,13 +60,15 @@ std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Docum
 
 bool has_status(const cib::Document& document) { return !document.section("status").empty(); }
 
-std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now) {
+std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now,
+                         bool partial_view) {
   const auto changes = object_changes(before, after);
   std::string text =
       "Changes:\n" + (changes.empty() ? "  none in any definition\n" : difference_text(changes));
   text += "\nTransition Summary:\n";
   if (!has_status(after))
     return cli::printable_lines(text + "  * unknown: the status section is not readable\n");
+  if (partial_view) return cli::printable_lines(fmt::format("{}  * unknown. {}\n", text, kCannotPredict));
   const auto steps = forecast(before, after, now);
   for (const ForecastStep& step : steps)
     text += fmt::format("  * {}{}\n", step.decision.text, step.caused ? "" : "  [also without this change]");

@@ -18,7 +18,11 @@ std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Docum
 // Whether the CIB has a status to plan from. ACLs may hide it.
 bool has_status(const cib::Document& document);
 
+inline constexpr const char* kCannotPredict =
+    "Your ACLs hide part of the cluster, so what happens cannot be predicted";
+
 // The difference and the transition, as `commit --dry-run` and `undo` print them.
-std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now);
+std::string preview_text(const cib::Document& before, const cib::Document& after, WallTime now,
+                         bool partial_view = false);
 
 }  // namespace systole::crm

@@ -72,15 +72,18 @@ void check_date_expression(const std::string& owner, pugi::xml_node expression, 
 
 }  // namespace
 
-Checked check_rule_dates(const Configuration& configuration) {
-  Checked checked;
+Notes check_rule_dates(const Configuration& configuration) {
+  Notes notes;
   walk(configuration.node(), [&](pugi::xml_node part) {
     if (name_of(part) != "date_expression") return;
     auto owner = part;
     while (owner && kind_of(owner) == nullptr) owner = owner.parent();
-    check_date_expression(object_id(owner ? owner : part), part, checked);
+    const std::string id = object_id(owner ? owner : part);
+    Checked checked;
+    check_date_expression(id, part, checked);
+    checked.add_to(notes, Note::Kind::kRule, id);
   });
-  return checked;
+  return notes;
 }
 
 }  // namespace systole::crm

@@ -8,6 +8,6 @@
 namespace systole::crm {
 
 // Errors: dates that are not understood or never match. Warnings: those that match otherwise than they read.
-Checked check_rule_dates(const Configuration& configuration);
+Notes check_rule_dates(const Configuration& configuration);
 
 }  // namespace systole::crm

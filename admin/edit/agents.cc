@@ -194,6 +194,26 @@ string_view own_timeout(pugi::xml_node op) {
   return {};
 }
 
+// Whether the cluster runs this action of the resource even if no operation of that name is defined.
+bool is_run_unasked(string_view action, pugi::xml_node resource) {
+  if (action == "start" || action == "stop") return true;
+  const auto asks_for = [&](const char* option) {
+    for (auto owner = resource; owner.attribute("id"); owner = owner.parent())
+      for (const auto set : owner.children("meta_attributes"))
+        if (cib::is_true(attr(find_nvpair(set, option), "value"))) return true;
+    return false;
+  };
+  if (action == "migrate_to" || action == "migrate_from") return asks_for("allow-migrate");
+  // A monitor for a role shows that a promotable clone is to come.
+  const bool has_roles =
+      !resource.select_node("ancestor::master | operations/op[@role='Promoted' or @role='Master']")
+           .node()
+           .empty();
+  if (action == "notify")
+    return asks_for("notify") || (has_roles && name_of(resource.parent()) == "resources");
+  return (action == "promote" || action == "demote") && (has_roles || asks_for("promotable"));
+}
+
 void check_operations(pugi::xml_node resource, const Agent& agent, string_view default_timeout,
                       Checked& checked) {
   std::set<string_view> configured;
@@ -227,7 +247,7 @@ void check_operations(pugi::xml_node resource, const Agent& agent, string_view d
   // These are checked with the object that defines them.
   for (const auto op : borrowed_operations(resource)) configured.insert(attr(op, "name"));
   for (const auto& action : agent.actions)
-    if ((action.name == "start" || action.name == "stop") && !configured.contains(action.name))
+    if (is_run_unasked(action.name, resource) && !configured.contains(action.name))
       check_timeout(resource, action.name, default_timeout, action.attribute("timeout"), true, checked);
 }
 
@@ -344,6 +364,11 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
         checked.errors.push_back(fmt::format("{}: required parameter {} not defined", id, parameter.name));
   check_operations(resource, agent, default_timeout, checked);
   return checked;
+}
+
+void Checked::add_to(Notes& notes, Note::Kind kind, const std::string& object) const {
+  for (const std::string& text : errors) notes.push_back({Note::Severity::kError, kind, object, text});
+  for (const std::string& text : warnings) notes.push_back({Note::Severity::kWarning, kind, object, text});
 }
 
 }  // namespace systole::crm

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "admin/edit/note.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "cib/document/options.h"
@@ -45,6 +46,7 @@ std::string format_agent_info(const Agent& agent);
 
 struct Checked {
   std::vector<std::string> errors, warnings;
+  void add_to(Notes& notes, Note::Kind kind, const std::string& object) const;
 };
 // A primitive or template against its agent: unknown and missing parameters are errors, timeouts below the
 // advised ones warnings. `sets` are its instance_attributes (its template's too); `default_timeout` holds

@@ -7,6 +7,7 @@
 #include "admin/language/comments.h"
 #include "admin/language/xml.h"
 #include "base/text.h"
+#include "cib/document/aliases.h"
 #include "cib/document/nearest.h"
 
 namespace systole::crm {
@@ -39,6 +40,9 @@ void merge_pairs(pugi::xml_node into, pugi::xml_node from, const Ids& given, IdI
                        !given.contains(std::string(attr(part, "id")));
     if (plain) {
       set_nvpair(into, attr(part, "name"), attr(part, "value"), used);
+      if (cib::pairs_of_option(from, attr(part, "name")).size() == 1)
+        for (const auto alias : cib::pairs_of_option(into, attr(part, "name")))
+          set_attr(alias, "value", attr(part, "value"));
       continue;
     }
     const auto earlier = part.attribute("name") ? find_nvpair(into, attr(part, "name")) : pugi::xml_node{};

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "admin/edit/id_index.h"
+#include "admin/edit/note.h"
 #include "admin/language/parse.h"
 #include "base/result.h"
 
@@ -87,9 +88,9 @@ std::string object_id(pugi::xml_node object);
 bool refers_to(pugi::xml_node object, std::string_view id);
 // Names what points at nothing: constraints, tags and topology without their resource, unknown templates,
 // id-refs without a target. With `suggest`, the first ones also name the nearest id.
-std::vector<std::string> dangling_references(const Configuration& configuration, bool suggest = false);
+Notes dangling_references(const Configuration& configuration, bool suggest = false);
 // Locations and fencing levels that name an unknown node: legal, and mostly a slip.
-std::vector<std::string> unknown_nodes(const Configuration& configuration);
+Notes unknown_nodes(const Configuration& configuration);
 bool natural_less(std::string_view a, std::string_view b);  // "n2" before "n10".
 
 }  // namespace systole::crm

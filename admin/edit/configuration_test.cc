@@ -247,13 +247,18 @@ TEST(Configuration, FindsReferencesThatPointAtNothing) {
   cib.put("order ox a ( b c )");
   cib.put("primitive p @gone meta $id-ref=nothing");
   cib.put("fencing_topology node1: st");
+  const auto texts = [](const Notes& notes) {
+    Words all;
+    std::ranges::transform(notes, std::back_inserter(all), &Note::text);
+    return all;
+  };
   EXPECT_EQ(
-      dangling_references(cib.configuration),
+      texts(dangling_references(cib.configuration)),
       (std::vector<std::string>{"p: object gone does not exist", "lx: object nosuch does not exist",
                                 "ox: object a does not exist", "ox: object b does not exist",
                                 "ox: object c does not exist", "fencing_topology: object st does not exist",
                                 "id-ref nothing refers to an id that does not exist"}));
-  EXPECT_EQ(unknown_nodes(cib.configuration),
+  EXPECT_EQ(texts(unknown_nodes(cib.configuration)),
             std::vector<std::string>{"lx: node node9 is not known in the cluster; did you mean node1?"});
 }
 

@@ -1,18 +1,23 @@
 // read_objects: a file in the shell's language, or a CIB's XML, as single objects.
 #include <algorithm>
 
+#include "admin/edit/agents.h"
+#include "admin/edit/read_objects.h"
 #include "admin/language/comments.h"
 #include "admin/language/format.h"
+#include "admin/language/input_text.h"
 #include "admin/language/text.h"
 #include "admin/language/xml.h"
-#include "admin/operations/definitions.h"
-#include "admin/session/input_text.h"
 #include "cib/document/nearest.h"
 #include "cib/schema/upgrade.h"
-#include "cli/crm/commands/configure_files.h"
 
 namespace systole::crm {
 namespace {
+
+std::pair<std::string_view, std::string_view> split_at_colon(std::string_view word) {
+  const auto colon = std::min(word.find(':'), word.size());
+  return {word.substr(0, colon), word.substr(std::min(colon + 1, word.size()))};
+}
 
 class ObjectReader {
  public:
@@ -138,6 +143,30 @@ ReadObjects read_objects(std::string_view text, bool xml, const Configuration* c
   else
     return {{}, {decoded.error().message}, {}};
   return reader.take();
+}
+
+Result<void> add_monitor(pugi::xml_node primitive, std::string_view target, std::string_view times,
+                         Ids& used) {
+  const auto [id, given_role] = split_at_colon(target);
+  const auto [interval, timeout] = split_at_colon(times);
+  if (parse_interval(interval) <= 0)
+    return fail(Errc::kParse, "'{}' is not an interval (examples: 10s, 1min)", interval);
+  const Words words = {"monitor", std::string(target)};
+  const auto role = given_role.empty() ? std::string{} : parse_role_name(Cursor(words, 1), given_role);
+  if (!role) return fail(role.error());
+  auto operations = primitive.child("operations");
+  if (const auto owner = attr(operations, "id-ref"); !owner.empty())
+    return fail(Errc::kInvalidConfig, "{} takes its operations from {}: add the monitor there", id, owner);
+  for (const auto op : elements(operations))
+    if (attr(op, "name") == "monitor" && parse_interval(attr(op, "interval")) == parse_interval(interval))
+      return fail(Errc::kExists, "{} has a monitor with interval {} already", id, interval);
+  if (!operations) operations = add_child(primitive, "operations");
+  auto op = add_child(operations, "op", unused_id(fmt::format("{}-monitor-{}", id, interval), used));
+  set_attr(op, "name", "monitor");
+  set_attr(op, "interval", interval);
+  if (!timeout.empty()) set_attr(op, "timeout", timeout);
+  if (!role->empty()) set_attr(op, "role", *role);
+  return {};
 }
 
 }  // namespace systole::crm

@@ -250,20 +250,21 @@ Result<void> Configuration::remove_from_group(string_view group_id, string_view 
   return {};
 }
 
-std::vector<std::string> dangling_references(const Configuration& configuration, bool suggest) {
+Notes dangling_references(const Configuration& configuration, bool suggest) {
   constexpr std::size_t kMostSuggestions = 25;  // Each looks at all objects.
   std::set<std::string> known, nodes;
-  std::vector<std::string> problems;
+  Notes problems;
   const auto objects = configuration.objects();
   for (const auto object : objects)
     if (has_unique_id(object)) known.insert(std::string(attr(object, "id")));
   const auto ids = ids_in(configuration.node());
   const auto missing = [&](pugi::xml_node object, string_view id) {
     if (id.empty() || known.contains(std::string(id))) return;
-    problems.push_back(fmt::format("{}: {}", object_id(object),
-                                   suggest && problems.size() < kMostSuggestions
-                                       ? configuration.missing("object", id)
-                                       : fmt::format("object {} does not exist", id)));
+    problems.push_back({Note::Severity::kRefusal, Note::Kind::kReference, object_id(object),
+                        fmt::format("{}: {}", object_id(object),
+                                    suggest && problems.size() < kMostSuggestions
+                                        ? configuration.missing("object", id)
+                                        : fmt::format("object {} does not exist", id))});
   };
   for (const auto object : objects) {
     const Kind* kind = kind_of(object);
@@ -281,13 +282,14 @@ std::vector<std::string> dangling_references(const Configuration& configuration,
   walk(configuration.node(), [&](pugi::xml_node part) {
     const auto id = attr(part, "id-ref");
     if (!id.empty() && !ids.contains(std::string(id)))
-      problems.push_back(fmt::format("id-ref {} refers to an id that does not exist", id));
+      problems.push_back({Note::Severity::kRefusal, Note::Kind::kReference, "",
+                          fmt::format("id-ref {} refers to an id that does not exist", id)});
   });
   return problems;
 }
 
-std::vector<std::string> unknown_nodes(const Configuration& configuration) {
-  std::vector<std::string> problems;
+Notes unknown_nodes(const Configuration& configuration) {
+  Notes problems;
   Words names;
   for (const auto node : configuration.section("nodes").children("node")) names.push_back(object_id(node));
   std::set<string_view> remote;  // Remote and guest nodes go by the name of a resource, or of its attribute.
@@ -297,8 +299,9 @@ std::vector<std::string> unknown_nodes(const Configuration& configuration) {
   });
   const auto check = [&](pugi::xml_node object, string_view name) {
     if (!name.empty() && !configuration.find_node(name) && !remote.contains(name))
-      problems.push_back(fmt::format("{}: node {} is not known in the cluster{}", object_id(object), name,
-                                     cib::did_you_mean(name, names)));
+      problems.push_back({Note::Severity::kWarning, Note::Kind::kReference, object_id(object),
+                          fmt::format("{}: node {} is not known in the cluster{}", object_id(object), name,
+                                      cib::did_you_mean(name, names))});
   };
   for (const auto location : configuration.section("constraints").children("rsc_location")) {
     check(location, attr(location, "node"));

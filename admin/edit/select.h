@@ -3,8 +3,9 @@
 
 #include <string>
 
+#include "admin/edit/configuration.h"
+#include "admin/edit/working_copy.h"
 #include "base/result.h"
-#include "cli/crm/shell.h"
 
 namespace systole::crm {
 

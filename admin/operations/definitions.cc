@@ -7,11 +7,6 @@
 namespace systole::crm {
 namespace {
 
-std::pair<std::string_view, std::string_view> split_at_colon(std::string_view word) {
-  const auto colon = std::min(word.find(':'), word.size());
-  return {word.substr(0, colon), word.substr(std::min(colon + 1, word.size()))};
-}
-
 // What a definition takes away without naming it.
 void warn_of_side_effects(const Object& object, const Configuration& configuration, const IdIndex& ids,
                           Words& warnings) {
@@ -39,10 +34,10 @@ void warn_of_side_effects(const Object& object, const Configuration& configurati
 // A type alone is one of heartbeat's or, where it has none of that name, of whoever has.
 void Definitions::find_provider(pugi::xml_node primitive) {
   const std::string type(attr(primitive, "type"));
-  const auto& agent = shell_.agent("ocf", "heartbeat", type);
+  const auto& agent = workspace_.agent("ocf", "heartbeat", type);
   if (agent || agent.error().code != Errc::kNotFound) return;
   const auto [entry, first_time] = providers_.emplace(type, "heartbeat");
-  if (const auto session = shell_.session(); session && first_time)
+  if (const auto session = workspace_.session(); session && first_time)
     for (const auto& provider : (*session)->agent_providers("ocf").value_or(Words{})) {
       const Words types = (*session)->agent_types("ocf", provider).value_or(Words{});
       if (entry->second == "heartbeat" && std::ranges::find(types, type) != types.end())
@@ -55,10 +50,10 @@ const ConfiguredNodes& Definitions::configured_nodes() {
   if (configured_) return *configured_;
   configured_.emplace();
   // A shadow is a copy of the cluster's configuration; a file may be any cluster's.
-  const auto choice = shell_.cluster_choice();
+  const auto choice = workspace_.cluster_choice();
   if (!choice.file.empty()) return *configured_;
   const auto info =
-      shell_.context().open(choice).and_then([](const auto& session) { return session->info(); });
+      workspace_.context().open(choice).and_then([](const auto& session) { return session->info(); });
   if (!info || info->nodes.empty()) return *configured_;
   configured_->emplace();
   for (const auto& node : info->nodes) (*configured_)->emplace(node.name, std::to_string(node.id));
@@ -83,8 +78,11 @@ Result<bool> Definitions::fit(const Object& object, const Configuration& configu
   warn_of_side_effects(object, configuration, ids, warnings);
   for (const auto& warning : warnings) {
     if (++warned_ <= kMostWarnings)
-      shell_.warn(where.empty() ? warning : fmt::format("{}: {}", where, warning));
-    if (warned_ == kMostWarnings + 1) shell_.warn("further warnings about this text are not shown");
+      notes_.push_back({Note::Severity::kWarning, Note::Kind::kDefinition, "",
+                        where.empty() ? warning : fmt::format("{}: {}", where, warning)});
+    if (warned_ == kMostWarnings + 1)
+      notes_.push_back({Note::Severity::kWarning, Note::Kind::kDefinition, "",
+                        "further warnings about this text are not shown"});
   }
   if (!fitted) return fail(fitted.error());
   return wanted;
@@ -95,30 +93,6 @@ void note_origin(WorkingCopy& copy, const Object& object, const std::string& whe
   copy.origins[object_id(object.node())] = where;
   if (object.kind->keyword != "property") return;
   for (const auto pair : object.node().children("nvpair")) copy.origins.emplace(attr(pair, "name"), where);
-}
-
-Result<void> add_monitor(pugi::xml_node primitive, std::string_view target, std::string_view times,
-                         Ids& used) {
-  const auto [id, given_role] = split_at_colon(target);
-  const auto [interval, timeout] = split_at_colon(times);
-  if (parse_interval(interval) <= 0)
-    return fail(Errc::kParse, "'{}' is not an interval (examples: 10s, 1min)", interval);
-  const Words words = {"monitor", std::string(target)};
-  const auto role = given_role.empty() ? std::string{} : parse_role_name(Cursor(words, 1), given_role);
-  if (!role) return fail(role.error());
-  auto operations = primitive.child("operations");
-  if (const auto owner = attr(operations, "id-ref"); !owner.empty())
-    return fail(Errc::kInvalidConfig, "{} takes its operations from {}: add the monitor there", id, owner);
-  for (const auto op : elements(operations))
-    if (attr(op, "name") == "monitor" && parse_interval(attr(op, "interval")) == parse_interval(interval))
-      return fail(Errc::kExists, "{} has a monitor with interval {} already", id, interval);
-  if (!operations) operations = add_child(primitive, "operations");
-  auto op = add_child(operations, "op", unused_id(fmt::format("{}-monitor-{}", id, interval), used));
-  set_attr(op, "name", "monitor");
-  set_attr(op, "interval", interval);
-  if (!timeout.empty()) set_attr(op, "timeout", timeout);
-  if (!role->empty()) set_attr(op, "role", *role);
-  return {};
 }
 
 }  // namespace systole::crm

@@ -4,9 +4,9 @@
 #include <optional>
 #include <set>
 
+#include "admin/language/input_text.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "admin/session/local_agents.h"
 #include "cib/document/path_cost.h"
 #include "cib/document/portable.h"
@@ -140,6 +140,9 @@ ClusterInfo plain(const ipc::Status& s) {
   info.state = s.state();
   info.ring_state = s.ring_state();
   info.synced = s.synced();
+  info.read_only = s.read_only();
+  info.partial_view = s.partial_view();
+  info.warnings = {s.warnings().begin(), s.warnings().end()};
   info.shutting_down = s.shutting_down();
   info.token_rotation_us = s.token_rotation_us();
   info.worst_delay_us = s.worst_delay_us();

@@ -1,7 +1,8 @@
 #include "admin/session/nvpairs.h"
 
+#include "admin/language/input_text.h"
 #include "admin/session/document_session.h"
-#include "admin/session/input_text.h"
+#include "cib/document/aliases.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -17,9 +18,15 @@ std::vector<Pair> find_pairs(const cib::Document& document, const PairPlace& pla
   }
   for (const pugi::xml_node set : parent.children(place.set_tag.c_str())) {
     if (!set_id.empty() && set_id != set.attribute("id").value()) continue;
-    for (const pugi::xml_node pair : set.children("nvpair")) {
-      if (!name.empty() && name != pair.attribute("name").value()) continue;
+    const auto all = set.children("nvpair");
+    const std::size_t first = found.size();
+    for (const pugi::xml_node pair :
+         name.empty() ? std::vector(all.begin(), all.end()) : cib::pairs_of_option(set, name)) {
       if (!pair_id.empty() && pair_id != pair.attribute("id").value()) continue;
+      if (!name.empty() && found.size() > first && found[first].name != pair.attribute("name").value()) {
+        found[first].overridden.emplace_back(pair.attribute("id").value());
+        continue;
+      }
       found.push_back({pair.attribute("id").value(), set.attribute("id").value(),
                        pair.attribute("name").value(), pair.attribute("value").value()});
     }
@@ -67,9 +74,14 @@ Result<Pair> set_pair(Session& session, const cib::Document& document, const Pai
   }
   at = add(at, place.set_tag.c_str());
   set(at, "id", pair.set);
+  for (const std::string& id : pair.overridden) {
+    const pugi::xml_node alias = add(at, "nvpair");
+    set(alias, "id", id);
+    set(alias, "value", pair.value);
+  }
   at = add(at, "nvpair");
   set(at, "id", pair.id);
-  set(at, "name", name);
+  set(at, "name", pair.name);
   set(at, "value", pair.value);
   cib::Op op;
   op.kind = cib::Op::Kind::kModify;
@@ -82,9 +94,10 @@ Result<Pair> set_pair(Session& session, const cib::Document& document, const Pai
 
 Result<void> delete_pair(Session& session, const Pair& pair) {
   cib::Op op;
-  op.kind = cib::Op::Kind::kDelete;
-  op.xpath = fmt::format("/cib/configuration//*[@id={}]/nvpair[@id={}]", xpath_literal(pair.set),
-                         xpath_literal(pair.id));
+  op.kind = pair.overridden.empty() ? cib::Op::Kind::kDelete : cib::Op::Kind::kDeleteAll;
+  std::string ids = xpath_literal(pair.id);
+  for (const std::string& id : pair.overridden) ids += " or @id=" + xpath_literal(id);
+  op.xpath = fmt::format("/cib/configuration//*[@id={}]/nvpair[@id={}]", xpath_literal(pair.set), ids);
   if (const auto done = session.cib(std::move(op)); !done) return fail(done.error());
   return {};
 }

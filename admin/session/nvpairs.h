@@ -24,6 +24,7 @@ struct PairPlace {
 
 struct Pair {
   std::string id, set, name, value;
+  std::vector<std::string> overridden = {};  // Ids of the pairs beside it that are other names of its option.
 };
 
 // Pairs named `name` (empty: all) in the sets of `place`; only in set `set_id` and with id `pair_id` if

@@ -2,9 +2,9 @@
 
 #include <cstdlib>
 
+#include "admin/language/input_text.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "admin/session/live_session.h"
 #include "ipc/systole.pb.h"
 

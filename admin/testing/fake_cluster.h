@@ -3,6 +3,8 @@
 #pragma once
 
 #include "admin/session/document_session.h"
+#include "cib/acl/rights.h"
+#include "cib/document/values.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::crm {
@@ -54,7 +56,14 @@ class FakeClusterSession : public cli::DocumentSession {
     return cib({}, false).and_then([](const std::string& xml) { return cib::Document::parse(xml); });
   }
   Result<std::vector<cli::FenceEvent>> fence_history() override { return cluster_.fencing; }
-  Result<cli::ClusterInfo> info(bool) override { return cluster_.info; }
+  Result<cli::ClusterInfo> info(bool) override {
+    cli::ClusterInfo info = cluster_.info;
+    if (author_ == "root" || !cib::is_true(cli::property(cluster_.document, "enable-acl"))) return info;
+    const auto permissions = cib::acl::permissions_of(cluster_.document, {author_, {}});
+    info.read_only = cib::acl::is_read_only(permissions);
+    info.partial_view = cib::acl::has_partial_view(permissions, cluster_.document);
+    return info;
+  }
 
   Result<std::vector<cli::JournalVersion>> history(unsigned most) override {
     std::vector<cli::JournalVersion> versions;

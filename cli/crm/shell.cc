@@ -26,9 +26,7 @@ std::string_view behind_word(std::string_view raw) {
 
 }  // namespace
 
-bool WorkingCopy::changed() const { return !same_tree(base.root(), mine.root()); }
-
-Shell::Shell(cli::Context& context) : context_(context), path_{&root_level()}, file_(context.choice.file) {
+Shell::Shell(cli::Context& context) : Workspace(context), path_{&root_level()} {
   options_.editor = context.variable("EDITOR");
   options_.pager = context.variable("PAGER");
   constexpr long kNarrowest = 40;
@@ -39,11 +37,11 @@ Shell::Shell(cli::Context& context) : context_(context), path_{&root_level()}, f
 
 // -- Output.
 
-void Shell::out(std::string_view text) { context_.console->out(text); }
+void Shell::out(std::string_view text) { context().console->out(text); }
 
 bool Shell::error_in(std::string_view where, std::string_view message) {
-  context_.console->flush();
-  context_.console->err(fmt::format("ERROR: {}{}{}\n", where, where.empty() ? "" : ": ", message));
+  context().console->flush();
+  context().console->err(fmt::format("ERROR: {}{}{}\n", where, where.empty() ? "" : ": ", message));
   return false;
 }
 
@@ -53,17 +51,25 @@ bool Shell::error_at_word(std::size_t words_left, std::string_view message) {
   return error_in(line_ == nullptr ? "" : std::to_string(line_->line_of_word(words_left)), message);
 }
 
-bool Shell::error_at_origin(const WorkingCopy& copy, std::string_view message) {
-  // A message begins with the object's id, or names it or the property among its first words.
-  std::string_view rest = message;
-  for (int word = 0; word < 4 && !rest.empty(); ++word) {
-    const auto end = std::min(rest.find_first_of(" :=,'\""), rest.size());
-    if (const auto origin = copy.origins.find(rest.substr(0, end)); origin != copy.origins.end())
-      return error_in(origin->second, message);
-    if (rest.substr(end).starts_with(':')) break;
-    rest.remove_prefix(std::min(rest.find_first_not_of(" =,'\"", end), rest.size()));
+bool Shell::report(const Notes& notes, const WorkingCopy* copy) {
+  for (const Note& note : abridged(notes)) {
+    const std::string origin = copy == nullptr ? "" : copy->origin_of(note);
+    const char* way_out = note.kind == Note::Kind::kActive       ? ", or --force"
+                          : note.kind == Note::Kind::kValidation ? " (crm -F makes the change all the same)"
+                                                                 : "";
+    if (note.severity == Note::Severity::kWarning)
+      warn(note.text);
+    else if (origin.empty())
+      error(note.text + way_out);
+    else
+      error_in(origin, note.text + way_out);
   }
-  return error(message);
+  return !refuses(notes);
+}
+
+void Shell::tell_outcome(const Notes& notes) {
+  for (const Note& note : notes)
+    if (note.severity == Note::Severity::kInfo) info(note.text);
 }
 
 bool Shell::overrides(std::string_view objection, std::string_view remedy, bool force) {
@@ -73,11 +79,11 @@ bool Shell::overrides(std::string_view objection, std::string_view remedy, bool 
 }
 
 void Shell::warn(std::string_view message) {
-  context_.console->flush();
-  context_.console->err(fmt::format("WARNING: {}\n", message));
+  context().console->flush();
+  context().console->err(fmt::format("WARNING: {}\n", message));
 }
 
-void Shell::info(std::string_view message) { context_.console->out(fmt::format("INFO: {}\n", message)); }
+void Shell::info(std::string_view message) { context().console->out(fmt::format("INFO: {}\n", message)); }
 
 bool Shell::usage(const Invocation& call) {
   return error(fmt::format("usage: {} {}", call.command.name, call.command.usage));
@@ -86,64 +92,28 @@ bool Shell::usage(const Invocation& call) {
 bool Shell::ask(std::string_view question) {
   if (options_.force) return true;
   if (!interactive || !ask_line) return false;
-  context_.console->flush();
+  context().console->flush();
   const auto answer = ask_line(fmt::format("{} (y/n)? ", question));
   return answer && (equal_ignoring_case(*answer, "y") || equal_ignoring_case(*answer, "yes"));
 }
 
 // -- Session and working copy.
 
-Result<cli::Session*> Shell::session() {
-  if (!session_) {
-    auto opened = context_.session();
-    if (!opened) return fail(opened.error());
-    session_ = std::move(*opened);
-  }
-  return session_.get();
-}
-
-bool Shell::live() {
-  auto opened = session();
-  return opened && (*opened)->place() == cli::Session::Place::kLive;
-}
-
-Result<cib::Document> Shell::fresh_document() {
-  auto opened = session();
-  if (!opened) return fail(opened.error());
-  if ((*opened)->place() == cli::Session::Place::kLive) return (*opened)->document();
-  auto again = context_.session();
-  auto document = again ? (*again)->document() : Result<cib::Document>(fail(again.error()));
-  // A pipe can be read only once: what was read from it holds.
-  if (!document) return (*opened)->document();
-  session_ = std::move(*again);
-  return document;
-}
-
 void Shell::use_shadow(const std::string& name, bool keep_changes) {
-  context_.choice.shadow = name;
-  context_.choice.file = name.empty() ? file_ : std::string{};
-  session_.reset();
+  switch_to_shadow(name);
   if (!keep_changes || !changed()) working_.reset();
 }
 
-cli::SessionChoice Shell::cluster_choice() const {
-  auto choice = context_.choice;
-  choice.shadow.clear();
-  choice.file = file_;
-  return choice;
-}
-
 void Shell::forget_old() {
+  forget_missing_agents();
   if (!changed()) working_.reset();
-  std::erase_if(agents_, [](const auto& entry) { return !entry.second; });
 }
 
 Result<WorkingCopy*> Shell::working() {
   if (!working_) {
     auto document = fresh_document();
     if (!document) return fail(document.error());
-    auto mine = document->clone();
-    working_.emplace(WorkingCopy{std::move(*document), std::move(mine)});
+    working_ = WorkingCopy::of(std::move(*document));
   }
   return &*working_;
 }
@@ -158,12 +128,24 @@ bool Shell::commit(bool force) {
 bool Shell::change(const std::function<Result<void>(Configuration&)>& edit) {
   auto document = fresh_document();
   if (!document) return error(document.error());
-  auto mine = document->clone();
-  WorkingCopy copy{std::move(*document), std::move(mine)};
-  Configuration configuration(copy.mine.root());
-  if (auto done = edit(configuration); !done) return error(done.error());
-  if (!copy.changed()) return true;
-  return commit_copy(*this, copy, options_.force, false);
+  Change change{WorkingCopy::of(std::move(*document))};
+  Configuration configuration = change.configuration();
+  const auto done = edit(configuration);
+  return done ? carry_out(change) : error(done.error());
+}
+
+bool Shell::perform(const Operation& operation) {
+  auto change = fresh_document().and_then(
+      [&](cib::Document live) { return prepare(*this, std::move(live), operation); });
+  return change ? carry_out(*change) : error(change.error());
+}
+
+bool Shell::carry_out(Change& change) {
+  if (refuses(change.notes)) return report(change.notes);
+  if (change.copy.changed() && !commit_copy(*this, change.copy, options_.force, false)) return false;
+  if (auto sent = send_orders(**session(), change.orders); !sent) return error(sent.error());
+  tell_outcome(change.notes);
+  return report(change.notes);
 }
 
 bool Shell::settle(bool always) {
@@ -174,25 +156,11 @@ bool Shell::settle(bool always) {
   return waited ? true : error(waited.error());
 }
 
-const Result<Agent>& Shell::agent(const std::string& agent_class, const std::string& provider,
-                                  const std::string& type) {
-  const std::string key = agent_class + ':' + provider + ':' + type;
-  if (const auto it = agents_.find(key); it != agents_.end()) return it->second;
-  const auto read = [&]() -> Result<Agent> {
-    auto opened = session();
-    if (!opened) return fail(opened.error());
-    auto xml = (*opened)->agent_metadata(agent_class, provider, type);
-    if (!xml) return fail(xml.error());
-    return parse_metadata(*xml, agent_class, provider, type);
-  };
-  return agents_.emplace(key, read()).first->second;
-}
-
 // -- Levels.
 
 std::string Shell::prompt() const {
-  const std::string& shadow = context_.choice.shadow;
-  const std::string& file = context_.choice.file;
+  const std::string& shadow = context().choice.shadow;
+  const std::string& file = context().choice.file;
   const std::string place = !file.empty()    ? file.substr(file.rfind('/') + 1)
                             : shadow.empty() ? "live"
                                              : shadow;
@@ -239,7 +207,7 @@ bool Shell::leave_configure() {
 bool Shell::finish() {
   const bool left = leave_configure();
   if (!left) quit_ = false;
-  context_.console->flush();
+  context().console->flush();
   return left;
 }
 
@@ -309,7 +277,7 @@ bool Shell::run_statement(const LogicalLine& statement) {
   if (words->empty()) return true;
   if (interactive) forget_old();
   const bool done = run_words(*words, line);
-  context_.console->flush();
+  context().console->flush();
   return done;
 }
 
@@ -335,7 +303,7 @@ int Shell::run_once(const Words& arguments) {
   const bool done = run_words(words, join(quoted, " "));
   if (!done) forget_working();
   const bool left = !done || finish();
-  context_.console->flush();
+  context().console->flush();
   return done && left ? 0 : 1;
 }
 

@@ -13,6 +13,7 @@
 
 #include "admin/edit/agents.h"
 #include "admin/edit/configuration.h"
+#include "admin/operations/operations.h"
 #include "admin/session/context.h"
 #include "cib/document.h"
 #include "cli/crm/command.h"
@@ -32,17 +33,6 @@ struct Options {
   std::string pager;
 };
 
-// What an edit began with and what it has become.
-struct WorkingCopy {
-  cib::Document base, mine;
-  bool changed() const;
-  std::optional<IdIndex> index;  // Of `mine`, for as long as one definition follows another.
-  // For messages: where an object or a property was defined, as "line 3" of a file or "3" of a batch.
-  std::map<std::string, std::string, std::less<>> origins;
-  std::string remark;      // For the journal, behind the program's name.
-  bool rehearsed = false;  // By `commit --dry-run`: the end of a batch then commits nothing.
-};
-
 // The status section that `cibstatus` edits and `simulate` uses, with the CIB that it came in.
 struct EditedStatus {
   cib::Document cib;
@@ -50,7 +40,7 @@ struct EditedStatus {
   Words changes;
 };
 
-class Shell {
+class Shell : public Workspace {
  public:
   explicit Shell(cli::Context& context);
 
@@ -77,8 +67,9 @@ class Shell {
   bool error(const Error& e) { return error(e.message); }
   // In a batch, names the line of the word that `words_left` counts from the end of the statement.
   bool error_at_word(std::size_t words_left, std::string_view message);
-  // Names the place where the subject of `message` was defined, if `copy` knows it.
-  bool error_at_origin(const WorkingCopy& copy, std::string_view message);
+  // Prints warnings and errors, with the lines that `copy` knows. False: there is an error among them.
+  bool report(const Notes& notes, const WorkingCopy* copy = nullptr);
+  void tell_outcome(const Notes& notes);                                    // Prints the others.
   int line_number() const { return line_ == nullptr ? 0 : line_->number; }  // In a batch.
   // Whether to go on in spite of `objection`: with force it is a warning, else an error that ends in
   // `remedy`.
@@ -88,7 +79,6 @@ class Shell {
   bool usage(const Invocation& call);   // "ERROR: usage: …"
   bool ask(std::string_view question);  // Interactive only; otherwise the answer is no, with force yes.
 
-  cli::Context& context() { return context_; }
   Options& options() { return options_; }
   bool interactive = false;
   // Asks a person; set by the terminal.
@@ -96,14 +86,9 @@ class Shell {
   // Runs the person's editor on a text; set by the terminal. None: not possible here.
   std::function<Result<std::string>(const std::string& text)> edit_text;
 
-  Result<cli::Session*> session();
-  // The whole CIB as it is now. A file is read anew, where that is possible: others write it too.
-  Result<cib::Document> fresh_document();
   // Empty: the cluster (or CIB_file) again. Changes not committed yet are dropped, or kept for a commit
   // there.
   void use_shadow(const std::string& name, bool keep_changes = false);
-  cli::SessionChoice cluster_choice() const;  // The cluster or file, whatever shadow is in use.
-  bool live();                                // The session is a running cluster's.
 
   // The working copy of the configure level; read from the cluster at first use.
   Result<WorkingCopy*> working();
@@ -113,11 +98,11 @@ class Shell {
 
   // One change outside of `configure`: on a copy of its own, committed at once. False: said why.
   bool change(const std::function<Result<void>(Configuration&)>& edit);
+  // The same for an operation of admin/.
+  bool perform(const Operation& operation);
+  bool carry_out(Change& change);
   // After a change: with -w, until the cluster has nothing to do.
   bool settle(bool always = false);
-
-  const Result<Agent>& agent(const std::string& agent_class, const std::string& provider,
-                             const std::string& type);
 
   std::optional<EditedStatus>& edited_status() { return edited_status_; }
 
@@ -135,13 +120,11 @@ class Shell {
   // A person may sit here for days: without changes of their own they see what there is now.
   void forget_old();
 
-  cli::Context& context_;
   Options options_;
   std::vector<const Level*> path_;
-  std::unique_ptr<cli::Session> session_;
-  std::string file_;  // CIB_file, also while a shadow is in use.
+
   std::optional<WorkingCopy> working_;
-  std::map<std::string, Result<Agent>> agents_;
+
   bool quit_ = false;
   bool one_shot_ = false;
   std::optional<EditedStatus> edited_status_;

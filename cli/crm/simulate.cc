@@ -88,14 +88,4 @@ bool run_scores(Shell& shell, const Invocation&) {
   return true;
 }
 
-std::optional<std::string> find_running(Shell& shell, const std::vector<std::string>& resources) {
-  if (resources.empty() || !shell.live()) return std::nullopt;
-  const auto document = (*shell.session())->document();
-  if (!document) return std::nullopt;
-  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
-  for (const auto& id : resources)
-    if (!places_of(status, id).empty()) return id;
-  return std::nullopt;
-}
-
 }  // namespace systole::crm

@@ -9,7 +9,5 @@ bool run_simulate(Shell& shell, const Invocation& call);
 // Shows what would happen in `document`. `words`: scores, utilization, actions, nograph, v...
 bool simulate_document(Shell& shell, const Invocation& call, cib::Document document, bool execute);
 bool run_scores(Shell& shell, const Invocation& call);
-// The first of them that runs, or may run, in the cluster; none: nowhere, or this is no running cluster.
-std::optional<std::string> find_running(Shell& shell, const std::vector<std::string>& resources);
 
 }  // namespace systole::crm

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <fstream>
 
+#include "admin/language/input_text.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "admin/session/node_list.h"
 #include "cib/document/portable.h"
 #include "cli/testing/tools_test_support.h"

@@ -1,6 +1,6 @@
 // crm_diff: the patch between two CIBs, and its application.
+#include "admin/language/input_text.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "cib/ops/ops.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"

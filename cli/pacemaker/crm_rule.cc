@@ -1,6 +1,6 @@
 // crm_rule: whether a rule's date expression is in effect. pcs asks it which constraints have expired.
+#include "admin/language/input_text.h"
 #include "admin/session/document_session.h"
-#include "admin/session/input_text.h"
 #include "cib/rules/rules.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"

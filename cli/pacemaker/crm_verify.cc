@@ -1,6 +1,6 @@
 // crm_verify: is this configuration valid, and would the cluster act on it?
+#include "admin/language/input_text.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "cib/document/check.h"
 #include "cib/schema/schema.h"
 #include "cli/tool/options.h"

@@ -1,3 +1,4 @@
+#include "admin/checks/validation.h"
 #include "admin/session/document_session.h"
 #include "admin/session/nvpairs.h"
 #include "cli/pacemaker/crm_resource.h"
@@ -32,6 +33,26 @@ int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node 
   return 0;  // As the original: agents look at the output only.
 }
 
+// Tries `edit` on a copy, and asks the agents of running resources about the result.
+Result<void> guard_parameters(const ResourceCall& call, const cib::Document& document,
+                              const std::function<void(Session&)>& edit) {
+  if (call.force || call.parsed.has("meta") || call.session.place() != Session::Place::kLive ||
+      run_by_agent())
+    return {};
+  cib::Document changed = document.clone();
+  edit(*memory_session(changed, call.context.paths, call.context.name));
+  cib::Document after = document.clone();  // Without the session's marks on <cib>, which ACLs may forbid.
+  after.root().remove_child("configuration");
+  after.root().prepend_copy(changed.section("configuration"));
+  crm::Workspace workspace(call.context, &call.session);
+  for (const crm::Note& note : crm::validate_changes(workspace, document, after)) {
+    if (note.severity == crm::Note::Severity::kError)
+      return fail(Errc::kInvalidConfig, "{} (--force makes the change all the same)", note.text);
+    call.err(fmt::format("{}: warning: {}\n", call.context.name, note.text));
+  }
+  return {};
+}
+
 int set_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
                   const std::string& name) {
   if (!call.parsed.has("parameter-value")) return call.usage("--set-parameter needs --parameter-value");
@@ -42,9 +63,11 @@ int set_parameter(const ResourceCall& call, const cib::Document& document, pugi:
                      call.parsed.value("parameter-value"), call.force);
     if (!allowed) return report(call.context, allowed.error(), call.xml);
   }
-  const auto done =
-      set_pair(call.session, document, place_of(call, resource), name, call.parsed.value("parameter-value"),
-               call.parsed.value("set-name"), call.parsed.value("nvpair"));
+  const auto set_in = [&](Session& session) {
+    return set_pair(session, document, place_of(call, resource), name, call.parsed.value("parameter-value"),
+                    call.parsed.value("set-name"), call.parsed.value("nvpair"));
+  };
+  const auto done = guard_parameters(call, document, set_in).and_then([&] { return set_in(call.session); });
   if (!done) return report(call.context, done.error(), call.xml);
   if (!call.quiet) {
     call.out(fmt::format("Set '{}' option: id={} set={} name={} value={}\n",
@@ -59,7 +82,10 @@ int erase_parameter(const ResourceCall& call, const cib::Document& document, pug
   const auto pairs = find_pairs(document, place_of(call, resource), name, call.parsed.value("set-name"),
                                 call.parsed.value("nvpair"));
   for (const Pair& pair : pairs) {
-    if (const auto done = delete_pair(call.session, pair); !done)
+    const auto delete_in = [&](Session& session) { return delete_pair(session, pair); };
+    if (const auto done =
+            guard_parameters(call, document, delete_in).and_then([&] { return delete_in(call.session); });
+        !done)
       return report(call.context, done.error(), call.xml);
     if (!call.quiet) {
       call.out(fmt::format("Deleted '{}' option: id={} name={}\n",

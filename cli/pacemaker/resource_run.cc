@@ -1,90 +1,35 @@
 // The agent run by hand, on this node, outside the cluster.
+#include "admin/session/agent_call.h"
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
 #include "admin/session/secret_files.h"
 #include "base/ocf.h"
+#include "cib/document/values.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/output.h"
-#include "lrmd/invocation.h"
-#include "lrmd/secrets/secret.h"
-#include "lrmd/systemd/unit_files.h"
 
 namespace systole::cli {
 namespace {
 
-struct Agent {
-  std::string agent_class, provider, type, instance;
-  std::vector<Found> parameters;
-  std::string name() const { return agent_class + ":" + (provider.empty() ? "" : provider + ":") + type; }
-};
-
-std::vector<std::string> environment(const ResourceCall& call, const Agent& agent,
-                                     const std::string& action) {
-  std::vector<std::string> all{"OCF_ROOT=" + call.context.paths.ocf_root,
-                               "OCF_RA_VERSION_MAJOR=1",
-                               "OCF_RA_VERSION_MINOR=1",
-                               "OCF_RESOURCE_INSTANCE=" + agent.instance,
-                               "OCF_RESOURCE_PROVIDER=" + agent.provider,
-                               "OCF_RESOURCE_TYPE=" + agent.type,
-                               std::string("OCF_RESKEY_crm_feature_set=") + lrmd::kAgentFeatureSet,
-                               "OCF_RESKEY_CRM_meta_timeout=20000",
-                               "OCF_RESKEY_CRM_meta_name=" + action,
-                               "OCF_EXIT_REASON_PREFIX=ocf-exit-reason:"};
-  for (const Found& p : agent.parameters) all.push_back(fmt::format("OCF_RESKEY_{}={}", p.name, p.value));
-  // Agents call the tools: they must find the same cluster.
-  const Paths& paths = call.context.paths;
-  lrmd::Environment inherited;
-  for (const auto& [name, value] : call.context.environment) {
-    if (!name.starts_with("OCF_") || name.starts_with("OCF_TRACE_")) inherited.emplace(name, value);
-  }
-  if (file_exists(lrmd::merged_sbin(paths))) inherited.try_emplace("HA_SBIN_DIR", lrmd::merged_sbin(paths));
-  for (const auto& [name, value] : lrmd::common_environment(paths, inherited))
-    all.push_back(fmt::format("{}={}", name, value));
-  return all;
-}
-
-Result<ProgramEnd> run(const ResourceCall& call, const Agent& agent, const std::string& action) {
-  const auto program = local_agent_program(call.context.paths, agent.agent_class, agent.provider, agent.type);
-  if (!program) return fail(program.error());
-  if (agent.agent_class == "heartbeat")
-    return fail(Errc::kUnsupported,
-                "Heartbeat scripts are run only by the cluster; call {} with its arguments", *program);
-  const std::string agent_class = local_class(call.context.paths, agent.agent_class, agent.type);
-  const bool script = agent_class != "ocf", unit = agent_class == "systemd";
-  // systemd's own timeouts are 90 s by default.
-  const auto limit =
-      parse_interval(call.parsed.value("timeout", unit ? "100" : "20")).value_or(Milliseconds(20000));
-  if (unit) {
-    return run_isolated({*program, action == "monitor" ? "probe" : action, lrmd::unit_name(agent.type),
-                         std::to_string(limit.count())},
-                        {}, "", limit);
-  }
-  return run_isolated({*program, script && action == "monitor" ? "status" : action},
-                      environment(call, agent, action), "", limit);
+Result<ProgramEnd> run(const ResourceCall& call, const AgentCall& agent, const std::string& action) {
+  return run_agent(call.context, agent, action, cib::parse_duration(call.parsed.value("timeout")));
 }
 
 int force(const ResourceCall& call, const std::string& command, const cib::Document& document,
           pugi::xml_node primitive) {
-  Agent agent{agent_part(document, primitive, "class"), agent_part(document, primitive, "provider"),
-              agent_part(document, primitive, "type"), primitive.attribute("id").value(),
-              effective_pairs(document, primitive, "instance_attributes")};
-  for (Found& parameter : agent.parameters) {
-    if (parameter.value != lrmd::kSecretReference) continue;
-    const auto value =
-        SecretFiles(lrmd::secrets_directory(call.context.paths)).read({agent.instance, parameter.name});
-    if (!value) return report(call.context, value.error(), call.xml);
-    parameter.value = *value;
-  }
+  cib::rules::Resolver resolver(document.root(), local_time(call.context.now()));
+  const auto configured =
+      AgentCall::of(resolver, primitive, call.session.local_node().value_or(""), call.context.paths);
+  if (!configured) return report(call.context, configured.error(), call.xml);
+  const AgentCall& agent = *configured;
   const std::string word = command.substr(std::string_view("force-").size());
   const auto ran = run(call, agent, word == "check" ? "monitor" : word);
   if (!ran) return report(call.context, ran.error(), call.xml);
   if (call.parsed.has("verbose")) {
     call.out(printable_lines(ran->output));
     call.err(printable_lines(ran->errors));
-  } else if (const auto at = ran->errors.rfind(lrmd::kReasonPrefix);
-             ran->code != 0 && at != std::string::npos) {
-    const std::string reason = ran->errors.substr(at + lrmd::kReasonPrefix.size());
-    call.err(fmt::format("crm_resource: {}\n", printable(reason.substr(0, reason.find('\n')))));
+  } else if (const std::string reason = exit_reason_of(*ran); ran->code != 0 && !reason.empty()) {
+    call.err(fmt::format("crm_resource: {}\n", printable(reason)));
   }
   call.out(fmt::format("Operation {} for {} ({}) returned {} ({})\n", command, printable(agent.instance),
                        printable(agent.name()), ran->code, ocf_text(ran->code)));
@@ -92,18 +37,18 @@ int force(const ResourceCall& call, const std::string& command, const cib::Docum
 }
 
 int validate(const ResourceCall& call) {
-  Agent agent{call.parsed.value("class", "ocf"),
-              call.parsed.value("provider"),
-              call.parsed.value("agent"),
-              "test",
-              {}};
+  AgentCall agent{call.parsed.value("class", "ocf"),
+                  call.parsed.value("provider"),
+                  call.parsed.value("agent"),
+                  "test",
+                  {}};
   std::vector<std::string> pairs = call.parsed.values("option");
   pairs.insert(pairs.end(), call.parsed.operands.begin(), call.parsed.operands.end());
   for (const std::string& pair : pairs) {
     const std::size_t equals = pair.find('=');
     if (equals == std::string::npos || equals == 0)
       return call.usage(fmt::format("\"{}\" is not NAME=VALUE", printable(pair)));
-    agent.parameters.push_back({pair.substr(0, equals), pair.substr(equals + 1), "", ""});
+    agent.parameters[pair.substr(0, equals)] = pair.substr(equals + 1);
   }
   const auto ran = run(call, agent, "validate-all");
   if (!ran) return report(call.context, ran.error(), call.xml);

@@ -4,8 +4,8 @@
 
 #include <deque>
 
+#include "admin/language/input_text.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "base/roff.h"
 #include "base/version.h"
 #include "cib/document/saved.h"

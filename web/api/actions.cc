@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "admin/language/xml.h"
-#include "cli/crm/commands/move.h"
+#include "admin/operations/operations.h"
 #include "web/api/configuration_text.h"
 #include "web/api/equivalent_command.h"
 #include "web/api/resource_form.h"
@@ -26,7 +26,7 @@ class ActionRequest {
   std::string node() {
     std::string name = members.word("node");
     if (!name.empty() && !configuration_.find_node(name)) missing_ = configuration_.missing("node", name);
-    return name;
+    return configuration_.find_node(name) ? crm::object_id(configuration_.find_node(name)) : name;
   }
   std::string required_resource() { return members.require("resource"), resource(); }
   std::string required_node() { return members.require("node"), node(); }
@@ -37,12 +37,12 @@ class ActionRequest {
     return {};
   }
 
-  // The action that runs `crm WORDS`; empty words are left out.
-  Result<Action> command(crm::Words words) const {
+  // `words` are those of the equivalent command; empty ones are left out.
+  Result<Action> action(crm::Operation operation, crm::Words words, crm::Scrutiny scrutiny = {}) const {
     if (auto good = finish(); !good) return fail(good.error());
     std::erase(words, "");
-    return Action{[words](crm::Shell& shell) { return shell.run_once(words) == 0; },
-                  [words](const cib::Document&, const Json&) { return command_line(words); }};
+    return Action{std::move(operation),
+                  [words](const cib::Document&, const Json&) { return command_line(words); }, scrutiny};
   }
 
   Members members;
@@ -56,20 +56,16 @@ class ActionRequest {
 // As `crm configure edit` with an editor that produces `edited`.
 Result<Action> text_action(const cib::Document& live, const ConfigurationText& edited, bool force,
                            bool from_form) {
-  auto prepared = prepare_edit(live, edited);
-  if (!prepared) return fail(prepared.error());
-  const auto edit = std::make_shared<TextEdit>(std::move(*prepared));
+  auto edit = prepare_edit(live, edited);
+  if (!edit) return fail(edit.error());
   if (from_form)
     for (crm::Object& object : edit->read.objects)
       object.line = 0;  // A form has no lines for messages to name.
-  const auto run = [edit, force](crm::Shell& shell) {
-    return crm::put_read_objects(shell, edit->read, crm::Configuration::Put::kReplace, &edit->replaced,
-                                 crm::Definitions::From::kEditor) &&
-           shell.commit(force);
-  };
-  return Action{run, [force](const cib::Document& before, const Json& difference) {
+  return Action{std::move(*edit),
+                [force](const cib::Document& before, const Json& difference) {
                   return edit_command(before, difference, force);
-                }};
+                },
+                {force, true}};
 }
 
 Result<Action> read_create(ActionRequest& request) {
@@ -117,25 +113,40 @@ Result<Action> read_text(ActionRequest& request) {
   return text_action(request.live, edited, force, false);
 }
 
-Result<Action> read_move(ActionRequest& request, const char* verb) {
-  const std::string lifetime = request.members.word("lifetime");
-  auto action = request.command({"resource", verb, request.required_resource(), request.node(), lifetime});
-  // The shell would take any other word for a node or for `force`.
-  if (const auto length = crm::parse_lifetime(lifetime); action && !lifetime.empty() && !length)
-    return fail(Errc::kInvalidConfig, "{}", length.error().message);
+Result<Action> read_role(ActionRequest& request, bool start) {
+  const std::string id = request.required_resource();
+  return request.action(crm::SetMeta{{id}, "target-role", start ? "Started" : "Stopped"},
+                        {"resource", start ? "start" : "stop", id});
+}
+
+Result<Action> read_move(ActionRequest& request, bool ban) {
+  const std::string lifetime = request.members.word("lifetime"), id = request.required_resource(),
+                    node = request.node();
+  const auto parsed = crm::parse_lifetime(lifetime);
+  const auto length = parsed ? std::optional(*parsed) : std::nullopt;
+  auto action = ban ? request.action(crm::Ban{id, node, length}, {"resource", "ban", id, node, lifetime})
+                    : request.action(crm::Move{id, node, length}, {"resource", "move", id, node, lifetime});
+  if (action && !lifetime.empty() && !parsed) return fail(Errc::kInvalidConfig, "{}", parsed.error().message);
   return action;
+}
+
+Result<Action> read_clear(ActionRequest& request) {
+  const std::string id = request.required_resource();
+  return request.action(crm::ClearMoves{id}, {"resource", "clear", id});
 }
 
 // The resource may be a deleted one that still has a history.
 Result<Action> read_cleanup(ActionRequest& request) {
   if (request.members.has("node")) request.members.require("resource");
-  return request.command({"resource", "cleanup", request.members.word("resource"), request.node()});
+  const cli::Cleanup what{request.members.word("resource"), request.node()};
+  return request.action(what, {"resource", "cleanup", what.resource, what.node});
 }
 
-Result<Action> read_standby(ActionRequest& request) {
+Result<Action> read_standby(ActionRequest& request, bool on) {
   const std::string node = request.required_node();
+  if (!on) return request.action(crm::Standby{{node}, crm::Standby::State::kOff}, {"node", "online", node});
   const bool reads_as_lifetime = node == "reboot" || node == "forever";
-  return request.command({"node", "standby", node, reads_as_lifetime ? "forever" : ""});
+  return request.action(crm::Standby{{node}}, {"node", "standby", node, reads_as_lifetime ? "forever" : ""});
 }
 
 Result<Action> read_maintenance(ActionRequest& request) {
@@ -144,56 +155,55 @@ Result<Action> read_maintenance(ActionRequest& request) {
   const std::string resource = request.resource(), node = request.node();
   if (!resource.empty() && !node.empty())
     request.members.refuse("Give either \"resource\" or \"node\", not both");
-  if (!resource.empty()) return request.command({"resource", "maintenance", resource, on ? "on" : "off"});
-  if (!node.empty()) return request.command({"node", on ? "maintenance" : "ready", node});
-  return request.command({"configure", "property", fmt::format("maintenance-mode={}", on)});
+  if (!resource.empty())
+    return request.action(crm::SetMeta{{resource}, "maintenance", on ? "true" : "false"},
+                          {"resource", "maintenance", resource, on ? "on" : "off"});
+  if (!node.empty())
+    return request.action(crm::NodeMaintenance{{node}, on}, {"node", on ? "maintenance" : "ready", node});
+  return request.action(crm::ClusterMaintenance{on},
+                        {"configure", "property", fmt::format("maintenance-mode={}", on)}, {.deep = true});
 }
 
-Result<Action> read_drain(ActionRequest& request, const char* verb) {
-  return request.command({"lvs", verb, request.members.required_word("server"), request.resource()});
+Result<Action> read_drain(ActionRequest& request, bool on) {
+  const std::string server = request.members.required_word("server"), id = request.resource();
+  return request.action(crm::Drain{server, id.empty() ? crm::Words() : crm::Words{id}, on},
+                        {"lvs", on ? "drain" : "undrain", server, id});
+}
+
+Result<Action> read_fence(ActionRequest& request) {
+  const std::string node = request.required_node();
+  return request.action(crm::Fence{node}, {"node", "fence", node});
+}
+
+Result<Action> read_delete(ActionRequest& request) {
+  const std::string id = request.required_resource();
+  return request.action(crm::Delete{{id}}, {"configure", "delete", id}, {.deep = true});
+}
+
+Result<Action> read_undo(ActionRequest& request) {
+  const std::string version = request.members.word("version");
+  return request.action(crm::Undo{version}, {"configure", "undo", version});
 }
 
 using ActionReader = Result<Action> (*)(ActionRequest&);
-
 constexpr std::pair<std::string_view, ActionReader> kActions[] = {
-    {"start",
-     [](ActionRequest& r) {
-       return r.command({"resource", "start", r.required_resource()});
-     }},
-    {"stop",
-     [](ActionRequest& r) {
-       return r.command({"resource", "stop", r.required_resource()});
-     }},
-    {"move", [](ActionRequest& r) { return read_move(r, "move"); }},
-    {"ban", [](ActionRequest& r) { return read_move(r, "ban"); }},
-    {"clear",
-     [](ActionRequest& r) {
-       return r.command({"resource", "clear", r.required_resource()});
-     }},
+    {"start", [](ActionRequest& r) { return read_role(r, true); }},
+    {"stop", [](ActionRequest& r) { return read_role(r, false); }},
+    {"move", [](ActionRequest& r) { return read_move(r, false); }},
+    {"ban", [](ActionRequest& r) { return read_move(r, true); }},
+    {"clear", read_clear},
     {"cleanup", read_cleanup},
-    {"standby", read_standby},
-    {"online",
-     [](ActionRequest& r) {
-       return r.command({"node", "online", r.required_node()});
-     }},
+    {"standby", [](ActionRequest& r) { return read_standby(r, true); }},
+    {"online", [](ActionRequest& r) { return read_standby(r, false); }},
     {"maintenance", read_maintenance},
-    {"drain", [](ActionRequest& r) { return read_drain(r, "drain"); }},
-    {"undrain", [](ActionRequest& r) { return read_drain(r, "undrain"); }},
-    {"fence",
-     [](ActionRequest& r) {
-       return r.command({"node", "fence", r.required_node()});
-     }},
+    {"drain", [](ActionRequest& r) { return read_drain(r, true); }},
+    {"undrain", [](ActionRequest& r) { return read_drain(r, false); }},
+    {"fence", read_fence},
     {"create", read_create},
     {"edit", read_edit},
-    {"delete",
-     [](ActionRequest& r) {
-       return r.command({"configure", "delete", r.required_resource()});
-     }},
+    {"delete", read_delete},
     {"text", read_text},
-    {"undo",
-     [](ActionRequest& r) {
-       return r.command({"configure", "undo", r.members.word("version")});
-     }},
+    {"undo", read_undo},
 };
 
 }  // namespace

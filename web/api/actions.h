@@ -1,20 +1,19 @@
-// The actions of the console: from a request's typed members to a command of the shell.
-//
-// This table is the only way from the web into the shell. A user's text becomes an argument or a definition,
-// never a command, an option or a file name.
+// The actions of the console: from a request's typed members to an operation of admin/.
 #pragma once
 
 #include <functional>
 
-#include "cli/crm/shell.h"
+#include "admin/checks/commit.h"
+#include "admin/operations/operations.h"
 #include "web/api/json.h"
 
 namespace systole::web {
 
 struct Action {
-  std::function<bool(crm::Shell&)> run;  // False: it has told the shell why.
+  crm::Operation operation;
   // The equivalent command line, given the change as masked_difference() has it.
   std::function<std::string(const cib::Document& before, const Json& difference)> command;
+  crm::Scrutiny scrutiny = {};
 };
 
 // `request` is the body without "token". Errors: kInvalidArgument if it is malformed; kInvalidConfig if it

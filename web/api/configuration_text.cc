@@ -92,8 +92,8 @@ Result<ConfigurationText> configuration_text(const cib::Document& document, cons
   return ConfigurationText{std::move(*text), std::move(base)};
 }
 
-Result<TextEdit> prepare_edit(const cib::Document& live, const ConfigurationText& edited) {
-  TextEdit edit{crm::read_objects(edited.text, false), {}};
+Result<crm::PutObjects> prepare_edit(const cib::Document& live, const ConfigurationText& edited) {
+  crm::PutObjects edit{crm::read_objects(edited.text, false)};
   if (!edit.read.errors.empty()) return edit;
   const auto present_text = masked_text(live, "");
   if (!present_text) return fail(present_text.error());

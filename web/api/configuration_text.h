@@ -1,7 +1,7 @@
 // The configuration as crm text with masked passwords, and the way back for an edited text.
 #pragma once
 
-#include "cli/crm/commands/configure_files.h"
+#include "admin/operations/operations.h"
 #include "web/api/json.h"
 
 namespace systole::web {
@@ -14,15 +14,9 @@ struct ConfigurationText {
 // Of one object, or of all if `id` is empty. kNotFound.
 Result<ConfigurationText> configuration_text(const cib::Document& document, const std::string& id);
 
-// What crm::put_read_objects() takes.
-struct TextEdit {
-  crm::ReadObjects read;
-  std::vector<std::string> replaced;
-};
-
 // Fits an edited text to the present configuration: passwords are restored, and an object that others have
 // changed since `base` stays as they left it. kConflict if the text changes such an object too;
-// kInvalidConfig. Errors of syntax are left in TextEdit::read.
-Result<TextEdit> prepare_edit(const cib::Document& live, const ConfigurationText& edited);
+// kInvalidConfig. Errors of syntax are left in crm::PutObjects::read.
+Result<crm::PutObjects> prepare_edit(const cib::Document& live, const ConfigurationText& edited);
 
 }  // namespace systole::web

@@ -7,7 +7,7 @@
 #include "admin/language/attributes.h"
 #include "admin/language/comments.h"
 #include "admin/language/xml.h"
-#include "cli/crm/commands/configure_files.h"
+#include "admin/operations/operations.h"
 
 namespace systole::web {
 namespace {

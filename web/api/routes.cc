@@ -48,7 +48,8 @@ class Api {
     return read_overview_input(cluster).map([&](const OverviewInput& input) {
       Json json = overview(context_, input);
       json["user"] = {{"name", request.user},
-                      {"read_only", is_read_only(request.user, input.document, cluster)}};
+                      {"read_only", input.info.read_only},
+                      {"partial_view", input.info.partial_view}};
       return json;
     });
   }
@@ -125,7 +126,7 @@ class Api {
 
   Result<Json> post_confirm(const Request& request, cli::Session& cluster) {
     return parse_request_body(request.body).and_then([&](const Json& body) {
-      return confirm(context_, cluster, body);
+      return confirm(context_, cluster, request.user, body);
     });
   }
 
@@ -137,25 +138,8 @@ class Api {
     });
   }
 
-  // Asked once for each version of the configuration, because the daemon logs every refusal.
-  bool is_read_only(const std::string& user, const cib::Document& document, cli::Session& cluster) {
-    const cib::Version version{document.version().admin_epoch, document.version().epoch, 0};
-    {
-      const std::lock_guard lock(rights_mutex_);
-      if (const auto known = read_only_.find(user);
-          known != read_only_.end() && known->second.first == version)
-        return known->second.second;
-    }
-    const bool read_only = !may_change_anything(cluster);
-    const std::lock_guard lock(rights_mutex_);
-    read_only_[user] = {version, read_only};
-    return read_only;
-  }
-
   cli::Context context_;
   std::timed_mutex survey_mutex_;
-  std::mutex rights_mutex_;
-  std::map<std::string, std::pair<cib::Version, bool>> read_only_;  // By user.
 };
 
 }  // namespace

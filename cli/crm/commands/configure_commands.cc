@@ -28,12 +28,18 @@ std::optional<Configuration> edited(Shell& shell) {
   return std::nullopt;
 }
 
-bool none_running(Shell& shell, const std::vector<std::string>& resources, bool force) {
-  const auto running = find_running(shell, resources);
-  return !running ||
-         shell.overrides(
-             fmt::format("{} is still active", *running),
-             fmt::format(": to delete it, use `resource stop {}` beforehand, or --force", *running), force);
+bool edit_working(Shell& shell, const Operation& operation) {
+  const auto copy = shell.working();
+  if (!copy) return shell.error(copy.error());
+  Change change{std::move(**copy)};
+  const auto added = std::visit([&](const auto& request) { return add(shell, request, change); }, operation);
+  **copy = std::move(change.copy);
+  if (!shell.report(change.notes)) return false;
+  if (!added) return shell.error(added.error());
+  Words besides;
+  for (const Note& note : change.notes)
+    if (note.severity == Note::Severity::kInfo) besides.push_back(note.text);
+  return tell_side_effects(shell, besides);
 }
 
 bool tell_side_effects(Shell& shell, const std::vector<std::string>& notes) {
@@ -59,10 +65,11 @@ bool run_define(Shell& shell, const Invocation& call) {
   Configuration configuration((*copy)->mine.root());
   if (!(*copy)->index) (*copy)->index.emplace(configuration.node());
   const std::string line = shell.line_number() > 0 ? std::to_string(shell.line_number()) : "";
-  if (auto fitted =
-          Definitions(shell, Definitions::From::kCommand).fit(*object, configuration, *(*copy)->index, line);
-      !fitted)
-    return shell.error(fitted.error());
+  Notes warnings;
+  const auto fitted = Definitions(shell, Definitions::From::kCommand, warnings)
+                          .fit(*object, configuration, *(*copy)->index, line);
+  shell.report(warnings);
+  if (!fitted) return shell.error(fitted.error());
   if (auto put = configuration.put(*object, Configuration::Put::kCreate, *(*copy)->index); !put)
     return shell.error(put.error());
   note_origin(**copy, *object, line);
@@ -104,16 +111,7 @@ bool run_delete(Shell& shell, const Invocation& call) {
   const bool force =
       std::erase(ids, "--force") + (configuration->find("force") ? 0 : std::erase(ids, "force")) > 0;
   if (ids.empty()) return shell.usage(call);
-  std::vector<std::string> stopping;  // Not containers, whose members stay, but for bundles.
-  for (const auto& id : ids) {
-    const auto object = configuration->find(id);
-    if (!object) return shell.error(configuration->missing("object", id));
-    if (name_of(object) == "primitive" || name_of(object) == "bundle") stopping.push_back(object_id(object));
-  }
-  if (!none_running(shell, stopping, force)) return false;
-  auto also = configuration->remove(ids);
-  if (!also) return shell.error(also.error());
-  return tell_side_effects(shell, *also);
+  return edit_working(shell, Delete{ids, force || shell.options().force});
 }
 
 bool run_rename(Shell& shell, const Invocation& call) {
@@ -147,7 +145,7 @@ bool run_erase(Shell& shell, const Invocation& call) {
   if (!configuration) return false;
   std::vector<std::string> resources;
   for (const auto& resource : configuration->resources()) resources.push_back(object_id(resource));
-  if (!none_running(shell, resources)) return false;
+  if (!shell.report(check_inactive(shell, resources, shell.options().force))) return false;
   configuration->erase(!call.args.empty() && call.args[0] == "nodes");
   return true;
 }
@@ -156,7 +154,7 @@ bool run_configure_verify(Shell& shell, const Invocation&) {
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
   // What the configuration had before is judged as well: verify is about the whole.
-  return judge(shell, nullptr, (*copy)->mine, true).report(shell, *copy);
+  return shell.report(judge(shell, nullptr, (*copy)->mine, true), *copy);
 }
 
 bool run_commit(Shell& shell, const Invocation& call) {
@@ -246,13 +244,9 @@ bool run_validate_all(Shell& shell, const Invocation& call) {
   if (name_of(configuration->find(call.args[0])) != "primitive")
     return shell.error(configuration->missing("primitive", call.args[0]));
   auto copy = shell.working();
-  const auto judgement = judge(shell, nullptr, (*copy)->mine, true);
-  bool good = true;
-  for (const auto& message : judgement.errors)
-    if (message.starts_with(call.args[0] + ":")) good = shell.error(message);
-  for (const auto& message : judgement.warnings)
-    if (message.starts_with(call.args[0] + ":")) shell.warn(message);
-  return good && validate_by_agent(shell, (*copy)->mine, configuration->find(call.args[0]));
+  Notes notes = judge(shell, nullptr, (*copy)->mine, true);
+  std::erase_if(notes, [&](const Note& note) { return note.object != call.args[0]; });
+  return shell.report(notes) && validate_by_agent(shell, (*copy)->mine, configuration->find(call.args[0]));
 }
 
 }  // namespace systole::crm

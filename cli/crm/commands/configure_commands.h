@@ -6,8 +6,8 @@
 
 namespace systole::crm {
 
-// Refuses, and names it, if one of them runs; with force it warns.
-bool none_running(Shell& shell, const std::vector<std::string>& resources, bool force = false);
+// Applies Delete or PutObjects to the working copy. False: said why, and nothing was changed.
+bool edit_working(Shell& shell, const Operation& operation);
 // The working copy. None: said why.
 std::optional<Configuration> edited(Shell& shell);
 // Prints what an edit changed besides. A single command is committed first, and prints nothing if that fails.

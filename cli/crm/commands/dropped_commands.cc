@@ -70,9 +70,9 @@ void add_shared_containers(pugi::xml_node base, pugi::xml_node mine, pugi::xml_n
 // What the cluster would refuse in `after` that it did not in `before`.
 std::vector<std::string> new_dangling_references(const cib::Document& before, const cib::Document& after) {
   const auto known = dangling_references(Configuration(before.root()));
-  auto found = dangling_references(Configuration(after.root()));
-  std::erase_if(found,
-                [&](const std::string& text) { return std::ranges::find(known, text) != known.end(); });
+  Words found;
+  for (const Note& note : dangling_references(Configuration(after.root())))
+    if (std::ranges::find(known, note) == known.end()) found.push_back(note.text);
   return found;
 }
 

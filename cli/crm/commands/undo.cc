@@ -3,10 +3,6 @@
 #include <algorithm>
 #include <set>
 
-#include "admin/changes/forecast.h"
-#include "admin/changes/sides.h"
-#include "admin/edit/merge.h"
-#include "admin/language/xml.h"
 #include "cib/document/author.h"
 #include "cib/journal/notes.h"
 #include "cli/crm/commands/move.h"
@@ -14,99 +10,6 @@
 #include "report/format/output.h"
 
 namespace systole::crm {
-namespace {
-
-constexpr unsigned kUndoDepth = 1000;  // Journal entries.
-
-struct PastChange {
-  cli::JournalVersion entry;
-  Sides sides;
-};
-
-bool alters_configuration(const Sides& sides) {
-  return attr(sides.before.root(), "validate-with") != attr(sides.after.root(), "validate-with") ||
-         !same_tree(sides.before.section("configuration"), sides.after.section("configuration"));
-}
-
-// An entry without a patch is a whole CIB, which may stand for any number of changes by anybody.
-tl::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
-  const auto gap = cib::gap_in_note(entry.note);
-  return fail(Errc::kInvalidConfig,
-              "Cannot undo {}: this node has it only as a whole CIB ({}), not as one change. {}",
-              entry.version, cib::note_for_display(entry.note),
-              gap ? "Run undo on " + gap->holders : "`crm history log` lists other versions to name");
-}
-
-// The newest change that is neither the cluster's own, nor an undo, nor undone.
-Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries) {
-  std::set<std::string> undone;
-  for (const cli::JournalVersion& entry : entries) {
-    if (!entry.patch.empty()) {
-      if (cib::Author::parse(entry.author).is_cluster() || undone.erase(entry.version) > 0) continue;
-      if (std::string target = cib::Author::parse(entry.author).undoes; !target.empty()) {
-        undone.insert(std::move(target));
-        continue;
-      }
-    } else if (&entry == &entries.back()) {
-      break;  // The journal begins with a whole CIB.
-    }
-    auto sides = sides_of(session, entry.entry);
-    if (!sides) return fail(sides.error());
-    if (!alters_configuration(*sides)) continue;
-    if (entry.patch.empty()) return not_one_change(entry);
-    return PastChange{entry, std::move(*sides)};
-  }
-  return fail(Errc::kNotFound, "This node's journal has no change left to undo");
-}
-
-// After a merge several entries may have one version: the newest with a patch is the one in effect.
-Result<PastChange> named_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
-                                const std::string& version) {
-  const cli::JournalVersion* found = nullptr;
-  for (const cli::JournalVersion& entry : entries)
-    if (entry.version == version && (found == nullptr || (found->patch.empty() && !entry.patch.empty())))
-      found = &entry;
-  if (found == nullptr)
-    return fail(
-        Errc::kNotFound,
-        "Version {} is not among the newest {} entries of this node's journal; `crm history log` lists them",
-        version, kUndoDepth);
-  auto sides = sides_of(session, found->entry);
-  if (!sides) return fail(sides.error());
-  if (found->patch.empty()) return not_one_change(*found);
-  return PastChange{*found, std::move(*sides)};
-}
-
-// A three-way merge with the sides exchanged, so later changes stay and those in the way are conflicts.
-Result<cib::Document> reverted(const PastChange& change, const cib::Document& live) {
-  const auto& [before, after] = change.sides;
-  cib::Document result = live.clone();
-  std::set<std::string> disputed;
-  for (Conflict& conflict : merge_configuration(
-           after.section("configuration"), before.section("configuration"), result.section("configuration")))
-    disputed.insert(std::move(conflict.object));
-  const auto schema = [](const cib::Document& document) { return attr(document.root(), "validate-with"); };
-  if (schema(before) != schema(after)) {
-    if (schema(live) != schema(after) && schema(live) != schema(before)) disputed.insert("validate-with");
-    set_attr(result.root(), "validate-with", schema(before));
-  }
-  if (disputed.empty()) return result;
-  return fail(
-      Errc::kConflict,
-      "Cannot undo {}: a later change has altered the same part of {}. Undo that one first, or edit by hand",
-      change.entry.version, fmt::join(disputed, ", "));
-}
-
-Result<PastChange> change_to_undo(Shell& shell, const Words& versions) {
-  const auto session = shell.session();
-  if (!session) return fail(session.error());
-  const auto entries = (*session)->history(kUndoDepth);
-  if (!entries) return fail(entries.error());
-  return versions.empty() ? newest_change(**session, *entries)
-                          : named_change(**session, *entries, versions[0]);
-}
-
-}  // namespace
 
 bool run_undo(Shell& shell, const Invocation& call) {
   Words versions = call.args;
@@ -116,26 +19,18 @@ bool run_undo(Shell& shell, const Invocation& call) {
   if (shell.changed())
     return shell.error(
         "undo takes back a committed change; `commit` your changes first, or drop them with `refresh`");
-  const auto change = change_to_undo(shell, versions);
+  auto change = shell.fresh_document().and_then([&](cib::Document live) {
+    return prepare(shell, std::move(live), Undo{versions.empty() ? "" : versions[0]});
+  });
   if (!change) return shell.error(change.error());
-  auto live = shell.fresh_document();
-  if (!live) return shell.error(live.error());
-  auto result = reverted(*change, *live);
-  if (!result) return shell.error(result.error());
-
-  const cli::JournalVersion& entry = change->entry;
-  WorkingCopy copy{std::move(*live), std::move(*result)};
-  copy.remark = cib::undo_remark(entry.version);
-  if (!copy.changed())
-    return shell.error(fmt::format("Nothing of {} is in effect, so there is nothing to undo", entry.version));
-  shell.info(cli::printable(fmt::format("Undo of {}, made by {} at {}", entry.version, entry.author,
-                                        utc_text(WallTime(Seconds(entry.when))))));
+  shell.tell_outcome(change->notes);
+  WorkingCopy& copy = change->copy;
   if (dry_run) {
     const bool possible = rehearse_commit(shell, copy, shell.options().force, false);
     shell.info("Dry run: nothing was undone");
     return possible;
   }
-  shell.out(preview_text(copy.base, copy.mine, shell.context().now()));
+  show_preview(shell, copy);
   if (shell.interactive && !shell.ask("Undo it")) return false;
   shell.forget_working();
   return commit_copy(shell, copy, shell.options().force, false) && shell.settle();

@@ -13,12 +13,6 @@
 namespace systole::crm {
 namespace {
 
-Result<cib::Document> live_document(Shell& shell) {
-  auto session = shell.session();
-  if (!session) return fail(session.error());
-  return (*session)->document();
-}
-
 // The node named, or this one.
 std::optional<std::string> node_argument(Shell& shell, const Invocation& call) {
   auto session = shell.session();
@@ -45,7 +39,7 @@ std::optional<std::string> node_argument(Shell& shell, const Invocation& call) {
 std::optional<Words> node_arguments(Shell& shell, const Invocation& call) {
   Words nodes;
   if (call.args == Words{"--all"}) {
-    const auto document = live_document(shell);
+    const auto document = shell.fresh_document();
     if (!document) return shell.error(document.error()), std::nullopt;
     for (const auto& state : node_states(*document)) nodes.push_back(state.name);
     return nodes;
@@ -73,7 +67,7 @@ std::string describe_node(const NodeState& state, pugi::xml_node node) {
 }
 
 bool run_show(Shell& shell, const Invocation& call) {
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   bool any = call.args.empty();
   const Configuration configuration(document->root());
@@ -86,7 +80,7 @@ bool run_show(Shell& shell, const Invocation& call) {
 }
 
 bool run_status(Shell& shell, const Invocation& call) {
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   for (const auto state : elements(document->section("status"))) {
     if (name_of(state) != "node_state") continue;
@@ -105,18 +99,6 @@ bool run_server(Shell& shell, const Invocation& call) {
   return nodes.has_value();
 }
 
-// In one commit, so that resources do not move from one of the nodes to the next.
-bool change_attribute(Shell& shell, const Words& nodes, const char* name, const char* value) {
-  return shell.change([&](Configuration& configuration) -> Result<void> {
-    for (const auto& node : nodes) {
-      const auto element = configuration.find_node(node);
-      if (!element) return fail(Errc::kNotFound, "node {} does not exist in the cluster", node);
-      set_node_attribute(configuration, element, "instance_attributes", name, value);
-    }
-    return {};
-  });
-}
-
 bool run_standby(Shell& shell, const Invocation& call) {
   Invocation rest{call.command, call.args, call.raw};
   bool until_reboot = false;
@@ -125,37 +107,24 @@ bool run_standby(Shell& shell, const Invocation& call) {
     rest.args.pop_back();
   }
   const auto nodes = node_arguments(shell, rest);
-  if (!nodes || (!until_reboot && !change_attribute(shell, *nodes, "standby", "on"))) return false;
-  for (const auto& node : *nodes) {
-    if (until_reboot)
-      if (auto done = (*shell.session())->set_attribute(node, "standby", "on"); !done)
-        return shell.error(done.error());
-    shell.info(fmt::format("standby node {}", node));
-  }
-  return shell.settle();
+  return nodes &&
+         shell.perform(Standby{*nodes, until_reboot ? Standby::State::kUntilReboot : Standby::State::kOn}) &&
+         shell.settle();
 }
 
 bool run_online(Shell& shell, const Invocation& call) {
   const auto nodes = node_arguments(shell, call);
-  if (!nodes || !change_attribute(shell, *nodes, "standby", "off")) return false;
-  for (const auto& node : *nodes) {
-    // A standby until reboot would still hold.
-    if (auto set = (*shell.session())->attributes("standby", node); set && !set->empty())
-      if (auto done = (*shell.session())->delete_attribute(node, "standby"); !done)
-        return shell.error(done.error());
-    shell.info(fmt::format("online node {}", node));
-  }
-  return shell.settle();
+  return nodes && shell.perform(Standby{*nodes, Standby::State::kOff}) && shell.settle();
 }
 
 bool run_maintenance(Shell& shell, const Invocation& call) {
   const auto nodes = node_arguments(shell, call);
-  return nodes && change_attribute(shell, *nodes, "maintenance", "true") && shell.settle();
+  return nodes && shell.perform(NodeMaintenance{*nodes, true}) && shell.settle();
 }
 
 bool run_ready(Shell& shell, const Invocation& call) {
   const auto nodes = node_arguments(shell, call);
-  return nodes && change_attribute(shell, *nodes, "maintenance", "false") && shell.settle();
+  return nodes && shell.perform(NodeMaintenance{*nodes, false}) && shell.settle();
 }
 
 bool run_attribute(Shell& shell, const Invocation& call) {
@@ -191,10 +160,7 @@ bool run_fence(Shell& shell, const Invocation& call) {
   if (!node) return false;
   if (shell.interactive && !shell.ask(fmt::format("Fencing {} powers it off at once. Do it", *node)))
     return false;
-  auto done = (*shell.session())->fence(*node, "reboot", Milliseconds(0));
-  if (!done) return shell.error(done.error());
-  shell.info(fmt::format("{} was fenced", *node));
-  return true;
+  return shell.perform(Fence{*node});
 }
 
 bool run_clearstate(Shell& shell, const Invocation& call) {
@@ -215,7 +181,7 @@ bool run_delete(Shell& shell, const Invocation& call) {
   if (call.args.size() != 1) return shell.usage(call);
   const auto node = node_argument(shell, call);
   if (!node) return false;
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   for (const auto& state : node_states(*document)) {
     if (state.name != *node) continue;

@@ -22,63 +22,8 @@
 namespace systole::crm {
 namespace {
 
-Result<cib::Document> live_document(Shell& shell) {
-  auto session = shell.session();
-  if (!session) return fail(session.error());
-  return (*session)->document();
-}
-
-// A set must stay if another resource shares it, or if a user may have the right to its pairs only.
-bool may_remove_set(const Configuration& configuration, pugi::xml_node set) {
-  return !configuration.node().find_node([&](pugi::xml_node node) {
-    if (name_of(node) != "acl_permission") return attr(node, "id-ref") == attr(set, "id");
-    return attr(node, "xpath").find("nvpair") != std::string_view::npos ||
-           attr(node, "object-type") == "nvpair";
-  });
-}
-
-// Members that say otherwise would win over their container: what they say is taken away.
-void clear_members(const Configuration& configuration, pugi::xml_node resource, std::string_view name,
-                   std::vector<std::string>& cleared) {
-  for (auto member : elements(resource)) {
-    if (!is_resource(member)) continue;
-    for (auto set : elements(member)) {
-      if (name_of(set) != "meta_attributes" || !set.remove_child(find_nvpair(set, name))) continue;
-      cleared.emplace_back(attr(member, "id"));
-      if (!set.first_child() && may_remove_set(configuration, set)) member.remove_child(set);
-    }
-    clear_members(configuration, member, name, cleared);
-  }
-}
-
-// A tag stands for the resources in it.
-Words without_tags(const Configuration& configuration, const Words& ids) {
-  Words resources;
-  for (const auto& id : ids) {
-    const auto tag = configuration.find("tag:" + id);
-    if (!tag) resources.push_back(id);
-    for (const auto ref : tag.children("obj_ref"))
-      if (configuration.find_resource(attr(ref, "id"))) resources.emplace_back(attr(ref, "id"));
-  }
-  return resources;
-}
-
-// Sets a meta attribute on every resource named.
 bool set_meta(Shell& shell, const Words& ids, const char* name, const char* value) {
-  std::vector<std::string> cleared;
-  const bool done = shell.change([&](Configuration& configuration) -> Result<void> {
-    for (const auto& id : without_tags(configuration, ids)) {
-      const auto resource = configuration.find_resource(id);
-      if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
-      set_resource_attribute(configuration, resource, "meta_attributes", name, value);
-      if (shell.options().clear_children) clear_members(configuration, resource, name, cleared);
-    }
-    return {};
-  });
-  if (done)
-    for (const auto& id : cleared)
-      shell.info(fmt::format("{} of member {} removed, so that the container's value applies", name, id));
-  return done;
+  return shell.perform(SetMeta{ids, name, value, shell.options().clear_children});
 }
 
 template <const char* kName, const char* kValue>
@@ -122,7 +67,7 @@ bool is_managed(const pengine::ResourceStatus& r) {
 // half.
 bool await_restart(Shell& shell, const Words& ids, bool running) {
   if (!shell.settle(true)) return false;
-  const auto document = live_document(shell);
+  const auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   if (pengine::read_holdups(*document).holdups.empty()) return true;
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
@@ -136,7 +81,7 @@ bool await_restart(Shell& shell, const Words& ids, bool running) {
 
 bool run_restart(Shell& shell, const Invocation& call) {
   if (call.args.empty()) return shell.usage(call);
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   const Configuration configuration(document->root());
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
@@ -186,7 +131,7 @@ std::string where(const pengine::ClusterStatus& status, const std::string& id) {
 }
 
 bool run_locate(Shell& shell, const Invocation& call) {
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
   Words ids = without_tags(Configuration(document->root()), call.args);
@@ -203,7 +148,7 @@ bool run_locate(Shell& shell, const Invocation& call) {
 
 bool run_status(Shell& shell, const Invocation& call) {
   if (!call.args.empty()) return run_locate(shell, call);
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   cli::StatusOptions options;
   options.inactive = true;
@@ -221,28 +166,18 @@ bool clean(Shell& shell, const Invocation& call, bool refresh) {
   Words args = call.args;
   if (args.size() > 1 && args.back() == "force") args.pop_back();  // Only what is named is cleaned anyway.
   if (args.size() > 2) return shell.usage(call);
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   cli::Cleanup what;
   if (!args.empty()) what.resource = args[0];
   if (args.size() > 1) what.node = args[1];
   what.refresh = refresh;
-  const Configuration configuration(document->root());
-  // A deleted resource keeps its history until it has stopped, which may never happen.
-  const auto is_history = [&](pugi::xml_node node) {
-    const std::string_view id = node.attribute("id").value();
-    return std::string_view(node.name()) == "lrm_resource" &&
-           (id == what.resource || id.substr(0, id.rfind(':')) == what.resource);
-  };
-  if (!what.resource.empty() && !configuration.find_resource(what.resource) &&
-      !document->section("status").find_node(is_history))
-    return shell.error(configuration.missing("resource", what.resource));
-  if (!what.node.empty() && !configuration.find_node(what.node))
-    return shell.error(configuration.missing("node", what.node));
-  if (!what.node.empty()) what.node = object_id(configuration.find_node(what.node));
-  if (auto done = (*shell.session())->cleanup(what); !done) return shell.error(done.error());
-  for (const auto& node : node_states(*document))
-    if (node.online && (what.node.empty() || what.node == node.name))
+  const auto nodes = node_states(*document);
+  auto change = prepare(shell, std::move(*document), what);
+  if (!change) return shell.error(change.error());
+  if (!shell.carry_out(*change)) return false;
+  for (const auto& node : nodes)
+    if (node.online && (what.node.empty() || equal_ignoring_case(what.node, node.name)))
       shell.out(fmt::format("Cleaned up {} on {}\n", what.resource.empty() ? "all resources" : what.resource,
                             node.name));
   return shell.settle();
@@ -269,7 +204,7 @@ bool run_failcount(Shell& shell, const Invocation& call) {
                         (a[1] == "set" && a.size() >= 4 && a.size() <= 6 && !parse_score(a[3]).empty() &&
                          (a.size() < 6 || parse_interval(a[5]) >= 0)));
   if (!known) return shell.usage(call);
-  auto document = live_document(shell);
+  auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
   if (!Configuration(document->root()).find_resource(a[0]))
     return shell.error(Configuration(document->root()).missing("resource", a[0]));

@@ -77,7 +77,7 @@ bool run_verify(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   auto document = (*session)->document();
   if (!document) return shell.error(document.error());
-  const bool good = judge(shell, nullptr, *document, true).report(shell);
+  const bool good = shell.report(judge(shell, nullptr, *document, true));
   return (call.args.empty() || run_scores(shell, call)) && good;
 }
 

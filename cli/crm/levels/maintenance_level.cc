@@ -15,11 +15,7 @@ bool run_maintenance_switch(Shell& shell, const Invocation& call) {
     const Command& command = *find_command(resource_level(), "maintenance").command;
     return command.run(shell, {command, {call.args[0], std::string(call.command.name)}, call.raw});
   }
-  const auto property = parse_object(
-      {"property", call.command.name == "on" ? "maintenance-mode=true" : "maintenance-mode=false"});
-  return shell.change([&](Configuration& configuration) {
-    return configuration.put(*property, Configuration::Put::kUpdate);
-  }) && shell.settle();
+  return shell.perform(ClusterMaintenance{call.command.name == "on"}) && shell.settle();
 }
 
 // Starting it here would make it run twice, and any other action would not reach it.

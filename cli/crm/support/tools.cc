@@ -4,7 +4,10 @@
 
 #include "admin/language/text.h"
 #include "admin/language/xml.h"
+#include "admin/session/agent_call.h"
+#include "base/ocf.h"
 #include "cli/tools.h"
+#include "report/format/output.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::crm {
@@ -26,18 +29,17 @@ bool validate_by_agent(Shell& shell, const cib::Document& document, pugi::xml_no
     shell.info(fmt::format("{} has no validate-all action; only its metadata was checked", agent->name()));
     return true;
   }
-  auto copy = document.clone();
-  CapturingConsole console;
-  auto context = shell.context();
-  context.console = &console;
-  context.name = "crm_resource";
-  context.args = {"--validate", "--verbose", "--resource", std::string(attr(primitive, "id"))};
-  context.open = [&](const cli::SessionChoice& /*choice*/) -> Result<std::unique_ptr<cli::Session>> {
-    return cli::memory_session(copy, shell.context().paths, "crm");
-  };
-  return cli::run_crm_resource(context) == 0 ||
-         shell.error(fmt::format("{} refuses these parameters on this node:\n{}", agent->name(),
-                                 trim_blanks(console.text())));
+  cib::rules::Resolver resolver(document.root(), local_time(shell.context().now()));
+  const auto end = cli::AgentCall::of(resolver, primitive, (*shell.session())->local_node().value_or(""),
+                                      shell.context().paths)
+                       .and_then([&](const cli::AgentCall& call) {
+                         return cli::run_agent(shell.context(), call, "validate-all");
+                       });
+  if (!end) return shell.error(end.error());
+  return end->code == 0 ||
+         shell.error(fmt::format("{} refuses these parameters on this node:\n{}validate-all returned {} ({})",
+                                 agent->name(), cli::printable_lines(end->output + end->errors), end->code,
+                                 ocf_text(end->code)));
 }
 
 }  // namespace systole::crm

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "admin/language/input_text.h"
 #include "admin/session/host.h"
-#include "admin/session/input_text.h"
 #include "admin/session/rest.h"
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
@@ -83,7 +83,7 @@ bool dry_run(Shell& shell, cib::Document pacemaker) {
   else if (!members || members->empty())
     conversion->notes.push_back(fmt::format("Node names were not compared with {}", paths.conf));
   const bool fits = tell_findings(shell, *conversion);
-  if (!judge(shell, nullptr, conversion->document, true).report(shell) || !fits) return false;
+  if (!shell.report(judge(shell, nullptr, conversion->document, true)) || !fits) return false;
   shell.out(fmt::format("The configuration can be imported (resources: {}). Nothing was changed.\n",
                         count_primitives(conversion->document)));
   return true;

@@ -1,4 +1,4 @@
-#include "admin/session/input_text.h"
+#include "admin/language/input_text.h"
 
 #include <iconv.h>
 

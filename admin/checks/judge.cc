@@ -1,0 +1,147 @@
+#include "admin/checks/judge.h"
+
+#include "admin/checks/metadata.h"
+#include "admin/checks/rule_dates.h"
+#include "admin/findings/configuration.h"
+#include "admin/language/xml.h"
+#include "base/text.h"
+#include "cib/document/agent_limits.h"
+#include "cib/document/check.h"
+#include "cib/document/configuration_index.h"
+#include "cib/schema/schema.h"
+#include "pengine/analysis/verify.h"
+
+namespace systole::crm {
+namespace {
+
+using Severity = Note::Severity;
+
+Configuration in(const cib::Document& document) { return Configuration(document.root()); }
+
+Notes schema_notes(const cib::Document& document) {
+  Notes notes;
+  for (const cib::Finding& finding : cib::validate(document))
+    notes.push_back({finding.error ? Severity::kRefusal : Severity::kWarning, Note::Kind::kSchema,
+                     finding.object, finding.message});
+  return notes;
+}
+
+Notes option_notes(const cib::Document& document) {
+  using Kind = cib::ConfigProblem::Kind;
+  Notes notes;
+  for (const cib::ConfigProblem& problem : cib::check_configuration(document)) {
+    const bool error = problem.kind == Kind::kBadValue || problem.kind == Kind::kCannotRun;
+    notes.push_back({problem.kind == Kind::kUnpassable ? Severity::kRefusal
+                     : error                           ? Severity::kError
+                                                       : Severity::kWarning,
+                     Note::Kind::kOption, problem.object, problem.message});
+  }
+  return notes;
+}
+
+// A device that does not exist is told as a dangling reference.
+Notes false_fence_devices(const cib::Document& document) {
+  Notes notes;
+  const auto topology = document.section("fencing-topology");
+  if (!topology.first_child()) return notes;
+  const IdIndex ids(in(document).node());
+  cib::ConfigurationIndex index(in(document).node());
+  for (const auto level : topology.children("fencing-level"))
+    for (const std::string& id : split(attr(level, "devices"), ","))
+      if (const auto device = ids.holder(id);
+          device && (name_of(device) != "primitive" || index.agent_part(device, "class") != "stonith"))
+        notes.push_back(
+            {Severity::kError, Note::Kind::kReference, object_id(topology),
+             fmt::format("fencing_topology: {} is not a fence device; name a primitive of class stonith",
+                         id)});
+  return notes;
+}
+
+Notes scheduler_notes(const cib::Document& document, LocalTime now) {
+  using Grade = pengine::Problem::Severity;
+  Notes notes;
+  for (const pengine::Problem& problem : pengine::verify(document, now))
+    if (problem.severity != Grade::kNotice)
+      notes.push_back({problem.severity == Grade::kError ? Severity::kError : Severity::kWarning,
+                       Note::Kind::kScheduler, problem.object, problem.message});
+  return notes;
+}
+
+// What `check` finds in `after` and not in `before`. The scheduler's old errors are repeated as warnings.
+Notes new_notes(const cib::Document* before, const cib::Document& after,
+                const std::function<Notes(const cib::Document&)>& check) {
+  Notes found = check(after), fresh;
+  if (before == nullptr || found.empty()) return found;
+  const Notes earlier = check(*before);
+  const std::set<Note> known(earlier.begin(), earlier.end());
+  for (Note& note : found) {
+    if (known.contains(note) && (note.kind != Note::Kind::kScheduler ||
+                                 std::exchange(note.severity, Severity::kWarning) != Severity::kError))
+      continue;
+    fresh.push_back(std::move(note));
+  }
+  return fresh;
+}
+
+// Suggestions depend on the other objects, so they are left out of the comparison.
+Notes new_dangling(const cib::Document& before, const cib::Document& after) {
+  const Notes found = dangling_references(in(after));
+  if (found.empty()) return {};
+  const Notes known = dangling_references(in(before)), told = dangling_references(in(after), true);
+  Notes fresh;
+  for (std::size_t i = 0; i < found.size(); ++i)
+    if (std::ranges::find(known, found[i]) == known.end()) fresh.push_back(told[i]);
+  return fresh;
+}
+
+}  // namespace
+
+Notes judge(Workspace& workspace, const cib::Document* before, const cib::Document& after, bool deep) {
+  const auto nothing = cib::Document::empty();
+  const cib::Document& old = before == nullptr ? nothing : *before;
+  const LocalTime now = local_time(workspace.context().now());
+  Notes notes = new_dangling(old, after);
+  if (notes.empty()) notes = new_notes(&old, after, schema_notes);
+  if (refuses(notes)) return notes;
+  append(notes, new_notes(&old, after, option_notes));
+  // A value that was too long before may be changed to another such.
+  if (gravest(notes) == Severity::kRefusal && !cib::refuse_new_unpassable(old, after)) return notes;
+  for (Note& note : notes)
+    if (note.severity == Severity::kRefusal) note.severity = Severity::kWarning;
+
+  if (deep) {
+    append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
+    append(notes, new_notes(&old, after, false_fence_devices));
+    append(notes,
+           new_notes(&old, after, [](const cib::Document& each) { return check_rule_dates(in(each)); }));
+    append(notes, check_metadata(workspace, in(old), in(after)));
+    append(notes,
+           new_notes(before, after, [&](const cib::Document& each) { return scheduler_notes(each, now); }));
+  }
+  const auto findings = cli::configuration_findings(after, now);
+  const auto known = cli::configuration_findings(findings.empty() ? nothing : old, now);
+  for (const cli::Finding& finding : findings)
+    if (!cli::has_finding(known, finding.kind, finding.object))
+      notes.push_back({Severity::kWarning, Note::Kind::kConsequence, finding.object, finding.sentence()});
+  return notes;
+}
+
+Notes abridged(const Notes& notes) {
+  constexpr std::size_t kMostTold = 25;
+  Notes told;
+  for (const Severity severity : {Severity::kWarning, Severity::kRefusal, Severity::kError}) {
+    std::set<std::string> seen;
+    for (const Note& note : notes) {
+      if (note.severity != severity) continue;
+      // Definitions keep to a limit of their own.
+      if (note.kind == Note::Kind::kDefinition || (seen.insert(note.text).second && seen.size() <= kMostTold))
+        told.push_back(note);
+    }
+    if (seen.size() > kMostTold)
+      told.push_back(
+          {.severity = severity, .text = fmt::format("and {} more of this kind", seen.size() - kMostTold)});
+  }
+  return told;
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,116 @@
+#include "admin/checks/validation.h"
+
+#include "admin/changes/patch.h"
+#include "admin/edit/configuration.h"
+#include "admin/language/xml.h"
+#include "admin/session/agent_call.h"
+#include "admin/state/running.h"
+#include "base/ocf.h"
+#include "base/secrets.h"
+#include "cib/document/values.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
+
+namespace systole::crm {
+namespace {
+
+constexpr std::size_t kMostValidations = 25;  // In one change. Each may take its agent's whole timeout.
+
+std::string refusal_text(const cli::AgentCall& call, const ProgramEnd& end) {
+  std::string text = cli::exit_reason_of(end);
+  if (const Words lines = split(end.errors, "\n"); text.empty())
+    text = lines.empty() ? ocf_text(end.code) : lines.back();
+  for (const std::string& secret : call.secrets)
+    text = without_secrets(text, cib::rules::AttributeMap{{"secret", secret}});
+  return cli::printable(beginning(without_secrets(text, call.parameters), 500));
+}
+
+class Validation {
+ public:
+  Validation(Workspace& workspace, const cib::Document& before, const cib::Document& after)
+      : workspace_(workspace),
+        now_(local_time(workspace.context().now())),
+        before_(before.root(), now_),
+        after_(after.root(), now_),
+        old_ids_(before.section("configuration")) {}
+
+  // Whether the cluster would restart or reload the primitive on that node, if it ran there.
+  bool is_changed(pugi::xml_node primitive, const std::string& node) {
+    const pugi::xml_node old = old_ids_.resource(attr(primitive, "id"));
+    if (!old || attr(after_.definition(primitive), "class") != "ocf" ||
+        before_.parameters(old, node) == after_.parameters(primitive, node))
+      return false;
+    return !equal_ignoring_case(after_.meta(primitive, node).get("target-role"), "Stopped");
+  }
+
+  std::optional<Note> check(pugi::xml_node primitive, const std::string& node, bool runs_here) {
+    const cli::Context& context = workspace_.context();
+    const std::string id = object_id(primitive);
+    const auto unchecked = [&](const std::string& why) {
+      return Note{Note::Severity::kWarning, Note::Kind::kValidation, id,
+                  fmt::format("{}: its new parameters could not be checked on this node: {}", id, why)};
+    };
+    const auto call = cli::AgentCall::of(after_, primitive, node, context.paths);
+    if (!call) return unchecked(call.error().message);
+    const auto& agent = workspace_.agent(call->agent_class, call->provider, call->type);
+    if (!agent || std::ranges::count(agent->actions, "validate-all", &AgentAction::name) == 0)
+      return std::nullopt;
+    const auto end = cli::run_agent(context, *call, "validate-all");
+    if (!end) return unchecked(end.error().message);
+    if (end->code == ocf::kOk || end->code == ocf::kUnimplemented) return std::nullopt;
+    const std::string reason = refusal_text(*call, *end);
+    if (end->code == ocf::kInsufficientPrivileges) return unchecked(reason);
+    // Many agents fail where the resource's files are not mounted, whatever the parameters are. Ours make the
+    // same checks in validate-all as in a start.
+    const bool exact = runs_here && call->provider == "systole" && cli::user_name() == "root";
+    if (!exact && !accepts_present(id, node))
+      return unchecked(fmt::format("{} refuses the present ones here too ({})", call->name(), reason));
+    return Note{
+        Note::Severity::kError, Note::Kind::kValidation, id,
+        fmt::format("{}: it is running, and {} refuses its new parameters: {}", id, call->name(), reason)};
+  }
+
+ private:
+  bool accepts_present(const std::string& id, const std::string& node) {
+    const auto end = cli::AgentCall::of(before_, old_ids_.resource(id), node, workspace_.context().paths)
+                         .and_then([&](const cli::AgentCall& call) {
+                           return cli::run_agent(workspace_.context(), call, "validate-all");
+                         });
+    return end && end->code == ocf::kOk;
+  }
+
+  Workspace& workspace_;
+  LocalTime now_;
+  cib::rules::Resolver before_, after_;
+  IdIndex old_ids_;
+};
+
+}  // namespace
+
+Notes validate_changes(Workspace& workspace, const cib::Document& before, const cib::Document& after) {
+  if (!workspace.live() || same_tree(before.section("resources"), after.section("resources"))) return {};
+  cli::Session& session = **workspace.session();
+  const std::string here = session.local_node().value_or("");
+  Validation validation(workspace, before, after);
+  std::vector<pugi::xml_node> changed = cli::primitives_in(after.section("resources"));
+  std::erase_if(changed, [&](pugi::xml_node primitive) { return !validation.is_changed(primitive, here); });
+  if (changed.empty() || !would_accept(session, before, after)) return {};
+
+  const auto status = pengine::cluster_status(before, local_time(workspace.context().now()));
+  Notes notes;
+  std::size_t running = 0;
+  for (const pugi::xml_node primitive : changed) {
+    const auto places = places_of(status, attr(primitive, "id"));
+    if (places.empty() || ++running > kMostValidations) continue;
+    if (auto note = validation.check(primitive, here, std::ranges::count(places, here, &Place::node) > 0))
+      notes.push_back(std::move(*note));
+  }
+  if (running > kMostValidations)
+    notes.push_back(
+        {Note::Severity::kWarning, Note::Kind::kValidation, "",
+         fmt::format("The new parameters of only {} of {} running resources were checked by their agents",
+                     kMostValidations, running)});
+  return notes;
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,87 @@
+#include "admin/operations/change.h"
+
+#include "admin/state/votes.h"
+#include "cib/document/fail_counts.h"
+#include "pengine/analysis/whatif_events.h"
+#include "report/status/cluster_view_parts.h"
+
+namespace systole::crm {
+namespace {
+
+bool is_within(const cib::Document& document, const std::string& history_id, const std::string& wanted) {
+  const std::string id = history_id.substr(0, history_id.find(':'));
+  if (wanted.empty() || id == wanted || history_id == wanted) return true;
+  for (auto resource = Configuration(document.root()).find_resource(id); resource;
+       resource = resource.parent())
+    if (is_resource(resource) && attr(resource, "id") == wanted) return true;
+  return false;
+}
+
+// The cluster erases the whole history of a failed resource and probes it again. To plan what follows, the
+// probe is assumed to find the resource as its last good operation left it, or stopped if there was none.
+void forget_failures(cib::Document& document, const cli::Cleanup& what, WallTime now) {
+  for (const pengine::FailureStatus& failure : pengine::cluster_status(document, local_time(now)).failures) {
+    if ((!what.node.empty() && failure.node != what.node) ||
+        !is_within(document, failure.resource, what.resource))
+      continue;
+    const pugi::xml_node entry = cli::failure_entry(document, failure);
+    pugi::xml_node history = entry.parent();
+    const std::string call(attr(entry, "call-id"));
+    for (const pugi::xml_node operation : elements(history))
+      if (attr(operation, "call-id") == call) history.remove_child(operation);
+    if (!history.find_child_by_attribute("lrm_rsc_op", "interval", "0"))
+      history.parent().remove_child(history);
+  }
+}
+
+// Removes the transient attributes of a node, or of all, whose names `matches`.
+void remove_attributes(cib::Document& document, const std::string& node,
+                       const std::function<bool(std::string_view)>& matches) {
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    if (!node.empty() && attr(state, "uname") != node) continue;
+    for (pugi::xml_node set : state.child("transient_attributes").children())
+      for (const pugi::xml_node pair : elements(set))
+        if (matches(attr(pair, "name"))) set.remove_child(pair);
+  }
+}
+
+}  // namespace
+
+Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders) {
+  for (const Order& order : orders) {
+    Result<void> sent;
+    if (const auto* attribute = std::get_if<TransientAttribute>(&order))
+      sent = attribute->value ? session.set_attribute(attribute->node, attribute->name, *attribute->value)
+                              : session.delete_attribute(attribute->node, attribute->name);
+    else if (const auto* cleanup = std::get_if<cli::Cleanup>(&order))
+      sent = session.cleanup(*cleanup);
+    else
+      sent = session.fence(std::get<Fence>(order).node, "reboot", {}).map([](const auto&) {});
+    if (!sent) return sent;
+  }
+  return {};
+}
+
+cib::Document expected_cib(const Change& change, const cli::ClusterInfo& info, WallTime now) {
+  cib::Document after = change.copy.mine.clone();
+  for (const Order& order : change.orders) {
+    if (const auto* attribute = std::get_if<TransientAttribute>(&order)) {
+      remove_attributes(after, attribute->node,
+                        [&](std::string_view name) { return name == attribute->name; });
+      if (attribute->value) (void)send_orders(*cli::memory_session(after, {}, ""), {order});
+    } else if (const auto* cleanup = std::get_if<cli::Cleanup>(&order)) {
+      forget_failures(after, *cleanup, now);
+      remove_attributes(after, cleanup->node, [&](std::string_view name) {
+        const auto failure = cib::failure_attribute(name);
+        return failure && is_within(after, std::string(failure->resource), cleanup->resource);
+      });
+    } else {
+      pengine::inject_node(after, std::get<Fence>(order).node, false, false);
+      pengine::follow_membership(after, cli::votes_of(info));
+      if (!info.quorate) pengine::inject_quorum(after, false);
+    }
+  }
+  return after;
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,129 @@
+#include "admin/operations/operations.h"
+
+#include "admin/edit/attribute_sets.h"
+#include "admin/language/attributes.h"
+#include "admin/language/parse.h"
+#include "admin/state/running.h"
+#include "base/text.h"
+
+namespace systole::crm {
+namespace {
+
+// A set must stay if another resource shares it, or if a user may have the right to its pairs only.
+bool may_remove_set(const Configuration& configuration, pugi::xml_node set) {
+  return !configuration.node().find_node([&](pugi::xml_node node) {
+    if (name_of(node) != "acl_permission") return attr(node, "id-ref") == attr(set, "id");
+    return attr(node, "xpath").find("nvpair") != std::string_view::npos ||
+           attr(node, "object-type") == "nvpair";
+  });
+}
+
+// Members that say otherwise would win over their container: what they say is taken away.
+void clear_members(const Configuration& configuration, pugi::xml_node resource, std::string_view name,
+                   std::vector<std::string>& cleared) {
+  for (auto member : elements(resource)) {
+    if (!is_resource(member)) continue;
+    for (auto set : elements(member)) {
+      if (name_of(set) != "meta_attributes" || !set.remove_child(find_nvpair(set, name))) continue;
+      cleared.emplace_back(attr(member, "id"));
+      if (!set.first_child() && may_remove_set(configuration, set)) member.remove_child(set);
+    }
+    clear_members(configuration, member, name, cleared);
+  }
+}
+
+// In one commit, so that resources do not move from one of the nodes to the next.
+Result<void> set_on_nodes(Change& change, const Words& nodes, const char* name, const char* value) {
+  Configuration configuration = change.configuration();
+  for (const auto& node : nodes) {
+    const auto element = configuration.find_node(node);
+    if (!element) return fail(Errc::kNotFound, "node {} does not exist in the cluster", node);
+    set_node_attribute(configuration, element, "instance_attributes", name, value);
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<Change> prepare(Workspace& workspace, cib::Document live, const Operation& operation) {
+  Change change{WorkingCopy::of(std::move(live))};
+  const auto added =
+      std::visit([&](const auto& request) { return add(workspace, request, change); }, operation);
+  if (!added) return fail(added.error());
+  return change;
+}
+
+Words without_tags(const Configuration& configuration, const Words& ids) {
+  Words resources;
+  for (const auto& id : ids) {
+    const auto tag = configuration.find("tag:" + id);
+    if (!tag) resources.push_back(id);
+    for (const auto ref : tag.children("obj_ref"))
+      if (configuration.find_resource(attr(ref, "id"))) resources.emplace_back(attr(ref, "id"));
+  }
+  return resources;
+}
+
+Result<void> add(Workspace&, const SetMeta& request, Change& change) {
+  Configuration configuration = change.configuration();
+  Words cleared;
+  for (const auto& id : without_tags(configuration, request.resources)) {
+    const auto resource = configuration.find_resource(id);
+    if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
+    set_resource_attribute(configuration, resource, "meta_attributes", request.name, request.value);
+    if (request.clear_members) clear_members(configuration, resource, request.name, cleared);
+  }
+  for (const auto& id : cleared)
+    change.tell(
+        fmt::format("{} of member {} removed, so that the container's value applies", request.name, id));
+  return {};
+}
+
+Result<void> add(Workspace&, const cli::Cleanup& request, Change& change) {
+  cli::Cleanup what = request;
+  const Configuration configuration = change.configuration();
+  // A deleted resource keeps its history until it has stopped, which may never happen.
+  const auto is_history = [&](pugi::xml_node node) {
+    const std::string_view id = node.attribute("id").value();
+    return std::string_view(node.name()) == "lrm_resource" &&
+           (id == what.resource || id.substr(0, id.rfind(':')) == what.resource);
+  };
+  if (!what.resource.empty() && !configuration.find_resource(what.resource) &&
+      !change.copy.base.section("status").find_node(is_history))
+    return fail(Errc::kNotFound, "{}", configuration.missing("resource", what.resource));
+  if (!what.node.empty() && !configuration.find_node(what.node))
+    return fail(Errc::kNotFound, "{}", configuration.missing("node", what.node));
+  if (!what.node.empty()) what.node = object_id(configuration.find_node(what.node));
+  change.orders.emplace_back(what);
+  return {};
+}
+
+Result<void> add(Workspace&, const Standby& request, Change& change) {
+  const bool off = request.state == Standby::State::kOff,
+             transient = request.state == Standby::State::kUntilReboot;
+  for (const auto& node : request.nodes) {
+    if (transient) change.orders.emplace_back(TransientAttribute{node, "standby", "on"});
+    // A standby until reboot would still hold.
+    if (off && !cli::transient_attributes(change.copy.base, "standby", node).empty())
+      change.orders.emplace_back(TransientAttribute{node, "standby", std::nullopt});
+    change.tell(fmt::format("{} node {}", off ? "online" : "standby", node));
+  }
+  return transient ? Result<void>() : set_on_nodes(change, request.nodes, "standby", off ? "off" : "on");
+}
+
+Result<void> add(Workspace&, const NodeMaintenance& request, Change& change) {
+  return set_on_nodes(change, request.nodes, "maintenance", request.on ? "true" : "false");
+}
+
+Result<void> add(Workspace&, const Fence& request, Change& change) {
+  change.orders.emplace_back(request);
+  change.tell(request.node + " was fenced");
+  return {};
+}
+
+Result<void> add(Workspace&, const ClusterMaintenance& request, Change& change) {
+  const auto property = parse_object({"property", fmt::format("maintenance-mode={}", request.on)});
+  return change.configuration().put(*property, Configuration::Put::kUpdate);
+}
+
+}  // namespace systole::crm

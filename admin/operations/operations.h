@@ -1,0 +1,90 @@
+// The operations that the shell and the console share. Each takes a typed request, and gives a change with
+// notes. None prints anything or changes the cluster.
+#pragma once
+
+#include "admin/edit/put_objects.h"
+#include "admin/operations/change.h"
+#include "admin/operations/definitions.h"
+
+namespace systole::crm {
+
+struct SetMeta {
+  Words resources;  // Or tags.
+  std::string name, value;
+  bool clear_members = true;  // Otherwise a member's own value overrides its container's.
+};
+struct Move {
+  std::string resource;
+  std::string node;  // Empty: away from where it runs.
+  std::optional<Seconds> lifetime;
+  bool force = false;  // Even if it runs there already.
+};
+struct Ban {
+  std::string resource;
+  std::string node;  // Empty: where it runs.
+  std::optional<Seconds> lifetime;
+};
+struct ClearMoves {
+  std::string resource, node;  // Empty node: all.
+};
+struct Standby {
+  Words nodes;
+  enum class State { kOff, kOn, kUntilReboot } state = State::kOn;
+};
+struct NodeMaintenance {
+  Words nodes;
+  bool on = true;
+};
+struct ClusterMaintenance {
+  bool on = true;
+};
+struct Drain {
+  std::string server;  // ADDRESS[:PORT]
+  Words directors;     // Empty: all that have the server.
+  bool on = true;
+};
+struct Delete {
+  Words objects;
+  bool force = false;  // Even a resource that is active.
+};
+struct PutObjects {
+  ReadObjects read;
+  Configuration::Put how = Configuration::Put::kReplace;
+  Words replaced;  // By replacement_key(). Those that are not among the objects are deleted.
+  Definitions::From from = Definitions::From::kEditor;
+  bool force = false;  // As for Delete.
+};
+struct Undo {
+  std::string version;  // Empty: the newest change that can be undone.
+};
+using Operation = std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
+                               ClusterMaintenance, Drain, Delete, PutObjects, Undo>;
+
+// Each adds its part to a change. After an error, the change is not to be used.
+Result<void> add(Workspace& workspace, const SetMeta& request, Change& change);
+Result<void> add(Workspace& workspace, const Move& request, Change& change);
+Result<void> add(Workspace& workspace, const Ban& request, Change& change);
+Result<void> add(Workspace& workspace, const ClearMoves& request, Change& change);
+Result<void> add(Workspace& workspace, const cli::Cleanup& request, Change& change);
+Result<void> add(Workspace& workspace, const Standby& request, Change& change);
+Result<void> add(Workspace& workspace, const NodeMaintenance& request, Change& change);
+Result<void> add(Workspace& workspace, const Fence& request, Change& change);
+Result<void> add(Workspace& workspace, const ClusterMaintenance& request, Change& change);
+Result<void> add(Workspace& workspace, const Drain& request, Change& change);
+Result<void> add(Workspace& workspace, const Delete& request, Change& change);
+Result<void> add(Workspace& workspace, const PutObjects& request, Change& change);
+Result<void> add(Workspace& workspace, const Undo& request, Change& change);
+
+Result<Change> prepare(Workspace& workspace, cib::Document live, const Operation& operation);
+
+// A tag stands for the resources in it.
+Words without_tags(const Configuration& configuration, const Words& ids);
+// The first of the resources that is active in the running cluster.
+std::optional<std::string> find_running(Workspace& workspace, const Words& resources);
+// An error if there is one, so that it is not deleted; with force, a warning.
+Notes check_inactive(Workspace& workspace, const Words& resources, bool force);
+// "PT1H30M", "P1D", "30min", "2h". kParse.
+Result<Seconds> parse_lifetime(std::string_view text);
+std::string utc_text(WallTime when);  // "2026-11-20 13:40:00Z"
+
+}  // namespace systole::crm
