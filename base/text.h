@@ -60,7 +60,7 @@ inline std::string_view trimmed(std::string_view text) {
 
 // The parts between any of the `separators`. Empty parts are left out.
 template <typename Part = std::string>
-std::vector<Part> split(std::string_view text, std::string_view separators) {
+std::vector<Part> split(std::string_view text, std::string_view separators = " \t\r\n") {
   std::vector<Part> parts;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find_first_of(separators), text.size());

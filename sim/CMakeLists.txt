@@ -17,6 +17,10 @@ if(TARGET pengine)
     TESTS cluster_sim_test.cc quorum_device_test.cc
     DIRECTORIES cluster faults fencing checks
     USES controller qdevice pengine stonith lrmd cib membership sim_ring sim_world base)
+  component(sim_predictions DIRECTORIES predictions USES sim_cluster)
+  if(TARGET sim_predictions_test)
+    target_link_libraries(sim_predictions_test PRIVATE admin)
+  endif()
   fuzzer(arbiter_fuzz SOURCES testing/arbiter_fuzz.cc USES qdevice sim_world base)
   fuzzer(message_fuzz SOURCES testing/message_fuzz.cc USES sim_cluster)
   program(systole-sim SOURCES sim_main.cc mutations.cc USES sim_cluster LINKS CLI11::CLI11)

@@ -33,7 +33,7 @@ THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_pa
 RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Suites that spend their time in simulations. They begin first, in halves, so that both cores have work to the end.
 # Only the part "asan" runs them with sanitizers.
-LONG = ["sim_ring_test", "sim_cluster_test", "qdevice_test", "pengine_test"]
+LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "qdevice_test", "pengine_test"]
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.

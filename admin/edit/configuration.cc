@@ -420,4 +420,10 @@ void Configuration::erase(bool nodes_too) {
   }
 }
 
+bool is_move_constraint(pugi::xml_node constraint) {
+  const std::string rsc(attr(constraint, "rsc"));
+  const auto id = attr(constraint, "id");
+  return id == "cli-prefer-" + rsc || id == "cli-standby-" + rsc || id.starts_with("cli-ban-" + rsc + "-on-");
+}
+
 }  // namespace systole::crm

@@ -93,4 +93,7 @@ Notes dangling_references(const Configuration& configuration, bool suggest = fal
 Notes unknown_nodes(const Configuration& configuration);
 bool natural_less(std::string_view a, std::string_view b);  // "n2" before "n10".
 
+// Whether `move` or `ban` made the constraint.
+bool is_move_constraint(pugi::xml_node constraint);
+
 }  // namespace systole::crm

@@ -8,7 +8,8 @@ std::vector<Finding> dropped_change_findings(const std::vector<DroppedChange>& c
   constexpr std::size_t kNamed = 20;
   std::vector<Finding> findings;
   const auto add = [&](const std::string& text) {
-    findings.push_back({Finding::Grade::kWrong, "changes", printable(text), ""});
+    findings.push_back(
+        {Finding::Grade::kWrong, "changes", printable(text), "", Finding::Kind::kDroppedChange});
   };
   for (std::size_t i = 0; i < std::min(changes.size(), kNamed); ++i)
     add(fmt::format("change {} by {} was dropped when partitions merged: {}", changes[i].version,

@@ -64,7 +64,8 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
                          id, fmt::join(nodes, ", "))),
          printable(fmt::format("crm explain {0}; fix the cause and stop it there by hand, then: "
                                "crm resource cleanup {0}",
-                               id))});
+                               id)),
+         Finding::Kind::kBlocked, id});
   for (const auto& [id, nodes] : failed_on) {
     if (!wanted.contains(id) || working.contains(id) || blocked_on.contains(id)) continue;
     bool everywhere = true;
@@ -74,7 +75,8 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
         {Finding::Grade::kWrong, "resource",
          printable(fmt::format("{} is not running and has failed on {}{}", id,
                                everywhere ? "all nodes: " : "", failures_text(nodes))),
-         printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}", id))});
+         printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}", id)),
+         Finding::Kind::kNotRunning, id});
   }
   return findings;
 }

@@ -4,26 +4,13 @@
 
 #include <algorithm>
 
+#include "admin/session/daemon_words.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::cli {
 namespace {
-
-// An origin reads "CLIENT on NODE".
-std::pair<std::string, std::string> client_and_node(const FenceEvent& event) {
-  const std::size_t on = event.origin.rfind(" on ");
-  if (on == std::string::npos) return {"systoled", event.origin};
-  return {event.origin.substr(0, on), event.origin.substr(on + 4)};
-}
-
-// The target rejoined, or the partition lost its right to fence. Old daemons say so only in the reason,
-// and old tools look only there, so the fencer must keep these phrases.
-bool was_withdrawn(const FenceEvent& event) {
-  return event.called_off || event.reason.find(" is a member") != std::string::npos ||
-         event.reason.find(" since it was asked") != std::string::npos;
-}
 
 Finding pending_finding(const FenceEvent& event) {
   return {Finding::Grade::kNote, "fencing", printable(pending_text(event)),

@@ -5,13 +5,20 @@
 #include <map>
 #include <set>
 
-#include "admin/findings/blocked_resources.h"
+#include "admin/findings/configuration.h"
 #include "admin/findings/dropped_changes.h"
 #include "admin/findings/failed_resources.h"
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
+#include "admin/findings/missing_secrets.h"
 #include "admin/findings/options.h"
-#include "admin/findings/unfenceable_nodes.h"
+#include "admin/findings/outage.h"
+#include "admin/findings/services.h"
+#include "admin/findings/weak_spots.h"
+#include "admin/session/fence_requests.h"
+#include "admin/session/host.h"
+#include "admin/state/votes.h"
+#include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/ring_view.h"
@@ -44,14 +51,16 @@ class Checks {
     check_links();
     check_refused();
     check_clock();
-    check_disk();
-    check_files();
-    check_fencing();
-    if (in_.document != nullptr) {
-      for (Finding& each : holdup_findings(*in_.document)) findings_.push_back(std::move(each));
-      for (Finding& each : option_findings(*in_.document)) findings_.push_back(std::move(each));
-    }
-    for (Finding& each : dropped_change_findings(in_.dropped)) findings_.push_back(std::move(each));
+    if (in_.of_host) check_disk();
+    if (in_.of_host) check_files();
+    if (in_.document != nullptr && in_.status != nullptr)
+      check_cib(*in_.status);
+    else if (in_.document != nullptr)
+      check_cib(pengine::cluster_status(*in_.document, local_time(in_.now)));
+    append(findings_, dropped_change_findings(in_.dropped));
+    begin("daemon");
+    for (const std::string& warning : info_.warnings)
+      wrong(printable(warning), "correct the cause on this node; the next success clears this");
     return std::move(findings_);
   }
 
@@ -118,7 +127,8 @@ class Checks {
   void check_clock();
   void check_disk();
   void check_files();
-  void check_fencing();
+  void check_cib(const pengine::ClusterStatus& status);
+  void check_fencing(const pengine::ClusterStatus& status);
 
   const HealthInput& in_;
   const ClusterInfo& info_;
@@ -278,8 +288,8 @@ void Checks::check_quorum() {
   if (!info_.quorate && info_.waiting_for_all) {
     wrong(fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
           missing_runs() ? votes_remedy()
-                         : "start the missing nodes; if you have verified that they are off: "
-                           "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1");
+                         : fmt::format("start the missing nodes; if you have verified that they are off: {}",
+                                       pengine::kCancelWaitForAll));
   } else if (!info_.quorate) {
     wrong(fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
           members() < info_.nodes.size() && !missing_runs()
@@ -432,32 +442,51 @@ void Checks::check_files() {
   good("corosync.conf and the key match the running configuration");
 }
 
-void Checks::check_fencing() {
-  begin("fencing");
-  if (in_.document == nullptr) return;
-  const ClusterView view = view_cluster(*in_.document, in_.now);
-  std::set<std::string> devices;
-  for (const ResourceView& resource : view.resources) {
-    for (const ResourceView* primitive : primitives_of(resource)) {
-      if (primitive->agent.starts_with("stonith:")) devices.insert(primitive->id);
-    }
+void Checks::check_cib(const pengine::ClusterStatus& status) {
+  const cib::Document& document = *in_.document;
+  if (info_.partial_view) {
+    begin("access");
+    note("your ACLs hide part of the cluster, so fencing devices and resources were not checked",
+         "run this as a user who may read the whole CIB");
+    return append(findings_, history_findings(in_.fencing, info_));
   }
-  if (!view.fencing)
+  check_fencing(status);
+  if (!status.failures.empty() || status.blocked > 0)
+    append(findings_, failed_resource_findings(view_cluster(document, in_.now), info_));
+  // Before there is a DC, the status section does not say who is here.
+  if (!info_.dc.empty())
+    for (Finding& each : outage_of_services(document, status, local_time(in_.now)))
+      if (!has_finding(findings_, each.kind, each.object)) findings_.push_back(std::move(each));
+  append(findings_, agent_findings(document));
+  append(findings_, intervention_findings(document, status));
+  append(findings_, holdup_findings(document));
+  append(findings_, option_findings(document));
+  append(findings_, missing_colocation_findings(document));
+}
+
+void Checks::check_fencing(const pengine::ClusterStatus& status) {
+  begin("fencing");
+  const LocalTime now = local_time(in_.now);
+  const std::vector<std::string> devices = pengine::FencingPaths(*in_.document, now).devices();
+  if (!status.properties.fencing)
     wrong("it is disabled (stonith-enabled=false): a lost node's resources may run twice",
           std::string(devices.empty() ? "configure a device, then: " : "") +
               "crm configure property stonith-enabled=true");
-  else if (!view.status.properties.can_fence)
+  else if (!status.properties.can_fence)
     wrong("it is enabled, but there is no device: resources are not started",
           "configure one: crm ra list stonith; crm configure primitive ... stonith:...");
   else
-    for (const Finding& node : unfenceable_node_findings(*in_.document)) wrong(node.text, node.remedy);
+    for (Finding& node : unfenceable_node_findings(*in_.document, now)) {
+      findings_.push_back(std::move(node));
+      clean_ = false;
+    }
   for (const Finding& event : history_findings(in_.fencing, info_))
     add(event.grade, event.text, event.remedy);
-  for (const Finding& blocked : blocked_resource_findings(*in_.document, in_.now))
-    wrong(blocked.text, blocked.remedy);
-  good(devices.empty() ? "by watchdog"
-                       : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));
-  for (Finding& each : failed_resource_findings(view, info_)) findings_.push_back(std::move(each));
+  for (const pengine::BlockedStop& blocked : pengine::blocked_stops(*in_.document, now))
+    wrong(printable(blocked.cause), printable(blocked.remedy));
+  good(devices.empty() && info_.nodes.size() > 1
+           ? "by watchdog"
+           : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));
 }
 
 }  // namespace
@@ -472,6 +501,33 @@ std::string health_text(const std::vector<Finding>& findings) {
     if (!each.remedy.empty()) text += fmt::format("{:<15} -> {}\n", "", each.remedy);
   }
   return text;
+}
+
+Findings gather_health(const Context& context, Session& session, ClusterInfo info,
+                       const cib::Document& document, bool with_secrets) {
+  HealthInput input;
+  input.info = std::move(info);
+  input.document = &document;
+  input.now = context.now();
+  if (auto events = session.fence_history()) input.fencing = std::move(*events);
+  if (auto versions = session.history(1); versions && !versions->empty())
+    input.last_change = versions->front();
+  if (auto dropped = session.dropped_changes({})) input.dropped = std::move(*dropped);
+  input.clock_synchronised = clock_synchronised();
+  const std::string& state = context.paths.state;
+  if (const auto space = disk_space(state)) input.disk = {state, space->free, space->size};
+  if (auto files = session.check_files()) input.files = std::move(*files);
+  auto findings = check_health(input);
+  if (const auto forecast = forecast_fencing(session)) {
+    // The daemon's forecast takes every device to work, but it knows what the devices have listed.
+    for (Finding& each : outage_findings(*forecast))
+      if (!has_finding(findings, Finding::Kind::kUnfenceable, each.object))
+        findings.push_back(std::move(each));
+  }
+  if (!input.info.partial_view && !input.info.dc.empty())
+    append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
+  if (with_secrets) append(findings, secret_findings(session, document));
+  return findings;
 }
 
 }  // namespace systole::cli

@@ -6,27 +6,24 @@
 #include <string>
 #include <vector>
 
+#include "admin/findings/finding.h"
+#include "admin/session/context.h"
 #include "admin/session/session.h"
 #include "cib/document.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::cli {
-
-struct Finding {
-  enum class Grade { kGood, kNote, kWrong };  // kNote: works, but a person should know.
-  Grade grade = Grade::kGood;
-  std::string area;  // ring, quorum, nodes, links, key, clock, disk, files, fencing, outage, secrets
-  std::string text;
-  std::string remedy;  // Empty when all is well.
-};
 
 struct HealthInput {
   ClusterInfo info;  // With the ring.
   const cib::Document* document = nullptr;
+  const pengine::ClusterStatus* status = nullptr;  // Of the document, if the caller has it already.
   std::vector<FenceEvent> fencing;
   std::optional<JournalVersion> last_change;
   std::vector<DroppedChange> dropped;
   WallTime now{};
-  // Of this host; nothing: it could not be told.
+  bool of_host = true;  // False: this host's disk and files are left out.
+                        // Of this host; nothing: it could not be told.
   std::optional<bool> clock_synchronised;
   struct Disk {
     std::string path;
@@ -38,6 +35,10 @@ struct HealthInput {
 
 // By area; each area has at least one finding.
 std::vector<Finding> check_health(const HealthInput& input);
+// The same of a running cluster, with what takes longer: expected outages, single failures and, if
+// `with_secrets`, a check of the secrets on every member. `info` is with the ring.
+Findings gather_health(const Context& context, Session& session, ClusterInfo info,
+                       const cib::Document& document, bool with_secrets);
 std::string health_text(const std::vector<Finding>& findings);
 
 }  // namespace systole::cli

@@ -76,10 +76,13 @@ std::string secret_remedy(const UsedSecret& secret, const ipc::Response& all) {
 Finding lacking_secret(const cib::Document& document, const UsedSecret& secret, const ipc::NodeAnswer& answer,
                        const ipc::Response& all) {
   const bool fences_there = secret.fences && !is_banned_for_good(document, secret.resource, answer.node());
-  return {fences_there ? Finding::Grade::kWrong : Finding::Grade::kNote, "secrets",
+  return {fences_there ? Finding::Grade::kWrong : Finding::Grade::kNote,
+          "secrets",
           printable(fmt::format("{} cannot rely on secret {} of {}{}: {}", answer.node(), secret.parameter,
                                 secret.fences ? "fencing device " : "", secret.resource, answer.message())),
-          printable(secret_remedy(secret, all))};
+          printable(secret_remedy(secret, all)),
+          Finding::Kind::kMissingSecret,
+          secret.resource};
 }
 
 Finding unchecked_secrets(const std::string& why) {

@@ -79,15 +79,20 @@ std::optional<Finding> slow_device_finding(const ipc::FenceCheck::Target& target
 std::vector<Finding> outage_findings(const ipc::FenceCheck& check) {
   std::vector<Finding> findings;
   for (const ipc::FenceCheck::Target& target : check.targets()) {
-    if (const std::string why = why_no_recovery(check, target); !why.empty())
-      findings.push_back({Finding::Grade::kNote, "outage",
+    if (const std::string why = why_no_recovery(check, target); !why.empty()) {
+      const bool unfenceable =
+          target.has_forecast() &&
+          std::ranges::count(check.targets(), true, &ipc::FenceCheck::Target::member) > 1;
+      findings.push_back({unfenceable ? Finding::Grade::kWrong : Finding::Grade::kNote, "outage",
                           printable(fmt::format("if {} is lost, no recovery starts: {}", target.node(), why)),
-                          ""});
+                          unfenceable ? printable("crm fencing check " + target.node()) : "",
+                          unfenceable ? Finding::Kind::kUnfenceable : Finding::Kind::kOther, target.node()});
+    }
     const std::string text = outage_text(check, target);
     if (text.empty()) continue;
     findings.push_back({Finding::Grade::kGood, "outage",
                         printable(fmt::format("if {} is lost, {}; {}", target.node(), text, kOutageExcludes)),
-                        ""});
+                        "", Finding::Kind::kOther, target.node()});
     if (auto slow = slow_device_finding(target, "outage")) findings.push_back(std::move(*slow));
   }
   return findings;

@@ -4,7 +4,7 @@
 #include "admin/edit/fit.h"
 #include "admin/edit/working_copy.h"
 #include "admin/language/attributes.h"
-#include "cli/crm/workspace.h"
+#include "admin/session/workspace.h"
 
 namespace systole::crm {
 

@@ -71,13 +71,6 @@ std::string how_long(const Move& request, WallTime now) {
                      utc_text(now + *request.lifetime), request.resource);
 }
 
-// Whether `move` or `ban` made the constraint.
-bool is_move_constraint(pugi::xml_node constraint) {
-  const std::string rsc(attr(constraint, "rsc"));
-  const auto id = attr(constraint, "id");
-  return id == "cli-prefer-" + rsc || id == "cli-standby-" + rsc || id.starts_with("cli-ban-" + rsc + "-on-");
-}
-
 bool concerns_node(pugi::xml_node constraint, const std::string& node) {
   return equal_ignoring_case(node_of(constraint), node) ||
          equal_ignoring_case(attr(constraint, "id"),

@@ -13,7 +13,7 @@ class Workspace {
   explicit Workspace(cli::Context& context, cli::Session* session = nullptr)
       : context_(context), given_(session), file_(context.choice.file) {}
 
-  cli::Context& context() { return context_; }
+  cli::Context& context() const { return context_; }
   Result<cli::Session*> session();
   // The whole CIB as it is now. A file is read anew, where that is possible: others write it too.
   Result<cib::Document> fresh_document();

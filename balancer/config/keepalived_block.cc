@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 #include <cmath>
+#include "base/text.h"
 
 namespace systole::balancer {
 

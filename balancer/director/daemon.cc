@@ -13,6 +13,7 @@
 #include "balancer/director/host_effects.h"
 #include "balancer/ipvs/fake_table.h"
 #include "balancer/ipvs/host.h"
+#include "base/text.h"
 
 namespace systole::balancer {
 namespace {

@@ -64,8 +64,8 @@ class RealMachine : public Machine {
   Result<std::string> run(const std::vector<std::string>& words, const std::string& input) override {
     auto path = find_system_program(words.front());
     if (!path) return path;
-    ProgramCall call{words, std::vector<std::string>{"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, input, true,
-                     kProgramTimeout};
+    ProgramCall call{words, std::vector<std::string>{"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, input,
+                     ProgramCall::Capture::kMerged, kProgramTimeout};
     call.words.front() = *path;
     const auto end = run_program(std::move(call));
     if (!end) return fail(end.error());

@@ -167,7 +167,7 @@ void Keeper::append(JournalEntry entry, Journal::Word word, bool quiet) {
   if (!quiet) return journal_.append(std::move(entry), done);
   if (word.say) {
     word.say = [say = std::move(word.say), alive = std::weak_ptr(chain_)] {
-      if (alive) say();
+      if (alive.lock()) say();
     };
   }
   journal_.append_quietly(std::move(entry), std::move(word), done);

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "admin/findings/outage.h"
+#include "admin/session/daemon_words.h"
 #include "admin/session/live_session.h"
 #include "cli/tool/output.h"
 #include "report/format/json_line.h"
@@ -89,7 +90,7 @@ class CheckJudge {
     }
     for (const std::string& conflict : target.conflicts()) {
       // A node may be left without a watchdog on purpose; judge_reach() says if it then has no way at all.
-      if (conflict.starts_with("the watchdog of "))
+      if (is_watchdog_problem(target, conflict))
         note(conflict);
       else
         wrong(conflict, "change one of these settings");
@@ -278,10 +279,8 @@ std::string check_json(const ipc::FenceCheck& given, const std::vector<Finding>&
   for (const ipc::NodeAnswer& member : check.members())
     if (member.state() != ipc::NodeAnswer::DONE) not_asked.push_back(member.node());
   const auto finding_json = [](const Finding& f) {
-    const char* grade = f.grade == Finding::Grade::kWrong  ? "wrong"
-                        : f.grade == Finding::Grade::kNote ? "note"
-                                                           : "ok";
-    return OrderedJson{{"grade", grade}, {"subject", f.area}, {"text", f.text}, {"remedy", f.remedy}};
+    return OrderedJson{
+        {"grade", f.grade_name()}, {"subject", f.area}, {"text", f.text}, {"remedy", f.remedy}};
   };
   const auto node_json = [&check](const FenceCheck::Target& target) { return target_json(check, target); };
   return json_line({{"ok", !any_wrong(findings)},

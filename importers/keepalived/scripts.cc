@@ -1,4 +1,5 @@
 #include "importers/keepalived/scripts.h"
+#include "base/text.h"
 
 namespace systole::importers {
 namespace {

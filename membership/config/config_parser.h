@@ -22,7 +22,6 @@ bool is_address(std::string_view text);
 // An IPv6 address as systems write it, and as senders are named, with its %scope: FD00:0::1 is fd00::1.
 // Others as they are.
 std::string canonical(std::string_view address);
-std::string lower_case(std::string_view text);
 
 class ConfigParser {
  public:

@@ -205,7 +205,7 @@ std::string event_help() {
 Result<std::string> apply_event(const std::string& text, Situation& s, const FencingPaths& fencing,
                                 const Votes& votes, LocalTime now) {
   Scene scene{s, fencing, votes, now};
-  const Words words = split(text, " \t\n");
+  const Words words = split(text);
   if (words.size() < 2) return unknown(scene, text, "an event is a name and what happens to it");
   const std::string& first = words[0];
   if (first == "quorum") {

@@ -82,7 +82,9 @@ void NetDevice::counted(const membership::Quorum& quorum) {
 }
 
 void NetDevice::dial() {
-  connect_timer_ = ports_.timers->after(options_.connect_timeout, [this] { failed("it does not answer"); });
+  connect_timer_ = ports_.timers->after(options_.connect_timeout, [this] {
+    failed("it does not answer (a corosync-qnetd never does: the arbitrator must be systole-qnetd)");
+  });
   Connection::Handler handler;
   handler.opened = [this] {
     wire::ToArbiter hello;

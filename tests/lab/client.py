@@ -17,6 +17,8 @@ from . import files, kernel, machine, packages, process, software as node_softwa
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 HOST = "host"
+# Without the right to real-time priority, with which it could starve the laboratories that run beside it.
+COROSYNC = ["/usr/bin/setpriv", "--bounding-set=-sys_nice", "/usr/sbin/corosync", "-f"]
 
 
 class LabError(Exception):
@@ -61,7 +63,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
             "links": list(links or range(nets)), "software": software, "layers": [], "hidden": [],
             "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
-            "companion": ["/usr/sbin/corosync", "-f"] if provider == "corosync" else None,
+            "companion": COROSYNC if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
 
 

@@ -49,6 +49,11 @@ def fail_over(suite, lab):
             eventually(node.weights, {address: 0, other_address: 5})
         equal(director_pid(active), pid)
         equal(connection.say().server, drained)
+    with suite.step("a mistyped server is refused, and the directors go on"):
+        said = active.output(f"crm resource param web set real_servers '{REAL1},wieght=2' 2>&1 || echo refused")
+        expect("wieght" in said and said.strip().endswith("refused"), said)
+        equal(director_pid(active), pid)
+        equal(connection.say().server, drained)
     with suite.step("the active director loses power; the open connection goes on, and the drain stays"):
         eventually(lambda: knows_connection(standby), True)
         pair.cut_power(active)

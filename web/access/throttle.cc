@@ -8,7 +8,7 @@
 namespace systole::web {
 
 std::array<Throttle::Budget, 3> Throttle::budgets_for(const std::string& user, const std::string& address) {
-  const std::string name = ascii_lower(user);  // Directory services ignore case.
+  const std::string name = lower_case(user);  // Directory services ignore case.
   return {{{"pair " + address + " " + name, 5, Seconds(60)},
            {"user " + name, 20, Seconds(30)},
            {"address " + address, 20, Seconds(15)}}};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/state/running.h"
+#include "admin/state/votes.h"
 #include "pengine/analysis/survey.h"
 #include "report/explain_text.h"
 #include "web/api/mask.h"
@@ -106,19 +107,22 @@ std::ptrdiff_t services_at_stake(const cib::Document& document, LocalTime now,
 
 }  // namespace
 
-Result<Json> explanation(cib::Document document, LocalTime now, const std::string& resource,
-                         const std::string& node) {
+Result<Json> explanation(cib::Document document, const cli::ClusterInfo& info, LocalTime now,
+                         const std::string& resource, const std::string& node) {
   Mask(document).hide_in_exit_reasons(document);
-  const auto explained =
+  auto explained =
       pengine::explain(document, now, resource, {.node = node, .max_trials = affordable_trials(document)});
   if (!explained) return fail(explained.error());
+  cli::complete_quorum(explained->quorum, info);
+  if (info.partial_view) explained->actions.clear();
   pugi::xml_document xml;
   report::explanation_tree(*explained, xml);
   const pugi::xml_node tree = xml.first_child();
 
   Json json{{"resource", explained->resource},
             {"text", report::explanation_text(*explained)},
-            {"complete", explained->complete}};
+            {"complete", explained->complete},
+            {"predicted", !info.partial_view}};
   Json& instances = json["instances"] = Json::array();
   for (const pugi::xml_node instance : tree.children("instance"))
     instances.push_back(instance_json(instance, *explained, explained->instances[instances.size()]));
@@ -131,8 +135,8 @@ Result<Json> explanation(cib::Document document, LocalTime now, const std::strin
 }
 
 Json single_failures(const cib::Document& document, LocalTime now, const cli::ClusterInfo& info) {
-  const pengine::Votes votes{static_cast<int>(info.expected_votes), info.two_node, false};
-  const pengine::Survey survey = pengine::survey(document, now, {.votes = votes});
+  const pengine::Survey survey =
+      info.partial_view ? pengine::Survey() : pengine::survey(document, now, {.votes = cli::votes_of(info)});
   Json casualties = Json::array(), harmless = Json::array();
   for (const pengine::Casualty& casualty : survey.casualties) {
     Json row = fault_json(casualty.faults.front());
@@ -143,7 +147,7 @@ Json single_failures(const cib::Document& document, LocalTime now, const cli::Cl
   for (const crm::NodeState& node : crm::node_states(document)) {
     const pengine::Fault fault{pengine::Fault::Kind::kNode, node.name};
     const auto is_case = [&](const pengine::Casualty& casualty) { return casualty.faults.front() == fault; };
-    if (node.online && std::ranges::none_of(survey.casualties, is_case))
+    if (node.online && !info.partial_view && std::ranges::none_of(survey.casualties, is_case))
       harmless.push_back(fault_json(fault));
   }
   return {{"nodes", survey.nodes},
@@ -153,6 +157,8 @@ Json single_failures(const cib::Document& document, LocalTime now, const cli::Cl
           {"not_running", survey.never_run},
           {"casualties", casualties},
           {"harmless", harmless},
+          {"predicted", !info.partial_view},
+          {"assumptions", survey.assumptions},
           {"running", services_at_stake(document, now, survey)}};
 }
 

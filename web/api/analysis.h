@@ -9,8 +9,8 @@
 namespace systole::web {
 
 // With a node, only why it does or does not run there. kNotFound.
-Result<Json> explanation(cib::Document document, LocalTime now, const std::string& resource,
-                         const std::string& node);
+Result<Json> explanation(cib::Document document, const cli::ClusterInfo& info, LocalTime now,
+                         const std::string& resource, const std::string& node);
 
 Json single_failures(const cib::Document& document, LocalTime now, const cli::ClusterInfo& info);
 

@@ -534,5 +534,33 @@ TEST_F(ApiTest, TheConstraintGraphReachesAsFarAsAsked) {
               AllOf(testing::SizeIs(6), testing::Contains("resource:d starts before resource:c")));
 }
 
+TEST_F(ApiTest, AStoppedDeviceIsNotShownAsWorkingFencing) {
+  crm("configure\nprimitive pdu stonith:x params pcmk_host_list=node1,node2,node3\nproperty "
+      "stonith-enabled=true\ncommit force\n");
+  settle();
+  EXPECT_EQ(get("overview")["properties"]["can_fence"], true);
+  EXPECT_THAT(act({{"action", "stop"}, {"resource", "pdu"}})["warnings"].dump(),
+              HasSubstr("no device can fence node3"));
+  EXPECT_EQ(get("overview")["properties"]["can_fence"], false);
+  EXPECT_THAT(get("overview")["warnings"].dump(), HasSubstr("device pdu is stopped"));
+  for (const char* route : {"overview", "health"})
+    EXPECT_EQ(item_with(get(route)["findings"], "kind", "unfenceable")["remedy"], "crm resource start pdu");
+}
+
+TEST_F(ApiTest, NothingIsPredictedFromAPartOfTheCluster) {
+  crm("configure\nprimitive shop Dummy\ncolocation c inf: shop web\nrole operator read cib write ref:web "
+      "deny ref:shop\nacl_target dave operator\nproperty enable-acl=true\n");
+  settle();
+  const Json stop{{"action", "stop"}, {"resource", "web"}};
+  EXPECT_EQ(preview(stop)["predicted"], true);
+  EXPECT_THAT(preview(stop)["warnings"].dump(), HasSubstr("shop will be stopped"));
+  user_ = "dave";
+  EXPECT_EQ(preview(stop)["predicted"], false);
+  EXPECT_THAT(preview(stop)["warnings"].dump(), HasSubstr("cannot be predicted"));
+  EXPECT_EQ(get("whatif")["predicted"], false);
+  EXPECT_EQ(get("overview")["resources"].size(), 1U) << "what is hidden is no orphan";
+  EXPECT_THAT(crm("whatif node1 dies", 1, "dave"), HasSubstr("cannot be predicted"));
+}
+
 }  // namespace
 }  // namespace systole::web

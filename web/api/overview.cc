@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "admin/changes/forecast.h"
-#include "admin/findings/daemon_warnings.h"
 #include "admin/findings/fence_events.h"
+#include "admin/findings/finding_json.h"
 #include "admin/findings/holdups.h"
 #include "admin/state/directors.h"
 #include "admin/state/running.h"
@@ -166,18 +166,42 @@ std::vector<crm::DirectorResource> all_directors(const cib::Document& document) 
       .value_or(std::vector<crm::DirectorResource>{});
 }
 
-Json warnings_json(const OverviewInput& input, const pengine::ClusterStatus& status, Mask& mask) {
+Json masked_findings(cli::Findings findings, Mask& mask) {
+  for (cli::Finding& finding : findings) finding.text = mask.text(std::move(finding.text));
+  return cli::findings_json(findings);
+}
+
+// What the scheduler takes for orphans is configured, and hidden from this user.
+void drop_orphans(std::vector<pengine::ResourceStatus>& resources) {
+  std::erase_if(resources, [](const pengine::ResourceStatus& resource) { return resource.orphaned; });
+  for (pengine::ResourceStatus& resource : resources) drop_orphans(resource.children);
+}
+
+Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
+                   const pengine::ClusterStatus& status, Mask& mask) {
   const cli::ClusterInfo& info = input.info;
   Json warnings = Json::array();
   if (!crm::has_status(input.document))
     warnings.push_back(
         "Your ACLs hide the status section, so the states of nodes and resources are not real");
+  else if (info.partial_view)
+    warnings.push_back(
+        "Your ACLs hide part of the cluster, so this page is incomplete and nothing is predicted");
+  constexpr std::size_t kMostShown = 5;
+  std::size_t wrong = 0;
+  for (const cli::Finding& finding : findings)
+    if (finding.grade == cli::Finding::Grade::kWrong && finding.kind != cli::Finding::Kind::kOther &&
+        ++wrong <= kMostShown)
+      warnings.push_back(mask.text(finding.sentence()));
+  if (wrong > kMostShown)
+    warnings.push_back(fmt::format("crm cluster health lists {} more", wrong - kMostShown));
   if (!info.synced)
     warnings.push_back(fmt::format("Node {} has not synchronized its CIB yet", info.local_node));
   if (info.shutting_down) warnings.push_back(fmt::format("Node {} is shutting down", info.local_node));
   if (!info.device_problem.empty())
     warnings.push_back("The quorum device gives no vote: " + info.device_problem);
-  if (status.properties.fencing && !status.properties.can_fence && crm::has_status(input.document))
+  if (status.properties.fencing && !status.properties.can_fence && crm::has_status(input.document) &&
+      !info.partial_view)
     warnings.push_back(
         "Fencing is enabled but no fencing device is configured, so resources are not started");
   for (const cli::Finding& holdup : cli::holdup_findings(input.document))
@@ -188,7 +212,7 @@ Json warnings_json(const OverviewInput& input, const pengine::ClusterStatus& sta
     const cli::Finding miswiring = cli::miswiring_finding(event);
     warnings.push_back(miswiring.text + ": " + miswiring.remedy);
   }
-  for (const std::string& warning : input.warnings) warnings.push_back(mask.text(warning));
+  for (const std::string& warning : info.warnings) warnings.push_back(mask.text(warning));
   return warnings;
 }
 
@@ -205,29 +229,53 @@ Result<OverviewInput> read_overview_input(cli::Session& cluster) {
     if (!fencing && fencing.error().code != Errc::kDenied) return fail(fencing.error());
     if (fencing) input.fencing = std::move(*fencing);
   }
-  for (cli::Finding& finding : cli::daemon_warning_findings(cluster))
-    input.warnings.push_back(std::move(finding.text));
+  if (!input.info.partial_view)
+    input.dropped = cluster.dropped_changes({}).value_or(std::vector<cli::DroppedChange>());
   return input;
 }
 
 Json overview(const cli::Context& context, const OverviewInput& input) {
   const WallTime now = context.now();
-  const pengine::ClusterStatus status = pengine::cluster_status(input.document, local_time(now));
+  pengine::ClusterStatus status = pengine::cluster_status(input.document, local_time(now));
+  if (input.info.partial_view) drop_orphans(status.resources);
+  cli::Findings findings = cli::check_health({.info = input.info,
+                                              .document = &input.document,
+                                              .status = &status,
+                                              .fencing = input.fencing,
+                                              .dropped = input.dropped,
+                                              .now = now,
+                                              .of_host = false});
+  std::erase_if(findings, [](const cli::Finding& each) { return each.grade == cli::Finding::Grade::kGood; });
   Mask mask;
   const cib::Document masked = mask.masked(input.document);
   Json json{{"cluster", input.info.cluster_name},
             {"version", cib::to_string(input.document.version())},
             {"time", epoch_seconds(now)}};
+  json["partial_view"] = input.info.partial_view;
   json["view"] = view_json(input.info);
   json["properties"] = properties_json(status.properties);
+  if (std::ranges::count(findings, cli::Finding::Kind::kUnfenceable, &cli::Finding::kind) > 0)
+    json["properties"]["can_fence"] = false;
   json["nodes"] = nodes_json(status, input.info);
   json["resources"] = resource_rows(status, masked);
   json["failures"] = failures_json(input.document, status, mask);
   json["fencing"] = fencing_json(input.fencing, mask);
   json["links"] = links_json(input.info);
   json["lvs"] = directors_json(context, all_directors(input.document), status, mask);
-  json["warnings"] = warnings_json(input, status, mask);
+  json["warnings"] = warnings_json(input, findings, status, mask);
+  json["findings"] = masked_findings(std::move(findings), mask);
   return json;
+}
+
+Result<Json> health(const cli::Context& context, cli::Session& cluster) {
+  auto info = cluster.info(true);
+  if (!info) return fail(info.error());
+  return cluster.document().map([&](const cib::Document& document) {
+    Mask mask(document);
+    return Json{
+        {"findings",
+         masked_findings(cli::gather_health(context, cluster, std::move(*info), document, true), mask)}};
+  });
 }
 
 Json load_balancers(const cli::Context& context, const cib::Document& document) {

@@ -140,8 +140,8 @@ class Trial {
 
   std::string subject() const {
     std::string text = request_;
-    for (const crm::ObjectChange& change : crm::object_changes(change.copy.base, after))
-      text += fmt::format("\n{}\n{}", change.object, change.before);
+    for (const crm::ObjectChange& each : crm::object_changes(change.copy.base, after))
+      text += fmt::format("\n{}\n{}", each.object, each.before);
     // A node that has restarted or rejoined since is not the one that the user chose to fence.
     if (const auto* node = info.find(fence_target()))
       text += fmt::format("\n{} {}", node->member, node->incarnation);

@@ -47,12 +47,12 @@ class Api {
   Result<Json> get_overview(const Request& request, cli::Session& cluster) {
     return read_overview_input(cluster).map([&](const OverviewInput& input) {
       Json json = overview(context_, input);
-      json["user"] = {{"name", request.user},
-                      {"read_only", input.info.read_only},
-                      {"partial_view", input.info.partial_view}};
+      json["user"] = {{"name", request.user}, {"read_only", input.info.read_only}};
       return json;
     });
   }
+
+  Result<Json> get_health(const Request&, cli::Session& cluster) { return health(context_, cluster); }
 
   Result<Json> get_lvs(const Request&, cli::Session& cluster) {
     return cluster.document().map(
@@ -71,7 +71,10 @@ class Api {
     if (!id) return fail(id.error());
     auto document = cluster.document();
     if (!document) return fail(document.error());
-    return explanation(std::move(*document), local_time(context_.now()), *id, request.parameter("node"));
+    const auto info = cluster.info();
+    if (!info) return fail(info.error());
+    return explanation(std::move(*document), *info, local_time(context_.now()), *id,
+                       request.parameter("node"));
   }
 
   Result<Json> get_constraints(const Request& request, cli::Session& cluster) {
@@ -156,6 +159,7 @@ void add_api_routes(RouteTable& routes, const Paths& paths) {
                 std::move(parameters)});
   };
   add("GET", "overview", &Api::get_overview);
+  add("GET", "health", &Api::get_health);
   add("GET", "lvs", &Api::get_lvs);
   add("GET", "resource", &Api::get_resource, {"id"});
   add("GET", "explanation", &Api::get_explanation, {"resource", "node"});

@@ -39,7 +39,7 @@ std::optional<Response> check_parameters(const Route& route, const Target& targe
 
 // A form on another site cannot send this type.
 bool declares_json(const RequestHead& head) {
-  const std::string type = ascii_lower(head.header("content-type"));
+  const std::string type = lower_case(head.header("content-type"));
   return type.substr(0, type.find_first_of("; ")) == kJsonType;
 }
 
@@ -86,7 +86,7 @@ Admission Console::admit_api(const RequestHead& head, Target target) {
                       desk_.log_in(head, body, exchange);
                     }};
   }
-  if (route->accepts_token && ascii_lower(head.header("authorization")).starts_with(kBearer))
+  if (route->accepts_token && lower_case(head.header("authorization")).starts_with(kBearer))
     return admit_with_token(head, *route, std::move(target));
   return admit_with_login(head, *route, std::move(target));
 }

@@ -31,7 +31,7 @@ std::optional<Authority> parse_authority(std::string_view text) {
   const bool bracketed = text.starts_with('[');
   const std::size_t end = std::min(text.find(bracketed ? ']' : ':'), text.size());
   if (bracketed && end == text.size()) return {};
-  Authority authority{ascii_lower(bracketed ? text.substr(1, end - 1) : text.substr(0, end))};
+  Authority authority{lower_case(bracketed ? text.substr(1, end - 1) : text.substr(0, end))};
   if (!(bracketed ? is_address_of(AF_INET6, authority.host) : is_host_name(authority.host))) return {};
 
   const std::string_view rest = text.substr(bracketed ? end + 1 : end);
@@ -43,7 +43,7 @@ std::optional<Authority> parse_authority(std::string_view text) {
 }
 
 Site::Site(std::vector<std::string> names) : names_(std::move(names)) {
-  for (std::string& name : names_) name = ascii_lower(name);
+  for (std::string& name : names_) name = lower_case(name);
   names_.emplace_back("localhost");
 }
 
@@ -64,8 +64,8 @@ std::optional<Response> Site::check_host(const RequestHead& head) const {
 }
 
 std::optional<Response> Site::check_origin(const RequestHead& head) {
-  const std::string origin = ascii_lower(head.header("origin"));
-  const std::string host = ascii_lower(head.header("host"));
+  const std::string origin = lower_case(head.header("origin"));
+  const std::string host = lower_case(head.header("host"));
   const std::string site = head.header("sec-fetch-site");
   // A plain connection comes from https too, if a proxy on this host does the TLS.
   const bool own_origin =

@@ -73,11 +73,4 @@ bool is_plain_text(std::string_view text) {
   }
 }
 
-std::string ascii_lower(std::string_view text) {
-  std::string lower_case(text);
-  for (char& c : lower)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return lower;
-}
-
 }  // namespace systole::web

@@ -22,6 +22,5 @@ Result<Target> parse_target(std::string_view target);
 std::string cookie_value(std::string_view header, std::string_view name);
 
 bool is_plain_text(std::string_view text);  // Valid UTF-8 without control characters.
-std::string ascii_lower(std::string_view text);
 
 }  // namespace systole::web

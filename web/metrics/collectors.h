@@ -3,6 +3,7 @@
 
 #include <nlohmann/json_fwd.hpp>
 
+#include "admin/findings/finding.h"
 #include "base/local_time.h"
 #include "report/status/cluster_info.h"
 #include "web/metrics/exposition.h"
@@ -18,6 +19,7 @@ void collect_quorum(Exposition& out, const cli::ClusterInfo& info);
 void collect_ring(Exposition& out, const cli::ClusterInfo& info);
 void collect_fencing(Exposition& out, const std::vector<cli::FenceEvent>& history);
 void collect_availability(Exposition& out, const ipc::Availability& record);
+void collect_findings(Exposition& out, const cli::Findings& findings);
 void collect_lvs(Exposition& out, const nlohmann::json& directors);  // As in GET /api/v1/lvs.
 
 }  // namespace systole::web

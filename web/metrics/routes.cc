@@ -1,5 +1,6 @@
 #include "web/metrics/routes.h"
 
+#include "admin/findings/health.h"
 #include "admin/state/figures.h"
 #include "web/api/overview.h"
 #include "web/metrics/collectors.h"
@@ -55,6 +56,11 @@ Response get_metrics(const cli::Context& context, cli::Session& cluster) {
   scrape.run("availability", [&](Exposition& out) {
     return answers.and_then([&] { return crm::read_availability(cluster, {}); })
         .map([&out](const auto& record) { collect_availability(out, record); });
+  });
+  scrape.run("health", [&](Exposition& out) {
+    return document.map([&](const cib::Document& read) {
+      collect_findings(out, cli::gather_health(context, cluster, *info, read, false));
+    });
   });
   scrape.run("lvs", [&](Exposition& out) {
     return document.map(

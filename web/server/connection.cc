@@ -112,7 +112,7 @@ RequestHead Connection::request_head() const {
                    address_,
                    tls_.has_value()};
   for (const auto& field : request) {
-    const auto [entry, first] = head.headers.try_emplace(ascii_lower(view_of(field.name_string())));
+    const auto [entry, first] = head.headers.try_emplace(lower_case(view_of(field.name_string())));
     if (!first) entry->second += field.name() == http::field::cookie ? "; " : ", ";
     entry->second += view_of(field.value());
   }
@@ -125,7 +125,7 @@ void Connection::admit(Admitted admitted) {
                   fmt::format("The body of this request may have {} bytes", admitted.body_limit));
   admitted_ = std::move(admitted);
   if (parser_->is_done()) return on_body();
-  if (ascii_lower(view_of(parser_->get()[http::field::expect])) != "100-continue") return read_body();
+  if (lower_case(view_of(parser_->get()[http::field::expect])) != "100-continue") return read_body();
   write("HTTP/1.1 100 Continue\r\n\r\n", nullptr, &Connection::read_body);
 }
 

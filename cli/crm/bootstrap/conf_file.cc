@@ -9,8 +9,6 @@
 namespace systole::crm::bootstrap {
 namespace {
 
-using trimmed;
-
 // The lines of a file that the parser has accepted: each is a comment, `name {`, `}` or `key: value`.
 class ConfLines {
  public:

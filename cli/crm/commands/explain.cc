@@ -1,6 +1,7 @@
 #include "cli/crm/commands/explain.h"
 
 #include "admin/session/host.h"
+#include "admin/state/votes.h"
 #include "cib/document/saved.h"
 #include "cli/crm/commands/explain_past.h"
 #include "cli/tool/output.h"
@@ -83,6 +84,9 @@ std::vector<cli::FenceEvent> present_fencing(Shell& shell, const DocumentChoice&
 bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& words,
                       const cib::Document& document, LocalTime now,
                       const std::vector<cli::FenceEvent>& fencing, pugi::xml_node source = {}) {
+  const auto info = choice.file.empty() && !source ? shell.cluster_info() : std::nullopt;
+  if (info && info->partial_view)
+    shell.warn("Your ACLs hide part of the cluster, so this explanation may be wrong");
   pugi::xml_document tree;
   std::string text;
   if (words.empty()) {
@@ -91,13 +95,16 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
     options.reasons = true;
     const pengine::Plan plan = pengine::schedule(document, options);
     const auto actions = pengine::explain_actions(document, plan);
-    report::transition_tree(*plan.reasons, actions, tree);
-    text = report::transition_text(*plan.reasons, actions);
+    pengine::Reasons reasons = *plan.reasons;
+    if (info) cli::complete_quorum(reasons.quorum, *info);
+    report::transition_tree(reasons, actions, tree);
+    text = report::transition_text(reasons, actions);
   } else {
     pengine::ExplainOptions options;
     if (words.size() == 2) options.node = words[1];
-    const auto explanation = pengine::explain(document, now, words[0], options);
+    auto explanation = pengine::explain(document, now, words[0], options);
     if (!explanation) return shell.error(explanation.error());
+    if (info) cli::complete_quorum(explanation->quorum, *info);
     report::explanation_tree(*explanation, tree);
     text = report::explanation_text(*explanation);
   }

@@ -4,6 +4,8 @@
 #include <mutex>
 #include <thread>
 
+#include "admin/changes/forecast.h"
+#include "admin/state/votes.h"
 #include "cli/crm/commands/explain.h"
 #include "report/whatif_text.h"
 
@@ -28,16 +30,8 @@ void on_all_processors(std::size_t n, const std::function<void(std::size_t)>& jo
 
 // What the running cluster says of votes, where there is one.
 pengine::Votes votes_of(Shell& shell, const DocumentChoice& choice) {
-  pengine::Votes votes;
-  if (!choice.file.empty() || !shell.live()) return votes;
-  auto session = shell.session();
-  if (!session) return votes;
-  if (const auto info = (*session)->info()) {
-    votes.expected = static_cast<int>(info->expected_votes);
-    votes.two_node = info->two_node;
-    votes.assumed = false;
-  }
-  return votes;
+  const auto info = choice.file.empty() ? shell.cluster_info() : std::nullopt;
+  return info ? cli::votes_of(*info) : pengine::Votes();
 }
 
 // "node2 dies" as one word each, or plain words with "and" between events.
@@ -94,6 +88,8 @@ bool run_whatif(Shell& shell, const Invocation& call) {
   if (words.empty() != (singles || doubles)) return shell.usage(call);
   const auto document = chosen_document(shell, *choice);
   if (!document) return shell.error(document.error());
+  if (choice->file.empty() && shell.cluster_info().value_or(cli::ClusterInfo()).partial_view)
+    return shell.error(kCannotPredict);
   if (singles && !run_survey(shell, *choice, *document, false)) return false;
   if (doubles) return run_survey(shell, *choice, *document, true);
   if (singles) return true;

@@ -1,9 +1,6 @@
 // The cluster level: setting up nodes, their daemons, and how the membership is.
-#include "admin/findings/daemon_warnings.h"
+#include "admin/findings/finding_json.h"
 #include "admin/findings/health.h"
-#include "admin/findings/missing_secrets.h"
-#include "admin/findings/outage.h"
-#include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "cli/crm/bootstrap/commands.h"
 #include "cli/crm/bootstrap/systemctl.h"
@@ -89,7 +86,8 @@ bool run_status(Shell& shell, const Invocation& call) {
 }
 
 bool run_health(Shell& shell, const Invocation& call) {
-  if (!call.args.empty()) return shell.usage(call);
+  const bool json = call.args == Words{"--output-as=json"};
+  if (!call.args.empty() && !json && call.args != Words{"--output-as=text"}) return shell.usage(call);
   auto session = shell.context().cluster();
   if (!session) return shell.error(session.error());
   auto info = (*session)->info(true);
@@ -99,24 +97,9 @@ bool run_health(Shell& shell, const Invocation& call) {
   }
   auto document = (*session)->document();
   if (!document) return shell.error(document.error());
-  cli::HealthInput input;
-  input.info = std::move(*info);
-  input.document = &*document;
-  input.now = shell.context().now();
-  if (auto events = (*session)->fence_history()) input.fencing = std::move(*events);
-  if (auto versions = (*session)->history(1); versions && !versions->empty())
-    input.last_change = versions->front();
-  if (auto dropped = (*session)->dropped_changes({})) input.dropped = std::move(*dropped);
-  input.clock_synchronised = cli::clock_synchronised();
-  const std::string& state = shell.context().paths.state;
-  if (const auto space = cli::disk_space(state)) input.disk = {state, space->free, space->size};
-  if (auto files = (*session)->check_files()) input.files = std::move(*files);
-  auto findings = cli::check_health(input);
-  if (const auto forecast = cli::forecast_fencing(**session))
-    for (auto& finding : cli::outage_findings(*forecast)) findings.push_back(std::move(finding));
-  for (auto& finding : cli::secret_findings(**session, *document)) findings.push_back(std::move(finding));
-  for (auto& finding : cli::daemon_warning_findings(**session)) findings.push_back(std::move(finding));
-  shell.out(cli::health_text(findings));
+
+  const auto findings = cli::gather_health(shell.context(), **session, std::move(*info), *document, true);
+  shell.out(json ? cli::json_line({{"findings", cli::findings_json(findings)}}) : cli::health_text(findings));
   const auto wrong = std::count_if(findings.begin(), findings.end(),
                                    [](const auto& f) { return f.grade == cli::Finding::Grade::kWrong; });
   if (wrong == 0) return true;
@@ -240,9 +223,10 @@ constexpr Command kCommands[] = {
      .run = run_rotate_key},
     {.name = "status", .usage = "", .brief = "membership, quorum, links", .help = "", .run = run_status},
     {.name = "health",
-     .usage = "",
+     .usage = "[--output-as=text|json]",
      .brief = "what is wrong, and what to do about it",
-     .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, and this host's clock, disk, "
+     .help = "Checks the ring, nodes, quorum, links, rejected frames, fencing, resources, single failures, "
+             "and this host's clock, disk, "
              "corosync.conf\nand key.\nExit code 1 if something is wrong; notes do not count.",
      .run = run_health},
     {.name = "copy",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/findings/configuration.h"
 #include "admin/session/document_session.h"
 #include "admin/session/node_list.h"
 #include "admin/session/node_names.h"
@@ -120,6 +121,8 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
         "This CIB was saved outside maintenance mode. Pacemaker stops its services when it shuts down, "
         "unless "
         "maintenance-mode is true");
+  for (const cli::Finding& finding : cli::unsupported_findings(document))
+    conversion.errors.push_back(finding.sentence());
   warn_of_tickets(conversion);
   return conversion;
 }

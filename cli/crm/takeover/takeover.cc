@@ -54,6 +54,22 @@ Result<Members> members_from_file(Shell& shell) {
   return members;
 }
 
+// corosync.conf does not say which program the arbitrator is, and beside Pacemaker it is Corosync's.
+void check_arbitrator(const Paths& paths, Conversion& conversion) {
+  const auto config = cli::read_file(paths.conf).and_then([](const std::string& text) {
+    return membership::parse_corosync_conf(text);
+  });
+  if (!config || config->provider != membership::Provider::kRing || !config->quorum.device_votes ||
+      config->quorum.device.model != membership::DeviceOptions::Model::kNet)
+    return;
+  conversion.errors.push_back(
+      fmt::format("corosync.conf has the quorum device {}. Systole gets no vote from corosync-qnetd, so the "
+                  "loss of one node could stop the others. Start systole-qnetd there (on another port, if "
+                  "other clusters still use corosync-qnetd), and name that port in corosync.conf at the "
+                  "switch. Once it runs, crm --force passes this check",
+                  config->quorum.device.host));
+}
+
 std::size_t count_primitives(const cib::Document& document) {
   return document.section("resources").select_nodes(".//primitive").size();
 }
@@ -82,6 +98,7 @@ bool dry_run(Shell& shell, cib::Document pacemaker) {
     conversion->errors.push_back(members.error().message);
   else if (!members || members->empty())
     conversion->notes.push_back(fmt::format("Node names were not compared with {}", paths.conf));
+  check_arbitrator(paths, *conversion);
   const bool fits = tell_findings(shell, *conversion);
   if (!shell.report(judge(shell, nullptr, conversion->document, true)) || !fits) return false;
   shell.out(fmt::format("The configuration can be imported (resources: {}). Nothing was changed.\n",
@@ -158,6 +175,7 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
   auto conversion = convert(std::move(pacemaker), *current, info->nodes);
   if (!conversion) return shell.error(conversion.error());
   check_cluster(*current, info->nodes, *conversion);
+  if (info->device_votes > 0 && !info->device_casts) check_arbitrator(shell.context().paths, *conversion);
   if (!tell_findings(shell, *conversion))
     return shell.error("Nothing was imported; crm --force overrides this");
   WorkingCopy copy{std::move(*current), std::move(conversion->document)};

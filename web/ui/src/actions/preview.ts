@@ -67,7 +67,7 @@ export function previewView(preview: Preview): Child {
   const changes = preview.difference.map(({ before, after }) => difference(before, after));
   return [
     preview.warnings.map((warning) => notice("warn", "", warning)),
-    part("transition", "What will happen", transition(preview.transition)),
+    part("transition", "What will happen", preview.predicted ? transition(preview.transition) : h("p", {}, "This is not known.")),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),
     preview.notes.length > 0 && part("notes", "What it will report once it is done", detail(list(preview.notes))),

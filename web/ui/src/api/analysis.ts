@@ -74,6 +74,8 @@ export interface Survey {
   not_running: string[];
   casualties: SingleFailure[];
   harmless: SingleFailure[];
+  predicted: boolean;
+  assumptions: string[];
 }
 
 export const getExplanation = (resource: string) => get<Explanation>("explanation", { resource });

@@ -84,6 +84,7 @@ export interface Change {
 export interface Preview {
   command: string;
   transition: Step[];
+  predicted: boolean;
   difference: Change[];
   warnings: string[];
   notes: string[];

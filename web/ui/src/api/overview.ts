@@ -7,6 +7,7 @@ export interface Overview {
   view: View;
   properties: { fencing: boolean; can_fence: boolean; maintenance: boolean; stop_all: boolean; no_quorum_policy: string };
   user: { name: string; read_only: boolean };
+  partial_view: boolean;
   nodes: ClusterNode[];
   resources: Resource[];
   failures: Failure[];

@@ -79,6 +79,7 @@ export class WhatIfPage implements Page {
   }
 
   private view(survey: Survey): Child {
+    if (!survey.predicted) return padded(notice("warn", "", "Your ACLs hide part of the cluster, so this cannot be predicted."));
     const matches = matcher(this.search);
     const cases = [...survey.casualties, ...survey.harmless].filter(({ text, lost = [] }) => matches(text, ...lost));
     const rows = table(this.pager.slice(cases), (each) => each.text, [
@@ -96,6 +97,7 @@ export class WhatIfPage implements Page {
       cases.length > 0 ? rows : empty("No failure matches."),
       this.pager.controls(cases.length),
       unlisted > 0 && h("p", { class: "footnote" }, rest),
+      survey.assumptions.map((text) => h("p", { class: "footnote" }, `Assumed: ${text}.`)),
     ];
   }
 }

@@ -1,0 +1,154 @@
+#include "admin/findings/configuration.h"
+
+#include "base/text.h"
+#include "cib/document/configuration_index.h"
+#include "cib/document/values.h"
+#include "cib/rules/properties.h"
+#include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/watchdogs.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
+
+namespace systole::cli {
+namespace {
+
+// Empty if the node does not say that it has no watchdog.
+std::string_view why_unarmed(pugi::xml_node node_state) {
+  const std::string_view report = pengine::watchdog_report(node_state);
+  return report.starts_with(pengine::kUnarmed) ? report.substr(pengine::kUnarmed.size()) : std::string_view();
+}
+
+std::string top_id(const cib::Document& document, const std::string& id) {
+  const pugi::xml_node resource = find_resource(document, id);
+  return resource ? top_resource(resource).attribute("id").value() : id;
+}
+
+// The outermost resources that colocations tie to this one, directly or through others.
+std::set<std::string> colocated_with(const cib::Document& document, const std::string& id) {
+  std::vector<std::set<std::string>> ties;
+  for (const pugi::xml_node colocation : document.section("constraints").children("rsc_colocation")) {
+    std::set<std::string>& tie = ties.emplace_back();
+    for (const pugi::xpath_node& named : colocation.select_nodes("@rsc | @with-rsc | */resource_ref/@id")) {
+      tie.insert(top_id(document, named.attribute().value()));
+      for (const pugi::xml_node tagged :
+           document.section("tags").find_child_by_attribute("id", named.attribute().value()))
+        tie.insert(top_id(document, tagged.attribute("id").value()));
+    }
+  }
+  std::set<std::string> found{top_id(document, id)};
+  for (std::size_t known = 0; std::exchange(known, found.size()) != found.size();)
+    for (const auto& tie : ties)
+      if (std::ranges::find_first_of(tie, found) != tie.end()) found.insert(tie.begin(), tie.end());
+  return found;
+}
+
+// Pairs of what a mandatory order promotes, and what it starts next.
+std::vector<std::pair<std::string, std::string>> starts_after_promotion(pugi::xml_node order) {
+  const auto is = [](pugi::xml_node element, const char* name, std::string_view value,
+                     const char* otherwise = "") {
+    return element.attribute(name).as_string(otherwise) == value;
+  };
+  std::vector<std::pair<std::string, std::string>> pairs;
+  if (!is(order, "kind", "Mandatory", "Mandatory") || is(order, "score", "0")) return pairs;
+  if (is(order, "first-action", "promote") && is(order, "then-action", "start"))
+    pairs.emplace_back(order.attribute("first").value(), order.attribute("then").value());
+  for (const pugi::xml_node set : order.children("resource_set"))
+    if (const pugi::xml_node next = set.next_sibling("resource_set");
+        next && is(set, "action", "promote") && is(next, "action", "start", "start"))
+      for (const pugi::xml_node first : set.children("resource_ref"))
+        pairs.emplace_back(first.attribute("id").value(), next.child("resource_ref").attribute("id").value());
+  return pairs;
+}
+
+}  // namespace
+
+Findings unfenceable_node_findings(const cib::Document& document, LocalTime now) {
+  const auto nodes = document.section("nodes").select_nodes("node[not(@type='remote')]");
+  if (nodes.size() < 2 || !cib::ClusterProperties(document.root(), now).flag("stonith-enabled")) return {};
+  const pugi::xml_node status = document.section("status");
+  const bool watchdogs =
+      status.find_child([](pugi::xml_node state) { return pengine::has_armed_watchdog(state); });
+  if (!watchdogs && !document.section("resources").select_node(".//*[@class='stonith']")) return {};
+  const pengine::FencingPaths paths(document, now);
+  Findings findings;
+  for (const pugi::xpath_node& node : nodes) {
+    const std::string name = node.node().attribute("uname").value();
+    const auto obstacles = paths.obstacles(name, paths.peers_of(name));
+    const pugi::xml_node state = status.find_child_by_attribute("node_state", "uname", name.c_str());
+    if (!obstacles || (watchdogs && std::string_view(state.attribute("expected").value()) == "down"))
+      continue;
+    std::string text =
+        fmt::format("no device can fence {}: if it fails, its resources are not recovered", name);
+    std::string remedy = cib::fencing::remedy_text(*obstacles);
+    if (const std::string_view why = why_unarmed(state); !why.empty()) {
+      text = fmt::format("neither a device nor its watchdog can fence {}: {}", name, why);
+      remedy.insert(0, "correct that, or: ");
+    }
+    if (!obstacles->empty()) text += fmt::format(" ({})", cib::fencing::cause_text(*obstacles));
+    findings.push_back({Finding::Grade::kWrong, "fencing", printable(text), printable(remedy),
+                        Finding::Kind::kUnfenceable, name});
+  }
+  return findings;
+}
+
+Findings missing_colocation_findings(const cib::Document& document) {
+  Findings findings;
+  for (const pugi::xml_node order : document.section("constraints").children("rsc_order")) {
+    for (const auto& [first, then] : starts_after_promotion(order)) {
+      const pugi::xml_node follower = top_resource(find_resource(document, then));
+      if (!follower || is_clone(follower) || colocated_with(document, first).contains(top_id(document, then)))
+        continue;
+      const std::string id = order.attribute("id").value();
+      findings.push_back(
+          {Finding::Grade::kNote, "config",
+           printable(fmt::format(
+               "{}: {} starts after {} is promoted, but no colocation keeps it on the promoted node", id,
+               then, first)),
+           printable(fmt::format(
+               "if it must run there: crm configure colocation {0}-with-{1} inf: {0} {1}:Promoted", then,
+               first)),
+           Finding::Kind::kMissingColocation, id});
+    }
+  }
+  return findings;
+}
+
+Findings configuration_findings(const cib::Document& document, LocalTime now) {
+  Findings findings = unfenceable_node_findings(document, now);
+  append(findings, missing_colocation_findings(document));
+  return findings;
+}
+
+Findings unsupported_findings(const cib::Document& document) {
+  cib::ConfigurationIndex index(document.section("configuration"));
+  Findings findings;
+  for (const pugi::xml_node primitive : primitives_in(document.section("resources"))) {
+    const auto has = [&](const char* tag, std::string_view name, std::string_view value = {}) {
+      for (const pugi::xml_node owner : {primitive, index.template_of(primitive)})
+        for (const auto& pair : index.pairs(owner, tag))
+          if (pair.name == name && (value.empty() || equal_ignoring_case(pair.value, value))) return true;
+      return false;
+    };
+    const std::string id = primitive.attribute("id").value();
+    const auto report = [&](const char* text) {
+      findings.push_back({Finding::Grade::kWrong, "config", printable(fmt::format("{} {}", id, text)),
+                          "keep this cluster on Pacemaker, or stop and delete that resource there first",
+                          Finding::Kind::kUnsupported, id});
+    };
+    std::string_view type = index.agent_part(primitive, "type");
+    type = type.substr(0, type.find('.'));
+    constexpr std::string_view kLockManagers[] = {"controld", "dlm", "o2cb", "lvmlockd", "clvm", "clvmd"};
+    if (std::ranges::count(kLockManagers, type) > 0 || has("instance_attributes", "fstype", "gfs2") ||
+        has("instance_attributes", "fstype", "ocfs2") ||
+        has("instance_attributes", "vg_access_mode", "lvmlockd"))
+      report("needs DLM, which is not supported: stopping Corosync below it gets its nodes fenced");
+    if ((type == "remote" && index.agent_part(primitive, "provider") == "pacemaker") ||
+        has("meta_attributes", "remote-node") || std::string_view(primitive.parent().name()) == "bundle")
+      report(
+          "needs a remote or guest node, which is not supported: what runs there would be unmanaged, and "
+          "might be started a second time");
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,20 @@
+// Findings about a configuration that is valid, and would not do what it is meant to. Pure.
+#pragma once
+
+#include "admin/findings/finding.h"
+#include "base/local_time.h"
+#include "cib/document.h"
+
+namespace systole::cli {
+
+// Nodes that no other node could fence. None if fencing is disabled, if there is only one node, or if neither
+// a device nor a watchdog is configured: the scheduler reports that.
+Findings unfenceable_node_findings(const cib::Document& document, LocalTime now);
+// Resources that start after a promotion, and are not colocated with what is promoted.
+Findings missing_colocation_findings(const cib::Document& document);
+Findings configuration_findings(const cib::Document& document, LocalTime now);  // Both.
+
+// What works under Pacemaker and Corosync, and would come to harm here: DLM, and remote nodes.
+Findings unsupported_findings(const cib::Document& document);
+
+}  // namespace systole::cli

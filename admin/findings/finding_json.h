@@ -1,0 +1,16 @@
+// Findings as `crm cluster health` and the web API give them.
+#pragma once
+
+#include "admin/findings/finding.h"
+#include "report/format/json_line.h"
+
+namespace systole::cli {
+
+inline OrderedJson findings_json(const Findings& findings) {
+  return json_array(findings, [](const Finding& f) {
+    return OrderedJson{{"grade", f.grade_name()}, {"area", f.area}, {"kind", f.kind_name()},
+                       {"object", f.object},      {"text", f.text}, {"remedy", f.remedy}};
+  });
+}
+
+}  // namespace systole::cli

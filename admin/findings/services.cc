@@ -1,0 +1,197 @@
+#include "admin/findings/services.h"
+
+#include <fmt/ranges.h>
+#include "cib/document/values.h"
+#include "cib/rules/resolver.h"
+#include "pengine/analysis/explain.h"
+#include "pengine/analysis/survey.h"
+#include "report/cause_text.h"
+#include "report/explain_text.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
+
+namespace systole::cli {
+namespace {
+
+// One configured primitive, with all its instances.
+struct ServiceState {
+  bool wanted = false, active = false, wants_primary = false, promoted = false;
+};
+using ServiceStates = std::map<std::string, ServiceState>;
+
+void add_states(const pengine::ResourceStatus& resource, bool wants_primary, ServiceStates& states) {
+  if (resource.orphaned || resource.agent.starts_with("stonith:") || resource.agent == "ocf:pacemaker:remote")
+    return;
+  for (const auto& child : resource.children)
+    add_states(child, wants_primary || (resource.promotable && !resource.kept_unpromoted), states);
+  if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive) return;
+  ServiceState& state = states[resource.id.substr(0, resource.id.find(':'))];
+  state.wanted |= !resource.disabled && !resource.left_alone;
+  state.active |= !resource.nodes.empty();
+  state.wants_primary |= wants_primary;
+  state.promoted |= resource.role == "Promoted";
+}
+
+ServiceStates states_of(const pengine::ClusterStatus& status) {
+  ServiceStates states;
+  for (const auto& resource : status.resources) add_states(resource, false, states);
+  return states;
+}
+
+struct ServiceOutage {
+  std::string id;
+  bool of_primary = false;  // It runs, and nothing is promoted.
+  std::string cause;
+  bool expected = false;  // It is about to end, or another site has the ticket.
+};
+
+// What speaks against each node, or against promoting there.
+void add_objections(const pengine::Reasons& reasons, const pengine::InstancePlacement& placement,
+                    ServiceOutage& outage, std::set<std::string>& objections) {
+  const pengine::Explanation whole{
+      .resource = outage.id, .quorum = reasons.quorum, .symmetric = reasons.symmetric};
+  pengine::InstanceExplanation instance{placement};
+  for (const pengine::NodeVerdict& verdict : placement.nodes) {
+    pengine::NodeExplanation node{verdict, verdict.node == placement.to};
+    for (const pengine::Reason& reason : reasons.records) {
+      if (reason.resource != placement.resource || reason.node != verdict.node ||
+          reason.score > -pengine::kInfinity)
+        continue;
+      node.reasons.push_back(reason);
+      outage.expected |= reason.cause == pengine::Cause::kTicket;
+    }
+    if (!outage.of_primary)
+      objections.insert(fmt::format("{}: {}", verdict.node,
+                                    fmt::join(report::placement_clauses(whole, instance, node), ", ")));
+    instance.nodes.push_back(std::move(node));
+  }
+  if (outage.of_primary && !placement.to.empty())
+    objections.insert(
+        fmt::format("{}: {}", placement.to, fmt::join(report::promotion_clauses(whole, instance), ", ")));
+}
+
+void find_cause(const pengine::Reasons& reasons, ServiceOutage& outage, bool by_node) {
+  const auto set_cause = [&](std::string cause) { outage.cause = std::move(cause); };
+  if (reasons.quorum.matters()) return set_cause(pengine::quorum_lack(reasons.quorum));
+  if (reasons.fencing_without_device) return set_cause("nothing is started without a fencing device");
+  if (const auto need = std::ranges::find(reasons.needs, outage.id, &pengine::Need::resource);
+      need != reasons.needs.end()) {
+    outage.expected = std::ranges::any_of(reasons.records, [&](const pengine::Reason& reason) {
+      return reason.cause == pengine::Cause::kTicket &&
+             reason.resource.substr(0, reason.resource.find(':')) == need->needed;
+    });
+    return set_cause(fmt::format("it needs {}{}{}", need->needed, need->needed_promoted ? " as primary" : "",
+                                 need->source.empty() ? "" : " (" + need->source + ")"));
+  }
+  std::set<std::string> objections;
+  for (const pengine::InstancePlacement& placement : reasons.placements) {
+    if (placement.configured != outage.id) continue;
+    for (const pengine::BlockedAction& blocked : reasons.blocked)
+      if (blocked.resource == placement.resource && blocked.task == (outage.of_primary ? "promote" : "start"))
+        return set_cause(blocked.reason);
+    if (outage.of_primary ? placement.next_role == "Promoted" : !placement.to.empty()) {
+      outage.expected = reasons.unfenced.empty();
+      return set_cause(
+          fmt::format("it has yet to be {} on {}", outage.of_primary ? "promoted" : "started", placement.to));
+    }
+    if (by_node && (outage.of_primary || objections.empty()))
+      add_objections(reasons, placement, outage, objections);
+  }
+  set_cause(objections.empty() ? "no node is eligible" : fmt::format("{}", fmt::join(objections, "; ")));
+}
+
+std::vector<ServiceOutage> service_outages(const cib::Document& document,
+                                           const pengine::ClusterStatus& status, LocalTime now) {
+  constexpr std::size_t kMostDetailed = 100;  // Each reads all of the scheduler's records.
+  std::vector<ServiceOutage> outages;
+  cib::rules::Resolver resolver(document.root(), now);
+  for (const auto& [id, state] : states_of(status)) {
+    if (!state.wanted || status.properties.stop_all ||
+        (state.active && (state.promoted || !state.wants_primary)))
+      continue;
+    const auto meta =
+        state.active ? resolver.meta(find_resource(document, id), "") : cib::rules::AttributeMap();
+    if (meta.get("promoted-max", meta.get("master-max")) != "0") outages.push_back({id, state.active});
+  }
+  if (outages.empty()) return outages;
+  const auto reasons =
+      pengine::schedule(document, {.now = now, .reasons = true, .attributes = false}).reasons;
+  for (std::size_t i = 0; i < outages.size(); ++i) find_cause(*reasons, outages[i], i < kMostDetailed);
+  return outages;
+}
+
+Finding finding_of(const ServiceOutage& outage, const char* what) {
+  return {outage.expected ? Finding::Grade::kNote : Finding::Grade::kWrong,
+          "resource",
+          printable(fmt::format("{} {}: {}", outage.id, what, outage.cause)),
+          printable(fmt::format("crm explain {} lists the changes that would help", outage.id)),
+          outage.of_primary ? Finding::Kind::kNoPrimary : Finding::Kind::kNotRunning,
+          outage.id};
+}
+
+cib::Document settled(const cib::Document& document, LocalTime now, const pengine::Votes& votes) {
+  pengine::Situation situation{document.clone()};
+  pengine::settle(situation, now, votes);
+  return std::move(situation.document);
+}
+
+}  // namespace
+
+Findings outage_of_services(const cib::Document& document, const pengine::ClusterStatus& status,
+                            LocalTime now) {
+  Findings findings;
+  for (const ServiceOutage& outage : service_outages(document, status, now))
+    findings.push_back(
+        finding_of(outage, outage.of_primary ? "has no primary" : "should run, and runs nowhere"));
+  return findings;
+}
+
+Findings side_effect_findings(const cib::Document& before, const cib::Document& after, LocalTime now,
+                              const pengine::Votes& votes) {
+  const auto first = pengine::schedule_with_status(after, {.now = now, .attributes = false});
+  ServiceStates present = states_of(first.before);
+  const auto takes_down = [&](const pengine::Decision& step) {
+    const ServiceState& state = present[step.resource.substr(0, step.resource.find(':'))];
+    return state.wanted && state.active && (step.action == "Stop" || step.action == "Demote" || step.blocked);
+  };
+  if (std::ranges::none_of(first.plan.decisions, takes_down)) return {};
+  const cib::Document then = settled(after, now, votes);
+  const auto outages = service_outages(then, pengine::cluster_status(then, now), now);
+  if (outages.empty()) return {};
+  ServiceStates without = states_of(pengine::cluster_status(settled(before, now, votes), now));
+  Findings findings;
+  for (const ServiceOutage& outage : outages) {
+    const auto up = outage.of_primary ? &ServiceState::promoted : &ServiceState::active;
+    if (present[outage.id].*up && without[outage.id].*up)
+      findings.push_back(finding_of(outage, outage.of_primary ? "will have no primary after this change"
+                                                              : "will be stopped by this change"));
+  }
+  return findings;
+}
+
+Findings survival_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes) {
+  // Each failure takes some runs of the scheduler, and each run reads every resource on every node.
+  constexpr std::size_t kMostWork = 50'000, kMostNamed = 10;
+  const std::size_t nodes = pengine::living_nodes(document).size(),
+                    resources = primitives_in(document.section("resources")).size();
+  if ((nodes + resources) * nodes * resources > kMostWork)
+    return {{Finding::Grade::kNote, "failover",
+             "single failures were not tried, because the cluster is large", "crm whatif --all-single"}};
+  Findings findings;
+  for (pengine::Casualty casualty : pengine::survey(document, now, {.votes = votes}).casualties) {
+    if (casualty.lost.empty()) continue;
+    if (const std::size_t all = casualty.lost.size(); all > kMostNamed) {
+      casualty.lost.resize(kMostNamed);
+      casualty.lost.push_back(fmt::format("and {} more", all - kMostNamed));
+    }
+    const std::string fault = pengine::fault_text(casualty.faults.front());
+    findings.push_back(
+        {Finding::Grade::kNote, "failover",
+         printable(fmt::format("if {}, these are not recovered: {}", fault, fmt::join(casualty.lost, ", "))),
+         printable(fmt::format("crm whatif '{}' shows what happens", fault)), Finding::Kind::kNotSurvived,
+         casualty.faults.front().name});
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

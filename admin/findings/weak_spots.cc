@@ -1,0 +1,113 @@
+#include "admin/findings/weak_spots.h"
+
+#include "admin/edit/configuration.h"
+#include "base/ocf.h"
+#include "pengine/analysis/fencing_paths.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
+
+namespace systole::cli {
+namespace {
+
+// An earlier result stays in the history when the resource is stopped, started or given another role.
+bool is_superseded(pugi::xml_node op) {
+  return op.parent().find_child([&](pugi::xml_node other) {
+    return other.attribute("interval").as_int() == 0 &&
+           other.attribute("call-id").as_int() > op.attribute("call-id").as_int();
+  });
+}
+
+std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_node op,
+                                     const std::string& node) {
+  const int code = op.attribute("rc-code").as_int();
+  if ((code != ocf::kNotInstalled && code != ocf::kDegraded && code != ocf::kDegradedPromoted) ||
+      is_superseded(op))
+    return std::nullopt;
+  const std::string id = find_resource(document, op.parent().attribute("id").value()).attribute("id").value();
+  if (id.empty()) return std::nullopt;
+  std::string reason = op.attribute("exit-reason").value();
+  if (!reason.empty()) reason.insert(0, ": ");
+  if (code != ocf::kNotInstalled)
+    return Finding{Finding::Grade::kNote,
+                   "resource",
+                   printable(fmt::format("{} is degraded on {}{}", id, node, reason)),
+                   "the cluster does not recover it: repair the service, and its next monitor clears this",
+                   Finding::Kind::kDegraded,
+                   id};
+  return Finding{Finding::Grade::kNote,
+                 "resource",
+                 printable(fmt::format("{} cannot run on {}, where its agent or software is not installed{}",
+                                       id, node, reason)),
+                 printable(fmt::format("install it there, then: crm resource refresh {} {}", id, node)),
+                 Finding::Kind::kMissingAgent,
+                 id};
+}
+
+}  // namespace
+
+Findings agent_findings(const cib::Document& document) {
+  Findings findings;
+  for (const std::string& node : pengine::living_nodes(document)) {
+    const pugi::xml_node state = document.section("status").find_child_by_attribute("uname", node.c_str());
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources")) {
+      for (const pugi::xml_node op : history) {
+        auto finding = agent_finding(document, op, node);
+        if (!finding) continue;
+        findings.push_back(std::move(*finding));
+        break;
+      }
+    }
+  }
+  return findings;
+}
+
+Findings intervention_findings(const cib::Document& document, const pengine::ClusterStatus& status) {
+  using enum Finding::Kind;
+  Findings findings;
+  const auto note = [&](Finding::Kind kind, const char* area, const std::string& object,
+                        const std::string& text, const std::string& remedy) {
+    findings.push_back(
+        {Finding::Grade::kNote, area, printable(object + text), printable(remedy), kind, object});
+  };
+  if (status.properties.maintenance)
+    note(kUnmanaged, "resource", "",
+         "the cluster is in maintenance mode: nothing is started, stopped or recovered",
+         "crm maintenance off");
+  if (status.properties.stop_all)
+    note(kNotRunning, "resource", "", "stop-all-resources is set: no resource may run",
+         "crm configure property stop-all-resources=false");
+  std::set<std::string> in_maintenance;
+  for (const pengine::NodeStatus& node : status.nodes) {
+    if (node.standby_on_fail)
+      note(kStandby, "failover", node.name, " is in standby after a failure",
+           "repair the resource, then: crm resource cleanup");
+    else if (node.standby && !node.pending)
+      note(kStandby, "failover", node.name, " is in standby, and takes over nothing",
+           "crm node online " + node.name);
+    if (!node.maintenance || status.properties.maintenance) continue;
+    in_maintenance.insert(node.name);
+    note(kUnmanaged, "failover", node.name, " is in maintenance: its resources are not recovered",
+         "crm node ready " + node.name);
+  }
+  const std::function<void(const pengine::ResourceStatus&)> look_at =
+      [&](const pengine::ResourceStatus& resource) {
+        const std::string id = resource.id.substr(0, resource.id.find(':'));
+        if (!resource.left_alone)
+          std::ranges::for_each(resource.children, look_at);
+        else if (!resource.orphaned && !has_finding(findings, kUnmanaged, id) &&
+                 std::ranges::find_first_of(resource.nodes, in_maintenance) == resource.nodes.end())
+          note(kUnmanaged, "resource", id, " is not managed, so it is not recovered",
+               resource.maintenance ? "crm maintenance off " + id : "crm resource manage " + id);
+      };
+  if (!status.properties.maintenance) std::ranges::for_each(status.resources, look_at);
+  for (const pugi::xml_node location : document.section("constraints").children("rsc_location")) {
+    const std::string id = location.attribute("rsc").value();
+    if (crm::is_move_constraint(location) && !location.child("rule").child("date_expression"))
+      note(kMoveConstraint, "config", location.attribute("id").value(),
+           " is left from a move or a ban, and still decides where " + id + " runs",
+           "crm resource clear " + id);
+  }
+  return findings;
+}
+
+}  // namespace systole::cli
