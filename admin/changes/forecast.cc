@@ -4,8 +4,11 @@
 #include <map>
 #include <set>
 
+#include <fmt/ranges.h>
 #include "admin/changes/difference.h"
+#include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/reasons.h"
+#include "pengine/analysis/simulate.h"
 #include "report/format/output.h"
 
 namespace systole::crm {
@@ -42,17 +45,52 @@ void name_stop_settings(std::vector<ForecastStep>& steps, const cib::Document& a
   }
 }
 
+// The scheduler takes every fencing to succeed. This marks what would wait for one that cannot.
+std::vector<pengine::Decision> feasible_decisions(const cib::Document& document,
+                                                  const pengine::Options& options) {
+  pengine::Plan plan = pengine::schedule(document, options);
+  pengine::SimulatedFaults faults{.go_on = true};
+  for (const std::string& node : plan.fence)
+    if (pengine::FencingPaths(document, *options.now).obstacles(node, pengine::living_nodes(document)))
+      faults.unfenceable.insert(node);
+  if (faults.unfenceable.empty()) return std::move(plan.decisions);
+
+  const auto configured = [](const std::string& id) { return id.substr(0, id.find(':')); };
+  using Counts = std::map<std::pair<std::string, std::string>, int>;  // By resource and node.
+  const auto count_actions = [&](const pengine::SimulatedFaults& given) {
+    Counts counts;
+    for (const pengine::SimulatedStep& step : pengine::simulate(document, plan, *options.now, given).steps)
+      if (step.kind == pengine::SimulatedStep::Kind::kResource && step.name != "monitor" &&
+          step.name != "cancel" && step.name != "notify")
+        ++counts[{configured(step.resource), step.node}];
+    return counts;
+  };
+  Counts planned = count_actions({}), possible = count_actions(faults);
+  for (pengine::Decision& step : plan.decisions) {
+    const auto of = [&](Counts& counts) {
+      return counts[{configured(step.resource), step.from}] + counts[{configured(step.resource), step.to}];
+    };
+    if (step.blocked || (of(possible) == of(planned) && !faults.unfenceable.contains(step.from))) continue;
+    step.blocked = of(possible) == 0;
+    step.reason =
+        fmt::format("{}{} cannot be fenced", step.blocked ? "" : "it is begun and not finished, because ",
+                    fmt::join(faults.unfenceable, ", "));
+    step.text += fmt::format("  ({}{})", step.blocked ? "blocked: " : "", step.reason);
+  }
+  return std::move(plan.decisions);
+}
+
 }  // namespace
 
 std::vector<ForecastStep> forecast(const cib::Document& before, const cib::Document& after, WallTime now) {
   const pengine::Options options{.now = local_time(now), .attributes = false};
   std::vector<ForecastStep> steps;
-  for (pengine::Decision& decision : pengine::schedule(after, options).decisions)
+  for (pengine::Decision& decision : feasible_decisions(after, options))
     steps.push_back({std::move(decision)});
   if (steps.empty()) return steps;
   name_stop_settings(steps, after, options);
   std::set<std::string> anyway;
-  for (const pengine::Decision& decision : pengine::schedule(before, options).decisions)
+  for (const pengine::Decision& decision : feasible_decisions(before, options))
     anyway.insert(decision_key(decision));
   for (ForecastStep& step : steps) step.caused = !anyway.contains(decision_key(step.decision));
   return steps;

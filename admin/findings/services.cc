@@ -27,9 +27,9 @@ void add_states(const pengine::ResourceStatus& resource, bool wants_primary, Ser
   if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive) return;
   ServiceState& state = states[resource.id.substr(0, resource.id.find(':'))];
   state.wanted |= !resource.disabled && !resource.left_alone;
-  state.active |= !resource.nodes.empty();
+  state.active |= !resource.nodes.empty() && !resource.on_unclean;
   state.wants_primary |= wants_primary;
-  state.promoted |= resource.role == "Promoted";
+  state.promoted |= resource.role == "Promoted" && !resource.on_unclean;
 }
 
 ServiceStates states_of(const pengine::ClusterStatus& status) {
@@ -90,9 +90,12 @@ void find_cause(const pengine::Reasons& reasons, ServiceOutage& outage, bool by_
       if (blocked.resource == placement.resource && blocked.task == (outage.of_primary ? "promote" : "start"))
         return set_cause(blocked.reason);
     if (outage.of_primary ? placement.next_role == "Promoted" : !placement.to.empty()) {
-      outage.expected = reasons.unfenced.empty();
-      return set_cause(
-          fmt::format("it has yet to be {} on {}", outage.of_primary ? "promoted" : "started", placement.to));
+      const auto unclean = std::ranges::find(placement.nodes, pengine::NodeVerdict::State::kUnclean,
+                                             &pengine::NodeVerdict::state);
+      outage.expected = unclean == placement.nodes.end();
+      return set_cause(outage.expected ? fmt::format("it has yet to be {} on {}",
+                                                     outage.of_primary ? "promoted" : "started", placement.to)
+                                       : "it waits for the fencing of " + unclean->node);
     }
     if (by_node && (outage.of_primary || objections.empty()))
       add_objections(reasons, placement, outage, objections);
@@ -142,7 +145,7 @@ Findings outage_of_services(const cib::Document& document, const pengine::Cluste
   Findings findings;
   for (const ServiceOutage& outage : service_outages(document, status, now))
     findings.push_back(
-        finding_of(outage, outage.of_primary ? "has no primary" : "should run, and runs nowhere"));
+        finding_of(outage, outage.of_primary ? "has no primary" : "should run, and runs on no member"));
   return findings;
 }
 
@@ -152,7 +155,8 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
   ServiceStates present = states_of(first.before);
   const auto takes_down = [&](const pengine::Decision& step) {
     const ServiceState& state = present[step.resource.substr(0, step.resource.find(':'))];
-    return state.wanted && state.active && (step.action == "Stop" || step.action == "Demote" || step.blocked);
+    return state.wanted && state.active &&
+           (step.action == "Stop" || step.action == "Demote" || step.blocked || !first.plan.fence.empty());
   };
   if (std::ranges::none_of(first.plan.decisions, takes_down)) return {};
   const cib::Document then = settled(after, now, votes);

@@ -211,6 +211,7 @@ class Runner {
         tried[at] = progress = true;
         done[at] = execute(action);
         aborted_ = aborted_ || (!done[at] && !faults_.go_on);
+        if (done[at] && removes_member(action)) aborted_ = true;
         if (done[at] && action.kind != Action::Kind::kPseudo) ++result_.executed;
       }
     }
@@ -220,6 +221,12 @@ class Runner {
   }
 
  private:
+  bool removes_member(const Action& action) const {
+    return faults_.members.contains(action.node) &&
+           (action.task == "do_shutdown" ||
+            (action.task == "stonith" && attribute_of(action, "CRM_meta_stonith_action") != "on"));
+  }
+
   bool execute(const Action& action) {
     switch (action.kind) {
       case Action::Kind::kPseudo:

@@ -46,6 +46,8 @@ struct SimulatedFaults {
   // As crm_simulate has it: what is deleted, and what was pending under a name of its own, stays in the
   // history, and so do fail counts.
   bool keep_traces = false;
+  // As in a running cluster, the transition ends when one of these nodes is fenced or shuts down.
+  std::set<std::string> members = {};
 };
 Simulation simulate(const cib::Document& before, const Plan& plan, WallTime now,
                     const SimulatedFaults& faults = {});

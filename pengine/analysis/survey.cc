@@ -313,6 +313,9 @@ class Surveyor {
       result_.assumptions.merge(after_node_[i].assumptions);
       after_node_[i] = after_node_[i].copy();
     }
+    if (std::ranges::any_of(row_.layers, [](const Situation& s) { return s.doubts.notice; }))
+      result_.assumptions.emplace(
+          "the cluster learns of each failure, although some resources have no monitor");
     for (const Target& t : targets_) casualty({{Fault::Kind::kResource, t.id}}, row_.of[t.id], {});
   }
 

@@ -16,26 +16,27 @@ using Fate = ServiceOutcome::Fate;
 std::string base_id(const std::string& id) { return id.substr(0, id.find(':')); }
 
 void gather(const ResourceStatus& r, const std::set<std::string>& alive,
+            const std::set<std::pair<std::string, std::string>>& failures,
             std::map<std::string, Service>& out) {
-  for (const ResourceStatus& child : r.children) gather(child, alive, out);
+  for (const ResourceStatus& child : r.children) gather(child, alive, failures, out);
   if (!r.children.empty() || r.orphaned || r.kind != ResourceStatus::Kind::kPrimitive) return;
   Service& s = out[base_id(r.id)];
   s.id = base_id(r.id);
   s.blocked = s.blocked || r.blocked;
   for (const std::string& node : r.nodes) {
-    if (!alive.contains(node)) continue;
+    if (!alive.contains(node) || (r.failed && !r.failure_ignored && failures.contains({s.id, node})))
+      continue;
     s.nodes.push_back(node);
     if (r.role == "Promoted") s.promoted.push_back(node);
   }
 }
 
 // What happens to resources on the way: stops and demotions, by configured id.
-void note_touched(Situation& s, const Plan& plan) {
-  for (const Action& a : plan.graph.actions) {
-    if (a.kind == Action::Kind::kResource &&
-        (a.task == "stop" || a.task == "demote" || a.task == "migrate_to"))
-      s.touched.insert(base_id(a.resource));
-  }
+void note_touched(Situation& s, const Simulation& done) {
+  for (const SimulatedStep& step : done.steps)
+    if (step.kind == SimulatedStep::Kind::kResource &&
+        (step.name == "stop" || step.name == "demote" || step.name == "migrate_to"))
+      s.touched.insert(base_id(step.resource));
 }
 
 std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now) {
@@ -46,15 +47,48 @@ std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now)
     s.node_effects = true;
     if (!fencing) fencing.emplace(s.document, now);
     for (std::string& assumed : fencing->assumptions(a.node)) s.assumptions.insert(std::move(assumed));
-    (fencing->obstacles(a.node, living_nodes(s.document), s.failed_devices) ? out : s.fenced).insert(a.node);
+    const std::set<std::string> members = living_nodes(s.document);
+    const auto obstacles = fencing->obstacles(a.node, members, s.failed_devices);
+    (obstacles ? out : s.fenced).insert(a.node);
+    const auto is_tried = [](const auto& each) {
+      return each.first.kind == cib::fencing::Obstacle::Kind::kFailed;
+    };
+    if (!obstacles || !members.contains(a.node) || std::ranges::none_of(*obstacles, is_tried)) continue;
+    s.doubts.power = true;
+    s.assumptions.insert(fmt::format("the attempts to fence {} fail without switching it off", a.node));
   }
   return out;
 }
 
-// Nodes that shut down in an orderly way are gone afterwards.
-void finish_shutdowns(Situation& s, const Plan& plan) {
-  for (const Action& a : plan.graph.actions)
-    if (a.task == "do_shutdown") inject_node(s.document, a.node, false, true);
+// Nodes that shut down in an orderly way are gone afterwards. Their history stays, with its failures.
+void finish_shutdowns(Situation& s, const Simulation& done) {
+  for (const SimulatedStep& step : done.steps) {
+    if (step.kind != SimulatedStep::Kind::kCluster || step.name != "do_shutdown") continue;
+    inject_node(s.document, step.node, false, false);
+    pugi::xml_node state = s.document.section("status").find_child_by_attribute("uname", step.node.c_str());
+    set(state, "expected", "down");
+    state.remove_child("transient_attributes");
+  }
+}
+
+// An agent that sets promotion scores is likely to change them in these actions.
+bool changes_scores(const cib::Document& document, const Plan& plan) {
+  std::set<std::string> scores;
+  for (const pugi::xpath_node& pair :
+       document.section("status").select_nodes("*/transient_attributes/*/nvpair"))
+    scores.insert(pair.node().attribute("name").value());
+  return std::ranges::any_of(plan.decisions, [&](const Decision& step) {
+    return scores.contains("master-" + base_id(step.resource));
+  });
+}
+
+void follow_departures(Situation& s, const std::set<std::string>& members, const Votes& votes) {
+  if (living_nodes(s.document) == members) return;
+  follow_membership(s.document, votes);
+  s.doubts.places = true;
+  s.doubts.starts |= !s.document.root().attribute("have-quorum").as_bool();
+  if (std::ranges::find_first_of(members, s.fenced) != members.end())
+    s.assumptions.emplace("a node that is fenced stays down");
 }
 
 // The living node with the lowest id decides.
@@ -85,21 +119,18 @@ void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
     s.unfenced.clear();
     if (idle) return;
     s.unfenced = unfenceable(s, plan, now);
-    Simulation done = simulate(s.document, plan, now, {s.failing, s.unfenced, true});
+    const std::set<std::string> members = living_nodes(s.document);
+    Simulation done = simulate(s.document, plan, now, {s.failing, s.unfenced, true, false, members});
     // Nothing could be done but to fail at fencing again.
     const bool stuck = done.executed == 0 && done.failed == 0;
-    for (SimulatedStep& step : done.steps)
-      if (step.kind != SimulatedStep::Kind::kAttribute) s.steps.push_back(std::move(step));
+    for (const SimulatedStep& step : done.steps)
+      if (step.kind != SimulatedStep::Kind::kAttribute) s.steps.push_back(step);
     if (stuck) return;
-    note_touched(s, plan);
-    const std::set<std::string> living = living_nodes(s.document);
+    note_touched(s, done);
+    s.doubts.places |= done.failed > 0 || changes_scores(s.document, plan);
     s.document = std::move(done.after);
-    finish_shutdowns(s, plan);
-    if (living_nodes(s.document) != living) {
-      follow_membership(s.document, votes);
-      if (std::ranges::any_of(living, [&](const std::string& node) { return s.fenced.contains(node); }))
-        s.assumptions.emplace("a node that is fenced stays down");
-    }
+    finish_shutdowns(s, done);
+    follow_departures(s, members, votes);
   }
   s.settled = false;
 }
@@ -165,6 +196,16 @@ bool fail_resource(Situation& s, const std::vector<Service>& services, const std
       break;
     }
   }
+  const pugi::xml_node state = s.document.section("status").find_child_by_attribute("uname", node.c_str());
+  const auto is_monitor = [&](pugi::xml_node op) {
+    return op.attribute("interval").as_llong() > 0 &&
+           base_id(op.parent().attribute("id").value()) == service->id;
+  };
+  if (!state.child("lrm").find_node(is_monitor)) {
+    s.doubts.notice = true;
+    s.assumptions.insert(fmt::format(
+        "the cluster learns of the failure of {}, although no monitor of it runs on {}", resource, node));
+  }
   if (!inject_op(s.document, monitor, now)) return false;
   if (for_good) s.failing.push_back({resource, "start", node, 0, 1});
   return true;
@@ -174,9 +215,12 @@ std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
   const ClusterStatus status = cluster_status(document, now);
   std::set<std::string> alive;
   for (const NodeStatus& node : status.nodes)
-    if (node.online && !node.unclean) alive.insert(node.name);
+    if (node.online) alive.insert(node.name);
+  std::set<std::pair<std::string, std::string>> failures;
+  for (const FailureStatus& failure : status.failures)
+    failures.emplace(base_id(failure.resource), failure.node);
   std::map<std::string, Service> all;
-  for (const ResourceStatus& r : status.resources) gather(r, alive, all);
+  for (const ResourceStatus& r : status.resources) gather(r, alive, failures, all);
   std::vector<Service> out;
   for (auto& [id, service] : all) {
     std::sort(service.nodes.begin(), service.nodes.end());
@@ -220,6 +264,9 @@ void dead_ends(const Situation& s, LocalTime now, WhatIf& out) {
     out.dead_ends.push_back(fmt::format("{}. {}", quorum_loss(quorum), quorum_remedy(quorum)));
   const ClusterStatus status = cluster_status(s.document, now);
   for (const NodeStatus& node : status.nodes) {
+    if (node.shutdown && node.online)
+      out.dead_ends.push_back(
+          fmt::format("{} cannot stop its resources, so it does not finish shutting down", node.name));
     if (node.unclean && !s.unfenced.contains(node.name))
       out.dead_ends.push_back(fmt::format("{} is unclean and is not fenced{}", node.name,
                                           plan.quorate ? "" : ": a partition without quorum fences nobody"));
@@ -261,6 +308,15 @@ Result<WhatIf> what_if(const cib::Document& document, LocalTime now, const std::
   settle(s, now, votes);
   for (std::string& assumed : vote_assumptions(votes)) out.assumptions.push_back(std::move(assumed));
   out.assumptions.insert(out.assumptions.end(), s.assumptions.begin(), s.assumptions.end());
+  out.doubts = s.doubts;
+  if (s.doubts.places)
+    out.assumptions.emplace_back(
+        "promotion scores stay as they are, and actions end in the planned order; otherwise a service may go "
+        "to another node");
+  if (s.doubts.starts)
+    out.assumptions.emplace_back(
+        "quorum is lost at this point of the recovery; which services have started by then depends on how "
+        "long their agents take");
   const std::vector<Service> after = services_of(s.document, now);
   for (const Service& was : before) {
     ServiceOutcome o{was.id, Fate::kUntouched, was.nodes, {}, was.promoted, {}};

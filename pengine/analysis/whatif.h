@@ -29,6 +29,14 @@ struct Votes {
 
 std::vector<std::string> vote_assumptions(const Votes& votes);
 
+// What depends on agents and devices, and cannot be known beforehand.
+struct Doubts {
+  bool places = false;  // A transition may be interrupted, and the next plan may choose another node.
+  bool starts = false;  // Quorum is lost while resources are being started.
+  bool power = false;   // The fencing of a member fails, perhaps after one device has switched it off.
+  bool notice = false;  // A resource fails where no monitor of it runs.
+};
+
 // A cluster on paper: the document and what is broken beyond it.
 struct Situation {
   cib::Document document;
@@ -42,6 +50,7 @@ struct Situation {
   std::set<std::string> touched;           // Configured primitives of which something was stopped or demoted.
   bool node_effects = false;               // A node was fenced, or was to be.
   std::set<std::string> assumptions = {};  // What only the devices or the nodes know.
+  Doubts doubts = {};
 
   Situation copy() const;  // Of document and faults; nothing of what happened.
 };
@@ -50,7 +59,7 @@ void settle(Situation& s, LocalTime now, const Votes& votes = {}, int most = 20)
 
 // Node failures and the like on a document. Quorum and DC follow.
 void fail_node(Situation& s, const std::string& node, const Votes& votes);
-// Where one configured primitive is: its active instances on nodes that live.
+// Where one configured primitive is: its instances that work, on nodes that live.
 struct Service {
   std::string id;
   std::vector<std::string> nodes, promoted;  // Sorted.
@@ -74,6 +83,7 @@ const char* fate_name(ServiceOutcome::Fate fate);  // "untouched", "restarts"…
 struct WhatIf {
   std::vector<std::string> events;       // As understood.
   std::vector<std::string> assumptions;  // For a person to know.
+  Doubts doubts;                         // Also among the assumptions.
   std::vector<ServiceOutcome> services;
   std::vector<std::string> dead_ends;    // What the cluster cannot do, and why.
   std::vector<std::string> node_states;  // "node2: OFFLINE"

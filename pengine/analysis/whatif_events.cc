@@ -100,16 +100,15 @@ std::string node_event(Scene& scene, const std::string& node, const std::string&
   if (one_of(verb, {"leaves", "stops", "shutdown"})) {
     set_node_attribute(d, node, "shutdown", "1");
     settle(scene.s, scene.now, scene.votes);
-    while (pugi::xml_node pair = d.section("nodes")
-                                     .find_child_by_attribute("node", "uname", node.c_str())
-                                     .child("instance_attributes")
-                                     .find_child_by_attribute("nvpair", "name", "shutdown"))
-      pair.parent().remove_child(pair);
-    inject_node(d, node, false, true);
-    follow_membership(d, scene.votes);
+    if (!living_nodes(d).contains(node)) {
+      pugi::xml_node set =
+          d.section("nodes").find_child_by_attribute("uname", node.c_str()).child("instance_attributes");
+      set.remove_child(set.find_child_by_attribute("nvpair", "name", "shutdown"));
+    }
     return fmt::format("node {} leaves in an orderly way", node);
   }
   if (one_of(verb, {"returns", "joins", "up"})) {
+    if (!living_nodes(d).contains(node)) inject_node(d, node, false, true);  // It comes without a history.
     apply({Change::Kind::kNodeUp, "", node, ""}, d);
     follow_membership(d, scene.votes);
     return fmt::format("node {} returns", node);

@@ -46,13 +46,12 @@ class Experiment {
 
   // The earlier events leave failures behind. They are predicted too.
   void run() {
-    for (int event = 0; event < 3 && cluster_->dc() != nullptr && agreed_; ++event) {
+    for (int event = 0; event < 3 && cluster_->dc() != nullptr && agreed_ && cib_is_true_; ++event) {
       touched_.clear();
       if (random_.below(4) == 0)
         try_preview();
       else
         try_what_if();
-      real().local_faults.clear();
     }
     EXPECT_TRUE(agreed_) << drawn_.text << story_;
   }
@@ -63,7 +62,7 @@ class Experiment {
   pengine::Votes votes() const {
     return {static_cast<int>(drawn_.nodes.size()), drawn_.nodes.size() == 2, false};
   }
-  void rest() { world_.run_for(Seconds(200)); }
+  void rest() { world_.run_for(Seconds(120)); }
 
   void submit(cib::Op op) {
     op.user = "root";
@@ -118,19 +117,35 @@ class Experiment {
 
   void try_what_if() {
     const cib::Document before = live().clone();
+    const std::size_t told = story_.size();
     const std::string event = cause_event();
     const auto predicted = pengine::what_if(before, world_.wall(), {event}, votes());
     story_ += fmt::format("EVENT {}\n", event);
     rest();
+    // What has failed for good serves nobody, even where the cluster could not stop it.
+    for (const auto& [where, fault] : std::exchange(real().local_faults, {}))
+      real().die(where.first, where.second);
     if (!predicted) return compare<std::string>("the answer", predicted.error().message, "a prediction");
-    bool lost = false;
+    cib_is_true_ = !predicted->doubts.notice;
+    const bool switched_off = predicted->doubts.power && story_.find("power off", told) != std::string::npos;
+    bool lost = false, in_doubt = false;
+    // A doubt about places excuses another node, but not a service that is missing.
+    const auto judge = [&](const std::string& what, const crm::Words& expected, const crm::Words& happened) {
+      if (expected != happened && (predicted->doubts.starts || switched_off ||
+                                   (predicted->doubts.places && expected.size() == happened.size())))
+        in_doubt = true;
+      else
+        compare(what, expected, happened);
+    };
     for (const pengine::ServiceOutcome& service : predicted->services) {
       if (std::ranges::count(drawn_.services, service.id) == 0) continue;
-      compare("the place of " + service.id, service.after, real().where(service.id));
-      compare("the primary of " + service.id, service.promoted_after, real().where_promoted(service.id));
+      judge("the place of " + service.id, service.after, real().where(service.id));
+      judge("the primary of " + service.id, service.promoted_after, real().where_promoted(service.id));
       lost |= service.fate == pengine::ServiceOutcome::Fate::kStops;
     }
-    ++tally_[lost ? "what-if: a service is lost" : "what-if: all survive"];
+    ++tally_[in_doubt ? "what-if: differs where it had said so"
+             : lost   ? "what-if: a service is lost"
+                      : "what-if: all survive"];
     if (!agreed_) story_ += report::what_if_text(*predicted, false);
   }
 
@@ -192,6 +207,7 @@ class Experiment {
   std::set<std::string> touched_;
   std::string story_;
   bool agreed_ = true;
+  bool cib_is_true_ = true;  // False after a failure that no monitor has seen.
 };
 
 TEST(Predictions, AgreeWithWhatHappens) {
@@ -203,7 +219,11 @@ TEST(Predictions, AgreeWithWhatHappens) {
     Experiment(seed, tally).run();
   }
   fmt::print("{}\n", tally);
-  EXPECT_TRUE(only != nullptr || tally.size() >= 4) << "not every kind of outcome was met";
+  if (only != nullptr) return;
+  for (const char* kind : {"what-if: a service is lost", "what-if: all survive", "preview: no side effect",
+                           "preview: a side effect"})
+    EXPECT_GT(tally[kind], 0) << kind;
+  EXPECT_LT(tally["what-if: differs where it had said so"] * 10, tally["what-if: all survive"]);
 }
 
 }  // namespace
