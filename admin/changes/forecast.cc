@@ -51,8 +51,7 @@ std::vector<pengine::Decision> feasible_decisions(const cib::Document& document,
   pengine::Plan plan = pengine::schedule(document, options);
   pengine::SimulatedFaults faults{.go_on = true};
   for (const std::string& node : plan.fence)
-    if (pengine::FencingPaths(document, *options.now).obstacles(node, pengine::living_nodes(document)))
-      faults.unfenceable.insert(node);
+    if (!pengine::FencingPaths(document, *options.now).possible(node, {})) faults.unfenceable.insert(node);
   if (faults.unfenceable.empty()) return std::move(plan.decisions);
 
   const auto configured = [](const std::string& id) { return id.substr(0, id.find(':')); };

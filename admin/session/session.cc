@@ -27,20 +27,6 @@ DocumentSession::Storage file_storage(const std::string& path, bool in_place) {
 
 }  // namespace
 
-const ClusterInfo::Node* ClusterInfo::find(std::string_view wanted) const {
-  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const Node& n) { return n.name == wanted; });
-  return at == nodes.end() ? nullptr : &*at;
-}
-bool ClusterInfo::shares_no_level(const Peer& peer) const {
-  return peer.levels.newest != 0 && levels.newest != 0 &&
-         std::max(peer.levels.oldest, levels.oldest) > std::min(peer.levels.newest, levels.newest);
-}
-
-const ClusterInfo::Node* ClusterInfo::find(std::uint32_t wanted) const {
-  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const Node& n) { return n.id == wanted; });
-  return at == nodes.end() ? nullptr : &*at;
-}
-
 Result<std::string> Session::history_difference(std::int64_t) {
   return fail(Errc::kUnavailable, "{} has no journal: this command needs a running cluster", name());
 }

@@ -39,7 +39,9 @@ void note_touched(Situation& s, const Simulation& done) {
       s.touched.insert(base_id(step.resource));
 }
 
-std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now) {
+// A member that no other can fence does it `by_itself`. It goes down, and nobody can confirm that.
+std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now,
+                                  std::set<std::string>& by_itself) {
   std::set<std::string> out;
   std::optional<FencingPaths> fencing;
   for (const Action& a : plan.graph.actions) {
@@ -49,7 +51,12 @@ std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now)
     for (std::string& assumed : fencing->assumptions(a.node)) s.assumptions.insert(std::move(assumed));
     const std::set<std::string> members = living_nodes(s.document);
     const auto obstacles = fencing->obstacles(a.node, members, s.failed_devices);
-    (obstacles ? out : s.fenced).insert(a.node);
+    std::set<std::string> others = members;
+    others.erase(a.node);
+    if (!obstacles && std::ranges::count(plan.fence, a.node) > 0 &&
+        fencing->obstacles(a.node, others, s.failed_devices))
+      by_itself.insert(a.node);
+    (obstacles || by_itself.contains(a.node) ? out : s.fenced).insert(a.node);
     const auto is_tried = [](const auto& each) {
       return each.first.kind == cib::fencing::Obstacle::Kind::kFailed;
     };
@@ -118,11 +125,12 @@ void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
                                    [](const Action& a) { return a.kind != Action::Kind::kPseudo; });
     s.unfenced.clear();
     if (idle) return;
-    s.unfenced = unfenceable(s, plan, now);
+    std::set<std::string> by_itself;
+    s.unfenced = unfenceable(s, plan, now, by_itself);
     const std::set<std::string> members = living_nodes(s.document);
     Simulation done = simulate(s.document, plan, now, {s.failing, s.unfenced, true, false, members});
     // Nothing could be done but to fail at fencing again.
-    const bool stuck = done.executed == 0 && done.failed == 0;
+    const bool stuck = done.executed == 0 && done.failed == 0 && by_itself.empty();
     for (const SimulatedStep& step : done.steps)
       if (step.kind != SimulatedStep::Kind::kAttribute) s.steps.push_back(step);
     if (stuck) return;
@@ -130,6 +138,7 @@ void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
     s.doubts.places |= done.failed > 0 || changes_scores(s.document, plan);
     s.document = std::move(done.after);
     finish_shutdowns(s, done);
+    for (const std::string& node : by_itself) inject_node(s.document, node, false, false);
     follow_departures(s, members, votes);
   }
   s.settled = false;

@@ -38,4 +38,19 @@ std::vector<AttributeValue> transient_attributes(const cib::Document& document, 
   return found;
 }
 
+const ClusterInfo::Node* ClusterInfo::find(std::string_view wanted) const {
+  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const Node& n) { return n.name == wanted; });
+  return at == nodes.end() ? nullptr : &*at;
+}
+
+const ClusterInfo::Node* ClusterInfo::find(std::uint32_t wanted) const {
+  const auto at = std::find_if(nodes.begin(), nodes.end(), [&](const Node& n) { return n.id == wanted; });
+  return at == nodes.end() ? nullptr : &*at;
+}
+
+bool ClusterInfo::shares_no_level(const Peer& peer) const {
+  return peer.levels.newest != 0 && levels.newest != 0 &&
+         std::max(peer.levels.oldest, levels.oldest) > std::min(peer.levels.newest, levels.newest);
+}
+
 }  // namespace systole::cli
