@@ -147,8 +147,8 @@ lrmd::Operation to_operation(const wire::Action& action, const std::string& key)
 Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result) {
   Recorded r = pending(action, result.transition_key, epoch_seconds(result.changed_at));
   r.call_id = result.call_id;
-  // A recurring monitor keeps its degraded result, so that health can report it.
-  r.rc = action.interval_ms() > 0 ? result.rc : effective_rc(result.rc);
+  r.rc = effective_rc(result.rc);
+  r.degraded = r.rc != result.rc;
   r.status = static_cast<int>(result.status);
   r.exit_reason = result.exit_reason;
   r.exec_ms = to_ms(result.exec_time);

@@ -33,7 +33,7 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
              Scrutiny scrutiny) {
   Notes notes = judge(workspace, &live, changed, scrutiny.deep);
   if (gravest(notes) == Note::Severity::kRefusal) return notes;
-  append(notes, validate_changes(workspace, live, changed));
+  if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
   add_consequences(workspace, live, changed, notes);
   if (scrutiny.force)
     for (Note& note : notes) note.severity = std::min(note.severity, Note::Severity::kWarning);

@@ -8,6 +8,7 @@
 #include "base/ocf.h"
 #include "base/secrets.h"
 #include "cib/document/values.h"
+#include "pengine/analysis/fencing_paths.h"
 #include "report/format/output.h"
 #include "report/status/resource_tree.h"
 
@@ -43,7 +44,11 @@ class Validation {
     return !equal_ignoring_case(after_.meta(primitive, node).get("target-role"), "Stopped");
   }
 
-  std::optional<Note> check(pugi::xml_node primitive, const std::string& node, bool runs_here) {
+  bool met_rules() const { return before_.met_rules() || after_.met_rules(); }
+
+  // With the parameters that it has on `node`.
+  std::optional<Note> check(pugi::xml_node primitive, const std::string& node, const std::string& here) {
+    const bool runs_here = node == here;
     const cli::Context& context = workspace_.context();
     const std::string id = object_id(primitive);
     const auto unchecked = [&](const std::string& why) {
@@ -67,7 +72,11 @@ class Validation {
       return unchecked(fmt::format("{} refuses the present ones here too ({})", call->name(), reason));
     return Note{
         Note::Severity::kError, Note::Kind::kValidation, id,
-        fmt::format("{}: it is running, and {} refuses its new parameters: {}", id, call->name(), reason)};
+        fmt::format("{}: it is running, and {} refuses its new parameters: {}{}", id, call->name(), reason,
+                    runs_here ? ""
+                              : fmt::format(". It does not run on {}, where this was checked; if they name "
+                                            "files of another node, make the change there",
+                                            here))};
   }
 
  private:
@@ -88,21 +97,31 @@ class Validation {
 }  // namespace
 
 Notes validate_changes(Workspace& workspace, const cib::Document& before, const cib::Document& after) {
-  if (!workspace.live() || same_tree(before.section("resources"), after.section("resources"))) return {};
+  if (!workspace.live() || cli::run_by_agent() ||
+      same_tree(before.section("resources"), after.section("resources")))
+    return {};
   cli::Session& session = **workspace.session();
   const std::string here = session.local_node().value_or("");
   Validation validation(workspace, before, after);
   std::vector<pugi::xml_node> changed = cli::primitives_in(after.section("resources"));
-  std::erase_if(changed, [&](pugi::xml_node primitive) { return !validation.is_changed(primitive, here); });
+  const std::set<std::string> members = pengine::living_nodes(before);
+  std::erase_if(changed, [&](pugi::xml_node primitive) {
+    return !validation.is_changed(primitive, here) &&
+           (!validation.met_rules() || std::ranges::none_of(members, [&](const std::string& node) {
+             return validation.is_changed(primitive, node);
+           }));
+  });
   if (changed.empty() || !would_accept(session, before, after)) return {};
 
   const auto status = pengine::cluster_status(before, local_time(workspace.context().now()));
   Notes notes;
   std::size_t running = 0;
   for (const pugi::xml_node primitive : changed) {
-    const auto places = places_of(status, attr(primitive, "id"));
+    auto places = places_of(status, attr(primitive, "id"));
+    std::erase_if(places, [&](const Place& place) { return !validation.is_changed(primitive, place.node); });
     if (places.empty() || ++running > kMostValidations) continue;
-    if (auto note = validation.check(primitive, here, std::ranges::count(places, here, &Place::node) > 0))
+    if (auto note = validation.check(
+            primitive, std::ranges::count(places, here, &Place::node) > 0 ? here : places.front().node, here))
       notes.push_back(std::move(*note));
   }
   if (running > kMostValidations)

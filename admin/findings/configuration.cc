@@ -18,29 +18,53 @@ std::string_view why_unarmed(pugi::xml_node node_state) {
   return report.starts_with(pengine::kUnarmed) ? report.substr(pengine::kUnarmed.size()) : std::string_view();
 }
 
-std::string top_id(const cib::Document& document, const std::string& id) {
-  const pugi::xml_node resource = find_resource(document, id);
-  return resource ? top_resource(resource).attribute("id").value() : id;
-}
-
-// The outermost resources that colocations tie to this one, directly or through others.
-std::set<std::string> colocated_with(const cib::Document& document, const std::string& id) {
-  std::vector<std::set<std::string>> ties;
-  for (const pugi::xml_node colocation : document.section("constraints").children("rsc_colocation")) {
-    std::set<std::string>& tie = ties.emplace_back();
-    for (const pugi::xpath_node& named : colocation.select_nodes("@rsc | @with-rsc | */resource_ref/@id")) {
-      tie.insert(top_id(document, named.attribute().value()));
-      for (const pugi::xml_node tagged :
-           document.section("tags").find_child_by_attribute("id", named.attribute().value()))
-        tie.insert(top_id(document, tagged.attribute("id").value()));
+// The positive colocations, between outermost resources.
+class Colocations {
+ public:
+  explicit Colocations(const cib::Document& document) {
+    for (const pugi::xml_node resource :
+         cib::ConfigurationIndex(document.section("configuration")).resources())
+      tops_[resource.attribute("id").value()] = top_resource(resource);
+    for (const pugi::xml_node colocation : document.section("constraints").children("rsc_colocation")) {
+      if (cib::parse_score(colocation.attribute("score").value(), 1) <= 0) continue;
+      for (const pugi::xpath_node& named : colocation.select_nodes("@rsc | @with-rsc | */resource_ref/@id")) {
+        link(colocation, top(named.attribute().value()));
+        for (const pugi::xml_node tagged :
+             document.section("tags").find_child_by_attribute("id", named.attribute().value()))
+          link(colocation, top(tagged.attribute("id").value()));
+      }
     }
   }
-  std::set<std::string> found{top_id(document, id)};
-  for (std::size_t known = 0; std::exchange(known, found.size()) != found.size();)
-    for (const auto& tie : ties)
-      if (std::ranges::find_first_of(tie, found) != tie.end()) found.insert(tie.begin(), tie.end());
-  return found;
-}
+
+  pugi::xml_node top(const std::string& id) const {
+    return tops_.contains(id) ? tops_.at(id) : pugi::xml_node();
+  }
+
+  // Whether they tie `follower` to the promoted role of `clone`, directly or through other resources.
+  bool follows_primary(pugi::xml_node follower, pugi::xml_node clone) {
+    std::set<pugi::xml_node> seen{clone};
+    std::vector<pugi::xml_node> open;
+    for (const pugi::xml_node colocation : links_[clone])
+      if (colocation.select_node("(.|resource_set)/@*[.='Promoted' or .='Master']"))
+        open.push_back(colocation);
+    while (!open.empty() && !seen.contains(follower)) {
+      const pugi::xml_node next = open.back();
+      open.pop_back();
+      if (seen.insert(next).second) open.insert(open.end(), links_[next].begin(), links_[next].end());
+    }
+    return seen.contains(follower);
+  }
+
+ private:
+  void link(pugi::xml_node colocation, pugi::xml_node resource) {
+    if (!resource) return;
+    links_[colocation].push_back(resource);
+    links_[resource].push_back(colocation);
+  }
+
+  std::map<std::string, pugi::xml_node> tops_;
+  std::map<pugi::xml_node, std::vector<pugi::xml_node>> links_;  // Between colocations and their resources.
+};
 
 // Pairs of what a mandatory order promotes, and what it starts next.
 std::vector<std::pair<std::string, std::string>> starts_after_promotion(pugi::xml_node order) {
@@ -93,10 +117,12 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
 
 Findings missing_colocation_findings(const cib::Document& document) {
   Findings findings;
+  std::optional<Colocations> colocations;
   for (const pugi::xml_node order : document.section("constraints").children("rsc_order")) {
     for (const auto& [first, then] : starts_after_promotion(order)) {
-      const pugi::xml_node follower = top_resource(find_resource(document, then));
-      if (!follower || is_clone(follower) || colocated_with(document, first).contains(top_id(document, then)))
+      if (!colocations) colocations.emplace(document);
+      const pugi::xml_node follower = colocations->top(then), clone = colocations->top(first);
+      if (!follower || !clone || is_clone(follower) || colocations->follows_primary(follower, clone))
         continue;
       const std::string id = order.attribute("id").value();
       findings.push_back(

@@ -25,7 +25,8 @@ struct Finding {
     kStandby,
     kMoveConstraint,
     kMissingColocation,
-    kUnsupported
+    kUnsupported,
+    kHidden
   };
 
   Grade grade = Grade::kGood;
@@ -41,9 +42,9 @@ struct Finding {
   }
   const char* kind_name() const {
     static constexpr const char* kNames[] = {
-        "other",     "unfenceable",   "not-running",     "no-primary",         "blocked",
-        "degraded",  "missing-agent", "missing-secret",  "dropped-change",     "not-survived",
-        "unmanaged", "standby",       "move-constraint", "missing-colocation", "unsupported"};
+        "other",           "unfenceable",        "not-running",    "no-primary",   "blocked",   "degraded",
+        "missing-agent",   "missing-secret",     "dropped-change", "not-survived", "unmanaged", "standby",
+        "move-constraint", "missing-colocation", "unsupported",    "hidden"};
     return kNames[static_cast<std::size_t>(kind)];
   }
 };

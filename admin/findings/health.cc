@@ -445,19 +445,26 @@ void Checks::check_files() {
 void Checks::check_cib(const pengine::ClusterStatus& status) {
   const cib::Document& document = *in_.document;
   if (info_.partial_view) {
-    begin("access");
-    note("your ACLs hide part of the cluster, so fencing devices and resources were not checked",
-         "run this as a user who may read the whole CIB");
-    return append(findings_, history_findings(in_.fencing, info_));
+    findings_.push_back({Grade::kNote, "access",
+                         "your ACLs hide part of the cluster, so it was not checked whether all nodes can be "
+                         "fenced and all resources run",
+                         "run this as a user who may read the whole CIB", Finding::Kind::kHidden});
+    if (!status.properties.fencing)
+      check_fencing(status);
+    else
+      append(findings_, history_findings(in_.fencing, info_));
+    append(findings_, failed_resource_findings(view_cluster(document, in_.now), info_));
+    append(findings_, holdup_findings(document));
+    return append(findings_, option_findings(document));
   }
   check_fencing(status);
   if (!status.failures.empty() || status.blocked > 0)
     append(findings_, failed_resource_findings(view_cluster(document, in_.now), info_));
   // Before there is a DC, the status section does not say who is here.
-  if (!info_.dc.empty())
+  if (!info_.dc.empty() && std::ranges::any_of(status.nodes, &pengine::NodeStatus::online))
     for (Finding& each : outage_of_services(document, status, local_time(in_.now)))
       if (!has_finding(findings_, each.kind, each.object)) findings_.push_back(std::move(each));
-  append(findings_, agent_findings(document));
+  append(findings_, agent_findings(document, local_time(in_.now)));
   append(findings_, intervention_findings(document, status));
   append(findings_, holdup_findings(document));
   append(findings_, option_findings(document));
@@ -504,10 +511,11 @@ std::string health_text(const std::vector<Finding>& findings) {
 }
 
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
-                       const cib::Document& document, bool with_secrets) {
+                       const cib::Document& document, bool of_host) {
   HealthInput input;
   input.info = std::move(info);
   input.document = &document;
+  input.of_host = of_host;
   input.now = context.now();
   if (auto events = session.fence_history()) input.fencing = std::move(*events);
   if (auto versions = session.history(1); versions && !versions->empty())
@@ -516,7 +524,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   input.clock_synchronised = clock_synchronised();
   const std::string& state = context.paths.state;
   if (const auto space = disk_space(state)) input.disk = {state, space->free, space->size};
-  if (auto files = session.check_files()) input.files = std::move(*files);
+  if (of_host)
+    if (auto files = session.check_files()) input.files = std::move(*files);
   auto findings = check_health(input);
   if (const auto forecast = forecast_fencing(session)) {
     // The daemon's forecast takes every device to work, but it knows what the devices have listed.
@@ -526,7 +535,7 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   }
   if (!input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
-  if (with_secrets) append(findings, secret_findings(session, document));
+  if (of_host) append(findings, secret_findings(session, document));
   return findings;
 }
 

@@ -36,9 +36,9 @@ struct HealthInput {
 // By area; each area has at least one finding.
 std::vector<Finding> check_health(const HealthInput& input);
 // The same of a running cluster, with what takes longer: expected outages, single failures and, if
-// `with_secrets`, a check of the secrets on every member. `info` is with the ring.
+// `of_host`, the secrets on every member. `info` is with the ring.
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
-                       const cib::Document& document, bool with_secrets);
+                       const cib::Document& document, bool of_host);
 std::string health_text(const std::vector<Finding>& findings);
 
 }  // namespace systole::cli

@@ -15,7 +15,7 @@ namespace {
 
 // One configured primitive, with all its instances.
 struct ServiceState {
-  bool wanted = false, active = false, wants_primary = false, promoted = false;
+  bool wanted = false, starting = false, active = false, wants_primary = false, promoted = false;
 };
 using ServiceStates = std::map<std::string, ServiceState>;
 
@@ -28,6 +28,7 @@ void add_states(const pengine::ResourceStatus& resource, bool wants_primary, Ser
   ServiceState& state = states[resource.id.substr(0, resource.id.find(':'))];
   state.wanted |= !resource.disabled && !resource.left_alone;
   state.active |= !resource.nodes.empty() && !resource.on_unclean;
+  state.starting |= resource.pending == "Starting";
   state.wants_primary |= wants_primary;
   state.promoted |= resource.role == "Promoted" && !resource.on_unclean;
 }
@@ -42,7 +43,7 @@ struct ServiceOutage {
   std::string id;
   bool of_primary = false;  // It runs, and nothing is promoted.
   std::string cause;
-  bool expected = false;  // It is about to end, or another site has the ticket.
+  bool expected = false;  // It is about to end, or is meant to be.
 };
 
 // What speaks against each node, or against promoting there.
@@ -55,19 +56,19 @@ void add_objections(const pengine::Reasons& reasons, const pengine::InstancePlac
     pengine::NodeExplanation node{verdict, verdict.node == placement.to};
     for (const pengine::Reason& reason : reasons.records) {
       if (reason.resource != placement.resource || reason.node != verdict.node ||
-          reason.score > -pengine::kInfinity)
+          (!outage.of_primary && reason.score > -pengine::kInfinity))
         continue;
       node.reasons.push_back(reason);
-      outage.expected |= reason.cause == pengine::Cause::kTicket;
     }
     if (!outage.of_primary)
       objections.insert(fmt::format("{}: {}", verdict.node,
                                     fmt::join(report::placement_clauses(whole, instance, node), ", ")));
     instance.nodes.push_back(std::move(node));
   }
-  if (outage.of_primary && !placement.to.empty())
-    objections.insert(
-        fmt::format("{}: {}", placement.to, fmt::join(report::promotion_clauses(whole, instance), ", ")));
+  if (!outage.of_primary || placement.to.empty()) return;
+  const auto clauses = report::promotion_clauses(whole, instance);
+  objections.insert(clauses.empty() ? placement.to + ": it has no promotion score"
+                                    : fmt::format("{}: {}", placement.to, fmt::join(clauses, ", ")));
 }
 
 void find_cause(const pengine::Reasons& reasons, ServiceOutage& outage, bool by_node) {
@@ -76,10 +77,6 @@ void find_cause(const pengine::Reasons& reasons, ServiceOutage& outage, bool by_
   if (reasons.fencing_without_device) return set_cause("nothing is started without a fencing device");
   if (const auto need = std::ranges::find(reasons.needs, outage.id, &pengine::Need::resource);
       need != reasons.needs.end()) {
-    outage.expected = std::ranges::any_of(reasons.records, [&](const pengine::Reason& reason) {
-      return reason.cause == pengine::Cause::kTicket &&
-             reason.resource.substr(0, reason.resource.find(':')) == need->needed;
-    });
     return set_cause(fmt::format("it needs {}{}{}", need->needed, need->needed_promoted ? " as primary" : "",
                                  need->source.empty() ? "" : " (" + need->source + ")"));
   }
@@ -103,6 +100,24 @@ void find_cause(const pengine::Reasons& reasons, ServiceOutage& outage, bool by_
   set_cause(objections.empty() ? "no node is eligible" : fmt::format("{}", fmt::join(objections, "; ")));
 }
 
+// The resources that a ticket or a date rule keeps down, and all that need them.
+std::set<std::string> down_on_purpose(const cib::Document& document, const pengine::Reasons& reasons) {
+  std::set<std::string> timed, down;
+  for (const pugi::xpath_node& owner :
+       document.section("constraints").select_nodes(".//*[.//date_expression]"))
+    if (const std::string id = owner.node().attribute("id").value(); !id.starts_with("cli-"))
+      timed.insert(id);
+  for (const pengine::Reason& reason : reasons.records)
+    if (reason.score <= -pengine::kInfinity &&
+        (reason.cause == pengine::Cause::kTicket ||
+         (reason.cause == pengine::Cause::kLocation && timed.contains(reason.id))))
+      down.insert(reason.resource.substr(0, reason.resource.find(':')));
+  for (std::size_t known = 0; std::exchange(known, down.size()) != down.size();)
+    for (const pengine::Need& need : reasons.needs)
+      if (down.contains(need.needed)) down.insert(need.resource);
+  return down;
+}
+
 std::vector<ServiceOutage> service_outages(const cib::Document& document,
                                            const pengine::ClusterStatus& status, LocalTime now) {
   constexpr std::size_t kMostDetailed = 100;  // Each reads all of the scheduler's records.
@@ -114,12 +129,15 @@ std::vector<ServiceOutage> service_outages(const cib::Document& document,
       continue;
     const auto meta =
         state.active ? resolver.meta(find_resource(document, id), "") : cib::rules::AttributeMap();
-    if (meta.get("promoted-max", meta.get("master-max")) != "0") outages.push_back({id, state.active});
+    if (meta.get("promoted-max", meta.get("master-max")) != "0")
+      outages.push_back({id, state.active, "", state.starting});
   }
   if (outages.empty()) return outages;
   const auto reasons =
       pengine::schedule(document, {.now = now, .reasons = true, .attributes = false}).reasons;
   for (std::size_t i = 0; i < outages.size(); ++i) find_cause(*reasons, outages[i], i < kMostDetailed);
+  const std::set<std::string> intended = down_on_purpose(document, *reasons);
+  for (ServiceOutage& outage : outages) outage.expected |= intended.contains(outage.id);
   return outages;
 }
 

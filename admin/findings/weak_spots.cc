@@ -2,6 +2,7 @@
 
 #include "admin/edit/configuration.h"
 #include "base/ocf.h"
+#include "cib/rules/resolver.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "report/format/output.h"
 #include "report/status/resource_tree.h"
@@ -17,11 +18,20 @@ bool is_superseded(pugi::xml_node op) {
   });
 }
 
+bool is_banned(const cib::Document& document, LocalTime now, const std::string& id, const std::string& node) {
+  cib::rules::Resolver resolver(document.root(), now);
+  const std::string top = top_resource(find_resource(document, id)).attribute("id").value();
+  return document.section("constraints").find_child([&](pugi::xml_node location) {
+    const std::string_view of = location.attribute("rsc").value();
+    return (of == id || of == top) && !location.attribute("role") &&
+           resolver.location_score(location, node) == -pengine::kInfinity;
+  });
+}
+
 std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_node op,
                                      const std::string& node) {
   const int code = op.attribute("rc-code").as_int();
-  if ((code != ocf::kNotInstalled && code != ocf::kDegraded && code != ocf::kDegradedPromoted) ||
-      is_superseded(op))
+  if ((code != ocf::kNotInstalled && !op.attribute("degraded").as_bool()) || is_superseded(op))
     return std::nullopt;
   const std::string id = find_resource(document, op.parent().attribute("id").value()).attribute("id").value();
   if (id.empty()) return std::nullopt;
@@ -45,7 +55,7 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
 
 }  // namespace
 
-Findings agent_findings(const cib::Document& document) {
+Findings agent_findings(const cib::Document& document, LocalTime now) {
   Findings findings;
   for (const std::string& node : pengine::living_nodes(document)) {
     const pugi::xml_node state = document.section("status").find_child_by_attribute("uname", node.c_str());
@@ -53,7 +63,8 @@ Findings agent_findings(const cib::Document& document) {
       for (const pugi::xml_node op : history) {
         auto finding = agent_finding(document, op, node);
         if (!finding) continue;
-        findings.push_back(std::move(*finding));
+        if (finding->kind != Finding::Kind::kMissingAgent || !is_banned(document, now, finding->object, node))
+          findings.push_back(std::move(*finding));
         break;
       }
     }

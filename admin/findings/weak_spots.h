@@ -7,7 +7,7 @@
 namespace systole::cli {
 
 // Monitors that report a degraded service, and nodes on which an agent or its software is not installed.
-Findings agent_findings(const cib::Document& document);
+Findings agent_findings(const cib::Document& document, LocalTime now);
 // Maintenance, unmanaged resources, nodes in standby, and the constraints that a move or a ban has left.
 Findings intervention_findings(const cib::Document& document, const pengine::ClusterStatus& status);
 

@@ -78,6 +78,10 @@ cib::Document expected_cib(const Change& change, const cli::ClusterInfo& info, W
     } else {
       pengine::inject_node(after, std::get<Fence>(order).node, false, false);
       pengine::follow_membership(after, cli::votes_of(info));
+      // The ring knows of a lost member before the CIB does.
+      const cli::ClusterInfo::Node* node = info.find(std::get<Fence>(order).node);
+      if (node != nullptr && !info.auto_tie_breaker)
+        pengine::inject_quorum(after, info.votes >= info.threshold + (node->member ? node->votes : 0));
       if (!info.quorate) pengine::inject_quorum(after, false);
     }
   }

@@ -3,12 +3,32 @@
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
 #include "admin/session/secret_files.h"
+#include "cib/document/values.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 #include "lrmd/systemd/unit_files.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 namespace {
+
+// Agents tell by these that they are cloned.
+void add_clone_defaults(pugi::xml_node primitive, cib::rules::AttributeMap& meta) {
+  const pugi::xml_node clone = top_resource(primitive);
+  if (!is_clone(clone)) return;
+  meta.emplace("clone", "0");
+  meta.emplace("clone-max", std::to_string(clone.select_nodes("../../nodes/node").size()));
+  meta.emplace("clone-node-max", "1");
+  for (const char* name : {"notify", "globally-unique"}) meta.emplace(name, "false");
+  if (std::string_view(clone.name()) != "master" && !cib::is_true(meta.get("promotable"))) return;
+  meta["promotable"] = "true";
+  for (const auto& [name, older] :
+       {std::pair("promoted-max", "master-max"), std::pair("promoted-node-max", "master-node-max")}) {
+    const std::string value(meta.get(name, meta.get(older, "1")));
+    meta[name] = value;
+    meta[older] = value;
+  }
+}
 
 std::vector<std::string> agent_variables(const Context& context, const AgentCall& agent,
                                          const std::string& action) {
@@ -72,6 +92,7 @@ Result<AgentCall> AgentCall::of(cib::rules::Resolver& resolver, pugi::xml_node p
                  primitive.attribute("id").value(),
                  configured,
                  resolver.meta(primitive, node)};
+  add_clone_defaults(primitive, call.meta);
   for (const auto& [name, value] : configured) {
     if (value != lrmd::kSecretReference) continue;
     const auto secret = SecretFiles(lrmd::secrets_directory(paths)).read({call.instance, name});

@@ -90,8 +90,13 @@ bool Worker::wait_until_idle(Time deadline) {
 Result<void> run_command(const Command& command, const std::string& input, Seconds timeout) {
   const auto identity = identity_for(command);
   if (!identity) return fail(identity.error());
-  const auto end =
-      run_program({command.words, {}, input, ProgramCall::Capture::kNothing, timeout, true, *identity});
+  const auto end = run_program({.words = command.words,
+                                .input = input,
+                                .capture = ProgramCall::Capture::kNothing,
+                                .timeout = timeout,
+                                .own_session = true,
+                                .identity = *identity,
+                                .may_be_shell_text = true});
   if (!end && end.error().code == Errc::kTimeout)
     return fail(Errc::kTimeout, "it was killed after {} s", timeout.count());
   if (!end && end.error().code == Errc::kNotFound)

@@ -31,6 +31,8 @@ struct ProgramCall {
   bool own_session = false;  // A timeout then kills what it has started, too.
   std::optional<Identity> identity;
   std::size_t most_kept = 1 << 20;  // Bytes of each stream.
+  bool may_be_shell_text =
+      false;  // A file without a #! line is then run by /bin/sh, as one from PATH always is.
 };
 
 struct ProgramEnd {

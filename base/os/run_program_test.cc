@@ -27,5 +27,13 @@ TEST(RunProgram, KillsAProgramThatHangsOrFloods) {
   EXPECT_EQ(run_program({.words = {"yes"}}).error().message, "yes printed more than 64 MiB");
 }
 
+TEST(RunProgram, KeepsStreamsApartEvenIfAScriptOpensThemAnew) {
+  const auto end =
+      run_program({.words = {"sh", "-c", "echo a >&2; echo b >/dev/stderr; head -c 300000 /dev/zero"},
+                   .capture = ProgramCall::Capture::kApart});
+  EXPECT_EQ(end.value().errors, "a\nb\n");
+  EXPECT_EQ(end.value().output.size(), 300'000U);
+}
+
 }  // namespace
 }  // namespace systole

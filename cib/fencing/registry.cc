@@ -124,7 +124,7 @@ std::string stopping_resource(rules::Resolver& resolver, pugi::xml_node primitiv
 }
 
 Device read_device(rules::Resolver& resolver, pugi::xml_node primitive, const std::string& node) {
-  const rules::AttributeMap parameters = resolver.parameters(primitive, node),
+  const rules::AttributeMap parameters = resolver.own_parameters(primitive, node),
                             meta = resolver.meta(primitive, node);
   Device device;
   device.id = primitive.attribute("id").value();
@@ -156,6 +156,14 @@ bool constrains(pugi::xml_node location, pugi::xml_node primitive) {
   if (names(primitive.attribute("template").value())) return true;
   return pattern.starts_with('!') ? !cib::matches_pattern(pattern.substr(1), top)
                                   : cib::matches_pattern(pattern, top);
+}
+
+// A rule without a score takes it from another rule, or from a node attribute.
+bool may_ban(pugi::xml_node location) {
+  const auto is_negative = [](pugi::xml_node scored) {
+    return parse_score(scored.attribute("score").value(), -1) < 0;
+  };
+  return location.child("rule") ? !location.find_child(is_negative).empty() : is_negative(location);
 }
 
 void read_bans(rules::Resolver& resolver, const Registry& registry, pugi::xml_node location, Device& device) {
@@ -227,7 +235,8 @@ Registry parse_registry(pugi::xml_node cib, const std::string& node, LocalTime n
     Device device = read_device(resolver, found.node(), node);
     if (device.id.empty()) continue;
     for (const auto location : configuration.child("constraints").children("rsc_location"))
-      if (constrains(location, found.node())) read_bans(resolver, registry, location, device);
+      if (may_ban(location) && constrains(location, found.node()))
+        read_bans(resolver, registry, location, device);
     (device.stopped_by.empty() ? registry.devices : registry.stopped).emplace(device.id, device);
   }
   read_properties(resolver.properties(), registry);

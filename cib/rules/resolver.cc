@@ -17,6 +17,10 @@ AttributeMap Resolver::parameters(pugi::xml_node resource, const std::string& no
   return inherited(resource, "instance_attributes", node, {});
 }
 
+AttributeMap Resolver::own_parameters(pugi::xml_node resource, const std::string& node) {
+  return inherited(resource, "instance_attributes", node, {}, resource.parent());
+}
+
 AttributeMap Resolver::meta(pugi::xml_node resource, const std::string& node) {
   return inherited(resource, "meta_attributes", node, cib_.child("configuration").child("rsc_defaults"));
 }
@@ -69,7 +73,7 @@ void Resolver::add_sets(pugi::xml_node owner, const char* tag, const RuleInput& 
 }
 
 AttributeMap Resolver::inherited(pugi::xml_node resource, const char* tag, const std::string& node,
-                                 pugi::xml_node defaults) {
+                                 pugi::xml_node defaults, pugi::xml_node until) {
   const pugi::xml_node agent = definition(resource);
   const std::string agent_class = agent.attribute("class").value(),
                     provider = agent.attribute("provider").value(), type = agent.attribute("type").value();
@@ -79,7 +83,7 @@ AttributeMap Resolver::inherited(pugi::xml_node resource, const char* tag, const
                         .provider = &provider,
                         .agent_type = &type};
   AttributeMap values;
-  for (pugi::xml_node owner = resource; owner.attribute("id"); owner = owner.parent())
+  for (pugi::xml_node owner = resource; owner != until && owner.attribute("id"); owner = owner.parent())
     add_sets(owner, tag, input, values);
   add_sets(defaults, tag, input, values);
   return values;

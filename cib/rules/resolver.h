@@ -16,6 +16,7 @@ class Resolver {
   // The element that names a primitive's agent: its template, or itself.
   pugi::xml_node definition(pugi::xml_node primitive);
   AttributeMap parameters(pugi::xml_node resource, const std::string& node);
+  AttributeMap own_parameters(pugi::xml_node resource, const std::string& node);  // Without its containers'.
   AttributeMap meta(pugi::xml_node resource, const std::string& node);
   AttributeMap permanent_attributes(const std::string& node);
   // The score that a location constraint gives the node.
@@ -27,7 +28,7 @@ class Resolver {
   const AttributeMap& all_attributes(const std::string& node);
   void add_sets(pugi::xml_node owner, const char* tag, const RuleInput& input, AttributeMap& values);
   AttributeMap inherited(pugi::xml_node resource, const char* tag, const std::string& node,
-                         pugi::xml_node defaults);
+                         pugi::xml_node defaults, pugi::xml_node until = {});
   pugi::xml_node node_entry(const std::string& node) const;
 
   pugi::xml_node cib_;

@@ -36,6 +36,10 @@ class TrueAnswers : public ClusterShellTest {
     EXPECT_THAT(crm("whatif node3 dies"),
                 AllOf(HasSubstr("node3 cannot be fenced: " + cause), HasSubstr("not survive")));
     EXPECT_THAT(crm("whatif --all-single"), HasSubstr("[cannot be fenced: node3]"));
+    pengine::inject_node(cluster_.document, "node3", false, false);
+    cluster_.info.nodes[2].member = false;
+    EXPECT_THAT(crm("explain app"), AllOf(HasSubstr(cause), HasSubstr(remedy)));
+    pengine::inject_node(cluster_.document, "node3", true, true);
   }
   // `validation` is the shell code of its validate-all.
   void install(const std::string& validation) {
@@ -101,6 +105,14 @@ TEST_F(TrueAnswers, HealthFollowsAServiceThatLosesItsNodes) {
   EXPECT_THAT(found(kUnmanaged), HasSubstr("crm maintenance off"));
 }
 
+TEST_F(TrueAnswers, ASiteWithoutItsTicketIsHealthy) {
+  configure(
+      "primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\ngroup g b c\ncolocation with inf: g "
+      "a\nrsc_ticket t site: a");
+  EXPECT_THAT(found(cli::Finding::Kind::kNotRunning),
+              AllOf(HasSubstr("note   resource c"), Not(HasSubstr("WRONG"))));
+}
+
 TEST_F(TrueAnswers, AStopNamesWhatStopsWithIt) {
   configure("primitive db Dummy\nprimitive web Dummy\norder o Mandatory: db web");
   EXPECT_EQ(crm("resource stop db"),
@@ -124,7 +136,7 @@ TEST_F(TrueAnswers, TheAgentOfARunningResourceChecksNewParameters) {
   EXPECT_THAT(crm("configure set t.size big", 1), HasSubstr("bad size"));
   EXPECT_EQ(crm("configure show"), before);
   EXPECT_THAT(crm("resource param r set size 2"), IsEmpty());
-  EXPECT_THAT(crm("configure\nset r.size big\ncommit force"), HasSubstr("WARNING: r: it is running"));
+  EXPECT_THAT(crm("configure\nset r.size big\ncommit force"), IsEmpty());
   EXPECT_THAT(crm("resource param r set size huge"), HasSubstr("refuses the present ones here too"));
 }
 
@@ -146,6 +158,8 @@ TEST_F(TrueAnswers, AnOptionWithSeveralNamesIsOneOption) {
   EXPECT_EQ(cli::property(cluster_.document, "stonith-enabled"), "true");
   tool("crm_attribute", {"-n", "stonith-enabled", "-v", "false"});
   EXPECT_THAT(crm("configure show"), Not(HasSubstr("enabled=true")));
+  configure("set cib-bootstrap-options.stonith-enabled true");
+  EXPECT_THAT(crm("configure show"), Not(HasSubstr("enabled=false")));
   tool("crm_attribute", {"-n", "stonith-enabled", "-D"});
   EXPECT_THAT(crm("configure show"), Not(HasSubstr("enabled")));
 }
@@ -157,7 +171,8 @@ TEST_F(TrueAnswers, TheClassicMistakesWithAPromotableCloneGetWarnings) {
               AllOf(HasSubstr("promote times out after 20s"), HasSubstr("notify times out after 20s")));
   EXPECT_THAT(crm("configure order o Mandatory: disks:promote fs:start"),
               HasSubstr("inf: fs disks:Promoted"));
-  EXPECT_THAT(crm("configure verify"), HasSubstr("no colocation"));
+  EXPECT_THAT(crm("configure colocation any-role inf: nfs disks\nconfigure verify"),
+              HasSubstr("no colocation"));
   EXPECT_THAT(crm("configure colocation c inf: nfs disks:Promoted\nconfigure verify"),
               Not(HasSubstr("no colocation")));
 }
@@ -180,17 +195,18 @@ TEST_F(TrueAnswers, TheImportRefusesWhatItWouldDamage) {
   dry_run(primitive("Filesystem", "instance", "fstype", "xfs"), 0);
   for (const char* type : {"gfs2", "ocfs2"})
     EXPECT_THAT(dry_run(primitive("Filesystem", "instance", "fstype", type), 1),
-                HasSubstr("ERROR: r needs DLM"));
+                HasSubstr("ERROR: 1: r needs DLM"));
   for (const char* type : {"controld", "o2cb", "lvmlockd", "clvm"})
-    EXPECT_THAT(dry_run(primitive(type), 1), HasSubstr("ERROR: r needs DLM"));
+    EXPECT_THAT(dry_run(primitive(type), 1), HasSubstr("ERROR: 1: r needs DLM"));
   for (const std::string& remote : {primitive("remote"), primitive("Dummy", "meta", "remote-node", "guest")})
-    EXPECT_THAT(dry_run(remote, 1), HasSubstr("ERROR: r needs a remote or guest node"));
+    EXPECT_THAT(dry_run(remote, 1), HasSubstr("ERROR: 1: r needs a remote or guest node"));
   std::ofstream(paths_.conf)
       << "totem {\nversion: 2\ncluster_name: c\n}\nnodelist {\nnode {\nname: node1\nnodeid: 1\nring0_addr: "
          "127.0.0.1\n}\n"
          "node {\nname: node2\nnodeid: 2\nring0_addr: 127.0.0.2\n}\n}\nquorum {\nprovider: "
          "corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\nnet {\nhost: 127.0.0.3\n}\n}\n}\n";
   EXPECT_THAT(dry_run("", 1), HasSubstr("Start systole-qnetd there"));
+  crm("import pacemaker --dry-run --systole-qnetd " + path("old.xml"));
 }
 
 }  // namespace

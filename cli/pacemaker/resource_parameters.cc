@@ -36,9 +36,7 @@ int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node 
 // Tries `edit` on a copy, and asks the agents of running resources about the result.
 Result<void> guard_parameters(const ResourceCall& call, const cib::Document& document,
                               const std::function<void(Session&)>& edit) {
-  if (call.force || call.parsed.has("meta") || call.session.place() != Session::Place::kLive ||
-      run_by_agent())
-    return {};
+  if (call.force || call.parsed.has("meta") || call.session.place() != Session::Place::kLive) return {};
   cib::Document changed = document.clone();
   edit(*memory_session(changed, call.context.paths, call.context.name));
   cib::Document after = document.clone();  // Without the session's marks on <cib>, which ACLs may forbid.

@@ -540,7 +540,7 @@ void Engine::on_results(const cib::Op& op) {
     const std::string key = entry.attribute("transition-key").value();
     // One operation may leave two entries.
     if (!keys.insert(key).second) continue;
-    if (!runner_.on_result(key, effective_rc(entry.attribute("rc-code").as_int(-1)),
+    if (!runner_.on_result(key, entry.attribute("rc-code").as_int(-1),
                            entry.attribute("op-status").as_int(-1), entry.attribute("exit-reason").value()))
       unexpected = true;
   }

@@ -374,7 +374,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   if (executed) note_activity(action, op);
   op.idle_since_boot =
       op.task == "monitor" && is_inconclusive(op) && started_.is_idle_since_boot(op.resource);
-  const bool active = effective_rc(op.rc) == ocf::kOk || effective_rc(op.rc) == ocf::kRunningPromoted;
+  const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started =
       (op.task == "promote" || op.task == "demote") && started_.has_parameters(op.resource);
@@ -411,7 +411,7 @@ void Runner::add_restart_records() {
 
 void Runner::note_activity(const wire::Action& action, const Recorded& op) {
   const bool done = op.status == static_cast<int>(lrmd::OpStatus::kDone);
-  const bool ok = done && effective_rc(op.rc) == ocf::kOk;
+  const bool ok = done && op.rc == ocf::kOk;
   const std::string& task = op.task;
   // A start that failed may have left something behind: it counts until a stop succeeded.
   const bool starts = task == "start" || task == "migrate_from";

@@ -57,6 +57,7 @@ Entry entry(const Recorded& op, std::string id) {
     e.emplace_back("op-force-restart", op.restart->parameters);
     e.emplace_back(kRestartDigest, op.restart->digest);
   }
+  if (op.interval_ms > 0) e.emplace_back("degraded", op.degraded ? "true" : "false");
   if (op.idle_since_boot) e.emplace_back(pengine::kIdleSinceBoot, "true");
   // By these the scheduler knows of migrations that were not finished.
   if (!op.migrate_source.empty()) e.emplace_back("migrate_source", op.migrate_source);

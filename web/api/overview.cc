@@ -274,7 +274,7 @@ Result<Json> health(const cli::Context& context, cli::Session& cluster) {
     Mask mask(document);
     return Json{
         {"findings",
-         masked_findings(cli::gather_health(context, cluster, std::move(*info), document, true), mask)}};
+         masked_findings(cli::gather_health(context, cluster, std::move(*info), document, false), mask)}};
   });
 }
 

@@ -105,7 +105,7 @@ class Trial {
     const std::string target = fence_target();
     std::vector<std::string> warnings;
     if (target.empty()) return warnings;
-    if (predictable() && info.quorate && !after.root().attribute("have-quorum").as_bool())
+    if (info.quorate && !after.root().attribute("have-quorum").as_bool())
       warnings.push_back(fmt::format("Without {} the cluster loses quorum", target));
     if (target == info.local_node)
       warnings.push_back(

@@ -111,8 +111,9 @@ void collect_lvs(Exposition& out, const nlohmann::json& directors) {
 }
 
 void collect_findings(Exposition& out, const cli::Findings& findings) {
-  out.gauge("systole_healthy", "1 if crm cluster health finds nothing wrong.")
-      .add_flag({}, std::ranges::count(findings, cli::Finding::Grade::kWrong, &cli::Finding::grade) == 0);
+  if (!cli::has_finding(findings, cli::Finding::Kind::kHidden, ""))
+    out.gauge("systole_healthy", "1 if crm cluster health finds nothing wrong.")
+        .add_flag({}, std::ranges::count(findings, cli::Finding::Grade::kWrong, &cli::Finding::grade) == 0);
   Metric& metric = out.gauge("systole_finding", "Always 1; the labels hold a finding of crm cluster health.");
   for (const cli::Finding& each : findings)
     if (each.grade != cli::Finding::Grade::kGood)

@@ -1,5 +1,7 @@
 #include "cli/crm/commands/explain.h"
 
+#include "admin/findings/configuration.h"
+#include "admin/findings/fence_events.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
 #include "cib/document/saved.h"
@@ -73,6 +75,29 @@ std::string explain_pending(const std::vector<cli::FenceEvent>& fencing, pugi::x
   return text;
 }
 
+// The plan takes the fencing of a lost node to succeed. This says why it does not, and adds the same to
+// `tree`.
+std::string explain_unfenced(const cib::Document& document, LocalTime now,
+                             const std::vector<cli::FenceEvent>& fencing, const cli::ClusterInfo& info,
+                             pugi::xml_node tree) {
+  std::string text;
+  for (const pengine::NodeStatus& node : pengine::cluster_status(document, now).nodes) {
+    if (!node.unclean) continue;
+    cli::Findings findings = cli::unfenceable_node_findings(document, now);
+    std::erase_if(findings, [&](const cli::Finding& each) { return each.object != node.name; });
+    cli::append(findings, cli::history_findings(cli::events_of(fencing, node.name), info));
+    for (const cli::Finding& finding : findings) {
+      if (finding.grade != cli::Finding::Grade::kWrong) continue;
+      text += finding.sentence() + '\n';
+      const pugi::xml_node element = cli::add(tree, "fencing-problem");
+      cli::set(element, "target", node.name);
+      cli::set(element, "text", finding.text);
+      cli::set(element, "remedy", finding.remedy);
+    }
+  }
+  return text;
+}
+
 std::vector<cli::FenceEvent> present_fencing(Shell& shell, const DocumentChoice& choice) {
   if (!choice.file.empty()) return {};
   return shell.session()
@@ -108,6 +133,9 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
     report::explanation_tree(*explanation, tree);
     text = report::explanation_text(*explanation);
   }
+  if (!info || !info->partial_view)
+    text.insert(
+        0, explain_unfenced(document, now, fencing, info.value_or(cli::ClusterInfo()), tree.first_child()));
   text += explain_pending(fencing, tree.first_child());
   if (source) tree.first_child().prepend_copy(source);
   show(shell, choice, text, tree.first_child());
@@ -134,8 +162,13 @@ bool run_explain(Shell& shell, const Invocation& call) {
   std::erase(words, "on");
   if (words.size() > 2) return shell.usage(call);
   if (*at) return explain_past(shell, *choice, words, **at);
-  const auto document = chosen_document(shell, *choice);
+  auto document = chosen_document(shell, *choice);
   if (!document) return shell.error(document.error());
+  // Until there is a DC, the status section does not say who is here.
+  if (const auto info = choice->file.empty() ? shell.cluster_info() : std::nullopt;
+      info && !info->partial_view && pengine::living_nodes(*document).empty())
+    for (const auto& node : info->nodes)
+      if (node.member) pengine::inject_node(*document, node.name, true, true);
   return explain_document(shell, *choice, words, *document, moment(shell, *choice, *document),
                           present_fencing(shell, *choice));
 }

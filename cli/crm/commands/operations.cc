@@ -7,6 +7,7 @@
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
 #include "base/text.h"
+#include "cib/document/aliases.h"
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
 #include "cli/crm/commands/attribute_commands.h"
@@ -78,6 +79,10 @@ Result<void> set_in_operation(Configuration& configuration, pugi::xml_node resou
 
 Result<void> set_in_object(Configuration& configuration, pugi::xml_node object, const std::string& name,
                            std::string_view value) {
+  if (const auto pairs = cib::pairs_of_option(object, name); !pairs.empty()) {
+    for (const auto pair : pairs) set_attr(pair, "value", value);
+    return {};
+  }
   pugi::xml_node found;
   Words names;
   walk(object, [&](pugi::xml_node part) {

@@ -66,7 +66,7 @@ void check_arbitrator(const Paths& paths, Conversion& conversion) {
       fmt::format("corosync.conf has the quorum device {}. Systole gets no vote from corosync-qnetd, so the "
                   "loss of one node could stop the others. Start systole-qnetd there (on another port, if "
                   "other clusters still use corosync-qnetd), and name that port in corosync.conf at the "
-                  "switch. Once it runs, crm --force passes this check",
+                  "switch. Once it runs, add --systole-qnetd to the dry run",
                   config->quorum.device.host));
 }
 
@@ -87,7 +87,7 @@ bool tell_findings(Shell& shell, const Conversion& conversion) {
   return conversion.errors.empty() || shell.options().force;
 }
 
-bool dry_run(Shell& shell, cib::Document pacemaker) {
+bool dry_run(Shell& shell, cib::Document pacemaker, bool own_arbitrator) {
   const Paths& paths = shell.context().paths;
   const auto members = members_from_file(shell);
   const cib::Document fresh = cib::Document::empty();
@@ -98,7 +98,7 @@ bool dry_run(Shell& shell, cib::Document pacemaker) {
     conversion->errors.push_back(members.error().message);
   else if (!members || members->empty())
     conversion->notes.push_back(fmt::format("Node names were not compared with {}", paths.conf));
-  check_arbitrator(paths, *conversion);
+  if (!own_arbitrator) check_arbitrator(paths, *conversion);
   const bool fits = tell_findings(shell, *conversion);
   if (!shell.report(judge(shell, nullptr, conversion->document, true)) || !fits) return false;
   shell.out(fmt::format("The configuration can be imported (resources: {}). Nothing was changed.\n",
@@ -193,13 +193,14 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
 bool run_import_pacemaker(Shell& shell, const Invocation& call) {
   Words files = call.args;
   const bool dry = std::erase(files, "--dry-run") > 0;
+  const bool own_arbitrator = dry && std::erase(files, "--systole-qnetd") > 0;
   if (files.size() > 1 || (!files.empty() && files.front().starts_with("--"))) return shell.usage(call);
   if (shell.changed())
     return shell.error("The configure level has changes that are not committed; commit or drop them first");
   auto pacemaker = takeover::read_cib(
       shell, files.empty() ? takeover::default_file(shell.context().paths) : files.front());
   if (!pacemaker) return shell.error(pacemaker.error());
-  return dry ? takeover::dry_run(shell, std::move(*pacemaker))
+  return dry ? takeover::dry_run(shell, std::move(*pacemaker), own_arbitrator)
              : takeover::take_over(shell, std::move(*pacemaker));
 }
 

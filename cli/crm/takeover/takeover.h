@@ -7,7 +7,7 @@
 
 namespace systole::crm {
 
-inline constexpr std::string_view kImportPacemakerUsage = "[--dry-run] [<cib.xml>]";
+inline constexpr std::string_view kImportPacemakerUsage = "[--dry-run [--systole-qnetd]] [<cib.xml>]";
 inline constexpr std::string_view kImportPacemakerBrief = "take over a Pacemaker cluster";
 inline constexpr std::string_view kImportPacemakerHelp =
     "Loads Pacemaker's CIB into this cluster in maintenance mode, probes the services, and says whether "
