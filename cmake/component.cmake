@@ -62,11 +62,15 @@ add_custom_target(suites)
 # A quick build optimises fully only these components, where the time of a running cluster or simulation goes. The rest
 # compiles in a third less time.
 set(hot_components "balancer_checks|base|cib|membership|pengine.*|sim_ring|sim_world")
+include(CheckCXXCompilerFlag)
+check_cxx_compiler_flag(-munroll-only-small-loops SYSTOLE_UNROLLS_SMALL_LOOPS)
 function(optimise_less target)
   if(SYSTOLE_QUICK_BUILD AND CMAKE_CXX_FLAGS MATCHES "-O2")
     # At -O1, GCC 12 reports overflows in std::string that cannot happen, depending on what it inlines.
     target_compile_options(${target} PRIVATE -O1 $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict
                            -Wno-stringop-overflow -Wno-stringop-overread>)
+    # Since g++ 13, -O2 implies these on x86-64, and a precompiled header is used only with the same settings.
+    target_compile_options(${target} PRIVATE $<$<BOOL:${SYSTOLE_UNROLLS_SMALL_LOOPS}>:-munroll-only-small-loops -mvzeroupper>)
   endif()
 endfunction()
 
