@@ -79,10 +79,6 @@ Result<void> set_in_operation(Configuration& configuration, pugi::xml_node resou
 
 Result<void> set_in_object(Configuration& configuration, pugi::xml_node object, const std::string& name,
                            std::string_view value) {
-  if (const auto pairs = cib::pairs_of_option(object, name); !pairs.empty()) {
-    for (const auto pair : pairs) set_attr(pair, "value", value);
-    return {};
-  }
   pugi::xml_node found;
   Words names;
   walk(object, [&](pugi::xml_node part) {
@@ -97,7 +93,7 @@ Result<void> set_in_object(Configuration& configuration, pugi::xml_node object, 
     return fail(Errc::kInvalidConfig, "{} takes {} from {}: change it there", object_id(object), name,
                 attr(found, "id-ref"));
   if (found)
-    set_attr(found, "value", value);
+    for (const auto pair : cib::pairs_of_option(found.parent(), name)) set_attr(pair, "value", value);
   else if (name.find('.') != std::string::npos)
     return set_in_operation(configuration, object, name, value);
   else if (name != "id" && kind_of(object)->constraint && object.attribute(name.c_str()))
