@@ -1,6 +1,7 @@
 // Single attributes of resources and nodes, in the sets named `element`. Pure.
 #pragma once
 
+#include <optional>
 #include "admin/edit/configuration.h"
 
 namespace systole::crm {

@@ -1,6 +1,7 @@
 // read_objects: a file in the shell's language, or a CIB's XML, as single objects.
 #include <algorithm>
 
+#include <map>
 #include "admin/edit/agents.h"
 #include "admin/edit/read_objects.h"
 #include "admin/language/comments.h"

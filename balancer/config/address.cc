@@ -13,7 +13,7 @@ namespace {
 std::optional<unsigned> decimal_up_to(std::string_view text, unsigned most) {
   const auto value = number_from<unsigned>(text);
   if (!value || *value > most) return std::nullopt;
-  return *value;
+  return value;
 }
 
 }  // namespace

@@ -59,7 +59,7 @@ def metrics(suite):
             cluster.load("n1", "primitive app ocf:pacemaker:Dummy params state=/run/app.state "
                          f"passwd={SECRET} op monitor interval=1s meta migration-threshold=5", "group site app",
                          "primitive db ocf:pacemaker:Stateful", "clone dbs db meta promotable=true",
-                         "location here site 100: n3", "location never site -inf: n1")
+                         "location here site 100: n3", "location never site -inf: n1", "rsc_defaults resource-stickiness=1000")
             lab.exec("n1", "crm_attribute", "--node", "n2", "--name", "rack", "--update", AWKWARD, check=True)
             lab.exec("n1", "crm_attribute", "--node", "n2", "--name", "password", "--update", SECRET, check=True)
             scrape = scrape_when(console, lambda s: s.values("systole_resource_up") == [1] * 5, "all resources up")
