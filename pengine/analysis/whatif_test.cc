@@ -170,7 +170,7 @@ Loss simulated(const cib::Document& document, const std::vector<std::string>& ev
                const std::string& then) {
   FencingPaths fencing(document);
   Situation s{document.clone(), {}, {}, true, 0, {}, {}, {}, {}, false};
-  settle(s, kNow, fencing);
+  settle(s, kNow);
   const std::vector<Service> before = services_of(s.document, kNow);
   const auto apply = [&](const std::string& event) {
     const std::string name = event.substr(0, event.find(' '));
@@ -180,10 +180,10 @@ Loss simulated(const cib::Document& document, const std::vector<std::string>& ev
       fail_resource(s, services_of(s.document, kNow), name, "", true, kNow);
   };
   for (const std::string& event : events) apply(event);
-  settle(s, kNow, fencing);
+  settle(s, kNow);
   if (!then.empty()) {
     apply(then);
-    settle(s, kNow, fencing);
+    settle(s, kNow);
   }
   Loss lost;
   const std::vector<Service> after = services_of(s.document, kNow);
