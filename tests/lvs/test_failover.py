@@ -50,7 +50,7 @@ def fail_over(suite, lab):
         equal(director_pid(active), pid)
         equal(connection.say().server, drained)
     with suite.step("a mistyped server is refused, and the directors go on"):
-        said = active.output(f"crm resource param web set real_servers '{REAL1},wieght=2' 2>&1 || echo refused")
+        said = pair.crm(active, f"resource param web set real_servers '{REAL1},wieght=2' 2>&1 || echo refused")
         expect("wieght" in said and said.strip().endswith("refused"), said)
         equal(director_pid(active), pid)
         equal(connection.say().server, drained)
