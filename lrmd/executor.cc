@@ -77,6 +77,7 @@ struct Executor::State {
   void stuck(const std::string& name);
   void limit_wait(const std::string& name, const JobPtr& job);
   void ended(const std::string& name, const ProcessResult& process);
+  void conclude(const std::string& name, const ProcessResult& process, Time latest);
   void finish(const std::string& name, std::optional<OpResult> result);
   void deliver(const JobPtr& job, OpResult result);
   void schedule_again(const std::string& name, const JobPtr& job);
@@ -395,10 +396,39 @@ void Executor::State::ended(const std::string& name, const ProcessResult& proces
                 job->op.task, name, to_ms(process.waited));
     return finish(name, std::nullopt);
   }
+  constexpr Seconds kMetadataWait{1};
+  conclude(name, process, ports.clock->now() + kMetadataWait);
+}
+
+// An agent's text enters the cluster here, so its secrets are taken out here. A first probe may end before
+// the agent's metadata is known. If it quotes a parameter, it waits until `latest`; then all parameters count
+// as secret.
+void Executor::State::conclude(const std::string& name, const ProcessResult& process, Time latest) {
+  Resource& resource = resources[name];
+  const JobPtr job = resource.active;
+  const auto declared = metadata.private_parameters(to_string(job->op.agent));
+  SecretNames secret = declared.value_or(SecretNames());
+  if (!declared)
+    for (const auto& parameter : job->op.parameters) secret.insert(parameter.first);
+  ProcessResult masked = process;
+  masked.output = without_secrets(process.output, job->op.parameters, secret);
+  masked.errors = without_secrets(process.errors, job->op.parameters, secret);
+  const bool quotes = masked.output != process.output || masked.errors != process.errors;
+  if (quotes && !declared && ports.clock->now() < latest) {
+    ports.timers->after(Milliseconds(10), [this, guard = alive.watch(), name, process, latest] {
+      if (guard) conclude(name, process, latest);
+    });
+    return;
+  }
+  ports.timers->cancel(std::exchange(resource.timeout, 0));  // Set again if it was cancelled while it waited.
   OpResult result;
   judge(job->op, process, resource.timed_out, result);
+  if (const int rc = result.rc; quotes) {  // A Heartbeat script's status is in its words.
+    judge(job->op, masked, resource.timed_out, result);
+    result.rc = rc;
+  }
   result.queue_time = process.waited;
-  if (!job->cancelled) job->output.record(log, job->op, process, result, ports.clock->now());
+  if (!job->cancelled) job->output.record(log, job->op, masked, result, ports.clock->now());
   finish(name, std::move(result));
 }
 

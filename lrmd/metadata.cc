@@ -74,6 +74,11 @@ void MetadataCache::ask(const std::string& name, const std::string& program, Pro
   start(name, program, std::move(spec), entry);
 }
 
+std::optional<SecretNames> MetadataCache::private_parameters(const std::string& name) const {
+  const auto found = private_.find(name);
+  return found == private_.end() ? SecretNames() : found->second;
+}
+
 Result<std::string> MetadataCache::read_legacy(const AgentId& agent, const std::string& program) {
   if (agent.agent_class == "systemd") return unit_metadata(agent.type, *ports_.files);
   if (agent.agent_class == "heartbeat") return heartbeat_metadata(agent.type);
@@ -84,6 +89,7 @@ Result<std::string> MetadataCache::read_legacy(const AgentId& agent, const std::
 
 void MetadataCache::start(const std::string& name, const std::string& program, ProcessSpec spec,
                           Entry& entry) {
+  private_.try_emplace(name);
   entry.timed_out = false;
   entry.process = ports_.processes->start(
       std::move(spec), [this, alive = alive_.watch(), name, program](const ProcessResult& result) {
@@ -115,6 +121,12 @@ void MetadataCache::answered(const std::string& name, const std::string& program
     answer = checked_metadata(name, result.output);
   }
   if (answer) entry.xml = *answer;
+  std::optional<SecretNames>& declared = private_[name];
+  if (!declared) declared.emplace();
+  pugi::xml_document document;
+  document.load_buffer(entry.xml.data(), entry.xml.size());
+  for (const pugi::xml_node parameter : document.child("resource-agent").child("parameters"))
+    if (parameter.attribute("private").as_bool()) declared->emplace(parameter.attribute("name").value());
   const auto waiting = std::exchange(entry.waiting, {});
   for (const auto& done : waiting) {
     if (alive_) done(answer);

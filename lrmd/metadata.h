@@ -1,7 +1,9 @@
 // MetadataCache: what agents say of themselves, asked once for each version of their program.
 #pragma once
 
+#include <optional>
 #include "base/lifetime.h"
+#include "base/secrets.h"
 #include "lrmd/executor.h"
 
 namespace systole::lrmd {
@@ -14,6 +16,9 @@ class MetadataCache {
   void get(const AgentId& configured, Done done);
   // The same for any program that answers `spec` with <resource-agent> XML; `name` is for messages.
   void ask(const std::string& name, const std::string& program, ProcessSpec spec, Done done);
+
+  // What the agent of that name has declared secret. Nothing while its first answer is awaited.
+  std::optional<SecretNames> private_parameters(const std::string& name) const;
 
   static constexpr Duration kLimit = Seconds(30);
   static constexpr std::size_t kMostEntries = 512;
@@ -37,6 +42,7 @@ class MetadataCache {
   Paths paths_;
   std::string node_name_;
   std::map<std::string, Entry> entries_;  // By program.
+  std::map<std::string, std::optional<SecretNames>> private_;  // By name.
   Lifetime alive_;
 };
 

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "base/ocf.h"
+#include "base/shell_quoted.h"
 #include "report/explain_text.h"
 
 namespace systole::report {
@@ -209,9 +210,11 @@ std::string transition_text(const pengine::Reasons& reasons,
   text += blocked_text(reasons.blocked);
   for (const InstancePlacement& placement : reasons.placements)
     if (placement.blocked && placement.failed)
-      text += fmt::format("{0} is blocked after a failure; see: crm explain {0}\n", placement.configured);
+      text += fmt::format("{0} is blocked after a failure; see: crm explain {0}\n",
+                          shell_quoted(placement.configured));
   if (const auto ids = without_a_node(reasons); !ids.empty() && !reasons.quorum.matters())
-    text += fmt::format("No node can run {}; see: crm explain {}\n", fmt::join(ids, ", "), ids.front());
+    text += fmt::format("No node can run {}; see: crm explain {}\n", fmt::join(ids, ", "),
+                        shell_quoted(ids.front()));
   if (text.empty()) return actions.empty() ? "The cluster has nothing to do.\n" : actions_text(actions);
   return text +
          (actions.empty() ? "\nNo action is planned.\n" : "\nPlanned actions:\n" + actions_text(actions));

@@ -1,4 +1,5 @@
 // A change that an explanation suggests, as a phrase and as a command.
+#include "base/shell_quoted.h"
 #include "report/explain_text.h"
 
 namespace systole::report {
@@ -27,9 +28,9 @@ std::string cleanup_text(const Change& change) {
 
 std::string cleanup_command(const Change& change) {
   const std::string edit =
-      change.fix == Fix::kParameters ? fmt::format("crm configure edit {}; ", change.id) : "";
-  return fmt::format("{}crm resource cleanup {}{}", edit, change.id,
-                     change.node.empty() ? "" : " " + change.node);
+      change.fix == Fix::kParameters ? fmt::format("crm configure edit {}; ", shell_quoted(change.id)) : "";
+  return fmt::format("{}crm resource cleanup {}{}", edit, shell_quoted(change.id),
+                     change.node.empty() ? "" : " " + shell_quoted(change.node));
 }
 
 }  // namespace
@@ -76,39 +77,42 @@ std::string change_command(const Change& change) {
   using Kind = Change::Kind;
   switch (change.kind) {
     case Kind::kRemoveConstraint:
-      return "crm configure delete " + change.id;
+      return "crm configure delete " + shell_quoted(change.id);
     case Kind::kPrefer:
-      return fmt::format("crm configure location prefer-{}-{} {} {}: {}", change.id, change.node, change.id,
-                         change.value == "INFINITY" ? "inf" : change.value, change.node);
+      return fmt::format("crm configure location prefer-{}-{} {} {}: {}", shell_quoted(change.id),
+                         shell_quoted(change.node), shell_quoted(change.id),
+                         change.value == "INFINITY" ? "inf" : shell_quoted(change.value),
+                         shell_quoted(change.node));
     case Kind::kStickiness:
-      return fmt::format("crm resource meta {} set resource-stickiness {}", change.id, change.value);
+      return fmt::format("crm resource meta {} set resource-stickiness {}", shell_quoted(change.id),
+                         shell_quoted(change.value));
     case Kind::kCleanup:
       return cleanup_command(change);
     case Kind::kNodeOnline:
-      return "crm node online " + change.node;
+      return "crm node online " + shell_quoted(change.node);
     case Kind::kNodeReady:
-      return "crm node ready " + change.node;
+      return "crm node ready " + shell_quoted(change.node);
     case Kind::kStart:
-      return "crm resource start " + change.id;
+      return "crm resource start " + shell_quoted(change.id);
     case Kind::kManage:
-      return "crm resource manage " + change.id;
+      return "crm resource manage " + shell_quoted(change.id);
     case Kind::kTicket:
-      return fmt::format("crm_ticket --ticket {} --grant", change.id);
+      return fmt::format("crm_ticket --ticket {} --grant", shell_quoted(change.id));
     case Kind::kCapacity: {
       std::string text;
       for (std::size_t at = 0; at < change.value.size();) {
         const std::size_t blank = std::min(change.value.find(' ', at), change.value.size());
         const std::string word = change.value.substr(at, blank - at);
         const std::size_t equals = word.find('=');
-        text +=
-            fmt::format("{}crm node utilization {} set {} {}", text.empty() ? "" : "; ", change.node,
-                        word.substr(0, equals), equals == std::string::npos ? "" : word.substr(equals + 1));
+        text += fmt::format("{}crm node utilization {} set {} {}", text.empty() ? "" : "; ",
+                            shell_quoted(change.node), shell_quoted(word.substr(0, equals)),
+                            equals == std::string::npos ? "" : shell_quoted(word.substr(equals + 1)));
         at = blank + 1;
       }
       return text;
     }
     case Kind::kProperty:
-      return fmt::format("crm configure property {}={}", change.id, change.value);
+      return fmt::format("crm configure property {}={}", shell_quoted(change.id), shell_quoted(change.value));
     case Kind::kHealthy:
     case Kind::kNodeUp:
     case Kind::kQuorum:

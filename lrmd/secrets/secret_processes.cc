@@ -6,6 +6,7 @@
 #include <cstring>
 #include <set>
 
+#include "base/secrets.h"
 #include "lrmd/invocation.h"
 
 namespace systole::lrmd {
@@ -62,12 +63,9 @@ Result<void> fill_secrets(ProcessSpec& spec, const SecretValues& values) {
 }
 
 void hide_secrets(std::string& text, const SecretValues& values) {
-  constexpr std::string_view kMask = "***";
-  for (const auto& [name, value] : values) {
-    for (std::size_t at = 0; !value.empty() && (at = text.find(value, at)) != std::string::npos;
-         at += kMask.size())
-      text.replace(at, value.size(), kMask);
-  }
+  std::vector<std::string_view> secrets;
+  for (const auto& [name, value] : values) secrets.emplace_back(value);
+  text = without_values(std::move(text), std::move(secrets));
 }
 
 ProcessResult without_secret(std::string problem) {

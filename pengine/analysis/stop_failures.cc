@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/shell_quoted.h"
 #include "pengine/analysis/cluster_status.h"
 #include "pengine/config/basics.h"
 #include "pengine/observed/companions.h"
@@ -34,7 +35,7 @@ BlockedStop explain_block(const FailedStop& failure, const FailedStop& earlier) 
                   failure.resource, failure.node, event),
       fmt::format("Fix the cause or delete the resource, then run: crm resource cleanup {}. If the fault is "
                   "the node's, run: crm node fence {}",
-                  engine::without_instance(failure.resource), failure.node)};
+                  shell_quoted(engine::without_instance(failure.resource)), shell_quoted(failure.node))};
 }
 
 // The resources whose probes have failed since the recorded fencing, and which are kept off the node for
@@ -63,9 +64,12 @@ BlockedStop explain_ban(const StopFailureRecord& record, const std::string& reso
       node, resource,
       fmt::format("Resource {0} is kept off {1}: {1} was fenced because {2} failed to stop, and then {3}",
                   resource, node, unstopped, excluded ? "it failed to stop there again" : probe),
-      fmt::format("Repair {}, then run: crm resource cleanup {}", node, engine::without_instance(resource)),
+      fmt::format("Repair {}, then run: crm resource cleanup {}", node,
+                  shell_quoted(engine::without_instance(resource))),
       excluded ? BlockedStop::Kind::kExcluded : BlockedStop::Kind::kProbeFails};
-  if (excluded) ban.remedy += fmt::format("; crm node attribute {} delete {}", node, record.attribute_name());
+  if (excluded)
+    ban.remedy += fmt::format("; crm node attribute {} delete {}", shell_quoted(node),
+                              shell_quoted(record.attribute_name()));
   return ban;
 }
 

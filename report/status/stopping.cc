@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/shell_quoted.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -11,7 +12,8 @@ namespace {
 std::string held_by(const ResourceView& r, const std::string& node) {
   if (!r.active() || std::ranges::find(r.nodes, node) == r.nodes.end()) return "";
   if (r.blocked || r.failed)
-    return fmt::format("{0} (it failed: fix the cause, then run  crm resource cleanup {0})", printable(r.id));
+    return fmt::format("{0} (it failed: fix the cause, then run  crm resource cleanup {0})",
+                       shell_quoted(printable(r.id)));
   if (!r.managed) return "";
   return printable(r.id) + (r.pending.empty() ? "" : fmt::format(" ({})", r.pending));
 }

@@ -180,9 +180,21 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
   job->process = agents_.start_device(job->device.id, std::move(*spec),
-                                      [this, alive = alive_.watch(), job](const ProcessResult& result) {
-                                        if (alive) ended(job, result);
+                                      [this, alive = alive_.watch(), job](ProcessResult result) {
+                                        if (!alive) return;
+                                        hide_secrets(job->device, result);
+                                        ended(job, result);
                                       });
+}
+
+void DeviceRunner::hide_secrets(const Device& device, ProcessResult& result) const {
+  SecretNames declared;
+  for (const auto& [plugin, cache] : metadata_)
+    declared.merge(cache.private_parameters("stonith:" + device.type).value_or(SecretNames()));
+  result.errors = without_secrets(std::move(result.errors), device.parameters, declared);
+  // After a success the output is a list of outlets, which is parsed.
+  if (result.end != ProcessResult::End::kExited || result.code != 0)
+    result.output = without_secrets(std::move(result.output), device.parameters, declared);
 }
 
 void DeviceRunner::note_pace(const Job& job, bool answered) {

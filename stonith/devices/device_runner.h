@@ -93,6 +93,7 @@ class DeviceRunner {
   void start(Lane& lane, const JobPtr& job);
   void note_pace(const Job& job, bool answered);
   void ended(const JobPtr& job, const ProcessResult& result);
+  void hide_secrets(const Device& device, ProcessResult& result) const;
   void answer(const JobPtr& job, const Answer& answer);
   void answer_later(const JobPtr& job, Answer answer);
 
