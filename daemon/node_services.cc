@@ -37,7 +37,11 @@ controller::Service::Host NodeServices::for_api() {
               warnings.push_back(std::move(warning));
             return warnings;
           },
-      .availability = [this](const ipc::AvailabilityRequest& request) { return recorder_->answer(request); }};
+      .availability = [this](const ipc::AvailabilityRequest& request) { return recorder_->answer(request); },
+      .cleaned =
+          [this](const std::string& resource, const std::string& node, const std::string& author) {
+            recorder_->note(controller::availability::cleanup_entry(resource, node, author));
+          }};
 }
 
 void NodeServices::started(controller::Node& node) {
@@ -51,12 +55,15 @@ void NodeServices::finish(std::function<void()> done) {
   alerts_->drain(std::move(done));
 }
 
-controller::Service::Caller caller_of(const ipc::Peer& peer, const std::string& acting_as) {
+controller::Service::Caller caller_of(const ipc::Peer& peer, const ipc::Request& request) {
+  const std::string& acting_as = request.user();
   constexpr std::size_t kLongestUserName = 256;
   if (!peer.unrestricted || acting_as.empty() || acting_as == peer.user)
     return {peer.user, peer.unrestricted, peer.group_names};
+  std::vector<std::string> groups = ipc::groups_of(acting_as);
+  groups.insert(groups.end(), request.groups().begin(), request.groups().end());
   return {lrmd::printable(acting_as, kLongestUserName), acting_as == "root" || acting_as == "hacluster",
-          ipc::groups_of(acting_as)};
+          std::move(groups)};
 }
 
 }  // namespace systole::daemon

@@ -37,7 +37,7 @@ class NodeServices {
   std::optional<controller::availability::Recorder> recorder_;
 };
 
-// The peer, or the user `acting_as` if that is given and the peer is unrestricted.
-controller::Service::Caller caller_of(const ipc::Peer& peer, const std::string& acting_as);
+// The peer, or the user whom the request names if the peer is unrestricted.
+controller::Service::Caller caller_of(const ipc::Peer& peer, const ipc::Request& request);
 
 }  // namespace systole::daemon

@@ -295,7 +295,7 @@ void Daemon::start_node() {
 Result<void> Daemon::start_api() {
   ipc::Server::Handler handler;
   handler.request = [this](ipc::Server::Connection from, const ipc::Peer& peer, ipc::Request request) {
-    const controller::Service::Caller caller = caller_of(peer, request.user());
+    const controller::Service::Caller caller = caller_of(peer, request);
     if (service_) service_->request(from, caller, std::move(request));
   };
   handler.closed = [this](ipc::Server::Connection connection) {

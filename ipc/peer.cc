@@ -68,6 +68,17 @@ std::vector<std::string> group_names(const std::set<gid_t>& ids, const std::stri
   return names;
 }
 
+std::string account_name(uid_t uid) {
+  std::string name = uid == 0 ? "root" : fmt::format("uid {}", uid);
+  if (uid != 0) {
+    each_account([&](const passwd& p) {
+      if (p.pw_uid == uid) name = p.pw_name;
+      return p.pw_uid == uid;
+    });
+  }
+  return name;
+}
+
 Peer with_group_names(Peer peer) {
   if (peer.unrestricted) return peer;
   std::set<gid_t> ids(peer.groups.begin(), peer.groups.end());
@@ -77,6 +88,11 @@ Peer with_group_names(Peer peer) {
 }
 
 }  // namespace
+
+Identity identity_of(uid_t uid, const std::vector<gid_t>& groups) {
+  const std::string name = account_name(uid);
+  return {name, group_names({groups.begin(), groups.end()}, name)};
+}
 
 std::vector<std::string> groups_of(const std::string& user) {
   std::set<gid_t> primary;
@@ -97,15 +113,9 @@ Access::Access() : own_(::geteuid()), haclient_(find_group("haclient")) {
 
 const std::string& Access::name_of(uid_t uid) {
   if (const auto known = names_.find(uid); known != names_.end()) return known->second;
-  std::string name = uid == 0 ? "root" : fmt::format("uid {}", uid);
-  if (uid != 0) {
-    each_account([&](const passwd& p) {
-      if (p.pw_uid == uid) name = p.pw_name;
-      return p.pw_uid == uid;
-    });
-  }
+
   if (names_.size() >= kNames) names_.clear();
-  return names_.emplace(uid, std::move(name)).first->second;
+  return names_.emplace(uid, account_name(uid)).first->second;
 }
 
 Result<Peer> Access::peer_of(int socket) {

@@ -23,6 +23,13 @@ struct Peer {
   std::vector<std::string> group_names = {};
 };
 
+// The names under which ACLs know an account, as in Peer.
+struct Identity {
+  std::string user;
+  std::vector<std::string> groups = {};
+};
+Identity identity_of(uid_t uid, const std::vector<gid_t>& groups);
+
 // The names of the groups that /etc/passwd and /etc/group give this user.
 std::vector<std::string> groups_of(const std::string& user);
 

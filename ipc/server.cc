@@ -46,9 +46,15 @@ struct Session {
   std::size_t counted = 0;                              // What of this session is in State::total.
   std::multimap<std::uint64_t, std::size_t> in_flight;  // Requests that wait for an answer: id and bytes.
   std::size_t in_flight_bytes = 0;
-  bool reading = false, writing = false, closing = false, dispatching = false;
+  bool reading = false, writing = false, closing = false, dispatching = false, resting = false;
   Time progress{};  // Last moment at which it took something, or had nothing to take.
   Time fed{};       // Last moment at which something came.
+};
+
+// What one user who is not Peer::unrestricted takes of the server.
+struct Share {
+  std::size_t connections = 0;
+  Time resumes{};  // None of the user's requests is handled before.
 };
 
 }  // namespace
@@ -69,6 +75,7 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   void refuse(Local::socket socket, Errc code, const std::string& why);
   void read(Connection id, Session& s);
   void pump(Connection id);
+  bool must_rest(Connection id, Session& s);
   void dispatch(Connection id, Session& s, const std::string& content);
   void write(Connection id, Session& s);
   void enqueue(Connection id, Session& s, const Response& response);
@@ -93,6 +100,8 @@ struct Server::State : std::enable_shared_from_this<Server::State> {
   bool sweeping = false, closed = false;
   std::string path;
   std::map<Connection, std::unique_ptr<Session>> sessions;
+  std::map<uid_t, Share> shares;
+  std::size_t restricted = 0;  // The connections in `shares`.
   Connection next = 1;
   std::size_t total = 0;
   std::array<char, kReadBlock> block;  // What has just been read, of whomever.
@@ -125,6 +134,16 @@ void Server::State::accepted(Local::socket socket) {
   if (sessions.size() >= limits.connections) {
     return refuse(std::move(socket), Errc::kUnavailable,
                   "too many connections to the local API: try again later");
+  }
+  if (!peer->unrestricted) {
+    Share& share = shares[peer->uid];
+    if (share.connections >= limits.connections_of_user || 2 * restricted >= limits.connections) {
+      return refuse(std::move(socket), Errc::kUnavailable,
+                    fmt::format("too many connections to the local API, of which user {} has {}: close some",
+                                peer->user, share.connections));
+    }
+    ++share.connections;
+    ++restricted;
   }
   error_code ignored;
   socket.non_blocking(true, ignored);
@@ -176,6 +195,7 @@ void Server::State::pump(Connection id) {
     if (s->in_flight.size() >= limits.in_flight || s->in_flight_bytes > limits.unsent ||
         s->unsent_bytes > limits.unsent)
       return;
+    if (must_rest(id, *s)) return;
     auto content = s->reader.next();
     if (!content) return drop(id, content.error().message.c_str());
     if (!*content) return read(id, *s);
@@ -187,13 +207,31 @@ void Server::State::pump(Connection id) {
   }
 }
 
+bool Server::State::must_rest(Connection id, Session& s) {
+  if (s.peer.unrestricted || s.reader.buffered() == 0) return false;
+  const Duration left = shares[s.peer.uid].resumes - clock.now();
+  if (left <= Duration::zero()) return false;
+  if (std::exchange(s.resting, true)) return true;
+  const auto timer = std::make_shared<asio::steady_timer>(io, left);
+  timer->async_wait([self = shared_from_this(), timer, id](error_code) {
+    Session* rested = self->find(id);
+    if (rested == nullptr) return;
+    rested->resting = false;
+    self->pump(id);
+  });
+  return true;
+}
+
 void Server::State::dispatch(Connection id, Session& s, const std::string& content) {
   Request request;
   if (!request.ParseFromString(content)) return drop(id, "an invalid request");
   s.in_flight.emplace(request.id(), content.size());
   s.in_flight_bytes += content.size();
   s.dispatching = true;
+  Share* const share = s.peer.unrestricted ? nullptr : &shares[s.peer.uid];
+  const Time began = clock.now();
   handler.request(id, s.peer, std::move(request));
+  if (share != nullptr) share->resumes = std::max(share->resumes, began - kTurn) + 2 * (clock.now() - began);
   if (Session* still = find(id)) still->dispatching = false;
 }
 
@@ -262,8 +300,10 @@ void Server::State::account(Session& s) {
 // Whoever holds most has to go, not who comes last.
 void Server::State::relieve() {
   while (total > limits.total && !sessions.empty()) {
-    const auto most =
-        std::ranges::max_element(sessions, {}, [](const auto& entry) { return entry.second->counted; });
+    const auto most = std::ranges::max_element(sessions, {}, [](const auto& entry) {
+      const Session& s = *entry.second;
+      return std::pair(!s.peer.unrestricted && s.counted > 0, s.counted);
+    });
     drop(most->first, "the local API's memory is used up");
   }
 }
@@ -276,6 +316,10 @@ void Server::State::drop(Connection id, const char* why) {
                 why);
   }
   total -= found->second->counted;
+  if (const Peer& peer = found->second->peer; !peer.unrestricted) {
+    --shares[peer.uid].connections;
+    --restricted;
+  }
   // Destroyed later: the caller may still be inside one of its calls.
   asio::post(io, [dead = std::shared_ptr<Session>(std::move(found->second))] {});
   sessions.erase(found);

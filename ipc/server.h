@@ -6,6 +6,8 @@
 // when it lets `unsent_most` bytes pile up (events of a subscription), and when it takes nothing, or does not
 // send the rest of a request, for `stalled`. All connections together hold `total` bytes at most: above,
 // those who hold most are dropped.
+//
+// Users other than root and hacluster are dropped first, and each gets at most half of the main loop's time.
 #pragma once
 
 #include <cstdint>
@@ -43,6 +45,8 @@ class Server {
     std::size_t unsent_most = std::size_t{128} << 20;  // Above, it is dropped.
     std::size_t total = std::size_t{512} << 20;        // Bytes of all: read, under way and unsent.
     Duration stalled = Seconds(60);
+    // Of one user who is not Peer::unrestricted. All such users together get half of `connections`.
+    std::size_t connections_of_user = 500;
   };
 
   Server(AsioRuntime& runtime, Logger log, Handler handler, Limits limits);

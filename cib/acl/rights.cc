@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <set>
 #include "cib/document/path.h"
 
 namespace systole::cib::acl {
@@ -26,6 +27,29 @@ bool remove_unreadable(const Rights& rights, pugi::xml_node node, Rights::Access
     if (!always_shown(node, judged.name())) node.remove_attribute(judged);
   }
   return !node.first_child().empty();
+}
+
+// A digest of parameters would confirm a guess of a hidden one.
+void remove_revealing_digests(const Rights& rights, const Document& document) {
+  if (rights.may_read_all(document.section("resources"))) return;
+  std::set<std::string_view> known;
+  for (const pugi::xml_node top : document.section("resources").children())
+    if (rights.may_read_all(top) && !top.select_node("descendant-or-self::*[@template or @id-ref]"))
+      for (const pugi::xpath_node& id : top.select_nodes("descendant-or-self::primitive/@id"))
+        known.insert(id.attribute().value());
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    for (pugi::xml_node set : state.child("transient_attributes").children())
+      for (const char* name : {"#digests-all", "#digests-secure"})
+        set.remove_child(set.find_child_by_attribute("name", name));
+    for (const pugi::xml_node history : state.child("lrm").child("lrm_resources").children()) {
+      if (const std::string_view id = history.attribute("id").value();
+          known.contains(id.substr(0, id.find(':'))))
+        continue;
+      for (pugi::xml_node op : history.children())
+        for (const char* name : {"op-digest", "op-restart-digest", "op-started-digest", "op-secure-digest"})
+          op.remove_attribute(name);
+    }
+  }
 }
 
 bool all_writable(const Rights& rights, pugi::xml_node node, Rights::Access access) {
@@ -85,7 +109,9 @@ bool Rights::may_read_something() const {
 
 Document readable_part(const Permissions& permissions, const Document& document) {
   Document part = document.clone();
-  remove_unreadable(Rights(permissions, part), part.root(), {});
+  const Rights rights(permissions, part);
+  remove_revealing_digests(rights, part);
+  remove_unreadable(rights, part.root(), {});
   return part;
 }
 

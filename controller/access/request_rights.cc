@@ -232,6 +232,14 @@ void hide_availability(const AccessContext& context, ipc::Availability& answer) 
   keep_readable(*answer.mutable_resources(), &ipc::Availability::Resource::id);
   keep_readable(*answer.mutable_events(), &ipc::Availability::Event::resource);
   std::ranges::for_each(*answer.mutable_events(), hide_details);
+  // Authors are for those who may list past changes.
+  const bool reads_status = rights.of(context.document.section("status")).read,
+             reads_authors = rights.of(context.document.root()).read;
+  for (ipc::Availability::ClusterEvent& event : std::exchange(*answer.mutable_cluster_events(), {})) {
+    if (event.kind() == ipc::Availability::ClusterEvent::CLEANUP && !reads_authors) event.clear_by();
+    if (reads_status && (event.resource().empty() || readable.contains(event.resource())))
+      *answer.add_cluster_events() = std::move(event);
+  }
   for (ipc::Availability::Resource& resource : *answer.mutable_resources())
     std::ranges::for_each(*resource.mutable_outages(), hide_details);
 }

@@ -157,11 +157,11 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
     case Request::kAgent:
       return agent(request.agent(), reply);
     case Request::kFence:
-      return fence(request.fence(), user, reply);
+      return fence(request.fence(), user, request.client(), reply);
     case Request::kControl:
       return control(request.control(), user, reply);
     case Request::kCleanup:
-      return cleanup(request.cleanup(), reply);
+      return cleanup(request.cleanup(), user, reply);
     case Request::kHistory:
       return history(request.history(), reply);
     case Request::kSubscribe: {

@@ -30,6 +30,8 @@ class Service {
     std::function<void(const ipc::InputRequest&, std::function<void(const ipc::Response&)>)> inputs;
     std::function<std::vector<std::string>()> warnings;
     std::function<Result<ipc::Availability>(const ipc::AvailabilityRequest&)> availability;
+    std::function<void(const std::string& resource, const std::string& node, const std::string& author)>
+        cleaned;
   };
   // `send` may be called inside request() and later.
   Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send,

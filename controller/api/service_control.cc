@@ -1,6 +1,7 @@
 // The local API's requests that change the daemon or the ring, or forget what is known of resources.
 #include "controller/api/service_state.h"
 #include "controller/records/properties.h"
+#include "lrmd/invocation.h"
 #include "pengine/analysis/holdups.h"
 
 namespace systole::controller {
@@ -49,7 +50,11 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
       });
     case ipc::ControlRequest::REPROBE:
       reply.arm();
-      return node.cleanup("", body.node(), [reply](const Result<void>& r) { reply(r); });
+      return node.cleanup("", body.node(),
+                          [self = shared_from_this(), reply, on = body.node(), user](const Result<void>& r) {
+                            if (r) self->note_cleanup("", on, user);
+                            reply(r);
+                          });
     default:
       return reply(fail(Errc::kUnsupported, "this daemon does not know this request"));
   }
@@ -73,7 +78,16 @@ void Service::State::shutdown(const std::string& target, const Reply& reply) {
   node.set_attribute(target, "shutdown", when, false, [reply](const Result<void>& r) { reply(r); });
 }
 
-void Service::State::cleanup(const ipc::CleanupRequest& body, const Reply& reply) {
+void Service::State::note_cleanup(const std::string& resource, const std::string& on,
+                                  const std::string& user) const {
+  if (over) return;
+  log.notice("User {} cleaned up {} on {}", user,
+             resource.empty() ? "all resources" : lrmd::printable(resource, 256),
+             on.empty() ? "all nodes" : lrmd::printable(on, 256));
+  if (host.cleaned) host.cleaned(resource, on, user + "@" + node.name());
+}
+
+void Service::State::cleanup(const ipc::CleanupRequest& body, const std::string& user, const Reply& reply) {
   Node::Cleanup what{body.resource(), body.node(), !body.refresh(), body.operation(), Milliseconds(0)};
   if (!body.interval().empty()) {
     const auto interval = parse_interval(body.interval());
@@ -85,7 +99,10 @@ void Service::State::cleanup(const ipc::CleanupRequest& body, const Reply& reply
     return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", what.node));
   }
   reply.arm();
-  node.cleanup(what, [reply](const Result<void>& r) { reply(r); });
+  node.cleanup(what, [self = shared_from_this(), reply, what, user](const Result<void>& r) {
+    if (r) self->note_cleanup(what.resource, what.node, user);
+    reply(r);
+  });
 }
 
 }  // namespace systole::controller

@@ -94,7 +94,8 @@ void Service::State::test_fencing(stonith::Request request, const Reply& reply) 
            });
 }
 
-void Service::State::fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply) {
+void Service::State::fence(const ipc::FenceRequest& body, const std::string& user, const std::string& client,
+                           const Reply& reply) {
   Response response;
   switch (body.kind()) {
     case ipc::FenceRequest::FENCE: {
@@ -111,7 +112,9 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       request.timeout = body.timeout_ms() > 0 ? Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs))
                                               : node.fencer().registry().timeout;
       request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
-      request.origin = "stonith_admin by " + user + " on " + node.name();
+      // Scripts know the requests of all command-line tools as stonith_admin's.
+      request.origin = fmt::format("{} by {} on {}", client == "systole-web" ? client : "stonith_admin", user,
+                                   node.name());
       request.by_administrator = body.by_person();
       reply.arm();
       if (body.test() && request.action != "on") return test_fencing(std::move(request), reply);

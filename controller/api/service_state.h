@@ -113,7 +113,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void query_attribute(const ipc::AttributeRequest& body, const std::string& on, const Reply& reply);
   void agent(const ipc::AgentRequest& body, const Reply& reply);
   bool is_member(const std::string& name) const;
-  void fence(const ipc::FenceRequest& body, const std::string& user, const Reply& reply);
+  void fence(const ipc::FenceRequest& body, const std::string& user, const std::string& client,
+             const Reply& reply);
   void ask_fencer(stonith::Request request, bool test, const Reply& reply);
   void test_fencing(stonith::Request request, const Reply& reply);
   void query_device(const ipc::FenceRequest& body, const Reply& reply);
@@ -123,7 +124,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void control(const ipc::ControlRequest& body, const std::string& user, const Reply& reply);
   Result<void> set_expected_votes(unsigned votes);
   void shutdown(const std::string& target, const Reply& reply);
-  void cleanup(const ipc::CleanupRequest& body, const Reply& reply);
+  void note_cleanup(const std::string& resource, const std::string& on, const std::string& user) const;
+  void cleanup(const ipc::CleanupRequest& body, const std::string& user, const Reply& reply);
   void history(const ipc::HistoryRequest& body, const Reply& reply);
   void history_entry(const ipc::HistoryRequest& body, const Reply& reply);
   void dropped(const ipc::DroppedRequest& body, const Reply& reply);

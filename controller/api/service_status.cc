@@ -54,6 +54,7 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
   const membership::RingStatus ring = node.membership().status();
   out.set_ring_state(ring_state(ring.state));
   out.set_enforces_acls(true);
+  out.set_takes_groups(true);
   if (host.warnings)
     for (const std::string& warning : host.warnings()) out.add_warnings(warning);
   for (const stonith::OpenRequest& open : node.fencer().open_requests())

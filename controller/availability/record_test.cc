@@ -4,10 +4,12 @@
 
 #include <random>
 
+#include "controller/availability/cluster_events.h"
 #include "controller/availability/encoding.h"
 #include "controller/availability/exchange.h"
 #include "controller/availability/summary.h"
 #include "ipc/systole.pb.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::controller::availability {
 namespace {
@@ -178,6 +180,21 @@ TEST_F(AvailabilitySummary, BadRequestsAreRefused) {
   EXPECT_EQ(ask(-1, 0).error().code, Errc::kInvalidArgument);
   EXPECT_EQ(ask(INT64_MAX, 0).error().code, Errc::kInvalidArgument);
   EXPECT_EQ(ask(kEpoch + 2, kEpoch + 1).error().code, Errc::kInvalidArgument);
+}
+
+TEST(AvailabilityRecord, ClusterEventsFitIntoTheFileOfAnEarlierRelease) {
+  Bytes content = to_bytes(fixtures::read_file(SYSTOLE_SOURCE_DIR "/tests/fixtures/33fda857/availability"));
+  const Bytes added = file_frames({{cleanup_entry("app", "", "alice@n1")}, {}});
+  content.insert(content.end(), added.begin(), added.end());
+  const auto stored = read_file("availability", content);
+  ASSERT_TRUE(stored);
+  EXPECT_EQ(stored->damaged_bytes, 0U);
+  ASSERT_EQ(stored->record.states().at("app").size(), 3U);
+  EXPECT_EQ(stored->record.states().at("app")[1]->cause, "stopped");
+  EXPECT_EQ(stored->record.states().size(), 2U)
+      << "an older daemon would list any other as a deleted resource";
+  EXPECT_EQ(cluster_event_of(*stored->record.events().at("#cleanup").front()).value_or(ClusterEvent()).by(),
+            "alice@n1");
 }
 
 }  // namespace

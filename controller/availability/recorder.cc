@@ -113,6 +113,7 @@ bool Recorder::may_watch(bool already) const {
 }
 
 void Recorder::on_view(const membership::View& view) {
+  note_membership();
   std::int64_t whole_until = monotonic_ms();
   for (const NodeLife& member : std::exchange(members_, view.members))
     if (std::ranges::count(members_, member) == 0)
@@ -150,6 +151,7 @@ void Recorder::on_change(const cib::Change& change) {
 // Begins or ends the watch as quorum allows, and tells the other members.
 void Recorder::review() {
   if (finished_ || node_.view().members.empty()) return;
+  note_membership();  // Quorum can change within a view.
   if (!node_.cib().synced()) return review_timer_.start(kReviewEvery, [this] { review(); });
   const bool was_watching = tracker_.has_value();
   if (!may_watch(was_watching)) {
@@ -257,6 +259,22 @@ void Recorder::on_batch(NodeId sender, Message kind, const Batch& batch) {
 }
 
 // --- Recording --------------------------------------------------------------------------------------------
+
+void Recorder::note(Entry event, std::int64_t at) {
+  if (finished_) return;
+  event.at = std::max<std::int64_t>(at + shift(), 0);
+  // A series has one event in a millisecond.
+  if (const auto series = record_.events().find(event.resource); series != record_.events().end())
+    for (const Entry* earlier : series->second) event.at += earlier->at == event.at ? 1 : 0;
+  const Batch news = record_.merge({{std::move(event)}, {}});
+  save_(news);
+  send(Message::kPart, encode(news));
+}
+
+void Recorder::note_membership() {
+  for (MembershipWitness::Seen& seen : witness_.look(node_))
+    note(std::move(seen.entry), seen.lost ? last_alive(*seen.lost) : monotonic_ms());
+}
 
 void Recorder::write_soon() {
   if (!is_recorder() || write_timer_.pending()) return;

@@ -9,6 +9,7 @@
 #include "base/timer.h"
 #include "controller/availability/exchange.h"
 #include "controller/availability/last_alive.h"
+#include "controller/availability/membership_witness.h"
 #include "controller/availability/tracker.h"
 #include "controller/node.h"
 
@@ -30,6 +31,9 @@ class Recorder {
 
   void loaded(Record stored);  // Once. Until then this node only takes what others send.
   void finish();               // The node has left the cluster.
+  // Puts one of cluster_events.h on record, whichever member is the recorder.
+  void note(Entry event) { note(std::move(event), monotonic_ms()); }
+
   Result<ipc::Availability> answer(const ipc::AvailabilityRequest& request);
   const Record& record() const { return record_; }
 
@@ -50,6 +54,8 @@ class Recorder {
   void greet();
   void settle();
   void send_part();
+  void note(Entry event, std::int64_t at);
+  void note_membership();
   void write_soon();
   void write(bool vouch);
   bool send(Message kind, const Bytes& body);
@@ -74,6 +80,7 @@ class Recorder {
   bool must_compare_ = false;          // The record may differ from the tracker in more than that.
   std::optional<std::int64_t> shift_;  // Record time minus monotonic time, as the recorder has it.
   LastAlive last_alive_;
+  MembershipWitness witness_;
   std::vector<NodeLife> members_;
 
   // Of this view.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "controller/availability/cluster_events.h"
 #include "controller/availability/encoding.h"
 #include "ipc/systole.pb.h"
 
@@ -214,6 +215,18 @@ void list_events(const Record& record, const Period& period, std::size_t most, A
   }
 }
 
+void list_cluster_events(const Record& record, const Period& period, Answer& answer) {
+  std::multimap<std::int64_t, ClusterEvent, std::greater<>> found;
+  for (const auto& [name, series] : record.events())
+    for (const Entry* entry : series)
+      if (auto event = cluster_event_of(*entry); event && entry->at >= period.from && entry->at <= period.to)
+        found.emplace(entry->at, std::move(*event));
+  for (auto& [at, event] : found) {
+    event.set_at_ms(period.coverage.to_unix(at));
+    *answer.add_cluster_events() = std::move(event);
+  }
+}
+
 Result<void> list_resources(const Record& record, const Catalog& catalog,
                             const ipc::AvailabilityRequest& request, Answer& answer) {
   std::set<std::string> wanted(request.resources().begin(), request.resources().end());
@@ -258,6 +271,7 @@ Result<ipc::Availability> summarize(const Record& record, const Catalog& catalog
   };
   resources.erase(std::remove_if(resources.begin(), resources.end(), deleted_earlier), resources.end());
   list_events(record, period, request.most_events(), answer);
+  if (request.most_events() > 0) list_cluster_events(record, period, answer);
   coverage.list_gaps(period.from, period.to, answer);
   return answer;
 }

@@ -1,0 +1,47 @@
+#include "controller/availability/cluster_events.h"
+
+#include <algorithm>
+#include <array>
+#include "base/text.h"
+
+namespace systole::controller::availability {
+namespace {
+
+// Stored as the cause, in the order of ClusterEvent::Kind.
+constexpr std::array<std::string_view, ClusterEvent::Kind_ARRAYSIZE> kClusterCauses = {
+    "node-lost", "node-left", "node-joined", "quorum-lost", "quorum-regained", "cleanup"};
+
+Entry cluster_entry(std::string series, ClusterEvent::Kind kind, const std::string& node,
+                    const std::string& by, const std::string& resource) {
+  constexpr std::size_t kLongest = 256;
+  return {.resource = std::move(series),
+          .state = State::kFailedOperation,
+          .cause = std::string(kClusterCauses.at(static_cast<std::size_t>(kind))),
+          .node = std::string(beginning(node, kLongest)),
+          .detail = std::string(beginning(by, kLongest)),
+          .exit_reason = std::string(beginning(resource, kLongest))};
+}
+
+}  // namespace
+
+Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition) {
+  return cluster_entry(node.empty() ? "#quorum" : "#node " + node, kind, node, partition, "");
+}
+
+Entry cleanup_entry(const std::string& resource, const std::string& node, const std::string& author) {
+  return cluster_entry("#cleanup", ClusterEvent::CLEANUP, node, author, resource);
+}
+
+std::optional<ClusterEvent> cluster_event_of(const Entry& entry) {
+  if (!entry.resource.starts_with('#')) return std::nullopt;
+  const auto* cause = std::ranges::find(kClusterCauses, entry.cause);
+  if (cause == kClusterCauses.end()) return std::nullopt;
+  ClusterEvent event;
+  event.set_kind(static_cast<ClusterEvent::Kind>(cause - kClusterCauses.begin()));
+  event.set_node(entry.node);
+  event.set_by(entry.detail);
+  event.set_resource(entry.exit_reason);
+  return event;
+}
+
+}  // namespace systole::controller::availability

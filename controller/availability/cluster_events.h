@@ -1,0 +1,22 @@
+// Changes of membership and quorum, and cleanups, as entries of the availability record. Pure.
+//
+// They are events under names that begin with "#", which no resource can have. Older daemons therefore store
+// and exchange them, and list none.
+#pragma once
+
+#include <optional>
+#include "controller/availability/record.h"
+#include "ipc/systole.pb.h"
+
+namespace systole::controller::availability {
+
+using ClusterEvent = ipc::Availability::ClusterEvent;
+
+// `node` is empty for a change of quorum. `partition` names the members that saw it.
+Entry membership_entry(ClusterEvent::Kind kind, const std::string& node, const std::string& partition);
+Entry cleanup_entry(const std::string& resource, const std::string& node, const std::string& author);
+
+// Without its time. Nothing for a resource's entry, or for a kind that a later release has written.
+std::optional<ClusterEvent> cluster_event_of(const Entry& entry);
+
+}  // namespace systole::controller::availability
