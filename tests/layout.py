@@ -110,7 +110,7 @@ def check_includes(problems):
                 match = re.match(r'#include "([a-z]+)/', line)
                 if not match or match[1] == folder or match[1] not in MAY_USE:
                     continue
-                if match[1] in may or name.endswith(("_test.cc", "_bench.cc", "_fuzz.cc")):
+                if match[1] in may or name.endswith(("_test.cc", "_test_support.h", "_bench.cc", "_fuzz.cc")):
                     continue
                 problems.append(f"{name}:{number}: {folder} must not use {match[1]}: {line}")
 

@@ -6,10 +6,15 @@
 #include <cstdio>
 #include <sstream>
 
+#include <filesystem>
+#include "admin/operations/operations.h"
+#include "admin/session/host.h"
 #include "admin/session/live_session.h"
 #include "base/command_line.h"
 #include "base/paths.h"
+#include "base/text.h"
 #include "base/version.h"
+#include "web/access/api_tokens.h"
 #include "web/access/login_helper.h"
 #include "web/access/pam_account.h"
 #include "web/access/privileges.h"
@@ -25,7 +30,9 @@ namespace systole::web {
 namespace {
 
 struct Options {
-  std::string address = "127.0.0.1", certificate, key, host_names, token_file;
+  std::string address = "127.0.0.1", certificate, key, host_names, token_file, proxies;
+  std::string create_token, token_user, revoke_token;
+  bool list_tokens = false;
   unsigned port = 7630;
   unsigned idle_seconds = static_cast<unsigned>(LoginLifetime().idle.count());
   unsigned session_seconds = static_cast<unsigned>(LoginLifetime().absolute.count());
@@ -50,6 +57,13 @@ std::optional<int> parse_options(int argc, char** argv, Options& options) {
               "Seconds without a request or an open page that end a session", 2, kMonth);
   line.number("--session-timeout", options.session_seconds, "Seconds after which every session ends", 2,
               kMonth);
+  line.text("--trusted-proxies", options.proxies,
+            "Comma-separated addresses of reverse proxies whose X-Forwarded-For is believed");
+  line.text("--create-token", options.create_token,
+            "Make an API token of this name for --user, print it, and exit");
+  line.text("--user", options.token_user, "The account that the new token acts as");
+  line.text("--revoke-token", options.revoke_token, "Delete the API token of this name, and exit");
+  line.flag("--list-tokens", options.list_tokens, "List this node's API tokens, and exit");
   line.version("-v,--version", "systole-web " SYSTOLE_VERSION);
   return line.parse(argc, argv);
 }
@@ -86,11 +100,46 @@ Result<std::vector<std::string>> host_names_of(const Options& options, const std
   return names;
 }
 
-RouteTable all_routes(const Paths& paths) {
+ApiTokens api_tokens(const Paths& paths) {
+  return ApiTokens(std::filesystem::path(paths.conf).replace_filename("web-tokens"));
+}
+
+int token_commands(const Options& options) {
+  return int{options.list_tokens} + int{!options.revoke_token.empty()} +
+         int{!options.create_token.empty() || !options.token_user.empty()};
+}
+
+Result<void> manage_tokens(const Options& options) {
+  const ApiTokens tokens = api_tokens(paths_from_environment());
+  if (token_commands(options) > 1 || options.create_token.empty() != options.token_user.empty())
+    return fail(Errc::kInvalidArgument,
+                "Give one of --create-token NAME --user ACCOUNT, --revoke-token NAME and --list-tokens");
+  if (!options.revoke_token.empty()) return tokens.revoke(options.revoke_token);
+  if (options.list_tokens) {
+    return tokens.list().map([](const std::vector<ApiToken>& all) {
+      for (const ApiToken& token : all)
+        fmt::print("{}\t{}\t{}\n", token.name, token.user, crm::utc_text(WallTime(Seconds(token.created))));
+    });
+  }
+  const auto account = check_with_pam({options.token_user, std::nullopt, "localhost"});
+  if (!account)
+    return fail(account.error().code, "No token was made for {}: {}", options.token_user,
+                account.error().message);
+  return tokens.create(options.create_token, account->name, epoch_seconds(cli::host_now()))
+      .map([](const std::string& token) { fmt::print("{}\n", token); });
+}
+
+std::vector<std::filesystem::file_time_type> account_file_times() {
+  std::error_code ignored;
+  const auto changed = [&](const char* file) { return std::filesystem::last_write_time(file, ignored); };
+  return {changed("/etc/passwd"), changed("/etc/shadow"), changed("/etc/group")};
+}
+
+RouteTable all_routes(const Paths& paths, const Connect& connect) {
   RouteTable routes;
-  add_api_routes(routes, paths);
+  add_api_routes(routes, paths, connect);
   add_history_routes(routes);
-  add_metrics_routes(routes);
+  add_metrics_routes(routes, connect);
   return routes;
 }
 
@@ -100,19 +149,25 @@ Result<ConsoleParts> console_parts(const Options& options, const std::optional<T
   if (!names) return fail(names.error());
   auto token = options.token_file.empty() ? std::string() : read_token_file(options.token_file);
   if (!token) return fail(token.error());
+  const auto proxies = split(options.proxies, ",");
+  if (!std::ranges::all_of(proxies, is_ip_address))
+    return fail(Errc::kInvalidArgument, "--trusted-proxies takes IP addresses, not \"{}\"", options.proxies);
+  const Connect connect = [paths](const ipc::Identity& who) {
+    return cli::live_session(paths, kClientName, who);
+  };
   return ConsoleParts{
-      .routes = all_routes(paths),
+      .routes = all_routes(paths, connect),
       .assets = built_in_assets(),
-      .run =
-          [paths](const Route& route, const Request& request) {
-            return route.handler(request, *cli::live_session(paths, kClientName, request.user));
-          },
+      .run = [connect](const Route& route,
+                       const Request& request) { return route.handler(request, *connect(request.identity)); },
       .check_account = [&helper](const Credentials& credentials) { return helper.check(credentials); },
       .now = [] { return std::chrono::steady_clock::now(); },
       .log = log,
       .host_names = std::move(*names),
       .metrics_token = std::move(*token),
-      .lifetime = {Seconds(options.idle_seconds), Seconds(options.session_seconds)}};
+      .lifetime = {Seconds(options.idle_seconds), Seconds(options.session_seconds)},
+      .trusted_proxies = proxies,
+      .token_user = std::bind_front(&ApiTokens::user_of, api_tokens(paths))};
 }
 
 // Ends the process without waiting for workers, which may be blocked on a daemon that hangs.
@@ -120,9 +175,12 @@ Result<ConsoleParts> console_parts(const Options& options, const std::optional<T
   const Logger log = parts.log;
   Console console(std::move(parts));
   const DaemonWatch watch(paths.socket(), console.feed(), log);
+  auto reviewed = account_file_times();
   const auto tick = [&]() -> Result<void> {
     if (!helper.alive())
       return fail(Errc::kIo, "The login helper has ended, so nobody could log in; exiting");
+    if (const auto times = account_file_times(); std::exchange(reviewed, times) != times)
+      console.review_accounts();
     console.tick();
     return {};
   };
@@ -163,7 +221,9 @@ int main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   ::mallopt(M_ARENA_MAX, 1);  // Otherwise each thread keeps the memory of the largest CIB that it has parsed.
   const systole::Logger log = standard_error_log();
-  const systole::Error error = start(options, log);
-  log.error("{}", error.message);
-  return systole::exit_code(error.code);
+  const systole::Result<void> done =
+      token_commands(options) > 0 ? manage_tokens(options) : systole::fail(start(options, log));
+  if (done) return 0;
+  log.error("{}", done.error().message);
+  return systole::exit_code(done.error().code);
 }

@@ -17,13 +17,12 @@ namespace {
 
 constexpr std::size_t kMostValidations = 25;  // In one change. Each may take its agent's whole timeout.
 
-std::string refusal_text(const cli::AgentCall& call, const ProgramEnd& end) {
+std::string refusal_text(const cli::AgentCall& call, const ProgramEnd& end, const Agent& agent) {
   std::string text = cli::exit_reason_of(end);
   if (const Words lines = split(end.errors, "\n"); text.empty())
     text = lines.empty() ? ocf_text(end.code) : lines.back();
-  for (const std::string& secret : call.secrets)
-    text = without_secrets(text, cib::rules::AttributeMap{{"secret", secret}});
-  return cli::printable(beginning(without_secrets(text, call.parameters), 500));
+  text = without_values(std::move(text), {call.secrets.begin(), call.secrets.end()});
+  return cli::printable(beginning(without_secrets(text, call.parameters, agent.private_parameters()), 500));
 }
 
 class Validation {
@@ -42,6 +41,10 @@ class Validation {
         before_.parameters(old, node) == after_.parameters(primitive, node))
       return false;
     return !equal_ignoring_case(after_.meta(primitive, node).get("target-role"), "Stopped");
+  }
+
+  bool is_new(pugi::xml_node primitive) {
+    return !old_ids_.resource(attr(primitive, "id")) && attr(after_.definition(primitive), "class") == "ocf";
   }
 
   bool met_rules() const { return before_.met_rules() || after_.met_rules(); }
@@ -63,8 +66,12 @@ class Validation {
     const auto end = cli::run_agent(context, *call, "validate-all");
     if (!end) return unchecked(end.error().message);
     if (end->code == ocf::kOk || end->code == ocf::kUnimplemented) return std::nullopt;
-    const std::string reason = refusal_text(*call, *end);
+    const std::string reason = refusal_text(*call, *end, *agent);
     if (end->code == ocf::kInsufficientPrivileges) return unchecked(reason);
+    if (is_new(primitive))
+      return Note{Note::Severity::kWarning, Note::Kind::kValidation, id,
+                  fmt::format("{} may fail to start: on {}, {} refuses its parameters: {}", id, here,
+                              call->name(), reason)};
     // Many agents fail where the resource's files are not mounted, whatever the parameters are. Ours make the
     // same checks in validate-all as in a start.
     const bool exact = runs_here && call->provider == "systole" && cli::user_name() == "root";
@@ -129,6 +136,19 @@ Notes validate_changes(Workspace& workspace, const cib::Document& before, const 
         {Note::Severity::kWarning, Note::Kind::kValidation, "",
          fmt::format("The new parameters of only {} of {} running resources were checked by their agents",
                      kMostValidations, running)});
+  return notes;
+}
+
+Notes validate_new_resources(Workspace& workspace, const cib::Document& before, const cib::Document& after) {
+  Validation validation(workspace, before, after);
+  std::vector<pugi::xml_node> added = cli::primitives_in(after.section("resources"));
+  std::erase_if(added, [&](pugi::xml_node primitive) { return !validation.is_new(primitive); });
+  added.resize(std::min(added.size(), kMostValidations));
+  Notes notes;
+  for (const pugi::xml_node primitive : added) {
+    const std::string here = (*workspace.session())->local_node().value_or("");
+    if (auto note = validation.check(primitive, here, here)) notes.push_back(std::move(*note));
+  }
   return notes;
 }
 

@@ -80,6 +80,7 @@ AgentParameter parse_parameter(pugi::xml_node node) {
   parameter.type = attr(content, "type");
   parameter.default_value = attr(content, "default");
   parameter.has_default = !parameter.default_value.empty();  // Many agents write default="" for none.
+  parameter.is_private = node.attribute("private").as_bool();
   parameter.obsoletes = attr(node, "obsoletes");
   parameter.shortdesc = squeeze(description(node, "shortdesc"));
   parameter.longdesc = description(node, "longdesc");
@@ -257,6 +258,13 @@ string_view AgentAction::attribute(string_view key) const {
   for (const auto& [name_, value] : attributes)
     if (name_ == key) return value;
   return {};
+}
+
+SecretNames Agent::private_parameters() const {
+  SecretNames names;
+  for (const AgentParameter& each : parameters)
+    if (each.is_private) names.insert(each.name);
+  return names;
 }
 
 const AgentParameter* Agent::parameter(string_view wanted) const {

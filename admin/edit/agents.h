@@ -11,6 +11,7 @@
 
 #include "admin/edit/note.h"
 #include "base/result.h"
+#include "base/secrets.h"
 #include "base/time.h"
 #include "cib/document/options.h"
 
@@ -22,6 +23,7 @@ struct AgentParameter {
   std::vector<std::string> options;  // Of type select.
   std::string unique_group;          // Parameters of one group are unique together. Empty: not unique.
   std::string obsoletes;             // Its former name, which a fence agent still takes.
+  bool is_private = false;           // The agent declares it a secret.
 };
 struct AgentAction {
   std::string name;
@@ -34,6 +36,7 @@ struct Agent {
   std::vector<AgentParameter> parameters;
   std::vector<AgentAction> actions;
   const AgentParameter* parameter(std::string_view name) const;
+  SecretNames private_parameters() const;
   std::string name() const;  // "ocf:heartbeat:IPaddr2"
 };
 

@@ -6,6 +6,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include "base/secrets.h"
 
 namespace systole::crm {
 
@@ -15,6 +16,12 @@ class Redactor {
   using IsSecret = std::function<bool(const std::string& name)>;
   explicit Redactor(IsSecret also_secret = {}) : also_secret_(std::move(also_secret)) {}
 
+  // Parameters of these names are secret too, whichever resource has them.
+  Redactor& declare(const SecretNames& names) {
+    declared_.insert(names.begin(), names.end());
+    return *this;
+  }
+
   // Hides the secrets of a CIB or a patch in place, and remembers them for redact_text().
   void redact_tree(pugi::xml_node tree);
   // Hides the remembered secrets, password=VALUE and its like, and the password of a URL.
@@ -23,9 +30,10 @@ class Redactor {
 
  private:
   void hide(pugi::xml_attribute value);
-  std::string redact_inline(std::string text);
+  void remember(std::string_view secret);
 
   IsSecret also_secret_;
+  SecretNames declared_;
   std::set<std::string> known_;
 };
 

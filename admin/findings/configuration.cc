@@ -18,6 +18,20 @@ std::string_view why_unarmed(pugi::xml_node node_state) {
   return report.starts_with(pengine::kUnarmed) ? report.substr(pengine::kUnarmed.size()) : std::string_view();
 }
 
+std::vector<Fix> fixes_for(const cib::fencing::Obstacles& obstacles) {
+  using enum cib::fencing::Obstacle::Kind;
+  if (obstacles.empty()) return {{Fix::Kind::kAddDevice}};
+  std::vector<Fix> fixes;
+  for (const auto& [obstacle, nodes] : obstacles) {
+    if (obstacle.kind == kStopped)
+      fixes.push_back({Fix::Kind::kStart, obstacle.detail});
+    else if (obstacle.kind != kBanned)
+      fixes.push_back({Fix::Kind::kEdit, obstacle.device});
+    if (obstacle.kind == kFailed) fixes.push_back({Fix::Kind::kCleanup, obstacle.device});
+  }
+  return fixes;
+}
+
 // The positive colocations, between outermost resources.
 class Colocations {
  public:
@@ -110,7 +124,7 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
     }
     if (!obstacles->empty()) text += fmt::format(" ({})", cib::fencing::cause_text(*obstacles));
     findings.push_back({Finding::Grade::kWrong, "fencing", printable(text), printable(remedy),
-                        Finding::Kind::kUnfenceable, name});
+                        Finding::Kind::kUnfenceable, name, fixes_for(*obstacles)});
   }
   return findings;
 }

@@ -7,6 +7,7 @@
 #include <set>
 #include <tuple>
 
+#include "base/shell_quoted.h"
 #include "report/format/output.h"
 
 namespace systole::cli {
@@ -57,26 +58,33 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
   findings.reserve(blocked_on.size());
   for (const auto& [id, nodes] : blocked_on)
     findings.push_back(
-        {Finding::Grade::kWrong, "resource",
+        {Finding::Grade::kWrong,
+         "resource",
          printable(
              fmt::format("{} is blocked on {} after a failure: the cluster recovers neither it nor what "
                          "depends on it",
                          id, fmt::join(nodes, ", "))),
          printable(fmt::format("crm explain {0}; fix the cause and stop it there by hand, then: "
                                "crm resource cleanup {0}",
-                               id)),
-         Finding::Kind::kBlocked, id});
+                               shell_quoted(id))),
+         Finding::Kind::kBlocked,
+         id,
+         {{Fix::Kind::kCleanup, id}}});
   for (const auto& [id, nodes] : failed_on) {
     if (!wanted.contains(id) || working.contains(id) || blocked_on.contains(id)) continue;
     bool everywhere = true;
     for (const ClusterInfo::Node& node : info.nodes)
       everywhere = everywhere && (!node.member || nodes.contains(node.name));
     findings.push_back(
-        {Finding::Grade::kWrong, "resource",
+        {Finding::Grade::kWrong,
+         "resource",
          printable(fmt::format("{} is not running and has failed on {}{}", id,
                                everywhere ? "all nodes: " : "", failures_text(nodes))),
-         printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}", id)),
-         Finding::Kind::kNotRunning, id});
+         printable(fmt::format("crm explain {0}; after fixing the cause: crm resource cleanup {0}",
+                               shell_quoted(id))),
+         Finding::Kind::kNotRunning,
+         id,
+         {{Fix::Kind::kCleanup, id}, {Fix::Kind::kEdit, id}}});
   }
   return findings;
 }

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "admin/session/daemon_words.h"
+#include "base/shell_quoted.h"
 #include "report/format/json_line.h"
 #include "report/format/output.h"
 #include "report/status/fencing_words.h"
@@ -14,7 +15,7 @@ namespace {
 
 Finding pending_finding(const FenceEvent& event) {
   return {Finding::Grade::kNote, "fencing", printable(pending_text(event)),
-          printable(fmt::format("wait for its result: crm fencing history {}", event.target))};
+          printable(fmt::format("wait for its result: crm fencing history {}", shell_quoted(event.target)))};
 }
 
 // What to do about a lost node whose last fencing failed. `next`: the request that follows it, or null.
@@ -23,13 +24,13 @@ std::string unfenced_remedy(const std::string& target, const FenceEvent* next) {
     return "another attempt is pending: wait for its result";
   return fmt::format(
       "{}repair its device or, if you have verified that it is off: stonith_admin --confirm {}",
-      next != nullptr ? "another attempt is under way; if that fails too, " : "", target);
+      next != nullptr ? "another attempt is under way; if that fails too, " : "", shell_quoted(target));
 }
 
 std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, const FenceEvent* next) {
   const std::string target = printable(event.target), remark = printable(event_remark(event));
-  const std::string check =
-      fmt::format("crm fencing check {0}; after fixing the cause: crm fencing cleanup {0}", target);
+  const std::string check = fmt::format(
+      "crm fencing check {0}; after fixing the cause: crm fencing cleanup {0}", shell_quoted(target));
   const auto finding = [](Finding::Grade grade, std::string text, std::string remedy) {
     return Finding{grade, "fencing", std::move(text), std::move(remedy)};
   };
@@ -130,7 +131,7 @@ Finding miswiring_finding(const FenceEvent& event) {
   return {Finding::Grade::kWrong, "fencing",
           printable(fmt::format("{}, so the cluster does not use {}", seen, fmt::join(unused, ", "))),
           "correct the cables, the devices' addresses or pcmk_host_map, then run: crm fencing cleanup " +
-              printable(event.target)};
+              shell_quoted(printable(event.target))};
 }
 
 std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info) {
@@ -152,6 +153,27 @@ std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, con
       findings.push_back(std::move(*finding));
   }
   return findings;
+}
+
+Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& events,
+                        const ClusterInfo& info) {
+  Finding finding{
+      Finding::Grade::kWrong,
+      "fencing",
+      printable(node +
+                " is unclean: it may still run resources, so their recovery is blocked until it is fenced"),
+      "restore quorum first: this partition may be the one that is cut off",
+      Finding::Kind::kUnclean,
+      node};
+  const FenceEvent* next = pending_fencing(events, node);
+  if (!info.quorate && next == nullptr) return finding;
+  finding.remedy = "wait for the result of its fencing";
+  if (next == nullptr || next->wait == FenceWait::kNone)
+    finding.remedy =
+        fmt::format("{} or, if you have verified that it is off: crm -F node clearstate {}",
+                    next == nullptr ? "repair its fencing" : finding.remedy, shell_quoted(printable(node)));
+  finding.fixes = {{Fix::Kind::kConfirmOff, "", node}};
+  return finding;
 }
 
 }  // namespace systole::cli

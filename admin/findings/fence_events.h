@@ -29,4 +29,8 @@ Finding miswiring_finding(const FenceEvent& event);
 // about its devices.
 std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info);
 
+// Of a node that is lost and not fenced yet.
+Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& events,
+                        const ClusterInfo& info);
+
 }  // namespace systole::cli

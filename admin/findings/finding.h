@@ -8,6 +8,29 @@
 
 namespace systole::cli {
 
+// A step of a remedy that a program can offer to take.
+struct Fix {
+  enum class Kind {
+    kConfirmOff,
+    kStart,
+    kEdit,
+    kCleanup,
+    kRefresh,
+    kOnline,
+    kEndMaintenance,
+    kManage,
+    kClearMove,
+    kReapply,
+    kDismiss,
+    kEnableFencing,
+    kAddDevice,
+    kAllowResources
+  };
+  Kind kind = Kind::kCleanup;
+  std::string object = {};  // A resource or a dropped change; may be empty.
+  std::string node = {};
+};
+
 struct Finding {
   enum class Grade { kGood, kNote, kWrong };  // kNote: works, but a person should know.
   enum class Kind {
@@ -26,7 +49,8 @@ struct Finding {
     kMoveConstraint,
     kMissingColocation,
     kUnsupported,
-    kHidden
+    kHidden,
+    kUnclean
   };
 
   Grade grade = Grade::kGood;
@@ -35,6 +59,7 @@ struct Finding {
   std::string remedy;  // Empty when all is well.
   Kind kind = Kind::kOther;
   std::string object = {};  // The node, resource or constraint; may be empty.
+  std::vector<Fix> fixes = {};
 
   std::string sentence() const { return remedy.empty() ? text : text + ". Remedy: " + remedy; }
   const char* grade_name() const {
@@ -44,7 +69,7 @@ struct Finding {
     static constexpr const char* kNames[] = {
         "other",           "unfenceable",        "not-running",    "no-primary",   "blocked",   "degraded",
         "missing-agent",   "missing-secret",     "dropped-change", "not-survived", "unmanaged", "standby",
-        "move-constraint", "missing-colocation", "unsupported",    "hidden"};
+        "move-constraint", "missing-colocation", "unsupported",    "hidden",       "unclean"};
     return kNames[static_cast<std::size_t>(kind)];
   }
 };

@@ -73,7 +73,10 @@ class Checks {
     findings_.push_back({grade, area_, std::move(text), std::move(remedy)});
     clean_ = false;
   }
-  void wrong(std::string text, std::string remedy) { add(Grade::kWrong, std::move(text), std::move(remedy)); }
+  void wrong(std::string text, std::string remedy, std::vector<Fix> fixes = {}) {
+    add(Grade::kWrong, std::move(text), std::move(remedy));
+    findings_.back().fixes = std::move(fixes);
+  }
   void note(std::string text, std::string remedy) { add(Grade::kNote, std::move(text), std::move(remedy)); }
   // What is said of an area in which nothing was found.
   void good(std::string text) {
@@ -478,15 +481,25 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
   if (!status.properties.fencing)
     wrong("it is disabled (stonith-enabled=false): a lost node's resources may run twice",
           std::string(devices.empty() ? "configure a device, then: " : "") +
-              "crm configure property stonith-enabled=true");
+              "crm configure property stonith-enabled=true",
+          {{devices.empty() ? Fix::Kind::kAddDevice : Fix::Kind::kEnableFencing}});
   else if (!status.properties.can_fence)
     wrong("it is enabled, but there is no device: resources are not started",
-          "configure one: crm ra list stonith; crm configure primitive ... stonith:...");
+          "configure one: crm ra list stonith; crm configure primitive ... stonith:...",
+          {{Fix::Kind::kAddDevice}});
   else
     for (Finding& node : unfenceable_node_findings(*in_.document, now)) {
       findings_.push_back(std::move(node));
       clean_ = false;
     }
+  for (const pengine::NodeStatus& node : status.nodes) {
+    const ClusterInfo::Node* known = info_.find(node.name);
+    if (!status.properties.fencing || !node.unclean || info_.dc.empty() ||
+        (known != nullptr && known->member))
+      continue;
+    findings_.push_back(unclean_finding(node.name, in_.fencing, info_));
+    clean_ = false;
+  }
   for (const Finding& event : history_findings(in_.fencing, info_))
     add(event.grade, event.text, event.remedy);
   for (const pengine::BlockedStop& blocked : pengine::blocked_stops(*in_.document, now))

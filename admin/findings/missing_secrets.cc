@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/shell_quoted.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
 #include "ipc/systole.pb.h"
@@ -66,7 +67,8 @@ bool is_banned_for_good(const cib::Document& document, const std::string& resour
 
 // `all.items()` names the members whose value differs. Nobody knows then which value is the stale one.
 std::string secret_remedy(const UsedSecret& secret, const ipc::Response& all) {
-  const std::string set = fmt::format("crm resource secret {} set {}", secret.resource, secret.parameter);
+  const std::string set =
+      fmt::format("crm resource secret {} set {}", secret.resource, shell_quoted(secret.parameter));
   if (!all.items().empty()) return "the members' values differ, so store the right one again: " + set;
   const auto holder = std::ranges::find(all.answers(), ipc::NodeAnswer::DONE, &ipc::NodeAnswer::state);
   if (holder == all.answers().end()) return "no member that answered has it: " + set;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "admin/session/live_session.h"
+#include "base/shell_quoted.h"
 #include "report/format/output.h"
 #include "report/status/fencing_words.h"
 
@@ -85,7 +86,7 @@ std::vector<Finding> outage_findings(const ipc::FenceCheck& check) {
           std::ranges::count(check.targets(), true, &ipc::FenceCheck::Target::member) > 1;
       findings.push_back({unfenceable ? Finding::Grade::kWrong : Finding::Grade::kNote, "outage",
                           printable(fmt::format("if {} is lost, no recovery starts: {}", target.node(), why)),
-                          unfenceable ? printable("crm fencing check " + target.node()) : "",
+                          unfenceable ? printable("crm fencing check " + shell_quoted(target.node())) : "",
                           unfenceable ? Finding::Kind::kUnfenceable : Finding::Kind::kOther, target.node()});
     }
     const std::string text = outage_text(check, target);

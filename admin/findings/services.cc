@@ -1,6 +1,7 @@
 #include "admin/findings/services.h"
 
 #include <fmt/ranges.h>
+#include "base/shell_quoted.h"
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/explain.h"
@@ -210,8 +211,8 @@ Findings survival_findings(const cib::Document& document, LocalTime now, const p
     findings.push_back(
         {Finding::Grade::kNote, "failover",
          printable(fmt::format("if {}, these are not recovered: {}", fault, fmt::join(casualty.lost, ", "))),
-         printable(fmt::format("crm whatif '{}' shows what happens", fault)), Finding::Kind::kNotSurvived,
-         casualty.faults.front().name});
+         printable(fmt::format("crm whatif {} shows what happens", shell_quoted(fault))),
+         Finding::Kind::kNotSurvived, casualty.faults.front().name});
   }
   return findings;
 }

@@ -2,6 +2,7 @@
 
 #include "admin/edit/configuration.h"
 #include "base/ocf.h"
+#include "base/shell_quoted.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "report/format/output.h"
@@ -44,13 +45,15 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
                    "the cluster does not recover it: repair the service, and its next monitor clears this",
                    Finding::Kind::kDegraded,
                    id};
-  return Finding{Finding::Grade::kNote,
-                 "resource",
-                 printable(fmt::format("{} cannot run on {}, where its agent or software is not installed{}",
-                                       id, node, reason)),
-                 printable(fmt::format("install it there, then: crm resource refresh {} {}", id, node)),
-                 Finding::Kind::kMissingAgent,
-                 id};
+  return Finding{
+      Finding::Grade::kNote,
+      "resource",
+      printable(fmt::format("{} cannot run on {}, where its agent or software is not installed{}", id, node,
+                            reason)),
+      printable(fmt::format("install it there, then: crm resource refresh {} {}", id, shell_quoted(node))),
+      Finding::Kind::kMissingAgent,
+      id,
+      {{Fix::Kind::kRefresh, id, node}}};
 }
 
 }  // namespace
@@ -76,29 +79,29 @@ Findings intervention_findings(const cib::Document& document, const pengine::Clu
   using enum Finding::Kind;
   Findings findings;
   const auto note = [&](Finding::Kind kind, const char* area, const std::string& object,
-                        const std::string& text, const std::string& remedy) {
+                        const std::string& text, const std::string& remedy, const Fix& fix) {
     findings.push_back(
-        {Finding::Grade::kNote, area, printable(object + text), printable(remedy), kind, object});
+        {Finding::Grade::kNote, area, printable(object + text), printable(remedy), kind, object, {fix}});
   };
   if (status.properties.maintenance)
     note(kUnmanaged, "resource", "",
          "the cluster is in maintenance mode: nothing is started, stopped or recovered",
-         "crm maintenance off");
+         "crm maintenance off", {Fix::Kind::kEndMaintenance});
   if (status.properties.stop_all)
     note(kNotRunning, "resource", "", "stop-all-resources is set: no resource may run",
-         "crm configure property stop-all-resources=false");
+         "crm configure property stop-all-resources=false", {Fix::Kind::kAllowResources});
   std::set<std::string> in_maintenance;
   for (const pengine::NodeStatus& node : status.nodes) {
     if (node.standby_on_fail)
       note(kStandby, "failover", node.name, " is in standby after a failure",
-           "repair the resource, then: crm resource cleanup");
+           "repair the resource, then: crm resource cleanup", {Fix::Kind::kCleanup});
     else if (node.standby && !node.pending)
       note(kStandby, "failover", node.name, " is in standby, and takes over nothing",
-           "crm node online " + node.name);
+           "crm node online " + shell_quoted(node.name), {Fix::Kind::kOnline, "", node.name});
     if (!node.maintenance || status.properties.maintenance) continue;
     in_maintenance.insert(node.name);
     note(kUnmanaged, "failover", node.name, " is in maintenance: its resources are not recovered",
-         "crm node ready " + node.name);
+         "crm node ready " + shell_quoted(node.name), {Fix::Kind::kEndMaintenance, "", node.name});
   }
   const std::function<void(const pengine::ResourceStatus&)> look_at =
       [&](const pengine::ResourceStatus& resource) {
@@ -108,7 +111,8 @@ Findings intervention_findings(const cib::Document& document, const pengine::Clu
         else if (!resource.orphaned && !has_finding(findings, kUnmanaged, id) &&
                  std::ranges::find_first_of(resource.nodes, in_maintenance) == resource.nodes.end())
           note(kUnmanaged, "resource", id, " is not managed, so it is not recovered",
-               resource.maintenance ? "crm maintenance off " + id : "crm resource manage " + id);
+               resource.maintenance ? "crm maintenance off " + id : "crm resource manage " + id,
+               {resource.maintenance ? Fix::Kind::kEndMaintenance : Fix::Kind::kManage, id});
       };
   if (!status.properties.maintenance) std::ranges::for_each(status.resources, look_at);
   for (const pugi::xml_node location : document.section("constraints").children("rsc_location")) {
@@ -116,7 +120,7 @@ Findings intervention_findings(const cib::Document& document, const pengine::Clu
     if (crm::is_move_constraint(location) && !location.child("rule").child("date_expression"))
       note(kMoveConstraint, "config", location.attribute("id").value(),
            " is left from a move or a ban, and still decides where " + id + " runs",
-           "crm resource clear " + id);
+           "crm resource clear " + shell_quoted(id), {Fix::Kind::kClearMove, id});
   }
   return findings;
 }

@@ -55,6 +55,12 @@ Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders
                               : session.delete_attribute(attribute->node, attribute->name);
     else if (const auto* cleanup = std::get_if<cli::Cleanup>(&order))
       sent = session.cleanup(*cleanup);
+    else if (const auto* off = std::get_if<ConfirmOff>(&order))
+      sent = session.confirm_off(off->node);
+    else if (const auto* dismissal = std::get_if<Dismiss>(&order))
+      sent = session.dropped_changes({dismissal->id}).map([](const auto&) {});
+    else if (const auto* rest = std::get_if<AfterStop>(&order))
+      sent = rest->carry_out(session);
     else
       sent = session.fence(std::get<Fence>(order).node, "reboot", {}).map([](const auto&) {});
     if (!sent) return sent;
@@ -62,9 +68,9 @@ Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders
   return {};
 }
 
-cib::Document expected_cib(const Change& change, const cli::ClusterInfo& info, WallTime now) {
-  cib::Document after = change.copy.mine.clone();
-  for (const Order& order : change.orders) {
+cib::Document expected_cib(cib::Document after, const std::vector<Order>& orders,
+                           const cli::ClusterInfo& info, WallTime now) {
+  for (const Order& order : orders) {
     if (const auto* attribute = std::get_if<TransientAttribute>(&order)) {
       remove_attributes(after, attribute->node,
                         [&](std::string_view name) { return name == attribute->name; });
@@ -75,7 +81,9 @@ cib::Document expected_cib(const Change& change, const cli::ClusterInfo& info, W
         const auto failure = cib::failure_attribute(name);
         return failure && is_within(after, std::string(failure->resource), cleanup->resource);
       });
-    } else {
+    } else if (const auto* off = std::get_if<ConfirmOff>(&order)) {
+      pengine::inject_node(after, off->node, false, true);
+    } else if (std::holds_alternative<Fence>(order)) {
       pengine::inject_node(after, std::get<Fence>(order).node, false, false);
       pengine::follow_membership(after, cli::votes_of(info));
       // The ring knows of a lost member before the CIB does.

@@ -15,8 +15,27 @@ struct TransientAttribute {
 struct Fence {
   std::string node;
 };
+struct ConfirmOff {
+  std::string node;
+};
+
+struct Dismiss {
+  std::string id;  // Of a dropped change.
+};
+
+// The second half of a restart or a deletion, which waits until the cluster has stopped the resources.
+struct AfterStop {
+  Words resources;
+  std::map<std::string, std::optional<std::string>>
+      roles;             // Their members' and their own target roles before.
+  bool deletes = false;  // Otherwise they get these roles back.
+
+  Result<void> apply(Configuration configuration) const;
+  Result<void> carry_out(cli::Session& session) const;
+};
+
 // A request that is no change of the configuration.
-using Order = std::variant<TransientAttribute, cli::Cleanup, Fence>;
+using Order = std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, Dismiss, AfterStop>;
 
 struct Change {
   WorkingCopy copy;
@@ -24,12 +43,17 @@ struct Change {
   Notes notes;                // With an error among them, the change must not be made.
 
   Configuration configuration() const { return Configuration(copy.mine.root()); }
+  template <typename Kind>
+  const Kind* order() const {
+    return orders.empty() ? nullptr : std::get_if<Kind>(&orders.front());
+  }
   void tell(std::string text) { notes.push_back({.text = std::move(text)}); }
 };
 
 Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders);
 
-// The CIB as the cluster would have it after the change, before any transition.
-cib::Document expected_cib(const Change& change, const cli::ClusterInfo& info, WallTime now);
+// The CIB as the cluster would have it after the orders, before any transition.
+cib::Document expected_cib(cib::Document after, const std::vector<Order>& orders,
+                           const cli::ClusterInfo& info, WallTime now);
 
 }  // namespace systole::crm

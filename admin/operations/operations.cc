@@ -1,5 +1,6 @@
 #include "admin/operations/operations.h"
 
+#include "admin/changes/dropped.h"
 #include "admin/edit/attribute_sets.h"
 #include "admin/language/attributes.h"
 #include "admin/language/parse.h"
@@ -30,6 +31,15 @@ void clear_members(const Configuration& configuration, pugi::xml_node resource, 
     }
     clear_members(configuration, member, name, cleared);
   }
+}
+
+Result<cli::DroppedChange> dropped_change(Workspace& workspace, const std::string& id) {
+  const auto changes =
+      workspace.session().and_then([](cli::Session* session) { return session->dropped_changes({}); });
+  if (!changes) return fail(changes.error());
+  const auto found = std::ranges::find(*changes, id, &cli::DroppedChange::id);
+  if (found == changes->end()) return fail(Errc::kNotFound, "There is no dropped change {}", id);
+  return *found;
 }
 
 // In one commit, so that resources do not move from one of the nodes to the next.
@@ -124,6 +134,31 @@ Result<void> add(Workspace&, const Fence& request, Change& change) {
 Result<void> add(Workspace&, const ClusterMaintenance& request, Change& change) {
   const auto property = parse_object({"property", fmt::format("maintenance-mode={}", request.on)});
   return change.configuration().put(*property, Configuration::Put::kUpdate);
+}
+
+Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change) {
+  const auto info = workspace.cluster_info().value_or(cli::ClusterInfo());
+  if (const auto* node = info.find(request.node); node != nullptr && node->member)
+    return fail(Errc::kInvalidConfig, "{} is a member of the cluster, so it is not off", request.node);
+  change.orders.emplace_back(request);
+  return {};
+}
+
+Result<void> add(Workspace& workspace, const Dismiss& request, Change& change) {
+  return dropped_change(workspace, request.id).map([&](const cli::DroppedChange& dropped) {
+    change.orders.emplace_back(request);
+    change.tell(fmt::format("The change by {} is discarded: {}", dropped.author, dropped.summary));
+  });
+}
+
+Result<void> add(Workspace& workspace, const Reapply& request, Change& change) {
+  const auto dropped = dropped_change(workspace, request.id);
+  if (!dropped) return fail(dropped.error());
+  if (const Words conflicts = merge_dropped(*dropped, change.copy.mine); !conflicts.empty())
+    return fail(Errc::kConflict, "The change conflicts with the current configuration: {}",
+                join(conflicts, "; "));
+  change.orders.emplace_back(Dismiss{request.id});
+  return {};
 }
 
 }  // namespace systole::crm

@@ -57,8 +57,37 @@ struct PutObjects {
 struct Undo {
   std::string version;  // Empty: the newest change that can be undone.
 };
+// A restart, or the deletion of what is running.
+struct StopFirst {
+  Words resources;
+  bool deletes = false;
+};
+
+struct Reapply {
+  std::string id;  // Of a dropped change.
+};
+
+struct SetMembers {
+  std::string group;
+  Words members;
+  bool append = false;  // Otherwise the present members that are not listed leave the group.
+};
+
+struct SetAttributes {
+  enum class Of { kCluster, kResourceDefaults, kNode } of = Of::kCluster;
+  std::string node;
+  std::map<std::string, std::string> values;  // An empty one is deleted. Those that are not named stay.
+};
+
+// Replaces the fencing levels that name the node itself.
+struct SetLevels {
+  std::string node;
+  std::vector<Words> levels;  // The devices of each.
+};
+
 using Operation = std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
-                               ClusterMaintenance, Drain, Delete, PutObjects, Undo>;
+                               ClusterMaintenance, Drain, Delete, PutObjects, Undo, StopFirst, ConfirmOff,
+                               Dismiss, Reapply, SetMembers, SetAttributes, SetLevels>;
 
 // Each adds its part to a change. After an error, the change is not to be used.
 Result<void> add(Workspace& workspace, const SetMeta& request, Change& change);
@@ -74,6 +103,13 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change);
 Result<void> add(Workspace& workspace, const Delete& request, Change& change);
 Result<void> add(Workspace& workspace, const PutObjects& request, Change& change);
 Result<void> add(Workspace& workspace, const Undo& request, Change& change);
+Result<void> add(Workspace& workspace, const StopFirst& request, Change& change);
+Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change);
+Result<void> add(Workspace& workspace, const Dismiss& request, Change& change);
+Result<void> add(Workspace& workspace, const Reapply& request, Change& change);
+Result<void> add(Workspace& workspace, const SetMembers& request, Change& change);
+Result<void> add(Workspace& workspace, const SetAttributes& request, Change& change);
+Result<void> add(Workspace& workspace, const SetLevels& request, Change& change);
 
 Result<Change> prepare(Workspace& workspace, cib::Document live, const Operation& operation);
 

@@ -26,4 +26,9 @@ inline bool is_watchdog_problem(const ipc::FenceCheck::Target& target, const std
                                            : conflict == target.watchdog_problem();
 }
 
+// Its origin is then the user.
+inline bool was_confirmed_by_hand(const FenceEvent& event) {
+  return event.reason.starts_with("manual confirmation by ");
+}
+
 }  // namespace systole::cli

@@ -16,6 +16,7 @@
 #include <ctime>
 
 #include "base/os/fd.h"
+#include "base/text.h"
 
 namespace systole::cli {
 namespace {
@@ -163,6 +164,22 @@ Result<ProgramEnd> run_isolated(const std::vector<std::string>& argv,
                                 const std::vector<std::string>& environment, std::string_view input,
                                 Duration timeout) {
   return run_program({argv, environment, std::string(input), ProgramCall::Capture::kApart, timeout, true});
+}
+
+// id(1) asks the directory services, whose modules a statically linked program cannot load.
+ipc::Identity identity_named(const std::string& user) {
+  if (user.empty() || user == "root" || user == "hacluster") return {user};
+  const auto numbers = [&](const char* option) {
+    std::vector<gid_t> found;
+    if (const auto end = run_isolated({"/usr/bin/id", option, "--", user}, {}, "", Seconds(30));
+        end && end->code == 0)
+      for (const std::string& word : split(end->output))
+        if (const auto number = number_from<gid_t>(word)) found.push_back(*number);
+    return found;
+  };
+  const auto uid = numbers("-u");
+  return uid.size() == 1 && uid.front() != 0 ? ipc::identity_of(uid.front(), numbers("-G"))
+                                             : ipc::Identity{user};
 }
 
 }  // namespace systole::cli

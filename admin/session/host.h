@@ -10,12 +10,15 @@
 #include "base/os/run_program.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "ipc/peer.h"
 
 namespace systole::cli {
 
 WallTime host_now();
 std::string host_name();
 std::string user_name();  // Of the effective user; its number when it has no name.
+// As the daemon would know that account if it connected itself. A name without an account stays as it is.
+ipc::Identity identity_named(const std::string& user);
 
 // The whole of a file or pipe of at most so many bytes; "-": standard input.
 Result<std::string> read_file(const std::string& path, std::size_t most = 64U << 20);

@@ -140,6 +140,7 @@ ClusterInfo plain(const ipc::Status& s) {
   info.state = s.state();
   info.ring_state = s.ring_state();
   info.synced = s.synced();
+  info.tells_view = s.takes_groups();
   info.read_only = s.read_only();
   info.partial_view = s.partial_view();
   info.warnings = {s.warnings().begin(), s.warnings().end()};
@@ -179,8 +180,8 @@ std::vector<FenceEvent> plain_events(const Response& response) {
 
 class LiveSession : public Session {
  public:
-  LiveSession(Paths paths, std::string client, std::string user)
-      : paths_(std::move(paths)), client_name_(std::move(client)), user_(std::move(user)) {}
+  LiveSession(Paths paths, std::string client, ipc::Identity who)
+      : paths_(std::move(paths)), client_name_(std::move(client)), who_(std::move(who)) {}
 
   Place place() const override { return Place::kLive; }
   std::string name() const override { return "live"; }
@@ -188,7 +189,7 @@ class LiveSession : public Session {
   Result<std::string> cib(cib::Op op, bool dry_run) override {
     // A remark for the journal. A connection has one name for all its requests, so it needs its own.
     if (const std::string remark = std::exchange(op.client, {}); !remark.empty())
-      return LiveSession(paths_, client_name_ + ' ' + remark, user_).cib(std::move(op), dry_run);
+      return LiveSession(paths_, client_name_ + ' ' + remark, who_).cib(std::move(op), dry_run);
     // What the daemon does not do on its main loop is done here.
     if (op.kind == cib::Op::Kind::kQuery && !op.xpath.empty() && !cib::is_cheap_path(op.xpath)) {
       auto whole = document();
@@ -468,7 +469,8 @@ class LiveSession : public Session {
       if (!connected) return fail(connected.error());
       events_.emplace(std::move(*connected));
       Request request;
-      request.set_user(user_);
+      request.set_user(who_.user);
+      request.mutable_groups()->Assign(who_.groups.begin(), who_.groups.end());
       request.mutable_subscribe()->set_cib(true);
       request.mutable_subscribe()->set_view(true);
       request.mutable_subscribe()->set_fencing(true);
@@ -539,7 +541,7 @@ class LiveSession : public Session {
 
   // By a connection of its own: the other one waits for the node's end.
   void tell_of_stop(std::string node) const {
-    LiveSession other(paths_, client_name_, user_);
+    LiveSession other(paths_, client_name_, who_);
     const auto document = other.document();
     if (!document && down(document.error())) return;  // It ends just now.
     if (node.empty()) node = other.local_node().value_or("this node");
@@ -551,20 +553,29 @@ class LiveSession : public Session {
   // An older daemon ignores Request.user and judges by who runs this program. What pcsd, as root, asks in the
   // name of a user whom ACLs restrict must not be done with root's rights.
   Result<void> judge_user() {
-    if (std::exchange(user_judged_, true) || user_.empty() || user_ == "root" || user_ == "hacluster")
+    if (std::exchange(user_judged_, true) || who_.user.empty() || who_.user == "root" ||
+        who_.user == "hacluster")
       return {};
     Request status;
     status.mutable_status();
     const auto daemon = call(std::move(status));
-    if (daemon && daemon->status().enforces_acls()) return {};
-    const auto now = document();
+    const auto has_only_local_groups = [this] {
+      const auto local = ipc::groups_of(who_.user);
+      return std::ranges::all_of(
+          who_.groups, [&](const std::string& group) { return std::ranges::count(local, group) > 0; });
+    };
+    if (daemon && daemon->status().enforces_acls() &&
+        (daemon->status().takes_groups() || has_only_local_groups()))
+      return {};
+    // The user's ACLs may hide that they are enabled.
+    const auto now = LiveSession(paths_, client_name_, {}).document();
     if (now && !is_true(property(*now, "enable-acl"))) return {};
     user_judged_ = false;
     if (!now) return fail(now.error());
     return fail(Errc::kDenied,
                 "nothing is done in the name of {} while enable-acl is true: the daemon on this node is too "
                 "old to enforce ACLs",
-                user_);
+                who_.user);
   }
 
   Result<Response> call(Request request, Duration timeout = Seconds(30), const ipc::Patience& patience = {}) {
@@ -575,7 +586,8 @@ class LiveSession : public Session {
       client_.emplace(std::move(*connected));
     }
     request.set_client(client_name_);
-    request.set_user(user_);
+    request.set_user(who_.user);
+    request.mutable_groups()->Assign(who_.groups.begin(), who_.groups.end());
     request.set_timeout_ms(
         static_cast<std::uint32_t>(std::clamp<std::int64_t>(to_ms(timeout), 1, 86'400'000)));
     auto response = client_->call(std::move(request), patience);
@@ -619,7 +631,8 @@ class LiveSession : public Session {
   }
 
   Paths paths_;
-  std::string client_name_, user_;
+  std::string client_name_;
+  ipc::Identity who_;
   bool user_judged_ = false;
   std::optional<Time> last_without_quorum_;
   std::optional<ipc::Client> client_, events_;
@@ -633,8 +646,8 @@ FenceWait plain_wait(int kind) {
 }
 
 std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client,
-                                      const std::string& user) {
-  return std::make_unique<LiveSession>(paths, client, user);
+                                      const ipc::Identity& who) {
+  return std::make_unique<LiveSession>(paths, client, who);
 }
 
 }  // namespace systole::cli

@@ -2,11 +2,13 @@
 #pragma once
 
 #include "admin/session/session.h"
+#include "ipc/peer.h"
 
 namespace systole::cli {
 
-// `user`: in whose name; empty: of who runs the program.
-std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client, const std::string& user);
+// `who`: in whose name; empty: of who runs the program.
+std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client,
+                                      const ipc::Identity& who);
 
 FenceWait plain_wait(int kind);  // Of an ipc::FenceWait::Kind.
 

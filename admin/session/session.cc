@@ -75,7 +75,7 @@ Result<std::unique_ptr<Session>> open_session(const SessionChoice& choice, const
     if (!path) return fail(path.error());
     return on_file(Session::Place::kShadow, choice.shadow, *path);
   }
-  return live_session(paths, client, choice.user);
+  return live_session(paths, client, identity_named(choice.user));
 }
 
 std::unique_ptr<Session> memory_session(cib::Document& document, const Paths& paths,

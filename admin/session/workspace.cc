@@ -1,4 +1,5 @@
 #include "admin/session/workspace.h"
+#include "admin/language/xml.h"
 
 namespace systole::crm {
 
@@ -64,6 +65,18 @@ std::optional<cli::ClusterInfo> Workspace::cluster_info() {
   if (!live()) return std::nullopt;
   auto info = (*session())->info();
   return info ? std::optional(std::move(*info)) : std::nullopt;
+}
+
+SecretNames Workspace::private_parameters(pugi::xml_node tree) {
+  SecretNames names;
+  walk(tree, [&](pugi::xml_node element) {
+    const std::string agent_class(attr(element, "class"));
+    if (agent_class != "ocf" && agent_class != "stonith") return;
+    if (const auto& known =
+            agent(agent_class, element.attribute("provider").value(), element.attribute("type").value()))
+      names.merge(known->private_parameters());
+  });
+  return names;
 }
 
 }  // namespace systole::crm

@@ -22,6 +22,8 @@ class Workspace {
   const Result<Agent>& agent(const std::string& agent_class, const std::string& provider,
                              const std::string& type);
 
+  // What the agents that `tree` names declare secret, as far as they are installed on this node.
+  SecretNames private_parameters(pugi::xml_node tree);
   std::optional<cli::ClusterInfo> cluster_info();  // Of a running cluster only.
 
  protected:

@@ -8,6 +8,7 @@
 #include "admin/findings/outage.h"
 #include "admin/session/daemon_words.h"
 #include "admin/session/live_session.h"
+#include "base/shell_quoted.h"
 #include "cli/tool/output.h"
 #include "report/format/json_line.h"
 #include "report/status/fencing_words.h"
@@ -133,7 +134,7 @@ class CheckJudge {
     if (off) {
       wrong(fmt::format("{} reports outlet {} as off, but {} is running", device.id(), device.outlet(),
                         target.node()),
-            device.fabric() ? "stonith_admin --unfence " + target.node()
+            device.fabric() ? "stonith_admin --unfence " + shell_quoted(target.node())
                             : "check the cables and pcmk_host_map");
     }
     if (device.miswired())
@@ -143,7 +144,7 @@ class CheckJudge {
             "fencing cleanup");
     if (untested)
       note(fmt::format("{} has neither status nor monitor, so it was not tested", device.id()),
-           "crm fencing check --fire " + target.node());
+           "crm fencing check --fire " + shell_quoted(target.node()));
     const auto [first, added] = outlets_.try_emplace({device.id(), device.outlet()}, target.node());
     if (!added)
       wrong(fmt::format("{} uses outlet {} for both {} and {}", device.id(), device.outlet(), first->second,

@@ -7,6 +7,7 @@
 #include "admin/findings/fence_events.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
+#include "base/shell_quoted.h"
 #include "cli/tool/output.h"
 
 namespace systole::cli {
@@ -62,7 +63,7 @@ std::vector<Finding> judge_fire(const FireObservation& seen) {
           "correct the cables, the devices' addresses or pcmk_host_map, then run: crm fencing cleanup");
   }
   if (!seen.failure.empty()) {
-    found(Finding::Grade::kWrong, seen.failure, "crm fencing history " + seen.target);
+    found(Finding::Grade::kWrong, seen.failure, "crm fencing history " + shell_quoted(seen.target));
     return findings;
   }
   if (!seen.fabric && (seen.event.survived || !target_lost)) {

@@ -73,6 +73,7 @@ struct ClusterInfo {
   bool synced = false, shutting_down = false;
   // Of the user who asked, as in ipc::Status. An older daemon says neither.
   bool read_only = false, partial_view = false;
+  bool tells_view = true;             // False: the daemon is too old to report those two.
   std::vector<std::string> warnings;  // Of this node: alert agents that fail, files that cannot be saved.
   std::map<std::string, std::uint64_t> counters;
   std::vector<Link> links;       // With `ring` only.

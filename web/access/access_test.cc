@@ -55,8 +55,8 @@ TEST(Throttle, SuccessfulLoginsDoNotCount) {
 
 TEST(Logins, EndWhenIdleAndAtTheirAbsoluteLimit) {
   Logins logins({.idle = Seconds(10), .absolute = Seconds(25)});
-  const std::string idle = logins.begin("alice", "a", kStart).first;
-  const std::string busy = logins.begin("alice", "a", kStart).first;
+  const std::string idle = logins.begin({"alice"}, "a", kStart).first;
+  const std::string busy = logins.begin({"alice"}, "a", kStart).first;
   EXPECT_TRUE(logins.use(busy, kStart + Seconds(9)));
   EXPECT_FALSE(logins.use(idle, kStart + Seconds(10)));
   EXPECT_TRUE(logins.use(busy, kStart + Seconds(18)));
@@ -66,11 +66,11 @@ TEST(Logins, EndWhenIdleAndAtTheirAbsoluteLimit) {
 
 TEST(Logins, AUserAtTheLimitDisplacesOnlyTheirOwnOldestSession) {
   Logins logins({});
-  const std::string bobs = logins.begin("bob", "b", kStart).first;
+  const std::string bobs = logins.begin({"bob"}, "b", kStart).first;
   std::vector<std::string> ids;
   Time now = kStart;
   while (ids.size() <= Logins::kMostPerUser)
-    ids.push_back(logins.begin("alice", "a", now += Seconds(1)).first);
+    ids.push_back(logins.begin({"alice"}, "a", now += Seconds(1)).first);
   EXPECT_FALSE(logins.use(ids[0], now));
   EXPECT_TRUE(logins.use(ids[1], now));
   logins.end_all_of("alice");
@@ -85,22 +85,22 @@ TEST(Secrets, AnEmptyOneMatchesNothing) {
   EXPECT_FALSE(same_secret("", ""));
 }
 
-Result<std::string> scripted_check(const Credentials& credentials) {
+Result<Account> scripted_check(const Credentials& credentials) {
   if (credentials.user == "crash") ::kill(::getpid(), SIGKILL);
   if (credentials.user == "hang") ::pause();
   if (credentials.password.value_or("right") != "right") return fail(Errc::kDenied, "wrong");
-  return credentials.user + "@" + credentials.address;
+  return Account{credentials.user + "@" + credentials.address};
 }
 
-Errc failure_of(const Result<std::string>& answer) { return answer ? Errc::kExists : answer.error().code; }
+Errc failure_of(const Result<Account>& answer) { return answer ? Errc::kExists : answer.error().code; }
 
 TEST(LoginHelper, ACheckThatCrashesOrHangsAffectsNoOther) {
   const auto helper = LoginHelper::start([] { return Result<void>(); }, scripted_check, Seconds(2));
   ASSERT_TRUE(helper);
   EXPECT_EQ(failure_of(helper->check({"crash", "right"})), Errc::kUnavailable);
   EXPECT_EQ(failure_of(helper->check({"hang", "right"})), Errc::kUnavailable);
-  EXPECT_EQ(helper->check({"alice", "right", "a"}).value_or(""), "alice@a");
-  EXPECT_EQ(helper->check({"alice", std::nullopt, "b"}).value_or(""), "alice@b");
+  EXPECT_EQ(helper->check({"alice", "right", "a"}).value_or(Account()).name, "alice@a");
+  EXPECT_EQ(helper->check({"alice", std::nullopt, "b"}).value_or(Account()).name, "alice@b");
   EXPECT_TRUE(helper->alive());
 }
 

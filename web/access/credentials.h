@@ -6,6 +6,7 @@
 #include <string>
 
 #include "base/result.h"
+#include "ipc/peer.h"
 
 namespace systole::web {
 
@@ -15,8 +16,15 @@ struct Credentials {
   std::string address = {};
 };
 
-// Blocks. Returns the account's name as the system spells it. Error: kDenied with the reason, which is for
+struct Account {
+  std::string name;  // As the system spells it.
+  std::string stamp =
+      {};  // Changes with the password, and when that is locked. It tells nothing of the password.
+  ipc::Identity identity = {};
+};
+
+// Blocks. Error: kDenied with the reason, which is for
 // the log only; anything else if the check could not be made.
-using CheckAccount = std::function<Result<std::string>(const Credentials& credentials)>;
+using CheckAccount = std::function<Result<Account>(const Credentials& credentials)>;
 
 }  // namespace systole::web

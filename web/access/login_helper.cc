@@ -14,7 +14,7 @@ namespace {
 
 // A message is one packet of fields that each end in a zero byte.
 //   question: user, address, and the password if there is one
-//   answer:   a verdict, and the account's name or the reason
+//   answer:   a verdict, and then the reason, or the account's name, stamp, user and groups
 using Fields = std::vector<std::string>;
 constexpr const char *kAccepted = "accepted", *kRefused = "refused", *kFailed = "failed";
 
@@ -24,8 +24,8 @@ bool send_fields(const Fd& socket, const Fields& fields) {
   return ::send(socket.get(), packet.data(), packet.size(), MSG_NOSIGNAL) >= 0;
 }
 
-Fields receive_fields(const Fd& socket) {
-  std::array<char, 8192> packet{};
+Fields receive_fields(const Fd& socket, std::size_t most = 8192) {
+  std::vector<char> packet(most);
   const ssize_t size = TEMP_FAILURE_RETRY(::recv(socket.get(), packet.data(), packet.size() - 1, MSG_TRUNC));
   Fields fields;
   if (size >= std::ssize(packet)) return fields;  // Cut short, a question could lose its password.
@@ -34,17 +34,22 @@ Fields receive_fields(const Fd& socket) {
   return fields;
 }
 
-void send_answer(const Fd& socket, const Result<std::string>& answer) {
-  if (answer)
-    send_fields(socket, {kAccepted, *answer});
-  else
+void send_answer(const Fd& socket, const Result<Account>& answer) {
+  if (!answer) {
     send_fields(socket, {answer.error().code == Errc::kDenied ? kRefused : kFailed, answer.error().message});
+    return;
+  }
+  Fields fields{kAccepted, answer->name, answer->stamp, answer->identity.user};
+  fields.insert(fields.end(), answer->identity.groups.begin(), answer->identity.groups.end());
+  send_fields(socket, fields);
 }
 
-Result<std::string> receive_answer(const Fd& socket) {
-  const Fields answer = receive_fields(socket);
+Result<Account> receive_answer(const Fd& socket) {
+  const Fields answer =
+      receive_fields(socket, 128 << 10);  // A directory account may have thousands of groups.
+  if (answer.size() >= 4 && answer[0] == kAccepted)
+    return Account{answer[1], answer[2], {answer[3], {answer.begin() + 4, answer.end()}}};
   if (answer.size() != 2) return fail(Errc::kUnavailable, "the login helper crashed or took too long");
-  if (answer[0] == kAccepted) return answer[1];
   return fail(answer[0] == kRefused ? Errc::kDenied : Errc::kUnavailable, "{}", answer[1]);
 }
 
@@ -121,7 +126,7 @@ Result<LoginHelper> LoginHelper::start(const std::function<Result<void>()>& prep
   if (pid < 0) return fail(Errc::kIo, "Cannot start the login helper: {}", std::strerror(errno));
   if (pid == 0) {
     ends->first.reset();
-    const auto prepared = prepare().map([] { return std::string("ready"); });
+    const auto prepared = prepare().map([] { return Account(); });
     send_answer(ends->second, prepared);
     if (!prepared) ::_exit(1);
     serve_checks(std::move(ends->second), check, patience);
@@ -131,7 +136,7 @@ Result<LoginHelper> LoginHelper::start(const std::function<Result<void>()>& prep
   return LoginHelper(std::move(ends->first));
 }
 
-Result<std::string> LoginHelper::check(const Credentials& credentials) const {
+Result<Account> LoginHelper::check(const Credentials& credentials) const {
   Fields question{credentials.user, credentials.address};
   if (credentials.password) question.push_back(*credentials.password);
   for (const std::string& field : question)

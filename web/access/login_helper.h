@@ -15,7 +15,7 @@ class LoginHelper {
   static Result<LoginHelper> start(const std::function<Result<void>()>& prepare, const CheckAccount& check,
                                    Seconds patience = Seconds(30));
 
-  Result<std::string> check(const Credentials& credentials) const;  // A CheckAccount; safe from any thread.
+  Result<Account> check(const Credentials& credentials) const;  // A CheckAccount; safe from any thread.
   bool alive() const;
 
  private:

@@ -6,12 +6,12 @@
 
 namespace systole::web {
 
-std::pair<std::string, Login> Logins::begin(const std::string& user, const std::string& address, Time now) {
+std::pair<std::string, Login> Logins::begin(const Account& account, const std::string& address, Time now) {
   const std::string id = random_secret();
-  const Login login{user, address, random_secret(), now + lifetime_.absolute, now};
+  const Login login{account, address, random_secret(), now + lifetime_.absolute, now};
   const std::lock_guard lock(mutex_);
   drop_expired(now);
-  make_room_for(user);
+  make_room_for(account.name);
   by_digest_.emplace(digest_of(id), login);
   return {id, login};
 }
@@ -31,14 +31,30 @@ void Logins::end(const std::string& id) {
 
 void Logins::end_all_of(const std::string& user) {
   const std::lock_guard lock(mutex_);
-  std::erase_if(by_digest_, [&](const auto& entry) { return entry.second.user == user; });
+  std::erase_if(by_digest_, [&](const auto& entry) { return entry.second.account.name == user; });
+}
+
+bool Logins::update(const Account& account) {
+  const std::lock_guard lock(mutex_);
+  for (auto& [digest, login] : by_digest_)
+    if (login.account.name == account.name) login.account.identity = account.identity;
+  return std::erase_if(by_digest_, [&](const auto& entry) {
+           return entry.second.account.name == account.name && entry.second.account.stamp != account.stamp;
+         }) > 0;
+}
+
+std::optional<Account> Logins::account_of(const std::string& user) {
+  const std::lock_guard lock(mutex_);
+  for (const auto& [digest, login] : by_digest_)
+    if (login.account.name == user) return login.account;
+  return std::nullopt;
 }
 
 std::map<std::string, std::string> Logins::users(Time now) {
   const std::lock_guard lock(mutex_);
   drop_expired(now);
   std::map<std::string, std::string> names;
-  for (const auto& entry : by_digest_) names.emplace(entry.second.user, entry.second.address);
+  for (const auto& entry : by_digest_) names.emplace(entry.second.account.name, entry.second.address);
   return names;
 }
 
@@ -52,11 +68,11 @@ void Logins::drop_expired(Time now) {
 
 void Logins::make_room_for(const std::string& user) {
   const auto own = std::count_if(by_digest_.begin(), by_digest_.end(),
-                                 [&](const auto& entry) { return entry.second.user == user; });
+                                 [&](const auto& entry) { return entry.second.account.name == user; });
   const bool at_own_limit = static_cast<std::size_t>(own) >= kMostPerUser;
   if (!at_own_limit && by_digest_.size() < kMost) return;
   const auto rank = [&](const Login& login) {
-    return std::pair(at_own_limit && login.user != user, login.used);
+    return std::pair(at_own_limit && login.account.name != user, login.used);
   };
   by_digest_.erase(std::min_element(by_digest_.begin(), by_digest_.end(), [&](const auto& a, const auto& b) {
     return rank(a.second) < rank(b.second);

@@ -7,11 +7,13 @@
 #include <string>
 
 #include "base/time.h"
+#include "web/access/credentials.h"
 
 namespace systole::web {
 
 struct Login {
-  std::string user, address, csrf;
+  Account account;
+  std::string address, csrf;
   Time ends = {};  // Even if it is in use.
   Time used = {};
 };
@@ -28,11 +30,15 @@ class Logins {
   explicit Logins(LoginLifetime lifetime) : lifetime_(lifetime) {}
 
   // Returns the new session and its id, for the cookie. At a limit it replaces the one used longest ago.
-  std::pair<std::string, Login> begin(const std::string& user, const std::string& address, Time now);
+  std::pair<std::string, Login> begin(const Account& account, const std::string& address, Time now);
   // The session, if it has not ended. This counts as using it.
   std::optional<Login> use(const std::string& id, Time now);
   void end(const std::string& id);
   void end_all_of(const std::string& user);
+  // Takes over the account's groups, and ends the sessions that began with another password. True if one
+  // ended.
+  bool update(const Account& account);
+  std::optional<Account> account_of(const std::string& user);  // Nothing: the user has no session.
   std::map<std::string, std::string> users(Time now);  // Each with an address that it logged in from.
 
  private:

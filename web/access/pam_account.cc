@@ -10,8 +10,10 @@
 #include <thread>
 #include <vector>
 
+#include <shadow.h>
 #include "base/time.h"
 #include "web/access/privileges.h"
+#include "web/access/secret.h"
 
 namespace systole::web {
 namespace {
@@ -19,12 +21,13 @@ namespace {
 constexpr const char* kPamService = "systole-web";
 constexpr Seconds kRefusalTime{2};
 
-// The name of the account, if it is a member of haclient.
-Result<std::string> member_named(const std::string& user) {
+// The account, if it is a member of haclient.
+Result<Account> member_named(const std::string& user) {
   const passwd* account = ::getpwnam(user.c_str());
   // The name stays out of the log: it may be a password typed into the wrong field.
   if (account == nullptr) return fail(Errc::kDenied, "there is no account of that name");
   std::string name = account->pw_name;
+  const uid_t uid = account->pw_uid;
   const gid_t primary = account->pw_gid;
 
   int count = 0;
@@ -34,7 +37,14 @@ Result<std::string> member_named(const std::string& user) {
   const group* wanted = ::getgrnam(kClusterGroup);
   if (wanted == nullptr || std::find(groups.begin(), groups.end(), wanted->gr_gid) == groups.end())
     return fail(Errc::kDenied, "{} is not a member of {}", name, kClusterGroup);
-  return name;
+  // PAM's check of an account does not look at the lock that `passwd -l` puts before the hash.
+  const spwd* shadow = ::getspnam(name.c_str());
+  const std::string hash = shadow == nullptr || shadow->sp_pwdp == nullptr ? "" : shadow->sp_pwdp;
+  if (hash.starts_with('!') && hash.find('$') != std::string::npos)
+    return fail(Errc::kDenied, "the account of {} is locked", name);
+  return Account{name,
+                 digest_of(fmt::format("{} {} {}", uid, hash, shadow == nullptr ? 0 : shadow->sp_lstchg)),
+                 ipc::identity_of(uid, groups)};
 }
 
 // Answers each hidden prompt with the password. A visible prompt asks for something that we do not have.
@@ -51,7 +61,8 @@ int converse(int count, const pam_message** messages, pam_response** responses, 
 
 void skip_delay(int /*status*/, unsigned /*microseconds*/, void* /*data*/) {}
 
-Result<std::string> ask_pam(const std::string& name, const Credentials& credentials) {
+Result<Account> ask_pam(const Account& account, const Credentials& credentials) {
+  const std::string& name = account.name;
   std::string password = credentials.password.value_or("");
   const pam_conv conversation{converse, password.data()};
   pam_handle_t* pam = nullptr;
@@ -71,15 +82,15 @@ Result<std::string> ask_pam(const std::string& name, const Credentials& credenti
   ::pam_end(pam, status);
   if (status != PAM_SUCCESS)
     return fail(Errc::kDenied, "PAM refused the {} of {}: {}", subject, name, reason);
-  return name;
+  return account;
 }
 
 }  // namespace
 
 // Other accounts never reach PAM, so that the console cannot be used to guess root's password or to lock it.
-Result<std::string> check_with_pam(const Credentials& credentials) {
+Result<Account> check_with_pam(const Credentials& credentials) {
   const auto began = std::chrono::steady_clock::now();
-  auto name = member_named(credentials.user).and_then([&](const std::string& member) {
+  auto name = member_named(credentials.user).and_then([&](const Account& member) {
     return ask_pam(member, credentials);
   });
   if (!name && credentials.password) std::this_thread::sleep_until(began + kRefusalTime);

@@ -6,6 +6,6 @@
 namespace systole::web {
 
 // A CheckAccount. Every refusal of a password takes 2 s, whatever its reason.
-Result<std::string> check_with_pam(const Credentials& credentials);
+Result<Account> check_with_pam(const Credentials& credentials);
 
 }  // namespace systole::web

@@ -4,119 +4,25 @@
 
 #include "admin/language/xml.h"
 #include "admin/operations/operations.h"
-#include "web/api/configuration_text.h"
+#include "web/api/definition_actions.h"
 #include "web/api/equivalent_command.h"
-#include "web/api/resource_form.h"
 
 namespace systole::web {
 namespace {
 
-// The members of one request, and the configuration that they refer to.
-class ActionRequest {
- public:
-  ActionRequest(const Json& request, const cib::Document& document)
-      : members(request), live(document), configuration_(document.root()) {}
-
-  // Each is empty if the member is not given.
-  std::string resource() {
-    std::string id = members.word("resource");
-    if (!id.empty() && !configuration_.find_resource(id)) missing_ = configuration_.missing("resource", id);
-    return id;
-  }
-  std::string node() {
-    std::string name = members.word("node");
-    if (!name.empty() && !configuration_.find_node(name)) missing_ = configuration_.missing("node", name);
-    return configuration_.find_node(name) ? crm::object_id(configuration_.find_node(name)) : name;
-  }
-  std::string required_resource() { return members.require("resource"), resource(); }
-  std::string required_node() { return members.require("node"), node(); }
-
-  Result<void> finish() const {
-    if (auto wellformed = members.finish(); !wellformed) return wellformed;
-    if (!missing_.empty()) return fail(Errc::kInvalidConfig, "{}", missing_);
-    return {};
-  }
-
-  // `words` are those of the equivalent command; empty ones are left out.
-  Result<Action> action(crm::Operation operation, crm::Words words, crm::Scrutiny scrutiny = {}) const {
-    if (auto good = finish(); !good) return fail(good.error());
-    std::erase(words, "");
-    return Action{std::move(operation),
-                  [words](const cib::Document&, const Json&) { return command_line(words); }, scrutiny};
-  }
-
-  Members members;
-  const cib::Document& live;
-
- private:
-  crm::Configuration configuration_;
-  std::string missing_;
-};
-
-// As `crm configure edit` with an editor that produces `edited`.
-Result<Action> text_action(const cib::Document& live, const ConfigurationText& edited, bool force,
-                           bool from_form) {
-  auto edit = prepare_edit(live, edited);
-  if (!edit) return fail(edit.error());
-  if (from_form)
-    for (crm::Object& object : edit->read.objects)
-      object.line = 0;  // A form has no lines for messages to name.
-  return Action{std::move(*edit),
-                [force](const cib::Document& before, const Json& difference) {
-                  return edit_command(before, difference, force);
-                },
-                {force, true}};
+crm::Words resource_command(const char* verb, crm::Words ids) {
+  ids.insert(ids.begin(), {"resource", verb});
+  return ids;
 }
 
-Result<Action> read_create(ActionRequest& request) {
-  Members& members = request.members;
-  const std::string id = members.required_word("resource"), agent = members.required_word("agent");
-  const ResourceFields fields = ResourceFields::read(members);
-  const bool force = members.flag("force");
-  if (auto good = request.finish(); !good) return fail(good.error());
-  const auto definition = created_definition(request.live, id, agent, fields);
-  if (!definition) return fail(Errc::kInvalidConfig, "{}", definition.error().message);
-  auto action = text_action(request.live, {*definition, {}}, force, true);
-  if (action)
-    action->command = [force](const cib::Document& before, const Json& difference) {
-      return create_command(before, difference, force);
-    };
-  return action;
+Result<Action> read_meta(ActionRequest& request, const char* verb, const char* name, const char* value) {
+  const crm::Words ids = request.selection();
+  return request.action(crm::SetMeta{ids, name, value}, resource_command(verb, ids));
 }
 
-Result<Action> read_edit(ActionRequest& request) {
-  Members& members = request.members;
-  const std::string id = members.required_word("resource");
-  members.require("base");
-  const NamedValues base = members.values("base");
-  const ResourceFields fields = ResourceFields::read(members);
-  const bool force = members.flag("force");
-  if (auto good = request.finish(); !good) return fail(good.error());
-  const auto definition = edited_definition(request.live, id, fields);
-  if (!definition)
-    return fail(definition.error().code == Errc::kConflict ? Errc::kConflict : Errc::kInvalidConfig, "{}",
-                definition.error().message);
-  // A text deletes the objects of `base` that it lacks, but a form is about one resource only.
-  NamedValues own;
-  for (const crm::Object& object : crm::read_objects(*definition, false).objects)
-    if (const auto print = base.find(crm::describe(object.node())); print != base.end()) own.insert(*print);
-  return text_action(request.live, {*definition, own}, force, true);
-}
-
-Result<Action> read_text(ActionRequest& request) {
-  Members& members = request.members;
-  members.require("text");
-  members.require("base");
-  const ConfigurationText edited{members.text("text"), members.values("base")};
-  const bool force = members.flag("force");
-  if (auto good = request.finish(); !good) return fail(good.error());
-  return text_action(request.live, edited, force, false);
-}
-
-Result<Action> read_role(ActionRequest& request, bool start) {
-  const std::string id = request.required_resource();
-  return request.action(crm::SetMeta{{id}, "target-role", start ? "Started" : "Stopped"},
-                        {"resource", start ? "start" : "stop", id});
+Result<Action> read_restart(ActionRequest& request) {
+  const crm::Words ids = request.selection();
+  return request.action(crm::StopFirst{ids}, resource_command("restart", ids));
 }
 
 Result<Action> read_move(ActionRequest& request, bool ban) {
@@ -136,10 +42,11 @@ Result<Action> read_clear(ActionRequest& request) {
 }
 
 // The resource may be a deleted one that still has a history.
-Result<Action> read_cleanup(ActionRequest& request) {
+Result<Action> read_cleanup(ActionRequest& request, bool refresh) {
   if (request.members.has("node")) request.members.require("resource");
-  const cli::Cleanup what{request.members.word("resource"), request.node()};
-  return request.action(what, {"resource", "cleanup", what.resource, what.node});
+  const cli::Cleanup what{
+      .resource = request.members.word("resource"), .node = request.node(), .refresh = refresh};
+  return request.action(what, {"resource", refresh ? "refresh" : "cleanup", what.resource, what.node});
 }
 
 Result<Action> read_standby(ActionRequest& request, bool on) {
@@ -175,9 +82,29 @@ Result<Action> read_fence(ActionRequest& request) {
   return request.action(crm::Fence{node}, {"node", "fence", node});
 }
 
+Result<Action> read_confirm_off(ActionRequest& request) {
+  const std::string node = request.required_node();
+  return request.action(crm::ConfirmOff{node}, {"-F", "node", "clearstate", node});
+}
+
+template <typename Operation>
+Result<Action> read_dropped(ActionRequest& request, const char* verb) {
+  const std::string id = request.members.required_word("change");
+  return request.action(Operation{id}, {"history", verb, id});
+}
+
 Result<Action> read_delete(ActionRequest& request) {
-  const std::string id = request.required_resource();
-  return request.action(crm::Delete{{id}}, {"configure", "delete", id}, {.deep = true});
+  const bool of_resource = !request.members.has("object");
+  const std::string id = of_resource ? request.required_resource() : request.members.word("object");
+  if (!of_resource || !request.members.flag("stop"))
+    return request.action(crm::Delete{{id}}, {"configure", "delete", id}, {.deep = true});
+  auto action = request.action(crm::StopFirst{{id}, true}, {});
+  if (action)
+    action->command = [id](const cib::Document&, const Json&) {
+      return command_line({"-w", "resource", "stop", id}) + " && " +
+             command_line({"configure", "delete", id});
+    };
+  return action;
 }
 
 Result<Action> read_undo(ActionRequest& request) {
@@ -187,12 +114,18 @@ Result<Action> read_undo(ActionRequest& request) {
 
 using ActionReader = Result<Action> (*)(ActionRequest&);
 constexpr std::pair<std::string_view, ActionReader> kActions[] = {
-    {"start", [](ActionRequest& r) { return read_role(r, true); }},
-    {"stop", [](ActionRequest& r) { return read_role(r, false); }},
+    {"start", [](ActionRequest& r) { return read_meta(r, "start", "target-role", "Started"); }},
+    {"stop", [](ActionRequest& r) { return read_meta(r, "stop", "target-role", "Stopped"); }},
+    {"promote", [](ActionRequest& r) { return read_meta(r, "promote", "target-role", "Promoted"); }},
+    {"demote", [](ActionRequest& r) { return read_meta(r, "demote", "target-role", "Unpromoted"); }},
+    {"manage", [](ActionRequest& r) { return read_meta(r, "manage", "is-managed", "true"); }},
+    {"unmanage", [](ActionRequest& r) { return read_meta(r, "unmanage", "is-managed", "false"); }},
+    {"restart", read_restart},
     {"move", [](ActionRequest& r) { return read_move(r, false); }},
     {"ban", [](ActionRequest& r) { return read_move(r, true); }},
     {"clear", read_clear},
-    {"cleanup", read_cleanup},
+    {"cleanup", [](ActionRequest& r) { return read_cleanup(r, false); }},
+    {"refresh", [](ActionRequest& r) { return read_cleanup(r, true); }},
     {"standby", [](ActionRequest& r) { return read_standby(r, true); }},
     {"online", [](ActionRequest& r) { return read_standby(r, false); }},
     {"maintenance", read_maintenance},
@@ -204,12 +137,25 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
     {"delete", read_delete},
     {"text", read_text},
     {"undo", read_undo},
+    {"confirm-off", read_confirm_off},
+    {"reapply", [](ActionRequest& r) { return read_dropped<crm::Reapply>(r, "reapply"); }},
+    {"dismiss", [](ActionRequest& r) { return read_dropped<crm::Dismiss>(r, "dismiss"); }},
+    {"group", read_group},
+    {"members", read_members},
+    {"clone", read_clone},
+    {"location", read_location},
+    {"colocation", read_colocation},
+    {"order", read_order},
+    {"levels", read_levels},
+    {"properties", [](ActionRequest& r) { return read_values(r, crm::SetAttributes::Of::kCluster); }},
+    {"defaults", [](ActionRequest& r) { return read_values(r, crm::SetAttributes::Of::kResourceDefaults); }},
+    {"attributes", [](ActionRequest& r) { return read_values(r, crm::SetAttributes::Of::kNode); }},
 };
 
 }  // namespace
 
-Result<Action> read_action(const Json& request, const cib::Document& live) {
-  ActionRequest reader(request, live);
+Result<Action> read_action(const Json& request, const cib::Document& live, crm::Workspace& workspace) {
+  ActionRequest reader(request, live, workspace);
   const std::string name = reader.members.text("action");
   std::vector<std::string_view> names;
   for (const auto& [known, read] : kActions) {

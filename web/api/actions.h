@@ -14,10 +14,11 @@ struct Action {
   // The equivalent command line, given the change as masked_difference() has it.
   std::function<std::string(const cib::Document& before, const Json& difference)> command;
   crm::Scrutiny scrutiny = {};
+  std::optional<crm::Operation> then = {};  // In the same commit.
 };
 
 // `request` is the body without "token". Errors: kInvalidArgument if it is malformed; kInvalidConfig if it
 // names what `live` does not have; kConflict if it edits what someone else has changed.
-Result<Action> read_action(const Json& request, const cib::Document& live);
+Result<Action> read_action(const Json& request, const cib::Document& live, crm::Workspace& workspace);
 
 }  // namespace systole::web

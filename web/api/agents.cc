@@ -9,22 +9,6 @@
 namespace systole::web {
 namespace {
 
-Json parameters_json(const std::vector<crm::AgentParameter>& parameters) {
-  Json list = Json::array();
-  for (const crm::AgentParameter& parameter : parameters)
-    list.push_back({{"name", parameter.name},
-                    {"type", parameter.type.empty() ? "string" : parameter.type},
-                    {"required", parameter.required},
-                    {"unique", parameter.unique},
-                    {"deprecated", parameter.deprecated},
-                    {"secret", is_secret_name(parameter.name)},
-                    {"default", parameter.default_value},
-                    {"options", parameter.options},
-                    {"summary", parameter.shortdesc},
-                    {"description", parameter.longdesc}});
-  return list;
-}
-
 // What is worth configuring of the agent's advice. Two monitors must differ in their intervals.
 Json advised_operations(const crm::Agent& agent) {
   static const std::set<std::string> kConfigured = {"start", "stop", "monitor", "promote", "demote"};
@@ -81,6 +65,22 @@ Result<Json> agent_description(cli::Session& cluster, const std::string& name) {
               {"parameters", parameters_json(agent->parameters)},
               {"operations", advised_operations(*agent)},
               {"meta", parameters_json(crm::describe_options(cib::OptionScope::kResource, "").parameters)}};
+}
+
+Json parameters_json(const std::vector<crm::AgentParameter>& parameters) {
+  Json list = Json::array();
+  for (const crm::AgentParameter& parameter : parameters)
+    list.push_back({{"name", parameter.name},
+                    {"type", parameter.type.empty() ? "string" : parameter.type},
+                    {"required", parameter.required},
+                    {"unique", parameter.unique},
+                    {"deprecated", parameter.deprecated},
+                    {"secret", parameter.is_private || is_secret_name(parameter.name)},
+                    {"default", parameter.default_value},
+                    {"options", parameter.options},
+                    {"summary", parameter.shortdesc},
+                    {"description", parameter.longdesc}});
+  return list;
 }
 
 }  // namespace systole::web

@@ -2,10 +2,13 @@
 
 #include <algorithm>
 
+#include "admin/edit/configuration.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
+#include "base/text.h"
 #include "pengine/analysis/survey.h"
 #include "report/explain_text.h"
+#include "web/api/hidden_reasons.h"
 #include "web/api/mask.h"
 
 namespace systole::web {
@@ -96,47 +99,129 @@ Json fault_json(const pengine::Fault& fault) {
           {"text", pengine::fault_text(fault)}};
 }
 
-std::ptrdiff_t services_at_stake(const cib::Document& document, LocalTime now,
-                                 const pengine::Survey& survey) {
+Json explanation_json(const pengine::Explanation& explained) {
+  pugi::xml_document xml;
+  report::explanation_tree(explained, xml);
+  const pugi::xml_node tree = xml.first_child();
+
+  Json json{{"resource", explained.resource},
+            {"text", report::explanation_text(explained)},
+            {"complete", explained.complete},
+            {"predicted", true}};
+  Json& instances = json["instances"] = Json::array();
+  for (const pugi::xml_node instance : tree.children("instance"))
+    instances.push_back(instance_json(instance, explained, explained.instances[instances.size()]));
+  json["decisive"] = suggestions_json(tree, "decisive");
+  json["together"] = suggestions_json(tree, "together");
+  json["failures"] = children_json(tree, "failure", {"resource", "node", "text", "remedy"});
+  json["blocked"] = children_json(tree, "blocked", {"resource", "task", "node", "reason"});
+  json["actions"] = explained_actions_json(explained.actions, tree);
+  return json;
+}
+
+pengine::Survey shown_survey(const Sight& sight, LocalTime now) {
+  if (!sight.sees_states()) return {};
+  pengine::Survey survey = pengine::survey(sight.whole(), now, {.votes = cli::votes_of(sight.info())});
+  const auto is_hidden = [&](const std::string& service) {
+    return sight.hides(service.substr(0, service.find(' ')));
+  };
+  for (pengine::Casualty& casualty : survey.casualties) {
+    std::erase_if(casualty.lost, is_hidden);
+    pengine::Fault& fault = casualty.faults.front();
+    if (fault.kind != pengine::Fault::Kind::kNode && sight.hides(fault.name)) fault.name = Sight::kHidden;
+  }
+  std::erase_if(survey.casualties, [](const pengine::Casualty& casualty) {
+    return casualty.lost.empty() && casualty.unfenced.empty();
+  });
+  std::erase_if(survey.never_run, is_hidden);
+  std::erase_if(survey.assumptions, [&](const std::string& text) { return sight.is_revealing(text); });
+  return survey;
+}
+
+std::ptrdiff_t services_at_stake(const Sight& sight, LocalTime now, const pengine::Survey& survey) {
+  const cib::Document& document = sight.whole();
   const pengine::FencingPaths fencing(document);
   const std::set<std::string> idle(survey.never_run.begin(), survey.never_run.end());
   return std::ranges::count_if(pengine::services_of(document, now), [&](const pengine::Service& service) {
-    return !fencing.is_device(service.id) && !idle.contains(service.id);
+    return !fencing.is_device(service.id) && !idle.contains(service.id) && !sight.hides(service.id);
   });
 }
 
 }  // namespace
 
-Result<Json> explanation(cib::Document document, const cli::ClusterInfo& info, LocalTime now,
-                         const std::string& resource, const std::string& node) {
+Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& resource,
+                         const std::string& node) {
+  if (const crm::Configuration readable(sight.readable().root());
+      sight.restricted() && !readable.find_resource(resource.substr(0, resource.find(':'))))
+    return fail(Errc::kNotFound, "{}", readable.missing("resource", resource));
+  if (!sight.sees_states() || sight.hides(resource)) {
+    Json json = explanation_json({.resource = resource});
+    json.update({{"predicted", false}, {"text", "Your ACLs hide its state, so it cannot be explained"}});
+    return json;
+  }
+  cib::Document document = sight.whole().clone();
   Mask(document).hide_in_exit_reasons(document);
   auto explained =
       pengine::explain(document, now, resource, {.node = node, .max_trials = affordable_trials(document)});
-  if (!explained) return fail(explained.error());
-  cli::complete_quorum(explained->quorum, info);
-  if (info.partial_view) explained->actions.clear();
-  pugi::xml_document xml;
-  report::explanation_tree(*explained, xml);
-  const pugi::xml_node tree = xml.first_child();
-
-  Json json{{"resource", explained->resource},
-            {"text", report::explanation_text(*explained)},
-            {"complete", explained->complete},
-            {"predicted", !info.partial_view}};
-  Json& instances = json["instances"] = Json::array();
-  for (const pugi::xml_node instance : tree.children("instance"))
-    instances.push_back(instance_json(instance, *explained, explained->instances[instances.size()]));
-  json["decisive"] = suggestions_json(tree, "decisive");
-  json["together"] = suggestions_json(tree, "together");
-  json["failures"] = children_json(tree, "failure", {"resource", "node", "text", "remedy"});
-  json["blocked"] = children_json(tree, "blocked", {"resource", "task", "node", "reason"});
-  json["actions"] = explained_actions_json(explained->actions, tree);
-  return json;
+  if (!explained) return fail(Error{explained.error().code, sight.told(explained.error().message)});
+  cli::complete_quorum(explained->quorum, sight.info());
+  hide_reasons(sight, *explained);
+  return explanation_json(*explained);
 }
 
-Json single_failures(const cib::Document& document, LocalTime now, const cli::ClusterInfo& info) {
-  const pengine::Survey survey =
-      info.partial_view ? pengine::Survey() : pengine::survey(document, now, {.votes = cli::votes_of(info)});
+Result<Json> past_decision(crm::PastInput input, const std::string& resource) {
+  Mask mask(input.document);
+  mask.hide_in_exit_reasons(input.document);
+  Json transitions = Json::array();
+  const auto list = [&](pugi::xml_node saved) {
+    Json steps = Json::array();
+    for (const pugi::xml_node step : saved.children("decision"))
+      steps.push_back(mask.text(crm::join(split(step.attribute("text").value()), " ")));
+    transitions.push_back({{"time", saved.attribute("time").as_llong()},
+                           {"dc", saved.attribute("node").value()},
+                           {"input", saved.attribute("path").value()},
+                           {"trigger", mask.text(saved.attribute("trigger").value())},
+                           {"steps", steps}});
+  };
+  for (const pugi::xml_node earlier : input.tree.first_child().children("earlier-input")) list(earlier);
+  list(input.tree.first_child());
+  if (resource.empty()) return Json{{"transitions", transitions}};
+  return pengine::explain(input.document, input.at, resource,
+                          {.max_trials = affordable_trials(input.document)})
+      .map([&](const pengine::Explanation& explained) {
+        return Json{{"transitions", transitions}, {"explanation", explanation_json(explained)}};
+      });
+}
+
+Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::string>& events) {
+  if (!sight.sees_states())
+    return fail(Errc::kDenied, "Your ACLs hide the status section, so nothing can be predicted");
+  for (const std::string& event : events)
+    for (const std::string& word : split(event))
+      if (sight.info().find(word) == nullptr && sight.hides(word))
+        return fail(Errc::kNotFound, "{} does not exist, or you may not see it", word);
+  cib::Document document = sight.whole().clone();
+  Mask(document).hide_in_exit_reasons(document);
+  auto outcome = pengine::what_if(document, now, events, cli::votes_of(sight.info()));
+  if (!outcome) return fail(Error{outcome.error().code, sight.told(outcome.error().message)});
+  Json services = Json::array();
+  for (const pengine::ServiceOutcome& service : outcome->services)
+    if (!sight.hides(service.id))
+      services.push_back({{"id", service.id},
+                          {"fate", pengine::fate_name(service.fate)},
+                          {"before", service.before},
+                          {"after", service.after},
+                          {"promoted_before", service.promoted_before},
+                          {"promoted_after", service.promoted_after}});
+  for (auto* texts : {&outcome->dead_ends, &outcome->assumptions})
+    std::erase_if(*texts, [&](const std::string& text) { return sight.is_revealing(text); });
+  return Json{{"events", outcome->events},           {"services", services},
+              {"nodes", outcome->node_states},       {"dead_ends", outcome->dead_ends},
+              {"assumptions", outcome->assumptions}, {"settled", outcome->settled}};
+}
+
+Json single_failures(const Sight& sight, LocalTime now) {
+  const pengine::Survey survey = shown_survey(sight, now);
   Json casualties = Json::array(), harmless = Json::array();
   for (const pengine::Casualty& casualty : survey.casualties) {
     Json row = fault_json(casualty.faults.front());
@@ -144,10 +229,10 @@ Json single_failures(const cib::Document& document, LocalTime now, const cli::Cl
     row["unfenced"] = casualty.unfenced;
     casualties.push_back(std::move(row));
   }
-  for (const crm::NodeState& node : crm::node_states(document)) {
+  for (const crm::NodeState& node : crm::node_states(sight.whole())) {
     const pengine::Fault fault{pengine::Fault::Kind::kNode, node.name};
     const auto is_case = [&](const pengine::Casualty& casualty) { return casualty.faults.front() == fault; };
-    if (node.online && !info.partial_view && std::ranges::none_of(survey.casualties, is_case))
+    if (node.online && sight.sees_states() && std::ranges::none_of(survey.casualties, is_case))
       harmless.push_back(fault_json(fault));
   }
   return {{"nodes", survey.nodes},
@@ -157,9 +242,9 @@ Json single_failures(const cib::Document& document, LocalTime now, const cli::Cl
           {"not_running", survey.never_run},
           {"casualties", casualties},
           {"harmless", harmless},
-          {"predicted", !info.partial_view},
+          {"predicted", sight.sees_states()},
           {"assumptions", survey.assumptions},
-          {"running", services_at_stake(document, now, survey)}};
+          {"running", services_at_stake(sight, now, survey)}};
 }
 
 }  // namespace systole::web

@@ -1,17 +1,22 @@
-// Why a resource runs where it does, and what single failures would cost. Pure.
+// Why a resource runs where it does, and what failures would cost. Pure.
 #pragma once
 
-#include "base/local_time.h"
-#include "cib/document.h"
-#include "report/status/cluster_info.h"
+#include "admin/state/past_input.h"
 #include "web/api/json.h"
+#include "web/api/sight.h"
 
 namespace systole::web {
 
 // With a node, only why it does or does not run there. kNotFound.
-Result<Json> explanation(cib::Document document, const cli::ClusterInfo& info, LocalTime now,
-                         const std::string& resource, const std::string& node);
+Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& resource,
+                         const std::string& node);
 
-Json single_failures(const cib::Document& document, LocalTime now, const cli::ClusterInfo& info);
+// What the DC planned from a saved input. With a resource, also why.
+Result<Json> past_decision(crm::PastInput input, const std::string& resource);
+
+Json single_failures(const Sight& sight, LocalTime now);
+
+// `events` are those of `crm whatif`. kInvalidArgument, kNotFound, kDenied.
+Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::string>& events);
 
 }  // namespace systole::web

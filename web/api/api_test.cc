@@ -5,6 +5,7 @@
 #include "cli/crm/testing/cluster_test_support.h"
 #include "web/api/json.h"
 #include "web/api/routes.h"
+#include "web/testing/api_test_support.h"
 
 namespace systole::web {
 namespace {
@@ -14,88 +15,6 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::Not;
-
-std::string replaced(std::string text, std::string_view old, std::string_view with) {
-  const auto at = text.find(old);
-  EXPECT_NE(at, std::string::npos) << old << " is not in " << text;
-  return at == std::string::npos ? text : text.replace(at, old.size(), with);
-}
-
-Json item_with(const Json& list, const char* key, const std::string& value) {
-  for (const Json& item : list)
-    if (item.at(key) == value) return item;
-  return Json::object();
-}
-
-class ApiTest : public crm::ClusterShellTest {
- protected:
-  void SetUp() override {
-    ClusterShellTest::SetUp();
-    crm::write_agent(folder_ / "ocf/resource.d/heartbeat/Db",
-                     R"(<parameter name="host"/><parameter name="password"/><parameter name="url"/>)");
-    add_api_routes(routes_, paths_);
-    crm("configure\nprimitive web Dummy params fake=1 op monitor interval=10s\nlocation home web 10: "
-        "node1\n");
-    settle();
-  }
-
-  Json call(const Request& request, unsigned status) {
-    const Response response =
-        routes_.find(request.method, request.path)->handler(request, *cluster_.session(user_));
-    EXPECT_EQ(response.status, status) << request.path << " " << request.body << "\n" << response.body;
-    sent_ += response.body;
-    return Json::parse(response.body);
-  }
-  Json get(const std::string& name, NamedValues query = {}, unsigned status = 200) {
-    return call({.path = "/api/v1/" + name, .query = std::move(query), .user = user_}, status);
-  }
-  Json preview(const Json& action, unsigned status = 200) {
-    return call({.method = "POST", .path = "/api/v1/preview", .body = action.dump(), .user = user_}, status);
-  }
-  Json confirm(Json action, const Json& previewed, unsigned status = 200) {
-    action["token"] = previewed.value("token", "");
-    return call({.method = "POST", .path = "/api/v1/confirm", .body = action.dump(), .user = user_}, status);
-  }
-  Json act(const Json& action) {
-    Json previewed = preview(action);
-    confirm(action, previewed);
-    return previewed;
-  }
-  std::string refusal(const Json& action, unsigned status) { return preview(action, status)["error"].dump(); }
-
-  static std::vector<std::string> steps(const Json& previewed) {
-    std::vector<std::string> list;
-    for (const Json& step : previewed.value("transition", Json::array()))
-      list.push_back(fmt::format("{} {} {}>{}", step.value("action", ""), step.value("resource", ""),
-                                 step.value("from", ""), step.value("to", "")));
-    return list;
-  }
-  static Json text_edit(const Json& opened, std::string_view old, std::string_view with) {
-    return {{"action", "text"}, {"base", opened["base"]}, {"text", replaced(opened["text"], old, with)}};
-  }
-  Json row(const std::string& id) { return item_with(get("overview")["resources"], "id", id); }
-  std::string shown() { return crm("configure show"); }
-
-  // Lets a Unix shell read `command`, and runs the call of crm that it comes to.
-  void run_in_shell(const std::string& command) {
-    const auto ran = cli::run_isolated({"/bin/sh", "-c", "crm() { printf '%s\\0' \"$@\"; cat; }\n" + command},
-                                       {"PATH=/usr/bin:/bin"}, "", Seconds(30));
-    ASSERT_TRUE(ran);
-    cli::Context c = cluster_context();
-    c.environment["PATH"] = "/usr/bin:/bin";
-    std::string rest = ran->output;
-    for (auto end = rest.find('\0'); end != std::string::npos; end = rest.find('\0')) {
-      c.args.push_back(rest.substr(0, end));
-      rest.erase(0, end + 1);
-    }
-    console_.input_text = rest;
-    EXPECT_EQ(crm::crm_tool(c), 0) << command << "\n" << console_.all;
-  }
-
-  RouteTable routes_;
-  std::string user_ = "root";
-  std::string sent_;  // All bodies of responses.
-};
 
 TEST_F(ApiTest, OverviewHasOneRowForEachConfiguredResource) {
   crm("configure\nprimitive a Dummy description=\"<b>x</b>\"\nprimitive b Dummy meta "
@@ -545,21 +464,6 @@ TEST_F(ApiTest, AStoppedDeviceIsNotShownAsWorkingFencing) {
   EXPECT_THAT(get("overview")["warnings"].dump(), HasSubstr("device pdu is stopped"));
   for (const char* route : {"overview", "health"})
     EXPECT_EQ(item_with(get(route)["findings"], "kind", "unfenceable")["remedy"], "crm resource start pdu");
-}
-
-TEST_F(ApiTest, NothingIsPredictedFromAPartOfTheCluster) {
-  crm("configure\nprimitive shop Dummy\ncolocation c inf: shop web\nrole operator read cib write ref:web "
-      "deny ref:shop\nacl_target dave operator\nproperty enable-acl=true\n");
-  settle();
-  const Json stop{{"action", "stop"}, {"resource", "web"}};
-  EXPECT_EQ(preview(stop)["predicted"], true);
-  EXPECT_THAT(preview(stop)["warnings"].dump(), HasSubstr("shop will be stopped"));
-  user_ = "dave";
-  EXPECT_EQ(preview(stop)["predicted"], false);
-  EXPECT_THAT(preview(stop)["warnings"].dump(), HasSubstr("cannot be predicted"));
-  EXPECT_EQ(get("whatif")["predicted"], false);
-  EXPECT_EQ(get("overview")["resources"].size(), 1U) << "what is hidden is no orphan";
-  EXPECT_THAT(crm("whatif node1 dies", 1, "dave"), HasSubstr("cannot be predicted"));
 }
 
 }  // namespace

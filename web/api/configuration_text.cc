@@ -4,6 +4,7 @@
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
 #include "base/sha256.h"
+#include "base/text.h"
 #include "web/api/mask.h"
 
 namespace systole::web {
@@ -37,21 +38,50 @@ NamedValues statement_digests(const crm::ReadObjects& read) {
 }
 
 // A fingerprint is the digest of the masked statement, a full stop, and the digest of the passwords.
-NamedValues fingerprints(const crm::ReadObjects& shown, const ObjectsByKey& real) {
+NamedValues fingerprints(const crm::ReadObjects& shown, const ObjectsByKey& real,
+                         const SecretNames& declared) {
   NamedValues prints = statement_digests(shown);
   for (auto& [key, print] : prints)
     if (const auto object = real.find(key); object != real.end())
-      print += '.' + secrets_digest(object->second);
+      print += '.' + secrets_digest(object->second, declared);
   return prints;
 }
 
-Result<std::string> masked_text(const cib::Document& document, const std::string& id) {
-  const crm::WorkingCopy copy{cib::Document::empty(), Mask().masked(document)};
+Result<std::string> masked_text(const cib::Document& document, const std::string& id,
+                                const SecretNames& declared) {
+  const crm::WorkingCopy copy{cib::Document::empty(), Mask(declared).masked(document)};
   if (id.empty()) return crm::show_selection(copy, {}, true);
   const crm::Configuration configuration(copy.mine.root());
   const pugi::xml_node object = configuration.find(id);
   if (!object) return fail(Errc::kNotFound, "{}", configuration.missing("object", id));
   return crm::format_object(object, {crm::referenced_ids(configuration.node())}) + '\n';
+}
+
+// Reading a statement takes far more time and memory than its text. What the configuration has already is not
+// counted.
+Result<void> check_edited_extent(const std::string& present, const std::string& edited) {
+  const auto refuse = [](std::size_t most, const char* what) {
+    return fail(Errc::kInvalidArgument,
+                "One edit in the console may add or change at most {} {}; use crm configure load for more",
+                most, what);
+  };
+  constexpr std::ptrdiff_t kAddedLines = 10 * limits::kEditedStatements;
+  const auto lines = [](const std::string& text) {
+    return std::max(std::ranges::count(text, '\n'), std::ranges::count(text, '\r'));
+  };
+  if (edited.size() > present.size() + limits::kEditedBytes) return refuse(limits::kEditedBytes, "bytes");
+  if (lines(edited) > lines(present) + kAddedLines) return refuse(kAddedLines, "lines");
+  std::set<std::string> known;
+  for (crm::LogicalLine& line : crm::logical_lines(present)) known.insert(std::move(line.text));
+  std::size_t statements = 0, bytes = 0;
+  for (const crm::LogicalLine& line : crm::logical_lines(edited)) {
+    if (known.erase(line.text) > 0) continue;
+    if (++statements > limits::kEditedStatements) return refuse(limits::kEditedStatements, "statements");
+    if ((bytes += line.text.size()) > limits::kEditedBytes) return refuse(limits::kEditedBytes, "bytes");
+    if (split<std::string_view>(line.text, " \t<").size() > limits::kStatementWords)
+      return refuse(limits::kStatementWords, "words in one statement");
+  }
+  return {};
 }
 
 std::string value_or_empty(const NamedValues& values, const std::string& key) {
@@ -85,22 +115,25 @@ Result<std::set<std::string>> changed_by_others(const NamedValues& base, const N
 
 }  // namespace
 
-Result<ConfigurationText> configuration_text(const cib::Document& document, const std::string& id) {
-  auto text = masked_text(document, id);
+Result<ConfigurationText> configuration_text(const cib::Document& document, const std::string& id,
+                                             const SecretNames& declared) {
+  auto text = masked_text(document, id, declared);
   if (!text) return fail(text.error());
-  NamedValues base = fingerprints(crm::read_objects(*text, false), objects_by_key(document));
+  NamedValues base = fingerprints(crm::read_objects(*text, false), objects_by_key(document), declared);
   return ConfigurationText{std::move(*text), std::move(base)};
 }
 
-Result<crm::PutObjects> prepare_edit(const cib::Document& live, const ConfigurationText& edited) {
+Result<crm::PutObjects> prepare_edit(const cib::Document& live, const ConfigurationText& edited,
+                                     const SecretNames& declared) {
+  const auto present_text = masked_text(live, "", declared);
+  if (!present_text) return fail(present_text.error());
+  if (auto modest = check_edited_extent(*present_text, edited.text); !modest) return fail(modest.error());
   crm::PutObjects edit{crm::read_objects(edited.text, false)};
   if (!edit.read.errors.empty()) return edit;
-  const auto present_text = masked_text(live, "");
-  if (!present_text) return fail(present_text.error());
   crm::ReadObjects present = crm::read_objects(*present_text, false);
   const ObjectsByKey real = objects_by_key(live);
   const auto theirs =
-      changed_by_others(edited.base, statement_digests(edit.read), fingerprints(present, real));
+      changed_by_others(edited.base, statement_digests(edit.read), fingerprints(present, real, declared));
   if (!theirs) return fail(theirs.error());
 
   std::erase_if(edit.read.objects,
@@ -111,7 +144,8 @@ Result<crm::PutObjects> prepare_edit(const cib::Document& live, const Configurat
   }
   for (const crm::Object& object : edit.read.objects) {
     const auto old = real.find(key_of(object));
-    if (auto restored = restore_masked(object.node(), old == real.end() ? pugi::xml_node() : old->second);
+    if (auto restored =
+            restore_masked(object.node(), old == real.end() ? pugi::xml_node() : old->second, declared);
         !restored)
       return fail(restored.error());
   }

@@ -8,6 +8,7 @@
 #include "admin/language/comments.h"
 #include "admin/language/xml.h"
 #include "admin/operations/operations.h"
+#include "base/shell_quoted.h"
 
 namespace systole::web {
 namespace {
@@ -15,11 +16,8 @@ namespace {
 std::string shell_word(std::string_view word) {
   const auto equals = word.find('=');
   if (equals != std::string_view::npos && is_plain_word(word.substr(0, equals)))
-    return std::string(word.substr(0, equals + 1)) + shell_word(word.substr(equals + 1));
-  if (is_plain_word(word)) return std::string(word);
-  std::string quoted = "'";
-  for (const char c : word) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
-  return quoted + "'";
+    return std::string(word.substr(0, equals + 1)) + shell_quoted(word.substr(equals + 1));
+  return shell_quoted(word);
 }
 
 // The shell keeps the old value for a mask, or stores a mask within a value as it stands.
@@ -92,7 +90,9 @@ std::string create_command(const cib::Document& before, const Json& difference, 
   const std::string definition = difference.size() == 1 ? difference[0]["after"].get<std::string>() : "xml";
   const auto lines = crm::logical_lines(definition);
   auto words = crm::split_words(lines.size() == 1 ? lines[0].text : "xml");
-  if (!words || words->front() == "xml") return edit_command(before, difference, force);
+  // In its arguments, crm takes typographic quotes for a slip and removes them.
+  const bool is_ascii = std::ranges::all_of(definition, [](unsigned char c) { return c < 0x80; });
+  if (!words || words->front() == "xml" || !is_ascii) return edit_command(before, difference, force);
   words->insert(words->begin(), "configure");
   return with_mask_remark(command_line(*words, force));
 }

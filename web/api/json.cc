@@ -3,18 +3,38 @@
 #include <algorithm>
 #include <cctype>
 
+#include <fmt/ranges.h>
 #include "base/text.h"
+#include "web/http/limits.h"
 
 namespace systole::web {
 namespace {
 
-constexpr int kDeepestRequest = 8;
 constexpr std::size_t kQuotedName = 80;  // Bytes of a user's text in a message.
 
 bool is_word_sign(char c) {
   const auto byte = static_cast<unsigned char>(c);
   return byte >= 0x80 || std::isalnum(byte) != 0 ||
          std::string_view("_.:@+-").find(c) != std::string_view::npos;
+}
+
+// Before the parser allocates anything. It need not be exact for what is not JSON.
+Result<void> check_extent(std::string_view text) {
+  std::size_t depth = 0, values = 0;
+  bool in_string = false;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    const char c = text[at];
+    if (c == '\\') ++at;
+    if (c == '"') in_string = !in_string;
+    if (in_string) continue;
+    const bool opens = c == '[' || c == '{';
+    if ((c == ']' || c == '}') && depth > 0) --depth;
+    if (opens && ++depth > limits::kJsonDepth)
+      return fail(Errc::kInvalidArgument, "The request is nested deeper than {} levels", limits::kJsonDepth);
+    if ((opens || c == ',') && ++values > limits::kJsonValues)
+      return fail(Errc::kInvalidArgument, "The request has more than {} values", limits::kJsonValues);
+  }
+  return {};
 }
 
 bool is_control_sign(char c) {
@@ -28,14 +48,8 @@ std::string json_line(const Json& value) {
 }
 
 Result<Json> parse_request_body(const std::string& text) {
-  bool too_deep = false;
-  const auto limit_depth = [&](int depth, Json::parse_event_t, Json&) {
-    too_deep |= depth > kDeepestRequest;
-    return !too_deep;
-  };
-  Json body = Json::parse(text, limit_depth, false);
-  if (too_deep)
-    return fail(Errc::kInvalidArgument, "The request is nested deeper than {} levels", kDeepestRequest);
+  if (auto modest = check_extent(text); !modest) return fail(modest.error());
+  Json body = Json::parse(text, nullptr, false);
   if (!body.is_object()) return fail(Errc::kInvalidArgument, "The request's body is not a JSON object");
   return body;
 }
@@ -72,9 +86,9 @@ std::string Members::text(const std::string& key) {
   return value == nullptr ? "" : checked_text(key, *value);
 }
 
-std::string Members::word(const std::string& key) {
-  std::string value = text(key);
-  if (!has(key)) return value;
+std::string Members::word(const std::string& key) { return has(key) ? checked_word(key, text(key)) : ""; }
+
+std::string Members::checked_word(const std::string& key, std::string value) {
   std::string bare = value;
   std::erase_if(bare, [](char c) { return c == '[' || c == ']'; });  // Around an IPv6 address.
   if (is_plain_word(bare) && !value.starts_with('-')) return value;
@@ -106,15 +120,55 @@ NamedValues Members::checked_values(const std::string& key, const Json& object) 
   return found;
 }
 
-NamedValues Members::values(const std::string& key) {
+bool Members::is_within(const std::string& key, std::size_t items, std::size_t most) {
+  if (items > most) refuse(fmt::format("The member \"{}\" may have {} items", key, most));
+  return items <= most;
+}
+
+std::vector<std::string> Members::checked_words(const std::string& key, const Json& array) {
+  std::vector<std::string> list;
+  if (!array.is_array() || array.empty())
+    refuse(fmt::format("Name at least one in a list of \"{}\"", key));
+  else if (is_within(key, array.size(), limits::kListItems))
+    for (const Json& item : array) list.push_back(checked_word("name", checked_text(key, item)));
+  if (std::set(list.begin(), list.end()).size() < list.size())
+    refuse(fmt::format("A list of \"{}\" has a name twice", key));
+  return list;
+}
+
+std::vector<std::string> Members::required_words(const std::string& key) {
+  require(key);
+  const Json* array = take(key, Json::value_t::array, "an array");
+  return array == nullptr ? std::vector<std::string>() : checked_words(key, *array);
+}
+
+std::vector<std::vector<std::string>> Members::lists_of_words(const std::string& key, std::size_t most) {
+  std::vector<std::vector<std::string>> lists;
+  if (const Json* array = take(key, Json::value_t::array, "an array");
+      array != nullptr && is_within(key, array->size(), most))
+    for (const Json& item : *array) lists.push_back(checked_words(key, item));
+  return lists;
+}
+
+std::string Members::choice(const std::string& key, std::initializer_list<std::string_view> choices) {
+  std::string value = text(key);
+  if (has(key) && std::ranges::count(choices, value) == 0)
+    refuse(fmt::format("The member \"{}\" must be one of {}", key, fmt::join(choices, ", ")));
+  return value;
+}
+
+NamedValues Members::values(const std::string& key, std::size_t most) {
   const Json* object = take(key, Json::value_t::object, "an object");
-  return object == nullptr ? NamedValues{} : checked_values(key, *object);
+  return object == nullptr || !is_within(key, object->size(), most) ? NamedValues{}
+                                                                    : checked_values(key, *object);
 }
 
 std::vector<NamedValues> Members::list_of_values(const std::string& key) {
   std::vector<NamedValues> list;
-  if (const Json* array = take(key, Json::value_t::array, "an array"))
-    for (const Json& item : *array) list.push_back(checked_values(key, item));
+  if (const Json* array = take(key, Json::value_t::array, "an array");
+      array != nullptr && is_within(key, array->size(), limits::kListItems))
+    for (const Json& item : *array)
+      if (is_within(key, item.size(), limits::kListItems)) list.push_back(checked_values(key, item));
   return list;
 }
 

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/result.h"
+#include "web/http/limits.h"
 
 namespace systole::web {
 
@@ -18,7 +19,7 @@ using NamedValues = std::map<std::string, std::string>;
 // On one line. Bytes that are not UTF-8 become U+FFFD.
 std::string json_line(const Json& value);
 
-// kInvalidArgument unless `text` is a JSON object of modest depth.
+// kInvalidArgument unless `text` is a JSON object of modest depth and size.
 Result<Json> parse_request_body(const std::string& text);
 
 // Reads the members of a request. A getter returns an empty value for a faulty member; finish() then has the
@@ -35,7 +36,10 @@ class Members {
   std::string word(const std::string& key);
   std::string required_word(const std::string& key);
   bool flag(const std::string& key);
-  NamedValues values(const std::string& key);  // An object of strings.
+  std::string choice(const std::string& key, std::initializer_list<std::string_view> choices);
+  std::vector<std::string> required_words(const std::string& key);  // At least one, and none twice.
+  std::vector<std::vector<std::string>> lists_of_words(const std::string& key, std::size_t most);
+  NamedValues values(const std::string& key, std::size_t most = limits::kListItems);  // An object of strings.
   std::vector<NamedValues> list_of_values(const std::string& key);
 
   void refuse(std::string message);
@@ -44,6 +48,9 @@ class Members {
 
  private:
   const Json* take(const std::string& key, Json::value_t type, std::string_view expected);
+  bool is_within(const std::string& key, std::size_t items, std::size_t most);
+  std::string checked_word(const std::string& key, std::string value);
+  std::vector<std::string> checked_words(const std::string& key, const Json& array);
   NamedValues checked_values(const std::string& key, const Json& object);
   std::string checked_text(const std::string& key, const Json& value);
 

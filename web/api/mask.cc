@@ -7,6 +7,7 @@
 #include "admin/edit/fit.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
+#include "admin/session/workspace.h"
 #include "base/sha256.h"
 #include "web/api/json.h"
 
@@ -42,12 +43,12 @@ std::vector<MaskSlot> slots_of(pugi::xml_node object) {
 // One object in its masked form, without its members, and what the masks stand for.
 class MaskedObject {
  public:
-  explicit MaskedObject(pugi::xml_node real) {
+  MaskedObject(pugi::xml_node real, const SecretNames& declared) {
     if (!real) return;
     const pugi::xml_node plain = copies_.append_copy(real);
     crm::with_placeholders(plain);
     masked_ = copies_.append_copy(plain);
-    crm::Redactor().redact_tree(masked_);
+    crm::Redactor().declare(declared).redact_tree(masked_);
     const std::vector<MaskSlot> hidden = slots_of(masked_), shown = slots_of(plain);
     for (std::size_t i = 0; i < std::min(hidden.size(), shown.size()); ++i)
       if (hidden[i].is_masked()) secrets_[hidden[i].key()].push_back(shown[i].value());
@@ -62,12 +63,13 @@ class MaskedObject {
   std::map<std::string, std::vector<std::string>> secrets_;  // By MaskSlot::key(), in the object's order.
 };
 
-std::string masked_definition(pugi::xml_node object, const crm::FormatOptions& options) {
+std::string masked_definition(pugi::xml_node object, const crm::FormatOptions& options,
+                              const SecretNames& declared) {
   if (!object) return {};
   pugi::xml_document copy;
   // Some kinds are known by their section.
   const pugi::xml_node masked = copy.append_child(object.parent().name()).append_copy(object);
-  crm::Redactor().redact_tree(masked);
+  crm::Redactor().declare(declared).redact_tree(masked);
   return crm::format_object(masked, options);
 }
 
@@ -87,7 +89,7 @@ void Mask::hide_in_exit_reasons(cib::Document& document) {
   });
 }
 
-Json masked_difference(const cib::Document& before, const cib::Document& after) {
+Json masked_difference(const cib::Document& before, const cib::Document& after, const SecretNames& declared) {
   const crm::FormatOptions old_format{crm::referenced_ids(before.section("configuration"))},
       new_format{crm::referenced_ids(after.section("configuration"))};
   Json list = Json::array();
@@ -96,16 +98,16 @@ Json masked_difference(const cib::Document& before, const cib::Document& after) 
                     {"change", !change.old_node   ? "added"
                                : !change.new_node ? "removed"
                                                   : "changed"},
-                    {"before", masked_definition(change.old_node, old_format)},
-                    {"after", masked_definition(change.new_node, new_format)}});
+                    {"before", masked_definition(change.old_node, old_format, declared)},
+                    {"after", masked_definition(change.new_node, new_format, declared)}});
   return list;
 }
 
-Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real) {
+Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const SecretNames& declared) {
   std::vector<MaskSlot> slots = slots_of(edited);
   std::erase_if(slots, [](const MaskSlot& slot) { return !slot.is_masked(); });
   if (slots.empty()) return {};
-  const MaskedObject old(real);
+  const MaskedObject old(real, declared);
   // Several passwords of one name can be told apart only by their order, which an edit may have changed.
   const bool unchanged = real && crm::same_definition(edited, old.node());
   std::map<std::string, std::size_t> seen;
@@ -126,8 +128,8 @@ Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real) {
   return {};
 }
 
-std::string secrets_digest(pugi::xml_node real) {
-  const MaskedObject object(real);
+std::string secrets_digest(pugi::xml_node real, const SecretNames& declared) {
+  const MaskedObject object(real, declared);
   return object.secrets().empty() ? "" : salted_digest(json_line(object.secrets()));
 }
 
@@ -141,6 +143,11 @@ std::string salted_digest(std::string_view text) {
   sha.add(kSalt);
   sha.add(text);
   return hex(sha.finish()).substr(0, kDigits);
+}
+
+SecretNames declared_secrets(cli::Session& cluster, const cib::Document& document) {
+  cli::Context unused;
+  return crm::Workspace(unused, &cluster).private_parameters(document.section("resources"));
 }
 
 }  // namespace systole::web

@@ -1,17 +1,19 @@
-// Keeps passwords out of what the console sends, by the rules of `crm report`.
+// Keeps passwords out of what the console sends, by the rules of `crm report`. `declared` are the
+// parameters that the configured agents declare secret.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
 #include <string>
 
 #include "admin/edit/redactor.h"
+#include "admin/session/session.h"
 #include "cib/document.h"
 
 namespace systole::web {
 
 class Mask {
  public:
-  Mask() = default;
+  explicit Mask(const SecretNames& declared = {}) { redactor_.declare(declared); }
   explicit Mask(const cib::Document& document) { (void)masked(document); }
 
   // A copy without status and with ****** for each password, which text() hides from then on.
@@ -27,17 +29,21 @@ class Mask {
 
 // The objects that differ, as the member `difference` of a preview. A changed password shows as a changed
 // object.
-nlohmann::json masked_difference(const cib::Document& before, const cib::Document& after);
+nlohmann::json masked_difference(const cib::Document& before, const cib::Document& after,
+                                 const SecretNames& declared);
 
 // Puts the passwords of the object `real` back into `edited`, which was made from its masked form. `real` is
 // null for a new object. kInvalidConfig if a value is masked and it is not clear what it stands for.
-Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real);
+Result<void> restore_masked(pugi::xml_node edited, pugi::xml_node real, const SecretNames& declared);
 
 // A digest of the passwords in an object, without its members; empty if it has none.
-std::string secrets_digest(pugi::xml_node real);
+std::string secrets_digest(pugi::xml_node real, const SecretNames& declared);
 
 // A short digest for a client to send back. It is salted for this process, so it confirms no guessed
 // password.
 std::string salted_digest(std::string_view text);
+
+// What the agents of the resources in `document` declare secret.
+SecretNames declared_secrets(cli::Session& cluster, const cib::Document& document);
 
 }  // namespace systole::web

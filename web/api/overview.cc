@@ -4,7 +4,6 @@
 
 #include "admin/changes/forecast.h"
 #include "admin/findings/fence_events.h"
-#include "admin/findings/finding_json.h"
 #include "admin/findings/holdups.h"
 #include "admin/state/directors.h"
 #include "admin/state/running.h"
@@ -12,6 +11,7 @@
 #include "report/format/output.h"
 #include "report/status/cluster_view_parts.h"
 #include "report/status/fencing_words.h"
+#include "web/api/findings.h"
 #include "web/api/mask.h"
 #include "web/api/resource_rows.h"
 
@@ -166,27 +166,27 @@ std::vector<crm::DirectorResource> all_directors(const cib::Document& document) 
       .value_or(std::vector<crm::DirectorResource>{});
 }
 
-Json masked_findings(cli::Findings findings, Mask& mask) {
-  for (cli::Finding& finding : findings) finding.text = mask.text(std::move(finding.text));
-  return cli::findings_json(findings);
-}
-
-// What the scheduler takes for orphans is configured, and hidden from this user.
-void drop_orphans(std::vector<pengine::ResourceStatus>& resources) {
-  std::erase_if(resources, [](const pengine::ResourceStatus& resource) { return resource.orphaned; });
-  for (pengine::ResourceStatus& resource : resources) drop_orphans(resource.children);
+void add_unknown_states(const Sight& sight, Json& overview) {
+  for (const std::string& id : sight.unknown())
+    overview["resources"].push_back(
+        {{"id", id}, {"kind", "primitive"}, {"state", "unknown"}, {"on", Json::array()}});
+  if (sight.sees_states()) return;
+  pengine::ClusterStatus members;
+  for (const auto& node : sight.info().nodes)
+    members.nodes.push_back({.name = node.name, .online = node.member});
+  for (Json& node : overview["nodes"] = nodes_json(members, sight.info()))
+    node["state"] = node["text"] = "unknown";
 }
 
 Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
                    const pengine::ClusterStatus& status, Mask& mask) {
-  const cli::ClusterInfo& info = input.info;
+  const Sight& sight = input.sight;
+  const cli::ClusterInfo& info = sight.info();
   Json warnings = Json::array();
-  if (!crm::has_status(input.document))
-    warnings.push_back(
-        "Your ACLs hide the status section, so the states of nodes and resources are not real");
+  if (!sight.sees_states())
+    warnings.push_back("Your ACLs hide the status section, so the states of nodes and resources are unknown");
   else if (info.partial_view)
-    warnings.push_back(
-        "Your ACLs hide part of the cluster, so this page is incomplete and nothing is predicted");
+    warnings.push_back("Your ACLs hide part of the cluster, so this page is incomplete");
   constexpr std::size_t kMostShown = 5;
   std::size_t wrong = 0;
   for (const cli::Finding& finding : findings)
@@ -200,11 +200,10 @@ Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
   if (info.shutting_down) warnings.push_back(fmt::format("Node {} is shutting down", info.local_node));
   if (!info.device_problem.empty())
     warnings.push_back("The quorum device gives no vote: " + info.device_problem);
-  if (status.properties.fencing && !status.properties.can_fence && crm::has_status(input.document) &&
-      !info.partial_view)
+  if (status.properties.fencing && !status.properties.can_fence && sight.sees_states())
     warnings.push_back(
         "Fencing is enabled but no fencing device is configured, so resources are not started");
-  for (const cli::Finding& holdup : cli::holdup_findings(input.document))
+  for (const cli::Finding& holdup : cli::holdup_findings(sight.readable()))
     warnings.push_back(mask.text(holdup.text + ". " + holdup.remedy));
   for (const cli::FenceEvent& event : input.fencing) {
     if (event.pending()) warnings.push_back(fmt::format("The {}", cli::pending_text(event)));
@@ -218,71 +217,64 @@ Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
 
 }  // namespace
 
-Result<OverviewInput> read_overview_input(cli::Session& cluster) {
-  auto document = cluster.document();
-  if (!document) return fail(document.error());
-  auto info = cluster.info(true);
-  if (!info) return fail(info.error());
-  OverviewInput input{std::move(*document), std::move(*info)};
-  if (crm::has_status(input.document)) {
+Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight) {
+  OverviewInput input{std::move(sight)};
+  if (input.sight.sees_states()) {
     auto fencing = cluster.fence_history();
     if (!fencing && fencing.error().code != Errc::kDenied) return fail(fencing.error());
     if (fencing) input.fencing = std::move(*fencing);
   }
-  if (!input.info.partial_view)
+  if (!input.sight.restricted())
     input.dropped = cluster.dropped_changes({}).value_or(std::vector<cli::DroppedChange>());
   return input;
 }
 
 Json overview(const cli::Context& context, const OverviewInput& input) {
   const WallTime now = context.now();
-  pengine::ClusterStatus status = pengine::cluster_status(input.document, local_time(now));
-  if (input.info.partial_view) drop_orphans(status.resources);
-  cli::Findings findings = cli::check_health({.info = input.info,
-                                              .document = &input.document,
+  const Sight& sight = input.sight;
+  pengine::ClusterStatus status = pengine::cluster_status(sight.whole(), local_time(now));
+  cli::Findings findings = cli::check_health({.info = sight.unrestricted_info(),
+                                              .document = &sight.whole(),
                                               .status = &status,
                                               .fencing = input.fencing,
                                               .dropped = input.dropped,
                                               .now = now,
                                               .of_host = false});
+  findings = sight.shown(std::move(findings));
+  status = sight.shown(std::move(status));
   std::erase_if(findings, [](const cli::Finding& each) { return each.grade == cli::Finding::Grade::kGood; });
   Mask mask;
-  const cib::Document masked = mask.masked(input.document);
-  Json json{{"cluster", input.info.cluster_name},
-            {"version", cib::to_string(input.document.version())},
+  const cib::Document masked = mask.masked(sight.readable());
+  if (sight.restricted()) (void)mask.masked(sight.whole());
+  Json json{{"cluster", sight.info().cluster_name},
+            {"version", cib::to_string(sight.readable().version())},
             {"time", epoch_seconds(now)}};
-  json["partial_view"] = input.info.partial_view;
-  json["view"] = view_json(input.info);
+  json["partial_view"] = sight.info().partial_view;
+  json["view"] = view_json(sight.info());
   json["properties"] = properties_json(status.properties);
   if (std::ranges::count(findings, cli::Finding::Kind::kUnfenceable, &cli::Finding::kind) > 0)
     json["properties"]["can_fence"] = false;
-  json["nodes"] = nodes_json(status, input.info);
-  json["resources"] = resource_rows(status, masked);
-  json["failures"] = failures_json(input.document, status, mask);
+  json["nodes"] = nodes_json(status, sight.info());
+  json["resources"] = resource_rows(status, masked, findings);
+  add_unknown_states(sight, json);
+  json["failures"] = failures_json(sight.readable(), status, mask);
   json["fencing"] = fencing_json(input.fencing, mask);
-  json["links"] = links_json(input.info);
-  json["lvs"] = directors_json(context, all_directors(input.document), status, mask);
+  json["links"] = links_json(sight.info());
+  json["lvs"] = directors_json(context, all_directors(sight.readable()), status, mask);
   json["warnings"] = warnings_json(input, findings, status, mask);
-  json["findings"] = masked_findings(std::move(findings), mask);
+  json["findings"] = console_findings(std::move(findings), mask);
   return json;
 }
 
-Result<Json> health(const cli::Context& context, cli::Session& cluster) {
-  auto info = cluster.info(true);
-  if (!info) return fail(info.error());
-  return cluster.document().map([&](const cib::Document& document) {
-    Mask mask(document);
-    return Json{
-        {"findings",
-         masked_findings(cli::gather_health(context, cluster, std::move(*info), document, false), mask)}};
-  });
+cli::Findings health(const cli::Context& context, cli::Session& cluster, const Sight& sight) {
+  return sight.shown(cli::gather_health(context, cluster, sight.unrestricted_info(), sight.whole(), false));
 }
 
-Json load_balancers(const cli::Context& context, const cib::Document& document) {
-  const auto directors = all_directors(document);
+Json load_balancers(const cli::Context& context, const Sight& sight) {
+  const auto directors = all_directors(sight.readable());
   if (directors.empty()) return {{"directors", Json::array()}};
-  Mask mask(document);
-  const auto status = pengine::cluster_status(document, local_time(context.now()));
+  Mask mask(sight.whole());
+  const auto status = sight.shown(pengine::cluster_status(sight.whole(), local_time(context.now())));
   return {{"directors", directors_json(context, directors, status, mask)}};
 }
 

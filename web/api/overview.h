@@ -3,21 +3,22 @@
 
 #include "admin/session/context.h"
 #include "web/api/json.h"
+#include "web/api/sight.h"
 
 namespace systole::web {
 
 struct OverviewInput {
-  cib::Document document;
-  cli::ClusterInfo info;                 // With the ring.
+  Sight sight;                           // With the ring.
   std::vector<cli::FenceEvent> fencing;  // In any order.
   std::vector<cli::DroppedChange> dropped;
 };
-Result<OverviewInput> read_overview_input(cli::Session& cluster);
+Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight);
 
 // All members but `user`. Asks the load balancer's directors on this node, whose sockets `context` locates.
 Json overview(const cli::Context& context, const OverviewInput& input);
 
-Result<Json> health(const cli::Context& context, cli::Session& cluster);
-Json load_balancers(const cli::Context& context, const cib::Document& document);
+// With the slow checks.
+cli::Findings health(const cli::Context& context, cli::Session& cluster, const Sight& sight);
+Json load_balancers(const cli::Context& context, const Sight& sight);
 
 }  // namespace systole::web

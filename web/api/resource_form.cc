@@ -158,13 +158,17 @@ Result<std::string> filled_definition(pugi::xml_node resource, const crm::Config
 
 }  // namespace
 
-Result<Json> resource_form(const cib::Document& document, const std::string& id) {
-  const cib::Document masked = Mask().masked(document);
+Result<Json> resource_form(const cib::Document& document, const std::string& id,
+                           const SecretNames& declared) {
+  const cib::Document masked = Mask(declared).masked(document);
   const crm::Configuration configuration(masked.root());
   const pugi::xml_node resource = configuration.find_resource(id);
   if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
-  const auto text = configuration_text(document, crm::describe(resource));
+  const auto text = configuration_text(document, crm::describe(resource), declared);
   if (!text) return fail(text.error());
+  crm::Words members;
+  for (const pugi::xml_node part : crm::elements(resource))
+    if (crm::is_resource(part)) members.push_back(crm::object_id(part));
   std::vector<NamedValues> operations;
   for (const pugi::xml_node operation : resource.child("operations").children("op"))
     operations.push_back(operation_values(operation));
@@ -178,6 +182,7 @@ Result<Json> resource_form(const cib::Document& document, const std::string& id)
               {"parameters", form_values(form_set(resource, kParameterSet))},
               {"meta", form_values(form_set(resource, kMetaSet))},
               {"operations", operations},
+              {"members", members},
               {"complete", form_shows_all(resource)},
               {"text", text->text},
               {"base", text->base}};
@@ -203,12 +208,16 @@ Result<std::string> created_definition(const cib::Document& document, const std:
 }
 
 Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
-                                      const ResourceFields& fields) {
-  const cib::Document masked = Mask().masked(document);
+                                      const ResourceFields& fields, const SecretNames& declared) {
+  const cib::Document masked = Mask(declared).masked(document);
   const crm::Configuration configuration(masked.root());
   const pugi::xml_node resource = configuration.find_resource(id);
   if (!resource) return fail(Errc::kConflict, "Resource {} does not exist any more. Nothing was changed", id);
   return filled_definition(resource, configuration, fields);
+}
+
+NamedValues form_values_of(pugi::xml_node owner, const char* element) {
+  return form_values(form_set(owner, element));
 }
 
 }  // namespace systole::web

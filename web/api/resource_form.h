@@ -1,13 +1,14 @@
 // A resource as the fields of a form, and the definition that a filled form stands for. Pure.
 #pragma once
 
+#include "base/secrets.h"
 #include "cib/document.h"
 #include "web/api/json.h"
 
 namespace systole::web {
 
 // The answer of GET /api/v1/resource. kNotFound.
-Result<Json> resource_form(const cib::Document& document, const std::string& id);
+Result<Json> resource_form(const cib::Document& document, const std::string& id, const SecretNames& declared);
 
 // A field that is not given stays as it is.
 struct ResourceFields {
@@ -23,6 +24,9 @@ Result<std::string> created_definition(const cib::Document& document, const std:
                                        const std::string& agent, const ResourceFields& fields);
 // Passwords that the fields leave alone are masked in it.
 Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
-                                      const ResourceFields& fields);
+                                      const ResourceFields& fields, const SecretNames& declared);
+
+// The pairs that a form shows of the sets named `element`.
+NamedValues form_values_of(pugi::xml_node owner, const char* element);
 
 }  // namespace systole::web

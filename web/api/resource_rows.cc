@@ -41,6 +41,8 @@ struct ResourceRow {
   std::vector<const ResourceRow*> members;
   std::vector<std::pair<std::string, std::string>> on;  // Node and state.
   bool failed = false, blocked = false;                 // Also where it is not active.
+  bool works = false;                                   // An instance is active, and has not failed.
+  bool lacks_instance = false;
 
   void add_place(const std::string& node, const std::string& state) {
     const auto known = std::ranges::find_if(on, [&](const auto& place) { return place.first == node; });
@@ -61,6 +63,38 @@ struct ResourceRow {
     const auto runs = [](const ResourceRow* member) { return member->state() == "started"; };
     return std::ranges::all_of(members, runs) ? "started" : "partial";
   }
+};
+
+// What a row's state does not say.
+class RowConditions {
+ public:
+  RowConditions(const pengine::ClusterStatus& status, const cli::Findings& findings)
+      : node_is_down_(!std::ranges::all_of(status.nodes, &pengine::NodeStatus::online)) {
+    for (const cli::Finding& finding : findings) found_.emplace(finding.kind, finding.object);
+    for (const pengine::FailureStatus& failure : status.failures)
+      failed_.insert(failure.resource.substr(0, failure.resource.find(':')));
+  }
+
+  std::string_view of(const ResourceRow& row) const {
+    std::string_view worst;
+    for (const ResourceRow* member : row.members) {
+      const std::string_view own = of(*member);
+      if (own.empty() && !member->works) return {};
+      if (worst != kNoPrimary && !own.empty()) worst = own;
+    }
+    if (!row.members.empty() || !row.works || row.blocked || row.first->disabled) return worst;
+    if (found_.contains({cli::Finding::Kind::kNoPrimary, row.id})) return kNoPrimary;
+    const bool lost_instance =
+        row.state() == "failed" || (row.lacks_instance && (node_is_down_ || failed_.contains(row.id)));
+    return lost_instance || found_.contains({cli::Finding::Kind::kDegraded, row.id}) ? "degraded" : "";
+  }
+
+ private:
+  static constexpr std::string_view kNoPrimary = "no-primary";
+
+  bool node_is_down_;
+  std::set<std::pair<cli::Finding::Kind, std::string>> found_;
+  std::set<std::string> failed_;
 };
 
 class RowBuilder {
@@ -84,9 +118,12 @@ class RowBuilder {
                                                      : add(child, containers);
   }
 
-  Json rows() const {
+  Json rows(const RowConditions& conditions) const {
     Json list = Json::array();
-    for (const ResourceRow& row : rows_) list.push_back(row_json(row));
+    for (const ResourceRow& row : rows_) {
+      list.push_back(row_json(row));
+      if (const auto condition = conditions.of(row); !condition.empty()) list.back()["condition"] = condition;
+    }
     return list;
   }
 
@@ -104,6 +141,8 @@ class RowBuilder {
     for (ResourceRow* row : rows) {
       row->failed |= instance.failed;
       row->blocked |= instance.blocked;
+      row->works |= !state.empty() && more_urgent("failed", state);
+      row->lacks_instance |= state.empty() && !instance.orphaned;
       if (state.empty()) continue;
       for (const std::string& node : instance.nodes) row->add_place(node, state);
     }
@@ -147,10 +186,11 @@ class RowBuilder {
 
 }  // namespace
 
-Json resource_rows(const pengine::ClusterStatus& status, const cib::Document& masked) {
+Json resource_rows(const pengine::ClusterStatus& status, const cib::Document& masked,
+                   const cli::Findings& findings) {
   RowBuilder builder(masked);
   for (const ResourceStatus& resource : status.resources) builder.add(resource);
-  return builder.rows();
+  return builder.rows(RowConditions(status, findings));
 }
 
 }  // namespace systole::web

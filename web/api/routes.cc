@@ -1,14 +1,15 @@
 #include "web/api/routes.h"
 
-#include <mutex>
-
+#include "base/text.h"
 #include "web/api/agents.h"
 #include "web/api/analysis.h"
 #include "web/api/configuration_text.h"
 #include "web/api/constraint_graph.h"
+#include "web/api/findings.h"
 #include "web/api/overview.h"
 #include "web/api/preview.h"
 #include "web/api/resource_form.h"
+#include "web/api/settings.h"
 
 namespace systole::web {
 namespace {
@@ -39,42 +40,56 @@ Result<std::string> required_parameter(const Request& request, const std::string
 // The handlers, and the little that they keep between requests. Used by several threads at once.
 class Api {
  public:
-  explicit Api(const Paths& paths) : context_(cli::process_context(kClientName, {})) {
+  Api(const Paths& paths, Connect connect)
+      : context_(cli::process_context(kClientName, {})), connect_(std::move(connect)) {
     context_.paths = paths;
     context_.choice = {};  // CIB_file and CIB_shadow mean nothing to a server.
   }
 
   Result<Json> get_overview(const Request& request, cli::Session& cluster) {
-    return read_overview_input(cluster).map([&](const OverviewInput& input) {
+    auto seen = sight(request, cluster, true);
+    if (!seen) return fail(seen.error());
+    return read_overview_input(cluster, std::move(*seen)).map([&](const OverviewInput& input) {
       Json json = overview(context_, input);
-      json["user"] = {{"name", request.user}, {"read_only", input.info.read_only}};
+      json["user"] = {{"name", request.user}, {"read_only", input.sight.info().read_only}};
+      json["tasks"] = tasks_.list(request.identity.user);
       return json;
     });
   }
 
-  Result<Json> get_health(const Request&, cli::Session& cluster) { return health(context_, cluster); }
+  Result<Json> get_tasks(const Request& request, cli::Session&) {
+    return Json{{"tasks", tasks_.list(request.identity.user)}};
+  }
 
-  Result<Json> get_lvs(const Request&, cli::Session& cluster) {
-    return cluster.document().map(
-        [&](const cib::Document& document) { return load_balancers(context_, document); });
+  Result<Json> get_health(const Request& request, cli::Session& cluster) {
+    return sight(request, cluster, true).map([&](const Sight& seen) {
+      Mask mask(seen.whole());
+      return Json{{"findings", console_findings(health(context_, cluster, seen), mask)}};
+    });
+  }
+
+  Result<Json> get_lvs(const Request& request, cli::Session& cluster) {
+    return sight(request, cluster).map([&](const Sight& seen) { return load_balancers(context_, seen); });
+  }
+
+  Result<Json> get_settings(const Request&, cli::Session& cluster) {
+    return cluster.document().map(settings);
   }
 
   Result<Json> get_resource(const Request& request, cli::Session& cluster) {
     const auto id = required_parameter(request, "id");
     if (!id) return fail(id.error());
-    return read_configuration(cluster).and_then(
-        [&](const cib::Document& document) { return resource_form(document, *id); });
+    return read_configuration(cluster).and_then([&](const cib::Document& document) {
+      return resource_form(document, *id, declared_secrets(cluster, document));
+    });
   }
 
   Result<Json> get_explanation(const Request& request, cli::Session& cluster) {
     const auto id = required_parameter(request, "resource");
     if (!id) return fail(id.error());
-    auto document = cluster.document();
-    if (!document) return fail(document.error());
-    const auto info = cluster.info();
-    if (!info) return fail(info.error());
-    return explanation(std::move(*document), *info, local_time(context_.now()), *id,
-                       request.parameter("node"));
+    return sight(request, cluster).and_then([&](const Sight& seen) {
+      return explanation(seen, local_time(context_.now()), *id, request.parameter("node"));
+    });
   }
 
   Result<Json> get_constraints(const Request& request, cli::Session& cluster) {
@@ -88,18 +103,22 @@ class Api {
         [&](const cib::Document& document) { return constraint_graph(document, *id, depth); });
   }
 
-  // A survey of a large cluster takes seconds. One at a time leaves the other worker threads for the
-  // overview.
-  Result<Json> get_whatif(const Request&, cli::Session& cluster) {
-    constexpr Seconds kPatience{2};
-    const std::unique_lock turn(survey_mutex_, std::chrono::system_clock::now() + kPatience);
-    if (!turn)
-      return fail(Errc::kUnavailable,
-                  "The single failures are being worked out for another request; try again shortly");
-    const auto info = cluster.info();
-    if (!info) return fail(info.error());
-    return cluster.document().map([&](const cib::Document& document) {
-      return single_failures(document, local_time(context_.now()), *info);
+  Result<Json> get_whatif(const Request& request, cli::Session& cluster) {
+    return sight(request, cluster).map([&](const Sight& seen) {
+      return single_failures(seen, local_time(context_.now()));
+    });
+  }
+
+  Result<Json> get_scenario(const Request& request, cli::Session& cluster) {
+    constexpr std::size_t kMostEvents = 16;
+    const auto events = split(request.parameter("events"), ";");
+    if (events.empty() || events.size() > kMostEvents ||
+        request.parameter("events").size() > 128 * kMostEvents)
+      return fail(Errc::kInvalidArgument,
+                  "The query parameter \"events\" must have 1 to {} events, separated by semicolons",
+                  kMostEvents);
+    return sight(request, cluster).and_then([&](const Sight& seen) {
+      return scenario(seen, local_time(context_.now()), events);
     });
   }
 
@@ -114,26 +133,40 @@ class Api {
   Result<Json> get_configuration(const Request& request, cli::Session& cluster) {
     return read_configuration(cluster)
         .and_then([&](const cib::Document& document) {
-          return configuration_text(document, request.parameter("id"));
+          return configuration_text(document, request.parameter("id"), declared_secrets(cluster, document));
         })
-        .map([](const ConfigurationText& shown) {
-          return Json{{"text", shown.text}, {"base", shown.base}};
-        });
+        .map([](const ConfigurationText& shown) { return Json{{"text", shown.text}, {"base", shown.base}}; });
   }
 
   Result<Json> post_preview(const Request& request, cli::Session& cluster) {
-    return parse_request_body(request.body).and_then([&](const Json& body) {
-      return preview(context_, cluster, request.user, body);
+    return action_body(request, cluster).and_then([&](const Json& body) {
+      return preview({context_, cluster, request.identity, connect_}, body);
     });
   }
 
   Result<Json> post_confirm(const Request& request, cli::Session& cluster) {
-    return parse_request_body(request.body).and_then([&](const Json& body) {
-      return confirm(context_, cluster, request.user, body);
+    return action_body(request, cluster).and_then([&](const Json& body) {
+      return confirm({context_, cluster, request.identity, connect_}, body, tasks_);
     });
   }
 
  private:
+  Result<Sight> sight(const Request& request, cli::Session& cluster, bool ring = false) const {
+    return Sight::read(cluster, request.identity, connect_, ring);
+  }
+
+  // No work is spent on the body of a user who may change nothing.
+  Result<Json> action_body(const Request& request, cli::Session& cluster) const {
+    auto info = cluster.info();
+    if (info && !info->tells_view)
+      info = sight(request, cluster).map([](const Sight& seen) { return seen.info(); });
+    if (!info) return fail(info.error());
+    if (info->read_only)
+      return fail(Errc::kDenied, "Permission denied: user {} may not change any part of the CIB",
+                  request.user);
+    return parse_request_body(request.body);
+  }
+
   // Without the status, which is most of a large CIB.
   static Result<cib::Document> read_configuration(cli::Session& cluster) {
     return cluster.cib({.section = "configuration"}).and_then([](const std::string& xml) {
@@ -142,13 +175,14 @@ class Api {
   }
 
   cli::Context context_;
-  std::timed_mutex survey_mutex_;
+  Connect connect_;
+  Tasks tasks_;
 };
 
 }  // namespace
 
-void add_api_routes(RouteTable& routes, const Paths& paths) {
-  const auto api = std::make_shared<Api>(paths);
+void add_api_routes(RouteTable& routes, const Paths& paths, const Connect& connect) {
+  const auto api = std::make_shared<Api>(paths, connect);
   const auto add = [&](const char* method, const std::string& name,
                        Result<Json> (Api::*handler)(const Request&, cli::Session&),
                        std::vector<std::string> parameters = {}) {
@@ -165,6 +199,9 @@ void add_api_routes(RouteTable& routes, const Paths& paths) {
   add("GET", "explanation", &Api::get_explanation, {"resource", "node"});
   add("GET", "constraints", &Api::get_constraints, {"resource", "depth"});
   add("GET", "whatif", &Api::get_whatif);
+  add("GET", "scenario", &Api::get_scenario, {"events"});
+  add("GET", "settings", &Api::get_settings);
+  add("GET", "tasks", &Api::get_tasks);
   add("GET", "agents", &Api::get_agents);
   add("GET", "agent", &Api::get_agent, {"name"});
   add("GET", "configuration", &Api::get_configuration, {"id"});

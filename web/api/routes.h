@@ -6,6 +6,6 @@
 
 namespace systole::web {
 
-void add_api_routes(RouteTable& routes, const Paths& paths);
+void add_api_routes(RouteTable& routes, const Paths& paths, const Connect& connect);
 
 }  // namespace systole::web

@@ -50,14 +50,14 @@ Console::Console(ConsoleParts parts)
       site_(parts_.host_names),
       next_review_(parts_.now() + kReviewEvery),
       desk_(parts_.check_account, parts_.lifetime, parts_.now, parts_.log),
-      feed_([this](const std::string& user) { return overview_for(user); }),
-      workers_(limits::kWorkers, limits::kWaitingRequests) {
+      feed_([this](const std::string& user) { return overview_for(user); }) {
   // The console answers these itself.
   for (const char* path : {kLoginPath, kLogoutPath}) parts_.routes.add({"POST", path, nullptr});
   for (const char* path : {kSessionPath, kEventsPath}) parts_.routes.add({"GET", path, nullptr});
 }
 
-Admission Console::admit(const RequestHead& head) {
+Admission Console::admit(RequestHead head) {
+  head.address = client_name(client_address(head, parts_.trusted_proxies));
   if (auto refusal = site_.check_host(head)) return *refusal;
   auto target = parse_target(head.target);
   if (!target) return error_response(target.error());
@@ -86,15 +86,27 @@ Admission Console::admit_api(const RequestHead& head, Target target) {
                       desk_.log_in(head, body, exchange);
                     }};
   }
-  if (route->accepts_token && lower_case(head.header("authorization")).starts_with(kBearer))
+  // A proxy with a login of its own may add its token to the requests of a session.
+  if (lower_case(head.header("authorization")).starts_with(kBearer) &&
+      (route->accepts_token || !desk_.login_of(head)))
     return admit_with_token(head, *route, std::move(target));
   return admit_with_login(head, *route, std::move(target));
 }
 
 Admission Console::admit_with_token(const RequestHead& head, const Route& route, Target target) {
-  if (!same_secret(head.header("authorization").substr(kBearer.size()), parts_.metrics_token))
-    return token_needed("The token is not the one in systole-web's --metrics-token-file");
-  return on_workers(route, std::move(target), "");
+  const std::string token = head.header("authorization").substr(kBearer.size());
+  Request request{route.method, route.path, std::move(target.query)};
+  if (route.accepts_token && same_secret(token, parts_.metrics_token))
+    return on_workers(head, route, std::move(request));
+  request.user = parts_.token_user(token).value_or("");
+  if (request.user.empty())
+    return token_needed(
+        route.accepts_token
+            ? "The token is neither an API token nor the one in systole-web's --metrics-token-file"
+            : "This node has no such API token; it may have been revoked");
+  if (route.path == kSessionPath || route.path == kLogoutPath || route.path == kEventsPath)
+    return error_response(403, "forbidden", "This request needs a login, not an API token");
+  return on_workers(head, route, std::move(request));
 }
 
 Admission Console::admit_with_login(const RequestHead& head, const Route& route, Target target) {
@@ -114,20 +126,46 @@ Admission Console::admit_with_login(const RequestHead& head, const Route& route,
   }
   if (route.path == kEventsPath) {
     return Admitted{0, [this, head, login](const std::string&, const auto& exchange) {
-                      open_stream({head, login->user, exchange});
+                      open_stream({head, login->account.name, exchange});
                     }};
   }
-  return on_workers(route, std::move(target), login->user);
+  return on_workers(
+      head, route,
+      {route.method, route.path, std::move(target.query), {}, login->account.name, login->account.identity});
 }
 
-Admitted Console::on_workers(const Route& route, Target target, const std::string& user) {
-  Request request{route.method, route.path, std::move(target.query), {}, user};
-  auto serve = [this, &route, request](std::string body, const std::shared_ptr<Exchange>& exchange) mutable {
-    request.body = std::move(body);
-    auto job = [this, &route, whole = std::move(request), exchange] { exchange->respond(run(route, whole)); };
-    if (!workers_.submit(std::move(job))) exchange->respond(try_later("requests"));
+// The metrics token has workers of its own, so that no user can delay a scrape.
+Admission Console::on_workers(const RequestHead& head, const Route& route, Request request) {
+  const std::size_t limit = route.method == "GET" ? 0 : limits::kBodyBytes;
+  const std::size_t size = std::min(leading_number(head.header("content-length"), limit), limit);
+  const std::pair claims((request.user.empty() ? scrapes_ : requests_).claim(request.user),
+                         bodies_.claim(request.user, size));
+  if (!claims.first || !claims.second) return try_later("requests");
+  auto serve = [this, &route, whole = std::move(request), claims, address = head.address](
+                   std::string body, const std::shared_ptr<Exchange>& exchange) mutable {
+    whole.body = std::move(body);
+    const std::string user = whole.user;
+    (user.empty() ? scrapers_ : workers_)
+        .submit(user, [this, &route, asked = std::move(whole), claims, address, exchange] {
+          exchange->respond(!asked.user.empty() && asked.identity.user.empty()
+                                ? run_with_token(route, asked, address)
+                                : run(route, asked));
+        });
   };
-  return {route.method == "GET" ? 0 : limits::kBodyBytes, std::move(serve)};
+  return Admitted{limit, std::move(serve), true};
+}
+
+Response Console::run_with_token(const Route& route, Request request, const std::string& address) const {
+  const auto account = parts_.check_account({request.user, std::nullopt, address});
+  if (!account) {
+    parts_.log.notice("Refused an API token of {} from {}: {}", request.user, address,
+                      account.error().message);
+    return account.error().code == Errc::kDenied
+               ? token_needed("The token's account may not use the console; see the log of systole-web")
+               : error_response(account.error());
+  }
+  request.identity = account->identity;
+  return run(route, request);
 }
 
 Response Console::run(const Route& route, const Request& request) const {
@@ -139,10 +177,11 @@ Response Console::run(const Route& route, const Request& request) const {
   }
 }
 
-Response Console::overview_for(const std::string& user) const {
+Response Console::overview_for(const std::string& user) {
   const Route* route = parts_.routes.find("GET", kOverviewPath);
   if (route == nullptr) return error_response(404, "not_found", "There is no overview");
-  return run(*route, {"GET", kOverviewPath, {}, {}, user});
+  const auto account = desk_.account_of(user);
+  return account ? run(*route, {"GET", kOverviewPath, {}, {}, user, account->identity}) : not_logged_in();
 }
 
 void Console::open_stream(Stream stream) {

@@ -1,5 +1,5 @@
 // Console: decides what becomes of each request. Assets and the login are open to all; everything else needs
-// a session, or the metrics token where its route says so. Call it on the I/O thread only.
+// a session, an API token, or the metrics token where its route says so. Call it on the I/O thread only.
 #pragma once
 
 #include "web/console/feed.h"
@@ -24,14 +24,20 @@ struct ConsoleParts {
   std::vector<std::string> host_names = {};
   std::string metrics_token = {};  // Empty: there is none.
   LoginLifetime lifetime = {};
+  std::vector<std::string> trusted_proxies = {};
+  // The user for whom an API token stands.
+  std::function<std::optional<std::string>(std::string_view)> token_user = [](std::string_view) {
+    return std::nullopt;
+  };
 };
 
 class Console {
  public:
   explicit Console(ConsoleParts parts);
 
-  Admission admit(const RequestHead& head);  // An Application.
+  Admission admit(RequestHead head);         // An Application.
   void tick();                               // Once a second.
+  void review_accounts() { desk_.review_accounts(); }  // Besides once a minute.
   Feed& feed() { return feed_; }
 
  private:
@@ -44,9 +50,11 @@ class Console {
   Admission admit_api(const RequestHead& head, Target target);
   Admission admit_with_token(const RequestHead& head, const Route& route, Target target);
   Admission admit_with_login(const RequestHead& head, const Route& route, Target target);
-  Admitted on_workers(const Route& route, Target target, const std::string& user);
+  // Without an identity, the account of `request` is checked first.
+  Admission on_workers(const RequestHead& head, const Route& route, Request request);
+  Response run_with_token(const Route& route, Request request, const std::string& address) const;
   Response run(const Route& route, const Request& request) const;
-  Response overview_for(const std::string& user) const;
+  Response overview_for(const std::string& user);
   void open_stream(Stream stream);
   void end_streams_without_session();
 
@@ -56,7 +64,10 @@ class Console {
   Time next_review_;
   LoginDesk desk_;
   Feed feed_;
-  Workers workers_;
+  Quota requests_{limits::kRequests, limits::kRequestsPerUser},
+      bodies_{limits::kHeldBytes, limits::kHeldBytesPerUser};
+  Quota scrapes_{limits::kRequestsPerUser, limits::kRequestsPerUser};
+  Workers workers_{limits::kWorkers, limits::kWorkersPerUser}, scrapers_{2, 2};
 };
 
 }  // namespace systole::web

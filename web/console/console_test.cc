@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <deque>
+#include <latch>
 #include <nlohmann/json.hpp>
 
 namespace systole::web {
@@ -59,13 +60,14 @@ class WebConsole : public testing::Test {
     return {.routes = std::move(routes),
             .assets = {{"/", "text/html", "page"}},
             .run = [this](const Route&, const Request& request) -> Response {
+              if (request.body == "hang") released.wait();
               if (request.body == "throw") throw std::runtime_error("a secret");
               return {.body = fmt::format("{} sees {}", request.user, version.load())};
             },
-            .check_account = [this](const Credentials& credentials) -> Result<std::string> {
+            .check_account = [this](const Credentials& credentials) -> Result<Account> {
               if (expired || credentials.password.value_or("right") != "right")
                 return fail(Errc::kDenied, "refused");
-              return credentials.user;
+              return Account{credentials.user, "", {credentials.user}};
             },
             .now = [this] { return Time(Seconds(seconds.load())); },
             .metrics_token = "token",
@@ -94,6 +96,7 @@ class WebConsole : public testing::Test {
 
   std::atomic<int> seconds = 1, version = 1;
   std::atomic<bool> expired = false;
+  std::latch released{1};
   Console console{parts()};
 };
 
@@ -155,6 +158,16 @@ TEST_F(WebConsole, TheSessionsOfAnExpiredAccountEnd) {
   for (int round = 0; round < 6000 && ask("GET", "/api/v1/session", alice)->next().status == 200; ++round)
     std::this_thread::sleep_for(Milliseconds(10));
   EXPECT_EQ(ask("GET", "/api/v1/session", alice)->next().status, 401U);
+}
+
+TEST_F(WebConsole, OneUsersRequestsHoldUpNeitherOthersNorTheMetrics) {
+  Headers bob = log_in("bob");
+  bob["content-length"] = "4";
+  for (std::size_t i = 0; i < limits::kRequestsPerUser; ++i) ask("POST", "/api/v1/confirm", bob, "hang");
+  EXPECT_EQ(ask("GET", "/api/v1/overview", bob)->next().status, 503U);
+  EXPECT_EQ(ask("GET", "/api/v1/overview", log_in("alice"))->next().status, 200U);
+  EXPECT_EQ(ask("GET", "/metrics", {{"authorization", "Bearer token"}})->next().status, 200U);
+  released.count_down();
 }
 
 }  // namespace

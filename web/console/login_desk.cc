@@ -71,7 +71,7 @@ LoginDesk::LoginDesk(CheckAccount check, LoginLifetime lifetime, Now now, Logger
       log_(std::move(log)),
       logins_(lifetime),
       reviewer_(1, 1),
-      checkers_(limits::kLoginWorkers, limits::kWaitingLogins) {}
+      checkers_(limits::kLoginWorkers, limits::kLoginWorkersPerAddress) {}
 
 void LoginDesk::log_in(const RequestHead& head, const std::string& body,
                        const std::shared_ptr<Exchange>& exchange) {
@@ -80,8 +80,10 @@ void LoginDesk::log_in(const RequestHead& head, const std::string& body,
   if (const Seconds wait = throttle_.attempt(credentials->user, head.address, now_());
       wait != Seconds::zero())
     return exchange->respond(rate_limited(wait));
-  if (checkers_.submit([this, head, credentials, exchange] { exchange->respond(check(head, *credentials)); }))
-    return;
+  if (const Quota::Claim claim = checks_.claim(head.address))
+    return checkers_.submit(head.address, [this, head, credentials, exchange, claim] {
+      exchange->respond(check(head, *credentials));
+    });
   throttle_.refund(credentials->user, head.address);
   exchange->respond(try_later("logins"));
 }
@@ -100,8 +102,9 @@ Response LoginDesk::check(const RequestHead& head, const Credentials& credential
   }
   throttle_.refund(credentials.user, head.address);
   logins_.end(session_id(head));
+  logins_.update(*user);
   const auto [id, login] = logins_.begin(*user, head.address, now_());
-  log_.notice("{} logged in from {}", *user, head.address);
+  log_.notice("{} logged in from {}", user->name, head.address);
   Response response = describe(login);
   set_cookie(response, head, id);
   return response;
@@ -109,7 +112,7 @@ Response LoginDesk::check(const RequestHead& head, const Credentials& credential
 
 Response LoginDesk::log_out(const RequestHead& head, const Login& login) {
   logins_.end(session_id(head));
-  log_.notice("{} logged out", login.user);
+  log_.notice("{} logged out", login.account.name);
   Response response{200, kJsonType, "{}"};
   set_cookie(response, head, "");
   return response;
@@ -121,14 +124,18 @@ std::optional<Login> LoginDesk::login_of(const RequestHead& head) {
 
 Response LoginDesk::describe(const Login& login) const {
   const std::int64_t expires = epoch_seconds(std::chrono::system_clock::now() + (login.ends - now_()));
-  const nlohmann::json body = {{"user", login.user}, {"csrf", login.csrf}, {"expires", expires}};
+  const nlohmann::json body = {{"user", login.account.name}, {"csrf", login.csrf}, {"expires", expires}};
   return {200, kJsonType, body.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 
 void LoginDesk::review_accounts() {
-  reviewer_.submit([this] {
+  const Quota::Claim claim = reviews_.claim("");
+  if (!claim) return;
+  reviewer_.submit("", [this, claim] {
     for (const auto& [user, address] : logins_.users(now_())) {
       const auto account = check_({user, std::nullopt, address});
+      if (account && logins_.update(*account))
+        log_.notice("Ended the sessions of {}: the password has changed", user);
       if (account || account.error().code != Errc::kDenied) continue;
       log_.notice("Ended the sessions of {}: {}", user, account.error().message);
       logins_.end_all_of(user);

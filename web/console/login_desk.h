@@ -7,6 +7,8 @@
 #include "web/access/throttle.h"
 #include "web/console/workers.h"
 #include "web/http/exchange.h"
+#include "web/http/limits.h"
+#include "web/http/quota.h"
 
 namespace systole::web {
 
@@ -20,9 +22,10 @@ class LoginDesk {
   void log_in(const RequestHead& head, const std::string& body, const std::shared_ptr<Exchange>& exchange);
   Response log_out(const RequestHead& head, const Login& login);
   std::optional<Login> login_of(const RequestHead& head);  // Counts as using the session.
+  std::optional<Account> account_of(const std::string& user) { return logins_.account_of(user); }
   Response describe(const Login& login) const;
 
-  // In the background, ends the sessions of accounts that have expired, were deleted or have left haclient.
+  // In the background, ends the sessions of accounts that may no longer log in, or have a new password.
   void review_accounts();
 
  private:
@@ -33,6 +36,7 @@ class LoginDesk {
   const Logger log_;
   Logins logins_;
   Throttle throttle_;
+  Quota checks_{limits::kLogins, limits::kLoginsPerAddress}, reviews_{2, 2};
   Workers reviewer_, checkers_;  // Last, so that they end first.
 };
 

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 
 #include "admin/testing/fake_cluster.h"
+#include "web/history/change_summary.h"
 #include "web/history/routes.h"
 #include "web/history/timeline.h"
 

@@ -4,7 +4,11 @@
 
 #include "admin/changes/sides.h"
 #include "admin/state/figures.h"
+#include "admin/state/running.h"
 #include "base/text.h"
+#include "cib/document/values.h"
+#include "web/api/analysis.h"
+#include "web/history/incidents.h"
 #include "web/history/timeline.h"
 
 namespace systole::web {
@@ -82,14 +86,77 @@ Response get_availability(const Request& request, cli::Session& cluster) {
 Response get_history(const Request& request, cli::Session& cluster) {
   QueryReader query(request);
   const auto [since, until] = query.period();
-  const TimelineQuery wanted{since, until,
+  const TimelineQuery wanted{since,
+                             until,
                              static_cast<std::size_t>(query.number("limit", 1, kMostListed, kDefaultEvents)),
-                             request.parameter("kind"), request.parameter("resource")};
+                             request.parameter("kind"),
+                             request.parameter("resource"),
+                             request.parameter("search")};
   if (!wanted.kind.empty() && std::ranges::count(kEventKinds, wanted.kind) == 0)
     query.refuse("kind", fmt::format("one of {}", fmt::join(kEventKinds, ", ")));
   if (!query.outcome()) return error_response(query.outcome().error());
-  const auto events = timeline(cluster, wanted);
-  return events ? Response{.body = json_line(*events)} : error_response(events.error());
+  const auto page = timeline(cluster, wanted);
+  if (!page) return error_response(page.error());
+  Json events = Json::array();
+  for (const TimelineEvent& event : page->events) events.push_back(event.json());
+  return {.body = json_line({{"events", events}, {"more", page->more}, {"notes", page->notes}})};
+}
+
+std::set<std::string> unfenced_nodes(const cib::Document& document) {
+  std::set<std::string> nodes;
+  if (cib::is_true(cli::property(document, "stonith-enabled", "true")))
+    for (const crm::NodeState& node : crm::node_states(document))
+      if (node.lost) nodes.insert(node.name);
+  return nodes;
+}
+
+// Incidents are told whole, so the period selects among them, and does not cut them.
+Response get_incidents(const Request& request, cli::Session& cluster) {
+  constexpr std::size_t kMostEvents = 10'000, kMostIncidents = 50;
+  QueryReader query(request);
+  const auto [since, until] = query.period();
+  if (!query.outcome()) return error_response(query.outcome().error());
+  ipc::AvailabilityRequest question;
+  question.set_most_outages(kMostListed);
+  const auto record = crm::read_availability(cluster, question);
+  if (!record) return error_response(record.error());
+  auto page = timeline(cluster, {.limit = kMostEvents, .kind = "all"});
+  if (!page) return error_response(page.error());
+  const auto unfenced = cluster.document().map(unfenced_nodes);
+  if (!unfenced) return error_response(unfenced.error());
+  if (page->more)
+    page->notes.push_back(fmt::format(
+        "Only the newest {} events were read, so older incidents list only their outages.", kMostEvents));
+  Json listed = Json::array();
+  std::size_t matching = 0;
+  for (Json& incident : incidents(page->events, *record, *unfenced)) {
+    const bool in_period = (until == 0 || incident["begin"] <= crm::in_seconds(until)) &&
+                           (incident["end"].is_null() || incident["end"] >= crm::in_seconds(since));
+    if (in_period && matches_search(incident, request.parameter("search")) && ++matching <= kMostIncidents)
+      listed.push_back(std::move(incident));
+  }
+  return {.body = json_line(
+              {{"incidents", listed}, {"more", matching > kMostIncidents}, {"notes", page->notes}})};
+}
+
+Response get_decision(const Request& request, cli::Session& cluster) {
+  QueryReader query(request);
+  const std::int64_t at = query.time("at");
+  if (at == 0) query.refuse("at", "given");
+  if (!query.outcome()) return error_response(query.outcome().error());
+  constexpr std::int64_t kLatest =
+      std::chrono::duration_cast<Milliseconds>(WallTime::duration::max()).count();
+  const std::string resource = request.parameter("resource");
+  crm::Words notes;
+  auto decision =
+      crm::past_input(cluster, resource, WallTime(Milliseconds(std::min(at, kLatest))), notes)
+          .and_then([&](crm::PastInput input) { return past_decision(std::move(input), resource); });
+  if (!decision) {
+    notes.insert(notes.begin(), decision.error().message);
+    return error_response({decision.error().code, crm::join(notes, ". ")});
+  }
+  (*decision)["notes"] = notes;
+  return {.body = json_line(*decision)};
 }
 
 Response get_change(const Request& request, cli::Session& cluster) {
@@ -99,15 +166,20 @@ Response get_change(const Request& request, cli::Session& cluster) {
   if (!query.outcome()) return error_response(query.outcome().error());
   const auto sides = crm::sides_of(cluster, entry);
   if (!sides) return error_response(sides.error());
-  return {.body =
-              json_line({{"entry", entry}, {"difference", masked_difference(sides->before, sides->after)}})};
+  SecretNames declared = declared_secrets(cluster, sides->before);
+  declared.merge(declared_secrets(cluster, sides->after));
+  return {.body = json_line(
+              {{"entry", entry}, {"difference", masked_difference(sides->before, sides->after, declared)}})};
 }
 
 }  // namespace
 
 void add_history_routes(RouteTable& routes) {
   routes.add({"GET", "/api/v1/availability", get_availability, {"since", "until", "resource", "outages"}});
-  routes.add({"GET", "/api/v1/history", get_history, {"since", "until", "limit", "kind", "resource"}});
+  routes.add(
+      {"GET", "/api/v1/history", get_history, {"since", "until", "limit", "kind", "resource", "search"}});
+  routes.add({"GET", "/api/v1/incidents", get_incidents, {"since", "until", "search"}});
+  routes.add({"GET", "/api/v1/decision", get_decision, {"at", "resource"}});
   routes.add({"GET", "/api/v1/history/change", get_change, {"entry"}});
 }
 

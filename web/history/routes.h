@@ -1,4 +1,4 @@
-// GET /api/v1/availability, /api/v1/history and /api/v1/history/change (docs/reference/web-api.md).
+// The routes about the past: availability, history, incidents and decisions (docs/reference/web-api.md).
 #pragma once
 
 #include "web/http/route.h"

@@ -1,4 +1,4 @@
-// The timeline: configuration changes, failures, fencing and moves in one list.
+// The timeline: configuration changes, failures, fencing, moves, nodes, quorum and cleanups in one list.
 #pragma once
 
 #include <array>
@@ -9,23 +9,51 @@
 
 namespace systole::web {
 
-inline constexpr std::array<std::string_view, 4> kEventKinds = {"change", "failure", "fencing", "move"};
+// A request without a kind gets the first four, which are all that older clients know.
+inline constexpr std::array<std::string_view, 8> kEventKinds = {"change", "failure", "fencing", "move",
+                                                                "node",   "quorum",  "cleanup", "all"};
+
+struct TimelineEvent {
+  enum class What {
+    kChange,
+    kFailure,
+    kFencing,
+    kMove,
+    kNodeLost,
+    kNodeLeft,
+    kNodeJoined,
+    kQuorumLost,
+    kQuorumRegained,
+    kCleanup
+  };
+  What what = What::kChange;
+  std::int64_t at_ms = 0;
+  std::string text;
+  Json members = Json::object();  // Those of its kind.
+  std::string node = {}, resource = {};
+
+  std::string_view kind() const;
+  Json json() const;
+};
+
+struct TimelinePage {
+  std::vector<TimelineEvent> events;  // Newest first.
+  bool more = false;
+  std::vector<std::string> notes;
+};
+
+// Whether each word of `search` occurs in a string within `value`, in any case of letters.
+bool matches_search(const Json& value, const std::string& search);
 
 struct TimelineQuery {
   std::int64_t since_ms = 0, until_ms = 0;  // Unix time; 0: no limit.
   std::size_t limit = 100;
-  std::string kind = {}, resource = {};  // Empty: all.
+  std::string kind = {}, resource = {}, search = {};
 };
 
 // A source that the user may not read, or that the daemon is too old for, becomes a note.
-Result<Json> timeline(cli::Session& cluster, const TimelineQuery& query);
+Result<TimelinePage> timeline(cli::Session& cluster, const TimelineQuery& query);
 
 Result<Mask> read_mask(cli::Session& cluster);  // For the passwords that are configured now.
-
-struct PatchedObject {
-  std::string name;       // "primitive:web", "location:not-n2", "node:2"
-  std::string_view verb;  // "created", "changed" or "deleted"
-};
-std::vector<PatchedObject> patched_objects(const std::string& patch);  // Of a patch of the journal.
 
 }  // namespace systole::web

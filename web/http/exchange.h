@@ -13,7 +13,7 @@ struct RequestHead {
   std::string method = "GET";
   std::string target = "/";
   std::map<std::string, std::string> headers = {};  // By lower-case name; repeated ones are joined.
-  std::string address = {};  // The client's. For IPv6 its /64, which one client can have.
+  std::string address = {};                         // Of the connection's other end.
   bool tls = false;
 
   std::string header(const std::string& name) const {
@@ -45,6 +45,7 @@ class Exchange {
 struct Admitted {
   std::size_t body_limit = 0;
   std::function<void(std::string body, const std::shared_ptr<Exchange>& exchange)> serve;
+  bool authenticated = false;  // Otherwise its connection may be closed to make room for another.
 };
 using Admission = std::variant<Response, Admitted>;
 

@@ -77,5 +77,13 @@ TEST(Site, RefusesOtherOrigins) {
   EXPECT_FALSE(is_own_origin("", "cross-site"));
 }
 
+TEST(Proxies, OnlyWhatATrustedOneAppendsIsBelieved) {
+  const RequestHead head{.headers = {{"x-forwarded-for", "192.0.2.66, 2001:db8::7"}}, .address = "127.0.0.1"};
+  EXPECT_EQ(client_address(head, {}), "127.0.0.1");
+  EXPECT_EQ(client_address(head, {"127.0.0.2"}), "127.0.0.1");
+  EXPECT_EQ(client_name(client_address(head, {"127.0.0.1"})), "2001:db8::");
+  EXPECT_EQ(client_name("::ffff:192.0.2.1"), "192.0.2.1");
+}
+
 }  // namespace
 }  // namespace systole::web

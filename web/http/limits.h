@@ -21,9 +21,19 @@ inline constexpr std::size_t kConnectionsPerAddress =
 inline constexpr std::size_t kStreams = 200;
 inline constexpr std::size_t kStreamsPerUser = 100;
 
-inline constexpr std::size_t kWorkers = 4;
-inline constexpr std::size_t kWaitingRequests = 64;
-inline constexpr std::size_t kLoginWorkers = 4;
-inline constexpr std::size_t kWaitingLogins = 16;
+inline constexpr std::size_t kWorkers = 8, kWorkersPerUser = 3;
+// From the end of its header until it is answered.
+inline constexpr std::size_t kRequests = 256, kRequestsPerUser = 68;
+inline constexpr std::size_t kHeldBytes = 32 * kBodyBytes, kHeldBytesPerUser = 2 * kBodyBytes;
+inline constexpr std::size_t kTasks = 32, kTasksPerUser = 8;
+
+inline constexpr std::size_t kJsonDepth = 8, kJsonValues = 50'000;
+inline constexpr std::size_t kListItems =
+    200;  // Parameters, operations or resources in one member of a request.
+// Of the statements of a text that differ from the present configuration.
+inline constexpr std::size_t kEditedStatements = 5000, kEditedBytes = 512 << 10, kStatementWords = 1000;
+
+inline constexpr std::size_t kLoginWorkers = 4, kLoginWorkersPerAddress = 2;
+inline constexpr std::size_t kLogins = 80, kLoginsPerAddress = 20;  // Waiting, or being checked.
 
 }  // namespace systole::web::limits

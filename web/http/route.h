@@ -11,7 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include <memory>
 #include "base/result.h"
+#include "ipc/peer.h"
 
 namespace systole::cli {
 class Session;  // admin/session/session.h
@@ -29,6 +31,7 @@ struct Request {
   std::map<std::string, std::string> query = {};
   std::string body = {};
   std::string user = {};  // Who is logged in. Empty for the metrics token, which no ACL restricts.
+  ipc::Identity identity = {};  // Of that user.
 
   std::string parameter(const std::string& name) const;  // Empty if it was not given.
 };
@@ -47,6 +50,9 @@ Response error_response(const Error& error);  // With the status and code for it
 
 // `cluster` is this request's own connection to the local API, and acts as Request::user.
 using Handler = std::function<Response(const Request& request, cli::Session& cluster)>;
+
+// Opens a further connection to the local API. With an empty identity, no ACL restricts it.
+using Connect = std::function<std::unique_ptr<cli::Session>(const ipc::Identity&)>;
 
 struct Route {
   std::string method, path;

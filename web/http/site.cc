@@ -16,6 +16,13 @@ bool is_address_of(int family, const std::string& host) {
   return ::inet_pton(family, host.c_str(), &address) == 1;
 }
 
+// IPv4 is mapped into IPv6.
+std::optional<in6_addr> binary_address(const std::string& text) {
+  const std::string mapped = is_address_of(AF_INET, text) ? "::ffff:" + text : text.substr(0, text.find('%'));
+  in6_addr address{};
+  return ::inet_pton(AF_INET6, mapped.c_str(), &address) == 1 ? std::optional(address) : std::nullopt;
+}
+
 bool is_host_name(std::string_view host) {
   return !host.empty() && host.size() <= 253 &&
          host.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789.-_") == std::string_view::npos;
@@ -25,6 +32,28 @@ bool is_host_name(std::string_view host) {
 
 bool is_ip_address(const std::string& host) {
   return is_address_of(AF_INET, host) || is_address_of(AF_INET6, host);
+}
+
+std::string client_name(const std::string& address) {
+  auto binary = binary_address(address);
+  if (!binary) return address;
+  char text[INET6_ADDRSTRLEN] = {};
+  if (IN6_IS_ADDR_V4MAPPED(&*binary)) return ::inet_ntop(AF_INET, &binary->s6_addr[12], text, sizeof text);
+  if (!IN6_IS_ADDR_LOOPBACK(&*binary)) std::fill_n(&binary->s6_addr[8], 8, 0);
+  return ::inet_ntop(AF_INET6, &*binary, text, sizeof text);
+}
+
+std::string client_address(const RequestHead& head, const std::vector<std::string>& proxies) {
+  std::string address = head.address;
+  const auto is_sender = [&address](const std::string& proxy) {
+    const auto a = binary_address(proxy), b = binary_address(address);
+    return a && b && IN6_ARE_ADDR_EQUAL(&*a, &*b);
+  };
+  for (auto hops = split(head.header("x-forwarded-for"), ", "); !hops.empty(); hops.pop_back()) {
+    if (std::ranges::none_of(proxies, is_sender) || !is_ip_address(hops.back())) break;
+    address = hops.back();
+  }
+  return address;
 }
 
 std::optional<Authority> parse_authority(std::string_view text) {
@@ -70,7 +99,13 @@ std::optional<Response> Site::check_origin(const RequestHead& head) {
   // A plain connection comes from https too, if a proxy on this host does the TLS.
   const bool own_origin =
       origin.empty() || origin == "https://" + host || (!head.tls && origin == "http://" + host);
-  if (own_origin && (site.empty() || site == "same-origin" || site == "none")) return {};
+  if (!own_origin)
+    return error_response(403, "cross_site",
+                          fmt::format("Requests from other sites are refused: this one has Origin {} and "
+                                      "Host {}. A reverse proxy must pass "
+                                      "Host unchanged, with its port",
+                                      origin, host));
+  if (site.empty() || site == "same-origin" || site == "none") return {};
   return error_response(403, "cross_site", "Requests from other sites are refused");
 }
 

@@ -14,6 +14,10 @@ struct Authority {
 };
 std::optional<Authority> parse_authority(std::string_view text);
 bool is_ip_address(const std::string& host);
+// What limits are counted by: the address, or for IPv6 its /64, which one client can have.
+std::string client_name(const std::string& address);
+// The client's address. Of X-Forwarded-For only what one of the `proxies` has appended is believed.
+std::string client_address(const RequestHead& head, const std::vector<std::string>& proxies);
 
 class Site {
  public:

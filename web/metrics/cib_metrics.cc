@@ -34,8 +34,10 @@ double with_infinity(double score) {
 
 std::string without_instance(const std::string& id) { return id.substr(0, id.rfind(':')); }
 
-std::string role_label(std::string_view role) {
-  return role == "Promoted" ? "master" : role == "Unpromoted" ? "slave" : lower_case(role);
+std::string role_label(std::string_view role, RoleNames roles) {
+  if (role == "Promoted" || role == "Master") return roles == RoleNames::kMaster ? "master" : "promoted";
+  if (role == "Unpromoted" || role == "Slave") return roles == RoleNames::kMaster ? "slave" : "unpromoted";
+  return lower_case(role);
 }
 
 void collect_nodes(Exposition& out, const pengine::ClusterStatus& status) {
@@ -61,9 +63,10 @@ using FailCounts = std::map<std::pair<std::string, std::string>, double>;
 
 class ResourceLines {
  public:
-  ResourceLines(Exposition& out, FailCounts& counts)
+  ResourceLines(Exposition& out, FailCounts& counts, RoleNames roles)
       : metric_(out.gauge("ha_cluster_pacemaker_resources", "1 if the resource has this status.")),
-        counts_(counts) {}
+        counts_(counts),
+        roles_(roles) {}
 
   void add(const ResourceStatus& resource, const std::string& group, const std::string& clone) {
     const std::string id = without_instance(resource.id);
@@ -80,7 +83,7 @@ class ResourceLines {
               const std::string& node) {
     const std::string& id = resource.shown_id.empty() ? resource.id : resource.shown_id;
     const bool changing = !resource.pending.empty() && resource.pending != "Monitoring";
-    const std::string role = role_label(changing ? resource.pending : resource.role);
+    const std::string role = role_label(changing ? resource.pending : resource.role, roles_);
     if (!node.empty()) counts_.try_emplace({node, id}, 0);
     for (const auto& [name, holds] :
          std::initializer_list<std::pair<const char*, bool>>{{"active", resource.active()},
@@ -101,6 +104,7 @@ class ResourceLines {
 
   Metric& metric_;
   FailCounts& counts_;
+  RoleNames roles_;
 };
 
 void collect_attributes(Exposition& out, const cib::Document& document, FailCounts& counts) {
@@ -148,18 +152,19 @@ void collect_failures(Exposition& out, const cib::Document& document, const Fail
   }
 }
 
-void collect_locations(Exposition& out, const cib::Document& document) {
+void collect_locations(Exposition& out, const cib::Document& document, RoleNames roles) {
   Metric& metric =
       out.gauge("ha_cluster_pacemaker_location_constraints", "The score of a location constraint.");
   for (const pugi::xml_node location : document.section("constraints").children("rsc_location")) {
     const pugi::xml_node scored = location.attribute("score") ? location : location.child("rule");
     const pugi::xml_node named = scored.find_child_by_attribute("expression", "attribute", "#uname");
     const bool on_one_node = std::string_view(named.attribute("operation").value()) == "eq";
-    metric.add({{"constraint", location.attribute("id").value()},
-                {"node", on_one_node ? named.attribute("value").value() : location.attribute("node").value()},
-                {"resource", location.attribute("rsc").as_string(location.attribute("rsc-pattern").value())},
-                {"role", role_label(scored.attribute("role").as_string(location.attribute("role").value()))}},
-               with_infinity(score_value(scored.attribute("score").value())));
+    metric.add(
+        {{"constraint", location.attribute("id").value()},
+         {"node", on_one_node ? named.attribute("value").value() : location.attribute("node").value()},
+         {"resource", location.attribute("rsc").as_string(location.attribute("rsc-pattern").value())},
+         {"role", role_label(scored.attribute("role").as_string(location.attribute("role").value()), roles)}},
+        with_infinity(score_value(scored.attribute("score").value())));
   }
 }
 
@@ -173,22 +178,22 @@ void collect_settings(Exposition& out, const cib::Document& document,
         .add({}, static_cast<double>(::timegm(&written)));
   out.gauge("ha_cluster_pacemaker_stonith_enabled", "1 if fencing is enabled.")
       .add_flag({}, properties.fencing);
-  out.gauge("systole_maintenance_mode", "1 if the cluster is in maintenance mode.")
-      .add_flag({}, properties.maintenance);
+  for (const char* name : {"systole_maintenance_mode", "ha_cluster_pacemaker_maintenance_mode_enabled"})
+    out.gauge(name, "1 if the cluster is in maintenance mode.").add_flag({}, properties.maintenance);
 }
 
 }  // namespace
 
-void collect_cib(Exposition& out, const cib::Document& document, LocalTime now) {
-  const pengine::ClusterStatus status = pengine::cluster_status(document, now);
+void collect_cib(Exposition& out, const cib::Document& document, const pengine::ClusterStatus& status,
+                 RoleNames roles) {
   collect_settings(out, document, status.properties);
   collect_nodes(out, status);
   FailCounts counts;
-  ResourceLines lines(out, counts);
+  ResourceLines lines(out, counts, roles);
   for (const ResourceStatus& resource : status.resources) lines.add(resource, "", "");
   collect_attributes(out, document, counts);
   collect_failures(out, document, counts);
-  collect_locations(out, document);
+  collect_locations(out, document, roles);
 }
 
 }  // namespace systole::web

@@ -5,6 +5,7 @@
 
 #include "admin/findings/finding.h"
 #include "base/local_time.h"
+#include "pengine/analysis/cluster_status.h"
 #include "report/status/cluster_info.h"
 #include "web/metrics/exposition.h"
 
@@ -14,7 +15,11 @@ class Availability;  // ipc/systole.pb.h
 
 namespace systole::web {
 
-void collect_cib(Exposition& out, const cib::Document& document, LocalTime now);
+// ha_cluster_exporter passes on the names that Pacemaker uses, which changed in version 2.1.
+enum class RoleNames { kMaster, kPromoted };
+
+void collect_cib(Exposition& out, const cib::Document& document, const pengine::ClusterStatus& status,
+                 RoleNames roles = RoleNames::kMaster);
 void collect_quorum(Exposition& out, const cli::ClusterInfo& info);
 void collect_ring(Exposition& out, const cli::ClusterInfo& info);
 void collect_fencing(Exposition& out, const std::vector<cli::FenceEvent>& history);

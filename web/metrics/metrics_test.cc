@@ -38,7 +38,7 @@ TEST(Metrics, OfTheCib) {
     </node_state></status></cib>)");
   ASSERT_TRUE(document);
   Exposition out;
-  collect_cib(out, *document, {});
+  collect_cib(out, *document, pengine::cluster_status(*document, {}));
   expect_samples(
       out,
       {"ha_cluster_pacemaker_config_last_change 1772323205",

@@ -28,7 +28,11 @@ class Scrape {
   Metric& duration_ = out_.gauge("ha_cluster_scrape_duration_seconds", "The time that the collector took.");
 };
 
-Response get_metrics(const cli::Context& context, cli::Session& cluster) {
+Response get_metrics(const cli::Context& context, const Connect& connect, const Request& request,
+                     cli::Session& cluster) {
+  const std::string roles = request.parameter("roles");
+  if (request.query.contains("roles") && roles != "master" && roles != "promoted")
+    return error_response(400, "invalid", "The query parameter \"roles\" must be master or promoted");
   Scrape scrape;
   Result<cli::ClusterInfo> info = fail(Error{});
   scrape.run("corosync", [&](Exposition& out) {
@@ -42,11 +46,14 @@ Response get_metrics(const cli::Context& context, cli::Session& cluster) {
   if (!info && info.error().code == Errc::kDenied) return error_response(info.error());
   // A daemon that does not answer is not waited for again.
   const Result<void> answers = info.map([](const cli::ClusterInfo&) {});
-  Result<cib::Document> document = fail(Error{});
+  Result<Sight> sight = fail(Error{});
   scrape.run("pacemaker", [&](Exposition& out) {
-    if (answers) document = cluster.document();
-    return document.map(
-        [&](const cib::Document& read) { collect_cib(out, read, local_time(context.now())); });
+    if (answers) sight = Sight::read(cluster, request.identity, connect, true);
+    return sight.map([&](const Sight& read) {
+      collect_cib(out, read.readable(),
+                  read.shown(pengine::cluster_status(read.whole(), local_time(context.now()))),
+                  roles == "promoted" ? RoleNames::kPromoted : RoleNames::kMaster);
+    });
   });
   scrape.run("fencing", [&](Exposition& out) {
     return answers.and_then([&] { return cluster.fence_history(); }).map([&out](const auto& events) {
@@ -58,23 +65,23 @@ Response get_metrics(const cli::Context& context, cli::Session& cluster) {
         .map([&out](const auto& record) { collect_availability(out, record); });
   });
   scrape.run("health", [&](Exposition& out) {
-    return document.map([&](const cib::Document& read) {
-      collect_findings(out, cli::gather_health(context, cluster, *info, read, false));
-    });
+    return sight.map([&](const Sight& read) { collect_findings(out, health(context, cluster, read)); });
   });
   scrape.run("lvs", [&](Exposition& out) {
-    return document.map(
-        [&](const cib::Document& read) { collect_lvs(out, load_balancers(context, read)["directors"]); });
+    return sight.map(
+        [&](const Sight& read) { collect_lvs(out, load_balancers(context, read)["directors"]); });
   });
   return {.type = kExpositionType, .body = scrape.text()};
 }
 
 }  // namespace
 
-void add_metrics_routes(RouteTable& routes) {
-  const auto handler = [context = cli::process_context(kClientName, {})](
-                           const Request&, cli::Session& cluster) { return get_metrics(context, cluster); };
-  routes.add({"GET", "/metrics", handler, {}, true});
+void add_metrics_routes(RouteTable& routes, const Connect& connect) {
+  const auto handler = [context = cli::process_context(kClientName, {}), connect](const Request& request,
+                                                                                  cli::Session& cluster) {
+    return get_metrics(context, connect, request, cluster);
+  };
+  routes.add({"GET", "/metrics", handler, {"roles"}, true});
 }
 
 }  // namespace systole::web

@@ -5,6 +5,6 @@
 
 namespace systole::web {
 
-void add_metrics_routes(RouteTable& routes);
+void add_metrics_routes(RouteTable& routes, const Connect& connect);
 
 }  // namespace systole::web

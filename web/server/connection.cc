@@ -80,6 +80,7 @@ void Connection::on_handshake(const ErrorCode& error) {
 
 void Connection::await_request() {
   keep_alive_ = header_only_ = false;
+  expendable_ = true;
   parser_.emplace();
   parser_->header_limit(limits::kHeaderBytes);
   parser_->body_limit(std::numeric_limits<std::uint64_t>::max());  // admit() knows the route's limit.
@@ -124,6 +125,7 @@ void Connection::admit(Admitted admitted) {
     return refuse(413, "too_large",
                   fmt::format("The body of this request may have {} bytes", admitted.body_limit));
   admitted_ = std::move(admitted);
+  expendable_ = !admitted_.authenticated;
   if (parser_->is_done()) return on_body();
   if (lower_case(view_of(parser_->get()[http::field::expect])) != "100-continue") return read_body();
   write("HTTP/1.1 100 Continue\r\n\r\n", nullptr, &Connection::read_body);
@@ -138,6 +140,7 @@ void Connection::read_body() {
 
 // No deadline runs while the application works: it answers when the daemon does, or when that times out.
 void Connection::on_body() {
+  expendable_ = false;
   ++deadlines_;
   timer_.cancel();
   auto request = parser_->release();
@@ -259,6 +262,7 @@ void Connection::stop_reading() {
 
 // Closing a socket with unread data resets it, and the client would lose the response.
 void Connection::finish() {
+  expendable_ = true;
   set_deadline(kLinger, &Connection::close);
   const auto stop_sending = [self = shared_from_this()](const ErrorCode&) {
     ErrorCode ignored;

@@ -27,6 +27,8 @@ class Connection : public Exchange, public std::enable_shared_from_this<Connecti
   Connection(Socket socket, boost::asio::ssl::context* tls, std::string address,
              const Application& application, std::function<void()> on_close);
   void start();
+  void close();
+  bool expendable() const { return expendable_; }  // It waits for a client that has not shown who it is.
 
   void respond(Response response) override;
   void send(Event event) override;
@@ -60,7 +62,6 @@ class Connection : public Exchange, public std::enable_shared_from_this<Connecti
   void stop_reading();
   void finish();
   void drain();
-  void close();
   template <typename Use>
   void with_stream(const Use& use);
 
@@ -76,7 +77,7 @@ class Connection : public Exchange, public std::enable_shared_from_this<Connecti
   boost::beast::flat_buffer received_;
   std::optional<boost::beast::http::request_parser<boost::beast::http::string_body>> parser_;
   Admitted admitted_;
-  bool keep_alive_ = false, header_only_ = false;
+  bool keep_alive_ = false, header_only_ = false, expendable_ = true;
 
   std::string head_;  // These two are being written.
   Event body_;

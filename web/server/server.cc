@@ -8,6 +8,7 @@
 #include <csignal>
 
 #include "web/http/limits.h"
+#include "web/http/site.h"
 #include "web/server/connection.h"
 
 namespace systole::web {
@@ -22,14 +23,6 @@ ip::address unmapped(const ip::address& address) {
   if (address.is_v6() && address.to_v6().is_v4_mapped())
     return ip::make_address_v4(ip::v4_mapped, address.to_v6());
   return address;
-}
-
-// What limits are counted by.
-std::string client_name(const ip::address& address) {
-  if (address.is_v4() || address.is_loopback()) return address.to_string();
-  auto network = address.to_v6().to_bytes();
-  std::fill(network.begin() + 8, network.end(), 0);
-  return ip::address_v6(network).to_string();
 }
 
 std::string endpoint_text(const ip::tcp::endpoint& endpoint) {
@@ -83,22 +76,32 @@ class Server::Listener {
     });
   }
 
-  // Beyond a limit the socket is closed unanswered.
+  // Anybody can open connections, so the oldest that serves no known user makes room. Without one, the new
+  // socket is closed unanswered.
   void take(ip::tcp::socket socket) {
     SystemError error;
     const ip::address address = unmapped(socket.remote_endpoint(error).address());
-    if (error || connections_ >= limits::kConnections) return;
-    const std::string client = client_name(address);
+    if (error || (connections_.size() >= limits::kConnections && !make_room())) return;
+    const std::string client = client_name(address.to_string());
     if (!address.is_loopback() && by_client_[client] >= limits::kConnectionsPerAddress) return;
-    ++connections_;
     ++by_client_[client];
     socket.set_option(ip::tcp::no_delay(true), error);
-    const auto release = [this, client] {
-      --connections_;
+    const auto release = [this, client, number = ++accepted_] {
+      connections_.erase(number);
       if (--by_client_[client] == 0) by_client_.erase(client);
     };
-    std::make_shared<Connection>(std::move(socket), tls_ ? &*tls_ : nullptr, client, application_, release)
-        ->start();
+    const auto connection = std::make_shared<Connection>(std::move(socket), tls_ ? &*tls_ : nullptr,
+                                                         address.to_string(), application_, release);
+    connections_[accepted_] = connection;
+    connection->start();
+  }
+
+  bool make_room() {
+    const auto oldest =
+        std::ranges::find_if(connections_, [](const auto& entry) { return entry.second->expendable(); });
+    if (oldest == connections_.end()) return false;
+    std::shared_ptr(oldest->second)->close();
+    return true;
   }
 
   void await_tick() {
@@ -117,7 +120,8 @@ class Server::Listener {
   Application application_;
   std::function<Result<void>()> tick_;
   Result<void> outcome_;
-  std::size_t connections_ = 0;
+  std::uint64_t accepted_ = 0;
+  std::map<std::uint64_t, std::shared_ptr<Connection>> connections_;
   std::map<std::string, std::size_t> by_client_;
 };
 

@@ -96,6 +96,17 @@ bool run_show(Shell& shell, const Invocation& call) {
   auto copy = shell.working();
   if (!copy) return shell.error(copy.error());
   auto selection = parse_selection(call.args);
+  // What is on a screen gets pasted into tickets. Scripts and backups read a pipe or a file, and need the
+  // values.
+  if (selection.obscured.empty() && shell.context().console->terminal()) {
+    const pugi::xml_node configuration = (*copy)->mine.section("configuration");
+    const SecretNames declared = shell.private_parameters(configuration);
+    SecretNames secret;
+    walk(configuration, [&](pugi::xml_node pair) {
+      if (is_secret_name(attr(pair, "name"), declared)) secret.emplace(attr(pair, "name"));
+    });
+    selection.obscured.assign(secret.begin(), secret.end());
+  }
   auto text = show_selection(**copy, selection, shell.options().sort);
   if (!text) return shell.error(text.error());
   const bool colour = shell.options().colour &&

@@ -15,7 +15,5 @@ bool run_dismiss(Shell& shell, const Invocation& call);
 
 // The change as a patch.
 Result<std::string> dropped_patch(const cli::DroppedChange& change);
-// Merges `change` into `cib`. Returns the conflicts; if there are any, `cib` is unchanged.
-std::vector<std::string> merge_dropped(const cli::DroppedChange& change, cib::Document& cib);
 
 }  // namespace systole::crm

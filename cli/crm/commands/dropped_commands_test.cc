@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "admin/changes/dropped.h"
 #include "cib/journal/delta.h"
 
 namespace systole::crm {

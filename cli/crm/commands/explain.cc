@@ -3,9 +3,10 @@
 #include "admin/findings/configuration.h"
 #include "admin/findings/fence_events.h"
 #include "admin/session/host.h"
+#include "admin/state/past_input.h"
 #include "admin/state/votes.h"
 #include "cib/document/saved.h"
-#include "cli/crm/commands/explain_past.h"
+#include "cli/crm/commands/explain_time.h"
 #include "cli/tool/output.h"
 #include "report/cause_text.h"
 #include "report/crm_simulate.h"
@@ -145,7 +146,11 @@ bool explain_document(Shell& shell, const DocumentChoice& choice, const Words& w
 bool explain_past(Shell& shell, const DocumentChoice& choice, const Words& words, WallTime at) {
   if (!choice.file.empty())
     return shell.error("--at chooses a saved input and -x names one: give only one of them");
-  const auto input = past_input(shell, words.empty() ? "" : words[0], at);
+  const auto session = shell.context().cluster();
+  if (!session) return shell.error(session.error());
+  Words warnings;
+  const auto input = past_input(**session, words.empty() ? "" : words[0], at, warnings);
+  for (const std::string& warning : warnings) shell.warn(warning);
   if (!input) return shell.error(input.error());
   if (choice.format == "text") shell.out(cli::printable_lines(input->heading));
   return explain_document(shell, choice, words, input->document, input->at, {}, input->tree.first_child());

@@ -129,4 +129,22 @@ Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime 
               text);
 }
 
+Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now) {
+  const auto option = std::ranges::find_if(
+      words, [](const std::string& word) { return word == "--at" || word.starts_with("--at="); });
+  if (option == words.end()) return std::optional<WallTime>();
+  auto end = option + 1;
+  std::string text = *option == "--at" ? "" : option->substr(5);
+  if (*option == "--at" && end != words.end()) text = *end++;
+  std::string longer = text;  // The most words that are a time: "Dec" alone is none.
+  for (auto word = end; word != words.end(); ++word) {
+    longer += " " + *word;
+    if (!parse_past_time(longer, now)) continue;
+    text = longer;
+    end = word + 1;
+  }
+  words.erase(option, end);
+  return parse_past_time(text, now).map([](WallTime at) { return std::optional(at); });
+}
+
 }  // namespace systole::crm

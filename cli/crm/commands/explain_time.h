@@ -3,6 +3,8 @@
 
 #include <string_view>
 
+#include <optional>
+#include "admin/language/words.h"
 #include "base/local_time.h"
 #include "base/result.h"
 
@@ -16,5 +18,8 @@ enum class TimeEdge : unsigned char { kEnd, kBegin };
 // Error: kInvalidArgument.
 Result<WallTime> parse_past_time(std::string_view text, WallTime now,
                                  LocalTime (*zone)(WallTime) = local_time, TimeEdge edge = TimeEdge::kEnd);
+
+// Takes "--at TIME" out of `words`; the time may be several words. Nothing if it is not there.
+Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now);
 
 }  // namespace systole::crm

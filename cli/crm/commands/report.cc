@@ -84,6 +84,7 @@ class ReportCollector {
       });
     }
     if (!document) return missing("cib.xml", document.error());
+    redactor_.declare(shell_.private_parameters(document->section("resources")));
     redactor_.redact_tree(document->root());
     files_["cib.xml"] = document->serialize(true);
     add("cib.txt", show_selection({document->clone(), document->clone()}, {}, true));
@@ -94,6 +95,10 @@ class ReportCollector {
     const auto versions =
         shell_.session().and_then([](cli::Session* session) { return session->history(kVersions); });
     if (!versions) return missing("history.txt", versions.error());
+    // Deleted resources may have had other agents.
+    for (const auto& version : *versions)
+      if (const auto patch = cib::parse_xml(version.patch))
+        redactor_.declare(shell_.private_parameters(patch->document_element()));
     std::string& text = files_["history.txt"];
     for (const auto& version : *versions) {
       text += fmt::format("# {} {} {} {}\n", version.version, utc_text(WallTime(Seconds(version.when))),

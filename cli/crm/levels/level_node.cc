@@ -5,6 +5,7 @@
 #include "admin/language/xml.h"
 #include "admin/session/node_names.h"
 #include "admin/state/running.h"
+#include "base/shell_quoted.h"
 #include "base/text.h"
 #include "cib/document/nearest.h"
 #include "cli/crm/commands/attribute_commands.h"
@@ -172,7 +173,7 @@ bool run_clearstate(Shell& shell, const Invocation& call) {
     return false;
   if (!shell.options().force && !shell.interactive)
     return shell.error(
-        fmt::format("make sure that {} is off, then: crm -F node clearstate {}", *node, *node));
+        fmt::format("make sure that {} is off, then: crm -F node clearstate {}", *node, shell_quoted(*node)));
   auto done = (*shell.session())->confirm_off(*node);
   return done ? shell.settle() : shell.error(done.error());
 }

@@ -37,32 +37,6 @@ constexpr char kStarted[] = "Started", kStopped[] = "Stopped", kPromoted[] = "Pr
                kUnpromoted[] = "Unpromoted";
 constexpr char kTrue[] = "true", kFalse[] = "false";
 
-// By id, of a resource and its members; none: not set.
-using TargetRoles = std::map<std::string, std::optional<std::string>>;
-
-void note_roles(pugi::xml_node resource, TargetRoles& roles) {
-  roles[std::string(attr(resource, "id"))] = read_attribute(resource, "meta_attributes", kTargetRole);
-  for (const auto member : elements(resource))
-    if (is_resource(member)) note_roles(member, roles);
-}
-
-Result<void> put_roles(Configuration& configuration, const TargetRoles& roles) {
-  for (const auto& [id, role] : roles) {
-    const auto resource = configuration.find_resource(id);
-    if (!resource) continue;  // Deleted meanwhile.
-    if (role)
-      set_resource_attribute(configuration, resource, "meta_attributes", kTargetRole, *role);
-    else
-      delete_attribute(resource, "meta_attributes", kTargetRole);
-  }
-  return {};
-}
-
-bool is_managed(const pengine::ResourceStatus& r) {
-  if (r.children.empty()) return r.managed && !r.maintenance;
-  return std::all_of(r.children.begin(), r.children.end(), is_managed);
-}
-
 // Waits for one half of a restart. Work that the DC has left undone is an error only if it includes that
 // half.
 bool await_restart(Shell& shell, const Words& ids, bool running) {
@@ -81,33 +55,18 @@ bool await_restart(Shell& shell, const Words& ids, bool running) {
 
 bool run_restart(Shell& shell, const Invocation& call) {
   if (call.args.empty()) return shell.usage(call);
-  auto document = shell.fresh_document();
-  if (!document) return shell.error(document.error());
-  const Configuration configuration(document->root());
-  const auto status = pengine::cluster_status(*document, local_time(shell.context().now()));
-  TargetRoles before;
-  const Words ids = without_tags(configuration, call.args);
-  for (const auto& id : ids) {
-    const auto resource = configuration.find_resource(id);
-    if (!resource) return shell.error(configuration.missing("resource", id));
-    if (places_of(status, id).empty())
-      return shell.error(fmt::format("resource {} is not running: `resource start {}`", id, id));
-    const auto* state = cli::find_status(status.resources, id);
-    if (state != nullptr && !is_managed(*state))
-      return shell.error(fmt::format("resource {} is not managed, so it would not be stopped", id));
-    note_roles(resource, before);
-  }
+  auto stop = shell.fresh_document().and_then(
+      [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
+  if (!stop) return shell.error(stop.error().message);
+  const AfterStop rest = std::get<AfterStop>(std::exchange(stop->orders, {}).front());
   const std::string names = join(call.args, " ");
   shell.info(fmt::format("ordering {} to stop", names));
-  TargetRoles stopped;
-  for (const auto& [id, role] : before) stopped[id] = std::nullopt;
-  for (const auto& id : ids) stopped[id] = kStopped;
-  if (!shell.change([&](Configuration& c) { return put_roles(c, stopped); })) return false;
+  if (!shell.carry_out(*stop)) return false;
   // However the waiting ends, it must be started again: what is to run, and in the role that it is to have.
-  const bool waited = await_restart(shell, ids, false);
+  const bool waited = await_restart(shell, rest.resources, false);
   shell.info(fmt::format("ordering {} to start", names));
-  return shell.change([&](Configuration& c) { return put_roles(c, before); }) && waited &&
-         (!shell.options().wait || await_restart(shell, ids, true));
+  return shell.change([&](Configuration& c) { return rest.apply(c); }) && waited &&
+         (!shell.options().wait || await_restart(shell, rest.resources, true));
 }
 
 bool run_maintenance(Shell& shell, const Invocation& call) {

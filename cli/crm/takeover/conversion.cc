@@ -9,6 +9,7 @@
 #include "admin/session/node_names.h"
 #include "admin/session/plan.h"
 #include "admin/session/session.h"
+#include "base/shell_quoted.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
 #include "cli/tool/output.h"
@@ -86,7 +87,7 @@ void warn_of_tickets(Conversion& conversion) {
     conversion.warnings.push_back(
         fmt::format("The state of ticket {0} is not imported. If this site holds it, grant it before leaving "
                     "maintenance mode: crm_ticket --ticket {0} --grant --force",
-                    ticket));
+                    shell_quoted(ticket)));
   }
 }
 

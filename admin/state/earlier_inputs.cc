@@ -1,4 +1,4 @@
-#include "cli/crm/commands/earlier_inputs.h"
+#include "admin/state/earlier_inputs.h"
 
 #include <fmt/format.h>
 

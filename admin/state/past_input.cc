@@ -1,12 +1,11 @@
-#include "cli/crm/commands/explain_past.h"
+#include "admin/state/past_input.h"
 
 #include <algorithm>
 
+#include "admin/state/earlier_inputs.h"
 #include "cib/document/saved.h"
-#include "cli/crm/commands/earlier_inputs.h"
-#include "cli/crm/commands/explain_time.h"
-#include "cli/tool/output.h"
 #include "ipc/systole.pb.h"
+#include "report/format/output.h"
 
 namespace systole::crm {
 namespace {
@@ -108,35 +107,16 @@ std::optional<ipc::SavedInput> last_input(cli::Session& session, ipc::InputReque
 
 }  // namespace
 
-Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now) {
-  const auto option = std::ranges::find_if(
-      words, [](const std::string& word) { return word == "--at" || word.starts_with("--at="); });
-  if (option == words.end()) return std::optional<WallTime>();
-  auto end = option + 1;
-  std::string text = *option == "--at" ? "" : option->substr(5);
-  if (*option == "--at" && end != words.end()) text = *end++;
-  std::string longer = text;  // The most words that are a time: "Dec" alone is none.
-  for (auto word = end; word != words.end(); ++word) {
-    longer += " " + *word;
-    if (!parse_past_time(longer, now)) continue;
-    text = longer;
-    end = word + 1;
-  }
-  words.erase(option, end);
-  return parse_past_time(text, now).map([](WallTime at) { return std::optional(at); });
-}
-
-Result<PastInput> past_input(Shell& shell, const std::string& resource, WallTime at) {
-  const auto session = shell.context().cluster();
-  if (!session) return fail(session.error());
+Result<PastInput> past_input(cli::Session& session, const std::string& resource, WallTime at,
+                             Words& warnings) {
   ipc::InputRequest body;
   body.set_at_ms(to_ms(at.time_since_epoch()));
   body.set_resource(resource);
-  const auto found = ask_for_inputs(**session, body);
+  const auto found = ask_for_inputs(session, body);
   if (!found) return fail(found.error());
   for (const ipc::NodeAnswer& answer : found->answers())
     if (answer.state() != ipc::NodeAnswer::DONE)
-      shell.warn(fmt::format(
+      warnings.push_back(fmt::format(
           "The inputs that {0} saved as DC were not searched: {1}. If {0} was DC then, the answer is there",
           answer.node(), answer.message()));
   const InputChoice choice = choose_input(*found, body.at_ms());
@@ -148,11 +128,11 @@ Result<PastInput> past_input(Shell& shell, const std::string& resource, WallTime
         cli::ctime_text(epoch_seconds(at)),
         choice.next != nullptr ? next_action_line(choice, subject) : "See the property pe-input-series-max");
   }
-  auto document = fetch_input(**session, *input);
+  auto document = fetch_input(session, *input);
   if (!document) return fail(std::move(document.error()));
   const LocalTime planned(WallTime(Milliseconds(input->at_ms())), Seconds(input->utc_offset()));
   const auto earlier =
-      earlier_inputs(*input, [&](std::int64_t at_ms) { return last_input(**session, body, at_ms); });
+      earlier_inputs(*input, [&](std::int64_t at_ms) { return last_input(session, body, at_ms); });
   return PastInput{std::move(*document), planned, input_heading(choice, *input, earlier, subject),
                    input_tree(*input, earlier)};
 }

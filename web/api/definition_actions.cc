@@ -1,0 +1,169 @@
+#include "web/api/definition_actions.h"
+
+#include "admin/language/xml.h"
+#include "base/text.h"
+#include "web/api/configuration_text.h"
+#include "web/api/resource_form.h"
+
+namespace systole::web {
+namespace {
+
+// As `crm configure edit` with an editor that produces `edited`.
+Result<Action> text_action(ActionRequest& request, const ConfigurationText& edited, bool from_form) {
+  auto edit = prepare_edit(request.live, edited, request.private_parameters());
+  if (!edit) return fail(edit.error());
+  if (from_form)
+    for (crm::Object& object : edit->read.objects)
+      object.line = 0;  // A form has no lines for messages to name.
+  return request.definition(std::move(*edit));
+}
+
+// Empty words are left out. A faulty statement is refused when the operation is prepared.
+crm::PutObjects statement(crm::Words words, bool replaces = false) {
+  std::erase(words, "");
+  crm::PutObjects put{.how = replaces ? crm::Configuration::Put::kUpdate : crm::Configuration::Put::kCreate};
+  if (auto object = crm::parse_object(words))
+    put.read.objects.push_back(std::move(*object));
+  else
+    put.read.errors.push_back(object.error().message);
+  return put;
+}
+
+std::string qualified(const std::string& id, const std::string& qualifier) {
+  return qualifier.empty() ? id : id + ":" + qualifier;
+}
+
+std::string role_member(Members& members, const char* key) {
+  return members.choice(key, {"Started", "Promoted", "Unpromoted"});
+}
+
+std::string score_word(Members& members) {
+  members.require("score");
+  const std::string score = members.text("score");
+  const std::string size = lower_case(score.substr(score.starts_with('-') || score.starts_with('+') ? 1 : 0));
+  if (size != "inf" && size != "infinity" && !number_from<unsigned>(size))
+    members.refuse("The score must be a whole number, INFINITY or -INFINITY");
+  return score + ":";
+}
+
+}  // namespace
+
+Result<Action> read_create(ActionRequest& request) {
+  Members& members = request.members;
+  const std::string id = members.required_word("resource"), agent = members.required_word("agent");
+  const std::string group = request.resource("group"),
+                    clone = members.choice("clone", {"plain", "promotable"});
+  if (!group.empty() && !clone.empty()) members.refuse("Give either \"group\" or \"clone\", not both");
+  const ResourceFields fields = ResourceFields::read(members);
+  members.flag("force");
+  if (auto good = request.finish(); !good) return fail(good.error());
+  const auto definition = created_definition(request.live, id, agent, fields);
+  if (!definition) return fail(Errc::kInvalidConfig, "{}", definition.error().message);
+  auto action = text_action(request, {*definition, {}}, true);
+  if (action && !group.empty()) action->then = crm::SetMembers{group, {id}, true};
+  if (action && !clone.empty())
+    action->then = statement({"clone", id + "-clone", id, "meta", "interleave=true",
+                              clone == "promotable" ? "promotable=true" : ""});
+  return action;
+}
+
+Result<Action> read_edit(ActionRequest& request) {
+  Members& members = request.members;
+  const std::string id = members.required_word("resource");
+  members.require("base");
+  const NamedValues base = members.values("base", limits::kJsonValues);
+  const ResourceFields fields = ResourceFields::read(members);
+  members.flag("force");
+  if (auto good = request.finish(); !good) return fail(good.error());
+  const auto definition = edited_definition(request.live, id, fields, request.private_parameters());
+  if (!definition)
+    return fail(definition.error().code == Errc::kConflict ? Errc::kConflict : Errc::kInvalidConfig, "{}",
+                definition.error().message);
+  // A text deletes the objects of `base` that it lacks, but a form is about one resource only.
+  NamedValues own;
+  for (const crm::Object& object : crm::read_objects(*definition, false).objects)
+    if (const auto print = base.find(crm::describe(object.node())); print != base.end()) own.insert(*print);
+  return text_action(request, {*definition, own}, true);
+}
+
+Result<Action> read_text(ActionRequest& request) {
+  Members& members = request.members;
+  members.require("text");
+  members.require("base");
+  const ConfigurationText edited{members.text("text"), members.values("base", limits::kJsonValues)};
+  members.flag("force");
+  if (auto good = request.finish(); !good) return fail(good.error());
+  return text_action(request, edited, false);
+}
+
+Result<Action> read_group(ActionRequest& request) {
+  crm::Words words = request.required_resources("members");
+  words.insert(words.begin(), {"group", request.members.required_word("id")});
+  return request.definition(statement(words));
+}
+
+Result<Action> read_members(ActionRequest& request) {
+  return request.definition(
+      crm::SetMembers{request.required_resource(), request.required_resources("members")});
+}
+
+Result<Action> read_clone(ActionRequest& request) {
+  const NamedValues meta = request.members.values("meta");
+  crm::Words words{"clone", request.members.required_word("id"), request.required_resource(),
+                   meta.empty() ? "" : "meta"};
+  for (const auto& [name, value] : meta) {
+    if (!is_plain_word(name)) request.members.refuse("The name of a meta attribute must be one word");
+    words.push_back(fmt::format("{}={}", name, value));
+  }
+  return request.definition(statement(words));
+}
+
+Result<Action> read_location(ActionRequest& request) {
+  Members& members = request.members;
+  const std::string role = role_member(members, "role");
+  return request.definition(
+      statement({"location", members.required_word("id"), request.required_resource(),
+                 role.empty() ? "" : "role=" + role, score_word(members), request.required_node()},
+                members.flag("replace")));
+}
+
+Result<Action> read_colocation(ActionRequest& request) {
+  Members& members = request.members;
+  const auto side = [&](const char* key, const char* role) {
+    return qualified(request.required_resource(key), role_member(members, role));
+  };
+  return request.definition(statement({"colocation", members.required_word("id"), score_word(members),
+                                       side("resource", "role"), side("with", "with_role")},
+                                      members.flag("replace")));
+}
+
+// The cluster would repeat the first action for the second resource, which is not what a form with two fields
+// means.
+Result<Action> read_order(ActionRequest& request) {
+  Members& members = request.members;
+  const auto side = [&](const char* key, const char* action_key) {
+    const std::string action = members.choice(action_key, {"start", "stop", "promote", "demote"});
+    return qualified(request.required_resource(key), action.empty() ? "start" : action);
+  };
+  const std::string kind = members.choice("kind", {"Mandatory", "Optional", "Serialize"});
+  return request.definition(
+      statement({"order", members.required_word("id"), kind.empty() ? "Mandatory:" : kind + ":",
+                 side("first", "first_action"), side("next", "next_action")},
+                members.flag("replace")));
+}
+
+Result<Action> read_levels(ActionRequest& request) {
+  constexpr std::size_t kMostLevels = 9;
+  request.members.require("levels");
+  return request.definition(
+      crm::SetLevels{request.required_node(), request.members.lists_of_words("levels", kMostLevels)});
+}
+
+Result<Action> read_values(ActionRequest& request, crm::SetAttributes::Of owner) {
+  request.members.require("values");
+  return request.definition(
+      crm::SetAttributes{owner, owner == crm::SetAttributes::Of::kNode ? request.required_node() : "",
+                         request.members.values("values")});
+}
+
+}  // namespace systole::web

@@ -1,0 +1,221 @@
+#include "web/api/trial.h"
+
+#include "admin/changes/difference.h"
+#include "admin/changes/patch.h"
+#include "admin/checks/judge.h"
+#include "admin/checks/validation.h"
+#include "admin/findings/services.h"
+#include "admin/state/running.h"
+#include "admin/state/votes.h"
+#include "cib/document/values.h"
+#include "pengine/analysis/fencing_paths.h"
+#include "pengine/analysis/whatif.h"
+#include "web/api/lost_access.h"
+
+namespace systole::web {
+
+Trial::Trial(Sight sight, crm::Change change, WallTime now)
+    : sight_(std::move(sight)), change_(std::move(change)), now_(now), mask_(sight_.readable()) {}
+
+Result<Trial> Trial::run(const Actor& actor, const Json& request) {
+  auto sight = Sight::read(actor.cluster, actor.identity, actor.connect);
+  if (!sight) return fail(sight.error());
+  cli::Context context = actor.context;
+  crm::Workspace workspace(context, &actor.cluster);
+  crm::Change unchanged{crm::WorkingCopy::of(sight->readable().clone())};
+  Trial trial(std::move(*sight), std::move(unchanged), context.now());
+  const auto action = read_action(request, trial.sight_.readable(), workspace);
+  if (!action) return fail(Error{action.error().code, trial.mask_.text(action.error().message)});
+  if (const auto checked = trial.check(workspace, *action); !checked)
+    return fail(trial.refusal(checked.error()));
+  trial.request_ = json_line(request);
+  trial.command_ = action->command(trial.change_.copy.base, trial.difference_);
+  return trial;
+}
+
+Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
+  const auto add = [&](const auto& operation) { return crm::add(workspace, operation, change_); };
+  auto added = std::visit(add, action.operation);
+  if (added && action.then && !crm::refuses(change_.notes)) added = std::visit(add, *action.then);
+  if (!added) return added;
+  const crm::WorkingCopy& copy = change_.copy;
+  (void)mask_.masked(copy.mine);
+  if (!crm::refuses(change_.notes) && copy.changed())
+    crm::append(change_.notes, crm::review(workspace, copy.base, copy.mine, action.scrutiny));
+  if (crm::refuses(change_.notes))
+    return fail(Errc::kInvalidConfig, "{}",
+                crm::join(lines(change_.notes, crm::Note::Severity::kError), "\n"));
+
+  if (copy.changed() || change_.order<crm::AfterStop>() != nullptr) {
+    cli::Session& cluster = **workspace.session();
+    auto allowed = crm::would_accept(cluster, copy.base, copy.mine);
+    const cib::Document last = copy.mine.clone();
+    if (const auto* rest = change_.order<crm::AfterStop>(); allowed && rest != nullptr) {
+      allowed = rest->apply(crm::Configuration(last.root()));
+      if (allowed && rest->deletes) allowed = crm::would_accept(cluster, copy.base, last);
+    }
+    if (!allowed) return allowed;
+    SecretNames declared = workspace.private_parameters(copy.base.section("resources"));
+    declared.merge(workspace.private_parameters(copy.mine.section("resources")));
+    difference_ = masked_difference(copy.base, last, declared);
+  }
+  return whole_with(copy.mine).map([this](cib::Document whole) {
+    after_ = crm::expected_cib(std::move(whole), change_.orders, sight_.info(), now_);
+  });
+}
+
+// By the same patch that the daemon will get.
+Result<cib::Document> Trial::whole_with(const cib::Document& changed) const {
+  cib::Document next = changed.clone();
+  if (!sight_.restricted()) return next;
+  cib::Document whole = sight_.whole().clone();
+  if (const auto applied = cib::apply(whole, crm::next_version_patch(change_.copy.base, next)); !applied)
+    return fail(Errc::kInvalidConfig,
+                "The change conflicts with a part of the configuration that your ACLs hide");
+  return whole;
+}
+
+std::vector<crm::ForecastStep> Trial::all_steps() const {
+  std::vector<crm::ForecastStep> list = crm::forecast(sight_.whole(), after_, now_);
+  // The plan before takes the fencing to succeed, but it is the confirmation that lets these steps happen.
+  if (change_.order<crm::ConfirmOff>() != nullptr)
+    for (crm::ForecastStep& step : list) step.caused = true;
+  if (const auto* rest = change_.order<crm::AfterStop>()) {
+    pengine::Situation stopped{after_.clone()};
+    pengine::settle(stopped, local_time(now_), cli::votes_of(sight_.info()));
+    if (const cib::Document last = stopped.document.clone(); rest->apply(crm::Configuration(last.root())))
+      std::ranges::move(crm::forecast(stopped.document, last, now_), std::back_inserter(list));
+  }
+  return list;
+}
+
+std::vector<crm::ForecastStep> Trial::steps() const {
+  // The scheduler plans no fencing if fencing is disabled or quorum is lost, but the node is fenced all the
+  // same.
+  const auto* fence = change_.order<crm::Fence>();
+  std::vector<crm::ForecastStep> list;
+  if (fence != nullptr)
+    list.push_back({{.action = "Fence", .text = "Fence (reboot) " + fence->node, .from = fence->node}});
+  if (!predictable()) return list;
+  std::set<std::string> on_hidden;
+  for (auto& [step, caused] : all_steps()) {
+    if (fence != nullptr && step.action == "Fence" && step.from == fence->node) continue;
+    if (sight_.hides(step.resource)) {
+      if (caused && !step.blocked) on_hidden.insert(step.action);
+      continue;
+    }
+    if (sight_.is_revealing(step.text))
+      step.text = fmt::format("{} {}", step.action, step.resource.empty() ? step.from : step.resource);
+    step.reason = sight_.told(step.reason);
+    list.push_back({std::move(step), caused});
+  }
+  for (const std::string& action : on_hidden) {
+    pengine::Decision& step = list.emplace_back().decision;
+    step.action = action;
+    step.resource = Sight::kHidden;
+    step.text = action + " of resources that your ACLs hide";
+  }
+  return list;
+}
+
+std::vector<std::string> Trial::node_warnings() const {
+  const cli::ClusterInfo& info = sight_.info();
+  std::vector<std::string> list;
+  if (change_.order<crm::ConfirmOff>() != nullptr && !info.quorate)
+    list.emplace_back("This partition has no quorum, so the node may be running services in another one");
+  const auto* fence = change_.order<crm::Fence>();
+  if (predictable() && cib::is_true(cli::property(after_, "stonith-enabled", "true")))
+    for (const crm::NodeState& node : crm::node_states(after_))
+      if (node.lost && (fence == nullptr || fence->node != node.name))
+        list.push_back(fmt::format(
+            "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node.name));
+  if (fence == nullptr) return list;
+  const std::string& target = fence->node;
+  if (info.quorate && !after_.root().attribute("have-quorum").as_bool())
+    list.push_back(fmt::format("Without {} the cluster loses quorum", target));
+  if (target == info.local_node)
+    list.push_back(fmt::format("This console runs on {}, so the connection to it will be lost", target));
+  const auto obstacles = pengine::FencingPaths(sight_.whole(), local_time(now_))
+                             .obstacles(target, pengine::living_nodes(sight_.whole()));
+  if (obstacles && predictable())
+    list.push_back(fmt::format("No fencing device is known to be able to fence {}: {}", target,
+                               sight_.told(cib::fencing::cause_text(*obstacles))));
+  return list;
+}
+
+std::vector<std::string> Trial::warnings(const Actor& actor) {
+  using enum crm::Note::Severity;
+  const crm::WorkingCopy& copy = change_.copy;
+  cli::Context context = actor.context;
+  crm::Workspace workspace(context, &actor.cluster);
+  crm::Notes all = change_.notes;
+  crm::append(all, crm::validate_new_resources(workspace, copy.base, copy.mine));
+  // The review has seen only the readable part.
+  if (sight_.restricted() && predictable() && copy.changed())
+    for (const cli::Finding& down :
+         cli::side_effect_findings(sight_.whole(), after_, local_time(now_), cli::votes_of(sight_.info())))
+      if (!sight_.hides(down.object))
+        all.push_back(
+            {kWarning, crm::Note::Kind::kConsequence, down.object,
+             sight_.is_revealing(down.text) ? down.object + " will be down after this change" : down.text});
+  if (change_.order<crm::AfterStop>() != nullptr) {
+    std::erase_if(all, [](const crm::Note& note) { return note.kind == crm::Note::Kind::kConsequence; });
+    all.push_back({kWarning, crm::Note::Kind::kConsequence, "",
+                   fmt::format("This takes two changes. If {} or its console goes down between them, what "
+                               "was stopped stays stopped until you start it",
+                               sight_.info().local_node)});
+  }
+
+  std::vector<std::string> list = node_warnings();
+  std::ranges::move(lines(all, kWarning), std::back_inserter(list));
+  if (auto loss = lost_access(sight_.whole(), after_, {actor.identity.user, actor.identity.groups}))
+    list.insert(list.begin(), std::move(*loss));
+  if (!sight_.info().quorate && copy.changed())
+    list.emplace_back("This partition has no quorum. The change may be superseded when the cluster merges");
+  if (!predictable())
+    list.emplace_back("Your ACLs hide the status section, so the transition cannot be shown");
+  return list;
+}
+
+// Each on one line.
+std::vector<std::string> Trial::lines(const crm::Notes& notes, crm::Note::Severity severity) {
+  using enum crm::Note::Severity;
+  std::vector<std::string> list;
+  for (const crm::Note& note : severity == kInfo ? notes : crm::abridged(notes)) {
+    if (std::min(note.severity, kError) != severity) continue;
+    const std::string origin = severity == kError ? change_.copy.origin_of(note) : "";
+    std::ranges::replace(
+        list.emplace_back(mask_.text(origin.empty() ? note.text : origin + ": " + note.text)), '\n', ' ');
+  }
+  return list;
+}
+
+// What the cluster objects to in a well-formed request is a refusal of the action.
+Error Trial::refusal(const Error& error) {
+  const bool passed_on =
+      error.code == Errc::kDenied || error.code == Errc::kUnavailable || error.code == Errc::kTimeout;
+  return {passed_on ? error.code : Errc::kInvalidConfig, mask_.text(error.message)};
+}
+
+std::string Trial::subject() const {
+  std::string text = request_;
+  for (const crm::ObjectChange& each : crm::object_changes(change_.copy.base, change_.copy.mine))
+    text += fmt::format("\n{}\n{}", each.object, each.before);
+  // A node that has restarted or rejoined since is not the one that the user chose to fence, or saw to be
+  // off.
+  const auto add_life = [&](const auto* order) {
+    if (const auto* node = order == nullptr ? nullptr : sight_.info().find(order->node))
+      text += fmt::format("\n{} {} {}", node->member, node->incarnation, node->joins);
+  };
+  add_life(change_.order<crm::Fence>());
+  add_life(change_.order<crm::ConfirmOff>());
+  return salted_digest(text);
+}
+
+std::string Trial::circumstances() const {
+  const cib::Version version = change_.copy.base.version();
+  return salted_digest(fmt::format("{}.{} {} {}", version.admin_epoch, version.epoch,
+                                   sight_.info().ring_sequence, sight_.info().quorate));
+}
+
+}  // namespace systole::web

@@ -1,0 +1,58 @@
+// Trial: one action, tried on a copy of the cluster's CIB.
+#pragma once
+
+#include "admin/changes/forecast.h"
+#include "web/api/actions.h"
+#include "web/api/mask.h"
+#include "web/api/sight.h"
+
+namespace systole::web {
+
+// On whose behalf an action is tried or carried out.
+struct Actor {
+  const cli::Context& context;
+  cli::Session& cluster;  // Acts as `identity`.
+  const ipc::Identity& identity;
+  const Connect& connect;
+};
+
+class Trial {
+ public:
+  // An error if the action is malformed, or if a check or the user's ACLs refuse it.
+  static Result<Trial> run(const Actor& actor, const Json& request);
+
+  crm::Change& change() { return change_; }
+  const Json& difference() const { return difference_; }
+  const std::string& command() const { return command_; }
+  bool predictable() const { return sight_.sees_states(); }
+
+  // Those on hidden resources are merged, and have Sight::kHidden as their resource.
+  std::vector<crm::ForecastStep> steps() const;
+  std::vector<std::string> warnings(const Actor& actor);
+  std::vector<std::string> notes() { return lines(change_.notes, crm::Note::Severity::kInfo); }
+  Error refusal(const Error& error);  // For what the cluster has objected to.
+
+  // Digests: of the request and the objects that it changes, and of the configuration's version and the
+  // membership.
+  std::string subject() const;
+  std::string circumstances() const;
+
+ private:
+  Trial(Sight sight, crm::Change change, WallTime now);
+
+  Result<void> check(crm::Workspace& workspace, const Action& action);
+  Result<cib::Document> whole_with(const cib::Document& changed) const;
+  std::vector<crm::ForecastStep> all_steps() const;
+  std::vector<std::string> node_warnings() const;
+  std::vector<std::string> lines(const crm::Notes& notes, crm::Note::Severity severity);
+
+  Sight sight_;
+  crm::Change change_;  // Of the readable part.
+  WallTime now_;
+  Mask mask_;
+  cib::Document after_ = cib::Document::empty();  // The whole CIB with the change and its orders.
+  Json difference_ = Json::array();
+  std::string request_, command_;
+};
+
+}  // namespace systole::web

@@ -1,0 +1,53 @@
+#include "web/history/incidents.h"
+#include <gmock/gmock.h>
+
+namespace systole::web {
+namespace {
+
+using enum TimelineEvent::What;
+
+TimelineEvent happened(std::int64_t seconds, TimelineEvent::What what, const char* text, const char* node,
+                       const char* resource = "") {
+  return {what, seconds * 1000, text, Json::object(), node, resource};
+}
+
+std::vector<std::string> story(const Json& incident) {
+  std::vector<std::string> texts;
+  for (const Json& event : incident["events"]) texts.push_back(event["text"]);
+  return texts;
+}
+
+TEST(Incidents, OverlappingOnesKeepTheirOwnEvents) {
+  ipc::Availability record;
+  auto& site = *record.add_resources();
+  site.set_id("site");
+  auto& outage = *site.add_outages();
+  outage.set_begin_ms(1'000'000);
+  outage.set_end_ms(1'602'000);
+  const Json told =
+      incidents({happened(9500, kMove, "planned move", "n1", "site"),
+                 happened(9000, kNodeJoined, "joined", "n3"), happened(5000, kCleanup, "cleanup", "", "mail"),
+                 happened(1602, kMove, "moved", "n3", "site"), happened(1600, kFencing, "confirmed", "n3"),
+                 happened(1300, kFailure, "failed", "n1", "mail"), happened(1000, kNodeLost, "lost", "n3"),
+                 happened(990, kChange, "device stopped", ""), happened(10, kChange, "set up", "")},
+                record, {});
+  ASSERT_EQ(told.size(), 2U);
+  EXPECT_THAT(story(told[0]), testing::ElementsAre("failed", "cleanup"));
+  EXPECT_THAT(story(told[1]), testing::ElementsAre("device stopped", "lost", "confirmed", "moved", "joined"));
+  EXPECT_EQ(told[1]["end"], 1602);
+}
+
+TEST(Incidents, OneLastsWhileItsNodeIsNotFenced) {
+  const Json told = incidents(
+      {happened(900, kNodeLost, "again", "n3"), happened(100, kNodeLost, "lost", "n3")}, {}, {"n3"});
+  EXPECT_TRUE(told[0]["end"].is_null());
+  EXPECT_EQ(told[1]["end"], 100);
+}
+
+TEST(Incidents, AnOrderlyShutdownIsNone) {
+  EXPECT_EQ(incidents({happened(5, kQuorumLost, "", ""), happened(5, kNodeLeft, "", "n2")}, {}, {}),
+            Json::array());
+}
+
+}  // namespace
+}  // namespace systole::web
