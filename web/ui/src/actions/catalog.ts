@@ -1,8 +1,10 @@
 // Which actions a resource, a node or the cluster offers in its current state.
 
-import type { Action } from "../api/configuration";
-import type { ClusterNode, Overview, Resource } from "../api/overview";
+import type { Action, BulkVerb } from "../api/configuration";
+import type { ClusterNode, Fix, Overview, Resource } from "../api/overview";
 import { go } from "../app/addresses";
+import { capitalize, someOf } from "../format";
+import { failedResources } from "../pages/resource/labels";
 import type { MenuItem } from "../widgets/menu";
 import { type Proposal, propose } from "./dialog";
 import { proposeMove } from "./move";
@@ -36,29 +38,90 @@ export function undo(version: string): MenuItem {
   return item("Undo", `Undo change ${version}`, { action: "undo", version });
 }
 
-/** The most used ones come first. */
+export function bulkAction(verb: BulkVerb, resources: string[], more: Partial<Proposal> = {}): MenuItem {
+  return item(capitalize(verb), `${capitalize(verb)} ${someOf(resources, 3)}`, { action: verb, resources }, more);
+}
+
+export function deleteObject(object: string): MenuItem {
+  return item("Delete", `Delete ${object}`, { action: "delete", object });
+}
+
+function deletion({ id, kind, on }: Resource): MenuItem {
+  const done = () => go("overview");
+  if (kind === "group" || kind === "clone") {
+    const label = kind === "group" ? "Ungroup" : "Unclone";
+    const danger = `This removes the ${kind} ${id} and keeps what is in it. Its constraints move to the first member.`;
+    return item(label, `${label} ${id}`, { action: "delete", resource: id }, { danger, done });
+  }
+  const stop = on.length > 0;
+  const label = stop ? "Stop and delete" : "Delete";
+  const danger = `This removes ${id} and its constraints from the configuration.`;
+  return item(label, `${label} ${id}`, { action: "delete", resource: id, stop }, { danger, done });
+}
+
+/** The most useful ones come first. */
 export function resourceActions(resource: Resource, overview: Overview): MenuItem[] {
-  const { id, disabled } = resource;
+  const { id, disabled, kind, state } = resource;
   if (resource.orphaned) return [cleanup(id)];
-  const deletion = { danger: `This removes ${id} and its constraints from the configuration.`, done: () => go("overview") };
+  const failed = failedResources(overview).has(id);
+  const promotable = kind === "clone" && resource.promotable;
+  const hasPrimary = resource.on.some((place) => place.state === "promoted");
   const offered = [
-    (disabled || resource.state !== "started") && item("Start", `Start ${id}`, { action: "start", resource: id }),
-    (!disabled || resource.on.length > 0) && item("Stop", `Stop ${id}`, { action: "stop", resource: id }),
-    { label: "Move", run: () => proposeMove(resource, overview) },
+    failed && cleanup(id),
+    (disabled || state === "partial" || (state !== "started" && !failed)) && bulkAction("start", [id]),
+    (!disabled || resource.on.length > 0) && bulkAction("stop", [id]),
+    { label: promotable ? "Move the primary" : "Move", run: () => proposeMove(resource, overview) },
     resource.moved && item("Clear move", `Clear the move of ${id}`, { action: "clear", resource: id }),
-    cleanup(id),
+    resource.on.length > 0 && bulkAction("restart", [id]),
+    promotable && bulkAction(hasPrimary ? "demote" : "promote", [id]),
+    !failed && cleanup(id),
+    bulkAction(resource.unmanaged ? "manage" : "unmanage", [id]),
     maintenance(id, !resource.maintenance, { resource: id }),
     { label: "Edit", run: () => go("edit", { id }) },
+    kind === "group" && { label: "Edit members", run: () => go("group", { id }) },
     { label: "Edit as text", run: () => go("configuration", { id }) },
-    item("Delete", `Delete ${id}`, { action: "delete", resource: id }, deletion),
+    deletion(resource),
   ];
   return offered.filter((each): each is MenuItem => Boolean(each));
 }
 
-export function nodeActions({ name, standby, maintenance: inMaintenance }: ClusterNode, viewer: string): MenuItem[] {
+export function constraintItems(resource?: string): MenuItem[] {
+  return ["location", "colocation", "order"].map((kind) => ({
+    label: `${capitalize(kind)} constraint`,
+    run: () => go("constraint", { kind, resource }),
+  }));
+}
+
+export function creationItems(): MenuItem[] {
+  return [
+    { label: "Fencing device", run: () => go("create", { class: "stonith" }) },
+    { label: "Group", run: () => go("group") },
+    { label: "Clone", run: () => go("clone") },
+    ...constraintItems(),
+  ];
+}
+
+function confirmOff(node: string): MenuItem {
+  const title = `Confirm that ${node} is off`;
+  const danger = `The cluster takes your word, and starts the resources of ${node} elsewhere. If ${node} still runs them, data can be corrupted.`;
+  return item(
+    title,
+    title,
+    { action: "confirm-off", node },
+    { verb: "Confirm", danger, pledge: `I have verified that ${node} has no power` },
+  );
+}
+
+export function fixAction({ label, request, form, resource }: Fix): MenuItem {
+  if (!request) return { label, run: () => (form === "edit" ? go("edit", { id: resource }) : go("create", { class: "stonith" })) };
+  return request.action === "confirm-off" ? confirmOff(request.node) : item(label, label, request, { verb: "Apply" });
+}
+
+export function nodeActions({ name, state, standby, maintenance: inMaintenance }: ClusterNode, viewer: string): MenuItem[] {
   const ownNode = name === viewer ? " This console runs on it and will lose its connection." : "";
   const danger = `${name} is reset or powered off at once. Its resources are not stopped cleanly.${ownNode}`;
   return [
+    ...(state === "unclean" ? [confirmOff(name)] : []),
     standby
       ? item("Bring online", `Bring ${name} online`, { action: "online", node: name })
       : item("Standby", `Put ${name} in standby`, { action: "standby", node: name }),

@@ -6,6 +6,7 @@ import { type Child, h, toNodes } from "../dom/build";
 import { button, empty, errorNotice, notice } from "../widgets/blocks";
 import { toast } from "../widgets/toast";
 import { previewView } from "./preview";
+import { followTask } from "./tasks";
 
 export interface Proposal {
   title: string;
@@ -19,9 +20,13 @@ export interface Proposal {
   /** The way out of a conflict that previewing again cannot resolve. */
   reload?: { label: string; run: () => void };
   done?: () => void;
+  /** What the user must tick before confirming. */
+  pledge?: string;
+  /** Called after each preview, with its error if it was refused. */
+  previewed?: (error?: ApiError) => void;
 }
 
-const FORCIBLE = ["create", "edit", "text"];
+const FORCIBLE = "create edit text group members clone location colocation order levels properties defaults attributes".split(" ");
 
 function offer(label: string, run: () => void): HTMLElement {
   return h("p", {}, button(label, run, { class: "small" }));
@@ -35,9 +40,10 @@ class ActionDialog {
   private readonly fields: HTMLFieldSetElement;
   private previewed: { action: ForcedAction; preview: Preview } | undefined;
   private latestRequest = 0;
+  private readonly pledge = h("input", { type: "checkbox", name: "pledge", required: true });
 
   constructor(private readonly proposal: Proposal) {
-    const { title, verb, danger, fields } = proposal;
+    const { title, verb, danger, fields, pledge } = proposal;
     this.confirmButton = button(verb, () => void this.confirm(), { class: danger ? "danger" : "primary", name: "confirm" });
     this.fields = h(
       "fieldset",
@@ -48,7 +54,14 @@ class ActionDialog {
       "dialog",
       { class: "action", "aria-label": title, on: { close: () => this.dialog.remove() } },
       h("header", {}, h("h2", {}, title)),
-      h("div", { class: "content stack" }, danger && notice("warn", "", danger), fields && this.fields, this.body),
+      h(
+        "div",
+        { class: "content stack" },
+        danger && notice("warn", "", danger),
+        pledge && h("label", { class: "tools" }, this.pledge, h("strong", {}, pledge)),
+        fields && this.fields,
+        this.body,
+      ),
       h("footer", {}, this.cancelButton, this.confirmButton),
     );
   }
@@ -74,9 +87,11 @@ class ActionDialog {
     this.show(empty("Working out what will happen…"));
     try {
       const answer = await preview(action);
+      this.proposal.previewed?.();
       if (request === this.latestRequest) this.show([preface, previewView(answer)], { action, preview: answer });
     } catch (thrown) {
       const error = asApiError(thrown);
+      this.proposal.previewed?.(error);
       const override = error.code === "rejected" && (await this.offerForce(action));
       if (request === this.latestRequest) this.show(errorNotice(error, override || this.remedy(error)));
     }
@@ -94,13 +109,14 @@ class ActionDialog {
 
   private async confirm(): Promise<void> {
     const { previewed } = this;
-    if (!previewed) return;
+    if (!previewed || (this.proposal.pledge && !this.pledge.reportValidity())) return;
     this.show([notice("info", "", "Applying…"), previewView(previewed.preview)]);
     this.setApplying(true);
     try {
-      const { notes } = await confirm(previewed.action, previewed.preview.token);
+      const { notes, task } = await confirm(previewed.action, previewed.preview.token);
       this.dialog.close();
-      toast("good", `${this.proposal.title}: applied`, notes);
+      if (task) followTask(task, this.proposal.title);
+      else toast("good", `${this.proposal.title}: applied`, notes);
       this.proposal.done?.();
     } catch (thrown) {
       this.setApplying(false);

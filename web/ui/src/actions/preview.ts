@@ -29,13 +29,15 @@ function place({ from, to }: Step): string {
 }
 
 function reason({ action, reason }: Step): Child {
+  if (reason === "node availability") return detail("it may not run there");
+  if (reason === "(hidden)") return detail("for a reason that your ACLs hide");
   return detail(reason && (action === "Fence" ? reason : `due to ${reason}`));
 }
 
 function steps(rows: Step[]): HTMLElement {
   return table(rows, (step) => `${step.action} ${step.resource} ${step.from}`, [
     { title: "Step", cell: stepBadge },
-    { title: "Resource", cell: (step) => step.resource },
+    { title: "Resource", cell: ({ resource }) => (resource === "(hidden)" ? "Resources that your ACLs hide" : resource) },
     { title: "Node", kind: "wide", cell: (step) => [place(step), reason(step)] },
   ]);
 }
@@ -70,6 +72,6 @@ export function previewView(preview: Preview): Child {
     part("transition", "What will happen", preview.predicted ? transition(preview.transition) : h("p", {}, "This is not known.")),
     changes.length > 0 && part("changes", "Configuration changes", changes),
     part("command", "Equivalent command", codeBlock(preview.command), copyButton(preview.command)),
-    preview.notes.length > 0 && part("notes", "What it will report once it is done", detail(list(preview.notes))),
+    preview.notes.length > 0 && part("notes", "Afterwards", detail(list(preview.notes))),
   ];
 }

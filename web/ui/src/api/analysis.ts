@@ -29,6 +29,7 @@ export interface Instance {
 export interface Explanation {
   text: string;
   complete: boolean;
+  predicted: boolean;
   instances: Instance[];
   decisive: Way[];
   together: Way[];
@@ -78,6 +79,30 @@ export interface Survey {
   assumptions: string[];
 }
 
+export interface ServiceFate {
+  id: string;
+  fate: string;
+  before: string[];
+  after: string[];
+  promoted_before: string[];
+  promoted_after: string[];
+}
+
+export interface Scenario {
+  services: ServiceFate[];
+  dead_ends: string[];
+  assumptions: string[];
+  settled: boolean;
+}
+
+export interface Decision {
+  transitions: { time: number; dc: string; input: string; trigger: string; steps: string[] }[];
+  explanation?: Explanation;
+  notes: string[];
+}
+
+export const getScenario = (events: string[]) => get<Scenario>("scenario", { events: events.join(";") });
+export const getDecision = (at: string, resource: string) => get<Decision>("decision", { at, resource });
 export const getExplanation = (resource: string) => get<Explanation>("explanation", { resource });
 export const getConstraints = (resource: string) => get<Constraints>("constraints", { resource });
 export const getSurvey = () => get<Survey>("whatif");

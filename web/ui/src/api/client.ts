@@ -43,6 +43,8 @@ async function request<Answer>(path: string, options: RequestInit): Promise<Answ
   const body: unknown = await response.json().catch(() => undefined);
   if (response.ok && body) return body as Answer;
   if (response.ok) throw new ApiError("network", "The answer of the console's server was cut short");
+  // These come from a proxy, which does not know what became of the request.
+  if (!body && response.status >= 502) throw new ApiError("network", `A proxy answered with status ${response.status}`);
   const error = errorOf(body ?? {}, `The server answered with status ${response.status}`);
   if (error.code === "unauthenticated") sessionEnded();
   throw error;

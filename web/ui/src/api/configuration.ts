@@ -27,6 +27,7 @@ export interface Definition extends Settings, ConfigurationText {
   kind: string;
   agent: string;
   complete: boolean;
+  members: string[];
 }
 
 export interface Parameter {
@@ -50,14 +51,41 @@ export interface Agent {
   meta: Parameter[];
 }
 
+export type ConstraintKind = "location" | "colocation" | "order";
+
+export interface Constraint {
+  id: string;
+  kind: string;
+  text: string;
+  /** `null` if no form can show all of it. */
+  fields: Values | null;
+}
+
+export interface ClusterSettings {
+  properties: { values: Values; options: Parameter[] };
+  defaults: { values: Values; options: Parameter[] };
+  nodes: { name: string; attributes: Values; transient: Values; levels: string[][] }[];
+  constraints: Constraint[];
+  topology: string;
+}
+
+export type BulkVerb = "start" | "stop" | "restart" | "promote" | "demote" | "manage" | "unmanage";
+
 export type Action =
-  | { action: "start" | "stop" | "clear" | "delete"; resource: string }
+  | { action: BulkVerb; resources: string[] }
+  | { action: "clear"; resource: string }
+  | { action: "delete"; resource?: string; object?: string; stop?: boolean }
+  | { action: "group" | "members"; id?: string; resource?: string; members: string[] }
+  | { action: "clone"; id: string; resource: string; meta: Values }
+  | { action: ConstraintKind; replace: boolean }
+  | { action: "properties" | "defaults" | "attributes"; node?: string; values: Values }
+  | { action: "levels"; node: string; levels: string[][] }
   | { action: "move" | "ban"; resource: string; node?: string; lifetime?: string }
   | { action: "cleanup"; resource?: string; node?: string }
-  | { action: "standby" | "online" | "fence"; node: string }
+  | { action: "standby" | "online" | "fence" | "confirm-off"; node: string }
   | { action: "maintenance"; on: boolean; resource?: string; node?: string }
   | { action: "drain" | "undrain"; server: string; resource: string }
-  | ({ action: "create"; resource: string; agent: string } & Settings)
+  | ({ action: "create"; resource: string; agent: string; group?: string; clone?: string } & Settings)
   | ({ action: "edit"; resource: string; base: Values } & Partial<Settings>)
   | ({ action: "text" } & ConfigurationText)
   | { action: "undo"; version?: string };
@@ -93,7 +121,9 @@ export interface Preview {
 
 export const getText = (id?: string) => get<ConfigurationText>("configuration", { id });
 export const getDefinition = (id: string) => get<Definition>("resource", { id });
+export const getSettings = () => get<ClusterSettings>("settings");
 export const getAgents = () => get<{ agents: string[] }>("agents");
 export const getAgent = (name: string) => get<Agent>("agent", { name });
 export const preview = (action: ForcedAction) => post<Preview>("preview", action);
-export const confirm = (action: ForcedAction, token: string) => post<{ notes: string[] }>("confirm", { ...action, token });
+export const confirm = (action: ForcedAction, token: string) =>
+  post<{ notes: string[]; task?: string }>("confirm", { ...action, token, wait: false });

@@ -1,5 +1,7 @@
 // The overview, as in docs/reference/web-api.md.
 
+import type { Action } from "./configuration";
+
 export interface Overview {
   cluster: string;
   version: string;
@@ -14,7 +16,33 @@ export interface Overview {
   fencing: FencingEvent[];
   links: Link[];
   lvs: Director[];
-  warnings: string[];
+  findings: Finding[];
+  tasks: Task[];
+}
+
+/** Either a request to preview, or a form to open. */
+export interface Fix {
+  label: string;
+  request?: Action;
+  form?: "edit" | "device";
+  resource?: string;
+}
+
+export interface Finding {
+  grade: string;
+  area: string;
+  kind: string;
+  object: string;
+  text: string;
+  remedy: string;
+  fixes: Fix[];
+}
+
+export interface Task {
+  id: string;
+  command: string;
+  state: "running" | "succeeded" | "failed";
+  message: string;
 }
 
 export interface View {
@@ -45,6 +73,7 @@ export interface Resource {
   kind: string;
   state: string;
   on: { node: string; state: string }[];
+  condition?: "no-primary" | "degraded";
   parent?: string;
   agent?: string;
   description?: string;

@@ -6,7 +6,9 @@ import type { Change } from "./configuration";
 export type HistoryEvent = { time: number; text: string } & (
   | { kind: "change"; version: string; entry: number; author: string; note: string; objects: string[] }
   | { kind: "failure"; resource: string; reason: string }
-  | { kind: "move"; resource: string }
+  | { kind: "move"; resource: string; why: string }
+  | { kind: "node" | "quorum"; state: string; partition: string }
+  | { kind: "cleanup"; author: string }
   | { kind: "fencing"; state: string; device: string; executed_by: string; origin: string; remark: string }
 );
 
@@ -14,6 +16,20 @@ export interface History {
   more: boolean;
   notes: string[];
   events: HistoryEvent[];
+}
+
+export interface Incident {
+  title: string;
+  begin: number;
+  end: number | null;
+  outages: (Omit<Outage, "planned" | "reason"> & { resource: string })[];
+  events: HistoryEvent[];
+}
+
+export interface Incidents {
+  more: boolean;
+  notes: string[];
+  incidents: Incident[];
 }
 
 export interface Outage {
@@ -55,5 +71,6 @@ export interface Availability {
 }
 
 export const getHistory = (query: Query) => get<History>("history", query);
+export const getIncidents = (query: Query) => get<Incidents>("incidents", query);
 export const getChange = (entry: number) => get<{ difference: Change[] }>("history/change", { entry: String(entry) });
 export const getAvailability = (query: Query) => get<Availability>("availability", query);

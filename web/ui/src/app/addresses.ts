@@ -3,7 +3,23 @@
 import { type Query, queryString } from "../api/client";
 import { h } from "../dom/build";
 
-export type PageName = "overview" | "resource" | "create" | "edit" | "configuration" | "whatif" | "history" | "availability";
+export type PageName =
+  | "overview"
+  | "resource"
+  | "create"
+  | "edit"
+  | "configuration"
+  | "whatif"
+  | "history"
+  | "availability"
+  | "decision"
+  | "node"
+  | "settings"
+  | "values"
+  | "levels"
+  | "group"
+  | "clone"
+  | "constraint";
 
 export function address(page: PageName, query: Query = {}): string {
   return `#/${page}${queryString(query)}`;
@@ -26,4 +42,12 @@ export function remember(page: PageName, query: Query): void {
 /** `id` may be that of a clone's instance, such as db:1. */
 export function resourceLink(id: string): HTMLElement {
   return h("a", { href: address("resource", { id: id.replace(/:\d+$/, "") }) }, id);
+}
+
+export function nodeLink(name: string): HTMLElement {
+  return h("a", { href: address("node", { name }) }, name);
+}
+
+export function pageButton(label: string, page: PageName, query: Query = {}): HTMLElement {
+  return h("a", { class: "button small", href: address(page, query) }, label);
 }

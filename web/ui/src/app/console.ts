@@ -1,5 +1,6 @@
 // The console of a user who has logged in: connects the feed, the frame and the current page.
 
+import { reportEndedTasks } from "../actions/tasks";
 import { onSessionEnd } from "../api/client";
 import { Feed } from "../api/feed";
 import { h } from "../dom/build";
@@ -58,6 +59,7 @@ export class Console {
     this.router.element.classList.toggle("stale", !live);
     this.router.element.hidden = connection.state === "problem" && connection.error.code === "forbidden";
     if (overview) this.router.update(overview);
+    if (overview && live) reportEndedTasks(overview.tasks);
     const alarm = overview && !document.hidden && (live ? !overview.view.quorate && "No quorum" : "Not connected");
     document.title = [alarm, this.router.title, overview?.cluster, "Systole"].filter(Boolean).join(" · ");
   }

@@ -12,7 +12,7 @@ const SECTIONS: [PageName, string][] = [
   ["whatif", "What if"],
   ["history", "History"],
   ["availability", "Availability"],
-  ["configuration", "Configuration"],
+  ["settings", "Configuration"],
 ];
 
 function leave(): void {

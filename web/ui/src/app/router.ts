@@ -6,9 +6,16 @@ import { AvailabilityPage } from "../pages/availability/page";
 import { CreatePage } from "../pages/editor/create";
 import { EditPage } from "../pages/editor/edit";
 import { TextPage } from "../pages/editor/text";
-import { HistoryPage } from "../pages/history";
+import { ConstraintPage } from "../pages/forms/constraint";
+import { ClonePage, GroupPage } from "../pages/forms/containers";
+import { LevelsPage } from "../pages/forms/levels";
+import { ValuesPage } from "../pages/forms/values";
+import { DecisionPage } from "../pages/history/decision";
+import { HistoryPage } from "../pages/history/page";
+import { NodePage } from "../pages/node";
 import { OverviewPage } from "../pages/overview/page";
 import { ResourcePage } from "../pages/resource/page";
+import { SettingsPage } from "../pages/settings";
 import { WhatIfPage } from "../pages/whatif";
 import { pageHeading } from "../widgets/blocks";
 import { currentAddress, type PageName } from "./addresses";
@@ -23,6 +30,14 @@ const PAGES: Record<PageName, new (query: URLSearchParams) => Page> = {
   whatif: WhatIfPage,
   history: HistoryPage,
   availability: AvailabilityPage,
+  decision: DecisionPage,
+  node: NodePage,
+  settings: SettingsPage,
+  values: ValuesPage,
+  levels: LevelsPage,
+  group: GroupPage,
+  clone: ClonePage,
+  constraint: ConstraintPage,
 };
 
 function createPage(): Page {

@@ -1,13 +1,16 @@
 // What every page shows: whose view this is, whether it has quorum, and whether it is current.
 
 import { clusterMaintenance } from "../actions/catalog";
+import { runningTasks } from "../actions/tasks";
 import type { Feed } from "../api/feed";
 import type { Overview, View } from "../api/overview";
 import { type Child, h } from "../dom/build";
 import { moment, someOf } from "../format";
+import { worstFinding } from "../pages/overview/findings";
 import { button, errorNotice, muted, notice } from "../widgets/blocks";
 import { icon } from "../widgets/icons";
 import { badge } from "../widgets/states";
+import { currentAddress } from "./addresses";
 
 function connectionBadge({ connection }: Feed): HTMLElement {
   switch (connection.state) {
@@ -78,7 +81,10 @@ function clusterNotices(overview: Overview): Child {
         "The cluster is in maintenance mode",
         h("p", {}, "It does not start, stop or monitor resources. ", button(end.label, end.run, { class: "small" })),
       ),
-    overview.warnings.map((warning) => notice("warn", "", warning)),
+    currentAddress().page !== "overview" && worstFinding(overview),
+    overview.partial_view &&
+      notice("info", "", "Your ACLs hide part of the cluster. What you see takes the hidden part into account."),
+    runningTasks(overview.tasks),
   ];
 }
 

@@ -2,7 +2,7 @@
 
 import { getSurvey, type SingleFailure, type Survey } from "../api/analysis";
 import type { Overview } from "../api/overview";
-import { resourceLink } from "../app/addresses";
+import { address, resourceLink } from "../app/addresses";
 import type { Page } from "../app/page";
 import { type Child, h } from "../dom/build";
 import { count, someOf } from "../format";
@@ -12,6 +12,7 @@ import { Loader } from "../widgets/loader";
 import { Pager } from "../widgets/pager";
 import { badge } from "../widgets/states";
 import { table } from "../widgets/table";
+import { scenarioPanel } from "./scenario";
 
 const MOST_NAMES = 30;
 
@@ -21,7 +22,9 @@ function outcome({ lost = [], unfenced = [] }: SingleFailure): HTMLElement {
 }
 
 function lostServices({ lost = [] }: SingleFailure): Child {
-  const links = lost.slice(0, MOST_NAMES).map((id, index) => [index > 0 && ", ", resourceLink(id)]);
+  const links = lost
+    .slice(0, MOST_NAMES)
+    .map((id, index) => [index > 0 && ", ", resourceLink(id.replace(/ .*/, "")), id.replace(/^\S*/, "")]);
   return lost.length > 0 ? [links, lost.length > MOST_NAMES && ` and ${lost.length - MOST_NAMES} more`] : muted("–");
 }
 
@@ -47,7 +50,7 @@ export class WhatIfPage implements Page {
   private version = "";
   private simulatedVersion = "";
 
-  constructor() {
+  constructor(private readonly query: URLSearchParams) {
     const searching = searchBox("Search failures", "", (search) => {
       this.search = search;
       this.pager.rewind();
@@ -64,9 +67,11 @@ export class WhatIfPage implements Page {
   }
 
   /** The simulation is expensive in a large cluster, so it is repeated only on request. */
-  update({ version }: Overview): void {
+  update(overview: Overview): void {
+    const { version } = overview;
     const first = this.version === "";
     this.version = version;
+    if (first) this.element.firstChild?.after(scenarioPanel(overview, this.query.get("events")?.split(";") ?? []));
     if (first) this.loader.load();
     else this.loader.draw();
   }
@@ -79,11 +84,14 @@ export class WhatIfPage implements Page {
   }
 
   private view(survey: Survey): Child {
-    if (!survey.predicted) return padded(notice("warn", "", "Your ACLs hide part of the cluster, so this cannot be predicted."));
+    if (!survey.predicted) return padded(notice("warn", "", "Your ACLs hide the status section, so this cannot be predicted."));
     const matches = matcher(this.search);
     const cases = [...survey.casualties, ...survey.harmless].filter(({ text, lost = [] }) => matches(text, ...lost));
     const rows = table(this.pager.slice(cases), (each) => each.text, [
-      { title: "If", cell: (each) => each.text },
+      {
+        title: "If",
+        cell: ({ text, name }) => (name === "(hidden)" ? text : h("a", { href: address("whatif", { events: text }) }, text)),
+      },
       { title: "Outcome", cell: outcome },
       { title: "Does not survive", kind: "wide", cell: lostServices },
       { title: "Cannot be fenced", cell: ({ unfenced = [] }) => someOf(unfenced, 4) || muted("–") },

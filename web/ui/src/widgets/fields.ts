@@ -1,4 +1,5 @@
 import { type Attributes, type Child, h, uniqueId } from "../dom/build";
+import { dayAndTime } from "../format";
 
 export type Choice = readonly [value: string, label: string];
 
@@ -59,4 +60,15 @@ export function matcher(search: string): (...texts: (string | undefined)[]) => b
     const text = texts.join(" ").toLowerCase();
     return words.every((word) => text.includes(word));
   };
+}
+
+export const choicesFrom = (values: readonly string[]) => values.map((value): Choice => [value, value]);
+
+/** In the browser's time zone. `seconds` and what `changed` gets are Unix seconds, or empty. */
+export function timePicker(name: string, seconds: string, changed: (seconds: string) => void): HTMLInputElement {
+  const value = seconds && dayAndTime(Number(seconds)).replace(" ", "T");
+  return input({ type: "datetime-local", step: 1, name, value }, (text) => {
+    // While a year is being typed, it is before 1970.
+    if (text === "" || Date.parse(text) > 0) changed(text && String(Date.parse(text) / 1000));
+  });
 }

@@ -11,10 +11,10 @@ const LOOKS: [Tone, IconName, string][] = [
   ["good", "star", "promoted"],
   ["idle", "stop", "stopped cancelled"],
   ["info", "clock", "pending starting stopping migrating promoting demoting shutdown"],
-  ["warn", "half", "partial"],
+  ["warn", "half", "partial degraded"],
   ["warn", "pause", "standby drained"],
   ["warn", "wrench", "maintenance"],
-  ["bad", "cross", "failed offline down"],
+  ["bad", "cross", "failed offline down no-primary"],
   ["bad", "barred", "blocked"],
   ["bad", "warning", "unclean"],
 ];
@@ -31,7 +31,7 @@ export function badge(tone: Tone, shape: IconName, text: Child): HTMLElement {
 
 export function stateBadge(state: string): HTMLElement {
   const { tone, shape } = lookOf(state);
-  return badge(tone, shape, capitalize(state));
+  return badge(tone, shape, capitalize(state.replace("-", " ")));
 }
 
 export function tag(text: string, hint?: string): HTMLElement {

@@ -1,12 +1,13 @@
 // The availability of all resources, and of one with its outages.
 
 import type { Availability, Outage, ResourceRecord } from "../../api/record";
+import { pageButton } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
 import { capitalize, count, dayAndTime, duration, percent } from "../../format";
 import { detail, empty, muted, padded, panel, timestamp } from "../../widgets/blocks";
 import { badge } from "../../widgets/states";
 import { table } from "../../widgets/table";
-import { legend, strip } from "./strip";
+import { legend, strip, timeAxis } from "./strip";
 
 const share = (value: number | null) => (value === null ? "–" : percent(value));
 const time = (seconds: number | null) => (seconds ? duration(seconds) : "–");
@@ -24,7 +25,7 @@ export function summaryTable(records: ResourceRecord[], period: Availability, li
   return table(records, (record) => record.id, [
     { title: "Resource", cell: (record) => [link(record.id), detail(record.parent && `in ${record.parent}`)] },
     { title: "Now", cell: stateNow },
-    { title: "Timeline", kind: "wide", cell: (record) => strip(record, period) },
+    { title: "Timeline", kind: "wide", cell: (record) => [strip(record, period), record === records[0] && timeAxis(period)] },
     { title: "Availability", kind: "number", cell: (record) => h("strong", {}, share(record.availability)) },
     { title: "Unplanned", kind: "number", cell: (record) => downtime(record.unplanned_seconds, record.unplanned_outages) },
     { title: "Planned", kind: "number", cell: (record) => downtime(record.planned_seconds, record.planned_outages) },
@@ -48,7 +49,11 @@ function figures(record: ResourceRecord): HTMLElement {
   );
 }
 
-function outageLength({ down_seconds, unknown_seconds, end }: Outage): Child {
+export function outageLength({
+  down_seconds,
+  unknown_seconds,
+  end,
+}: Pick<Outage, "down_seconds" | "unknown_seconds" | "end">): Child {
   return [
     duration(down_seconds),
     end === null && " so far",
@@ -64,6 +69,12 @@ function outageTable(outages: Outage[]): HTMLElement {
     { title: "Cause", kind: "wide", cell: (outage) => [outage.text, detail(outage.reason)] },
     { title: "Duration", kind: "number", cell: outageLength },
     { title: "Recovered on", cell: (outage) => outage.recovered_on || "–" },
+    {
+      title: "Events",
+      kind: "tools",
+      cell: ({ begin, end }) =>
+        pageButton("Events", "history", { since: String(Math.floor(begin) - 60), until: end ? String(Math.ceil(end) + 1) : "" }),
+    },
   ]);
 }
 
@@ -75,7 +86,7 @@ export function recordPanel(record: ResourceRecord, period: Availability): HTMLE
   return panel(
     record.id,
     stateNow(record),
-    padded(figures(record), strip(record, period)),
+    padded(figures(record), strip(record, period), timeAxis(period)),
     periodLine(period),
     outageTable(record.outages),
   );

@@ -2,7 +2,7 @@
 
 import type { Availability, ResourceRecord } from "../../api/record";
 import { h, svg } from "../../dom/build";
-import { dayAndTime, duration } from "../../format";
+import { day, dayAndTime, duration, timeOfDay } from "../../format";
 
 const WIDTH = 1000;
 const HEIGHT = 20;
@@ -49,9 +49,16 @@ export function strip(record: ResourceRecord, { since, until, gaps }: Availabili
   // Only the newest outages are listed; before the oldest of them the bar would wrongly show none.
   const allListed = record.outages.length >= record.planned_outages + record.unplanned_outages;
   const drawnFrom = allListed ? start : (record.outages.at(-1)?.begin ?? until);
+  const recorded = record.up_seconds + record.planned_seconds + record.unplanned_seconds + record.unknown_seconds;
+  const drawnUntil = record.state === "deleted" ? start + recorded : until;
   const blocks =
-    record.since === null ? [] : [span("up", drawnFrom, until, "recorded"), ...outages(true), ...unknown, ...outages(false)];
+    record.since === null ? [] : [span("up", drawnFrom, drawnUntil, "recorded"), ...outages(true), ...unknown, ...outages(false)];
   return canvas(WIDTH, `${record.unplanned_outages} unplanned and ${record.planned_outages} planned outages`, blocks);
+}
+
+export function timeAxis({ since, until }: Availability): HTMLElement {
+  const label = (time: number) => h("span", {}, until - since > 86400 ? day(time) : timeOfDay(time));
+  return h("div", { class: "axis detail" }, [since, (since + until) / 2, until].map(label));
 }
 
 export function legend(): HTMLElement {

@@ -18,6 +18,9 @@ function help({ summary, description }: Parameter): Child {
 /** For names that the metadata does not know. */
 const SECRET_NAME = /pass|secret|token|key|community/i;
 
+/** A fencing device is of no use until it knows its nodes. */
+const ALWAYS_SHOWN = ["pcmk_host_list", "pcmk_host_map"];
+
 export class AttributeFields {
   readonly element = h("div", { class: "stack" });
   /** Changes only when the user types, so values that a field cannot show exactly stay as they are. */
@@ -53,7 +56,8 @@ export class AttributeFields {
   private draw(): void {
     const known = new Set(this.specifications.map(({ name }) => name));
     const others = [...this.current.keys()].filter((name) => !known.has(name)).map((name) => ({ name }));
-    const isMain = ({ name, required }: Parameter) => required === true || this.current.has(name) || this.inherited.has(name);
+    const isMain = ({ name, required }: Parameter) =>
+      ALWAYS_SHOWN.includes(name) || required === true || this.current.has(name) || this.inherited.has(name);
     const main = h(
       "div",
       { class: "fields" },

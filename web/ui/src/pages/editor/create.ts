@@ -7,7 +7,7 @@ import type { Page } from "../../app/page";
 import { type Child, h } from "../../dom/build";
 import { patch } from "../../dom/patch";
 import { button, disclosure, errorNotice, muted, padded, pageHeading, panel } from "../../widgets/blocks";
-import { field, input, suggestions } from "../../widgets/fields";
+import { field, input, select, suggestions } from "../../widgets/fields";
 import { editorForm, readOnlyNotice, SettingsFields } from "./form";
 
 function about({ summary, description, name }: Agent): Child {
@@ -15,7 +15,7 @@ function about({ summary, description, name }: Agent): Child {
 }
 
 export class CreatePage implements Page {
-  readonly title = "Create resource";
+  readonly title: string;
   readonly element: HTMLElement;
   private readonly id = input({ name: "id", required: true });
   private readonly agent = input(
@@ -26,16 +26,32 @@ export class CreatePage implements Page {
   private readonly accessNote = h("div");
   private readonly settings = new SettingsFields({ description: "", parameters: {}, meta: {}, operations: [] });
   private readonly panels = h("div", { class: "stack wide-gaps", hidden: true }, this.settings.panels(true));
+  private readonly container = select(
+    "container",
+    [
+      ["", "A single resource"],
+      ["clone plain", "A clone"],
+      ["clone promotable", "A promotable clone"],
+    ],
+    "",
+    () => {},
+  );
+  private readonly groups = h("optgroup", { label: "The last member of a group" });
+  private readonly device: boolean;
   private installed: string[] = [];
   private chosenAgent = "";
   private edited = false;
 
-  constructor() {
+  constructor(query: URLSearchParams) {
+    this.device = query.get("class") === "stonith";
+    this.title = this.device ? "Create fencing device" : "Create resource";
+    this.container.append(this.groups);
     const identity = h(
       "div",
       { class: "fields" },
       field("Name", this.id, "Letters, digits, and . _ -"),
-      field("Agent", this.agent, "Type to search, such as IPaddr2 or systemd:nginx"),
+      field("Agent", this.agent, `Type to search, such as ${this.device ? "ipmi or fence_apc" : "IPaddr2 or systemd:nginx"}`),
+      !this.device && field("Runs as", this.container),
       this.settings.description,
     );
     const content = [panel("Resource", undefined, padded(identity, this.agentNote)), this.panels];
@@ -52,7 +68,11 @@ export class CreatePage implements Page {
     void this.listAgents();
   }
 
-  update({ user }: Overview): void {
+  update({ user, resources }: Overview): void {
+    patch(
+      this.groups,
+      resources.map(({ id, kind }) => kind === "group" && h("option", { value: `group ${id}`, "data-key": id }, `In ${id}`)),
+    );
     patch(this.accessNote, readOnlyNotice(user.read_only));
   }
 
@@ -62,7 +82,7 @@ export class CreatePage implements Page {
 
   private async listAgents(): Promise<void> {
     try {
-      this.installed = (await getAgents()).agents;
+      this.installed = (await getAgents()).agents.filter((name) => !this.device || name.startsWith("stonith:"));
       this.element.append(suggestions(this.agent, this.installed));
     } catch (thrown) {
       patch(this.agentNote, errorNotice(asApiError(thrown)));
@@ -102,7 +122,14 @@ export class CreatePage implements Page {
 
   private review(): void {
     const resource = this.id.value.trim();
-    const action = { action: "create", resource, agent: this.completeAgentName(), ...this.settings.values } as const;
+    const [member, value] = this.container.value.split(" ");
+    const action = {
+      ...(member && { [member]: value }),
+      action: "create",
+      resource,
+      agent: this.completeAgentName(),
+      ...this.settings.values,
+    } as const;
     propose({
       title: `Create ${resource}`,
       verb: "Create",

@@ -1,6 +1,6 @@
 import { propose } from "../../actions/dialog";
 import { asApiError } from "../../api/client";
-import { type Definition, getAgent, getDefinition } from "../../api/configuration";
+import { type Definition, getAgent, getDefinition, getSettings } from "../../api/configuration";
 import type { Overview } from "../../api/overview";
 import { address, go } from "../../app/addresses";
 import type { Page } from "../../app/page";
@@ -93,6 +93,7 @@ export class EditPage implements Page {
   private async describe(fields: SettingsFields, agent: string): Promise<Child> {
     try {
       if (agent) fields.describe(await getAgent(agent));
+      else fields.describe({ parameters: [], meta: (await getSettings()).defaults.options });
       return undefined;
     } catch (thrown) {
       return notice("warn", `The metadata of ${agent} could not be read`, h("p", {}, asApiError(thrown).message));

@@ -36,7 +36,7 @@ export class SettingsFields {
     };
   }
 
-  describe(agent: Agent | undefined): void {
+  describe(agent: Pick<Agent, "parameters" | "meta"> | undefined): void {
     this.parameters.describe(agent?.parameters ?? []);
     this.meta.describe(agent?.meta ?? []);
   }

@@ -1,7 +1,7 @@
 // The configuration, or one object of it, as crm text.
 
 import { propose } from "../../actions/dialog";
-import { asApiError } from "../../api/client";
+import { type ApiError, asApiError } from "../../api/client";
 import { type ConfigurationText, getText } from "../../api/configuration";
 import type { Overview } from "../../api/overview";
 import { address } from "../../app/addresses";
@@ -9,6 +9,7 @@ import type { Page } from "../../app/page";
 import { type Child, h } from "../../dom/build";
 import { patch } from "../../dom/patch";
 import { button, codeBlock, disclosure, errorNotice, notice, pageHeading } from "../../widgets/blocks";
+import { CodeEditor } from "../../widgets/code_editor";
 import { shortDifference } from "../../widgets/difference";
 import { editorForm, readOnlyNotice } from "./form";
 
@@ -27,14 +28,9 @@ export class TextPage implements Page {
   readonly title = "Configuration";
   readonly element: HTMLElement;
   private readonly id: string;
-  private readonly area = h("textarea", {
-    name: "text",
-    "aria-label": "Configuration as crm text",
-    spellcheck: "false",
-    autocapitalize: "off",
-    wrap: "off",
-    readonly: true,
-  });
+  private readonly editor = new CodeEditor();
+  private readonly area = this.editor.area;
+  private readonly errors = h("div");
   private readonly accessNote = h("div");
   private readonly notes = h("div");
   private original: ConfigurationText | undefined;
@@ -47,7 +43,7 @@ export class TextPage implements Page {
       this.id && h("a", { class: "button", href: address("configuration") }, "Whole configuration"),
     );
     const form = editorForm(
-      this.area,
+      [this.errors, this.editor.element],
       () => this.review(),
       button("Discard edits and reload", () => void this.load()),
     );
@@ -70,10 +66,16 @@ export class TextPage implements Page {
       this.area.value = text;
       this.original = { text: this.area.value, base }; // A text area normalizes line ends.
       patch(this.notes, note);
+      this.showError();
     } catch (thrown) {
       patch(this.notes, errorNotice(asApiError(thrown)));
     }
     this.area.readOnly = this.original === undefined;
+  }
+
+  private showError(error?: ApiError): void {
+    patch(this.errors, error && errorNotice(error));
+    this.editor.markErrors(error ? [error.message, ...error.details] : []);
   }
 
   private review(): void {
@@ -86,6 +88,7 @@ export class TextPage implements Page {
       action: () => ({ action: "text", text, base: original.base }),
       reload: { label: "Load the current text and show my edits", run: () => void this.load(keptEdits(original.text, text)) },
       done: () => void this.load(),
+      previewed: (error) => this.showError(error),
     });
   }
 }

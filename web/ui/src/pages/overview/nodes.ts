@@ -1,5 +1,6 @@
 import { nodeActions } from "../../actions/catalog";
 import type { ClusterNode, Overview, View } from "../../api/overview";
+import { nodeLink } from "../../app/addresses";
 import { h } from "../../dom/build";
 import { count } from "../../format";
 import { muted } from "../../widgets/blocks";
@@ -22,7 +23,7 @@ function card(node: ClusterNode, view: View): HTMLElement {
     h(
       "div",
       { class: "name" },
-      h("strong", {}, name),
+      h("strong", {}, nodeLink(name)),
       node.dc && tag("DC", "Designated controller"),
       name === view.node && tag("this node"),
       kind !== "member" && tag(kind),
@@ -33,7 +34,7 @@ function card(node: ClusterNode, view: View): HTMLElement {
       "div",
       { class: "state" },
       stateBadge(state),
-      muted(state === "unclean" ? "lost, not fenced yet" : count(node.resources, "resource")),
+      state !== "unknown" && muted(state === "unclean" ? "lost, not fenced yet" : count(node.resources, "resource")),
     ),
     actionsButton(`node ${name}`, () => nodeActions(node, view.node)),
   );

@@ -1,4 +1,4 @@
-import { cleanup, clusterMaintenance } from "../../actions/catalog";
+import { cleanup, clusterMaintenance, creationItems } from "../../actions/catalog";
 import type { Overview } from "../../api/overview";
 import { address } from "../../app/addresses";
 import type { Page } from "../../app/page";
@@ -10,6 +10,7 @@ import { icon } from "../../widgets/icons";
 import { menuButton } from "../../widgets/menu";
 import { failuresPanel } from "./failures";
 import { fencingPanel } from "./fencing";
+import { findingsPanel } from "./findings";
 import { linksPanel } from "./links";
 import { nodeCards } from "./nodes";
 import { poolsPanel } from "./pools";
@@ -17,8 +18,9 @@ import { ResourcesPanel } from "./resources";
 
 function summary({ nodes, resources }: Overview): string {
   const primitives = resources.filter(({ kind }) => kind === "primitive");
-  const running = primitives.filter(({ state }) => state === "started").length.toLocaleString("en");
+  const running = primitives.filter(({ state, condition }) => state === "started" || condition).length.toLocaleString("en");
   const online = nodes.filter((node) => node.online).length;
+  if (primitives.some(({ state }) => state === "unknown")) return `${online} of ${count(nodes.length, "node")} up`;
   return `${online} of ${count(nodes.length, "node")} up · ${running} of ${count(primitives.length, "resource")} started`;
 }
 
@@ -27,6 +29,7 @@ function heading(overview: Overview): HTMLElement {
     "Overview",
     summary(overview),
     menuButton(["Cluster", icon("down")], () => [clusterMaintenance(!overview.properties.maintenance), cleanup()]),
+    menuButton(["Add", icon("down")], creationItems, { "data-key": "add" }),
     h("a", { class: "button primary", href: address("create") }, icon("plus"), "Create resource"),
   );
 }
@@ -44,9 +47,14 @@ export class OverviewPage implements Page {
 
   update(overview: Overview): void {
     if (!this.element.hasChildNodes()) this.element.append(this.above, this.resources.element, this.below);
-    patch(this.above, heading(overview), nodeCards(overview), failuresPanel(overview.failures));
+    patch(this.above, heading(overview), findingsPanel(overview.findings), nodeCards(overview));
     this.resources.update(overview);
-    patch(this.below, poolsPanel(overview.lvs), h("div", { class: "columns" }, fencingPanel(overview), linksPanel(overview)));
+    patch(
+      this.below,
+      failuresPanel(overview.failures),
+      poolsPanel(overview.lvs),
+      h("div", { class: "columns" }, fencingPanel(overview), linksPanel(overview)),
+    );
     performance.clearMarks("overview-drawn");
     performance.mark("overview-drawn"); // For ./dev bench web.
   }

@@ -62,7 +62,7 @@ function edgeShape(route: Route): SVGElement {
   );
 }
 
-/** `x` and `y` are shares of the content. An update discards its new scroller, so only the first drawing is centred. */
+/** `x` and `y` are shares of the content. An update discards its new scroller, so only a change of size centres it again. */
 function centreOn(scroller: HTMLElement, x: number, y: number): void {
   scroller.scrollTo(x * scroller.scrollWidth - scroller.clientWidth / 2, y * scroller.scrollHeight - scroller.clientHeight / 2);
 }
@@ -80,7 +80,7 @@ function picture({ resource, vertices, edges }: Constraints): HTMLElement {
     { class: "scroller tall" },
     svg("svg", { ...attributes, "aria-label": `Constraints of ${resource}` }, routes.map(edgeShape), boxes.map(boxShape)),
   );
-  requestAnimationFrame(() => centreOn(scroller, -left / width, -top / height));
+  new ResizeObserver(() => centreOn(scroller, -left / width, -top / height)).observe(scroller);
   return scroller;
 }
 

@@ -2,7 +2,7 @@
 
 import type { Candidate, Explanation, Instance, Way } from "../../api/analysis";
 import { type Child, h } from "../../dom/build";
-import { codeBlock, detail, disclosure, list, notice, padded } from "../../widgets/blocks";
+import { codeBlock, detail, disclosure, empty, list, notice, padded } from "../../widgets/blocks";
 import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
@@ -43,11 +43,14 @@ function placement({ id, from, to, role, next_role }: Instance): string {
 
 function instanceView(instance: Instance, index: number): HTMLElement {
   const chosenFirst = [...instance.nodes].sort((a, b) => Number(b.chosen) - Number(a.chosen));
+  const twinOf = (node: Candidate) => chosenFirst.find(({ why }) => why.join() === node.why.join()) ?? node;
+  const briefly = (node: Candidate) =>
+    twinOf(node) === node || node.why.length === 0 ? node : { ...node, why: [`as on ${twinOf(node).name}`] };
   const candidates = table(chosenFirst, (node) => node.name, [
     { title: "Node", cell: (node) => node.name },
     { title: "Decision", cell: verdict },
     { title: "Score", kind: "number", cell: (node) => node.score },
-    { title: "Reasons", kind: "wide", cell: reasons },
+    { title: "Reasons", kind: "wide", cell: (node) => reasons(briefly(node)) },
   ]);
   return h(
     "details",
@@ -60,7 +63,7 @@ function instanceView(instance: Instance, index: number): HTMLElement {
 
 function causes({ failures, blocked }: Explanation): Child {
   const notices = [
-    ...failures.map(({ text, remedy }) => notice("warn", "", h("p", {}, text), remedy && h("p", {}, remedy))),
+    ...[...new Set(failures.map(({ remedy }) => remedy))].filter(Boolean).map((remedy) => notice("warn", "", remedy)),
     ...blocked.map(({ task, resource, reason }) => notice("warn", `The ${task} of ${resource} is blocked`, h("p", {}, reason))),
   ];
   return notices.length > 0 && padded(notices);
@@ -72,6 +75,7 @@ function section(title: string, items: Child[]): Child {
 
 export function explanationView(explanation: Explanation): Child {
   const { instances, decisive, together, actions, complete, text } = explanation;
+  if (!explanation.predicted) return empty(text);
   const planned = actions.map((action) => [
     `${action.text}${action.why ? `: ${action.why}` : ""}`,
     action.waits.map((wait) => detail(`Waits for ${wait.text} (${wait.why})`)),
@@ -81,8 +85,8 @@ export function explanationView(explanation: Explanation): Child {
     instances.map(instanceView),
     padded(
       section("What the cluster is about to do", planned),
-      section("What decides, each alone", decisive.map(way)),
-      section("What decides together", together.map(way)),
+      section("Any one of these changes would place it differently", decisive.map(way)),
+      section("These changes together would place it differently", together.map(way)),
       detail(!complete && "The search for changes was cut short; there may be more."),
       disclosure("As crm explain prints it", codeBlock(text)),
     ),

@@ -19,7 +19,7 @@ export function stateOf(resource: Resource, failed: Set<string>): Child {
   const unwanted = resource.state === "stopped" && !resource.disabled;
   const stopped = () => (failed.has(resource.id) ? badge("bad", "cross", "Stopped (failed)") : badge("warn", "stop", "Stopped"));
   return [
-    unwanted ? stopped() : stateBadge(resource.state),
+    unwanted ? stopped() : stateBadge(resource.condition ?? resource.state),
     resource.disabled && tag("disabled", "Its target-role is Stopped"),
     resource.maintenance ? tag("maintenance") : resource.unmanaged && tag("unmanaged"),
     resource.moved && tag("moved", "A move or ban holds it until that is cleared"),
@@ -32,3 +32,5 @@ export function placesOf({ on }: Resource): string[] {
   const ordered = [...on].sort((a, b) => Number(b.state === "promoted") - Number(a.state === "promoted"));
   return ordered.map(({ node, state }) => (state === "started" || state === "unpromoted" ? node : `${node} (${state})`));
 }
+
+export const isDevice = ({ agent }: Resource) => agent?.startsWith("stonith:") === true;

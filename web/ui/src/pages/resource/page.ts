@@ -1,4 +1,4 @@
-import { resourceActions } from "../../actions/catalog";
+import { constraintItems, resourceActions } from "../../actions/catalog";
 import { getConstraints, getExplanation } from "../../api/analysis";
 import { getText } from "../../api/configuration";
 import type { Overview, Resource } from "../../api/overview";
@@ -34,13 +34,14 @@ function facts(resource: Resource, members: Resource[], overview: Overview): HTM
     "dl",
     { class: "panel facts" },
     fact("State", stateOf(resource, failedResources(overview))),
-    fact("Runs on", someOf(placesOf(resource), 8) || "No node"),
+    fact("Runs on", someOf(placesOf(resource), 8) || (resource.state === "unknown" ? "Not known" : "No node")),
     fact("Type", typeOf(resource)),
     fact("Part of", parent && resourceLink(parent)),
     fact("Members", members.length > 0 && members.map((member) => resourceLink(member.id))),
     fact("Record", [
       h("a", { href: address("availability", { resource: id }) }, "Outages"),
       h("a", { href: address("history", { resource: id }) }, "Events"),
+      h("a", { href: address("decision", { resource: id }) }, "Past decisions"),
     ]),
   );
 }
@@ -70,7 +71,11 @@ export class ResourcePage implements Page {
       "div",
       { class: "stack wide-gaps", hidden: true },
       panel("Explanation", undefined, explanation.element),
-      panel("Constraints", undefined, constraints.element),
+      panel(
+        "Constraints",
+        menuButton(["Add", icon("down")], () => constraintItems(id), { class: "small" }),
+        constraints.element,
+      ),
       panel("Definition", editLinks, definition.element),
     );
     this.element = h("div", { class: "stack wide-gaps" }, this.summary, this.details);

@@ -1,0 +1,54 @@
+// A page with one form, which ends in a preview.
+
+import { propose } from "../../actions/dialog";
+import { asApiError } from "../../api/client";
+import type { Action } from "../../api/configuration";
+import type { Overview } from "../../api/overview";
+import type { Page } from "../../app/page";
+import { type Child, h, toNodes } from "../../dom/build";
+import { button, errorNotice, padded, pageHeading } from "../../widgets/blocks";
+import { editorForm, readOnlyNotice } from "../editor/form";
+
+export interface Form {
+  about: string;
+  content: Child;
+  action: () => Action;
+}
+
+export abstract class FormPage implements Page {
+  readonly element = h("div", { class: "stack wide-gaps editor" });
+  private isEdited = () => false;
+
+  /** `back` is the address of the page that follows. */
+  constructor(
+    readonly title: string,
+    private readonly back: string,
+  ) {}
+
+  protected abstract build(overview: Overview): Promise<Form>;
+
+  update(overview: Overview): void {
+    if (this.element.hasChildNodes()) return;
+    this.element.append(pageHeading(this.title));
+    this.build(overview).then(
+      (form) => this.show(form, overview.user.read_only),
+      (thrown) => this.element.append(errorNotice(asApiError(thrown))),
+    );
+  }
+
+  hasUnsavedInput(): boolean {
+    return this.isEdited();
+  }
+
+  private show({ about, content, action }: Form, readOnly: boolean): void {
+    const untouched = JSON.stringify(action());
+    this.isEdited = () => JSON.stringify(action()) !== untouched;
+    const done = () => {
+      this.isEdited = () => false;
+      location.hash = this.back;
+    };
+    const review = () => propose({ title: this.title, verb: "Apply", action, done });
+    const form = editorForm(h("section", { class: "panel" }, padded(content)), review, button("Cancel", done));
+    this.element.replaceChildren(...toNodes([pageHeading(this.title, about), readOnlyNotice(readOnly), form]));
+  }
+}
