@@ -18,7 +18,7 @@ from typing import Any
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
-from harness import FENCING, Cluster, Lab, LabError, Suite  # noqa: E402
+from harness import FENCING, Cluster, Lab, LabError, Suite, expect  # noqa: E402
 from lab.console import Console  # noqa: E402
 
 PATIENCE = 90  # Seconds.
@@ -70,15 +70,17 @@ class Events:
 class Client:
     """Keeps the cookie and the CSRF token, as the page does."""
 
-    def __init__(self, port: int, tls: ssl.SSLContext | None = None) -> None:
+    def __init__(self, port: int, tls: ssl.SSLContext | None = None, source: str = "127.0.0.1") -> None:
         self.port, self.tls, self.cookie, self.csrf = port, tls, "", ""
+        self.source, self.token = source, ""  # Its own address; an API token.
 
     def _send(self, method: str, path: str, body: Any, headers: dict[str, str]) -> http.client.HTTPResponse:
-        usual = {"Cookie": self.cookie, "Connection": "close"}
+        usual = {"Cookie": self.cookie, "Connection": "close", "Authorization": self.token and f"Bearer {self.token}"}
         if method == "POST":
             usual |= {"Content-Type": "application/json", "X-CSRF-Token": self.csrf}
         connection = (http.client.HTTPSConnection("127.0.0.1", self.port, timeout=PATIENCE, context=self.tls) if self.tls
                       else http.client.HTTPConnection("127.0.0.1", self.port, timeout=PATIENCE))
+        connection.source_address = (self.source, 0)
         connection.request(method, path, body if body is None or isinstance(body, bytes) else json.dumps(body),
                            {name: value for name, value in (usual | headers).items() if value})
         return connection.getresponse()
@@ -95,6 +97,12 @@ class Client:
     def post(self, path: str, body: Any) -> Any:
         return _accepted(path, self.request("POST", path, body))
 
+    def act(self, action: dict[str, Any], **options: Any) -> Any:
+        """Previews and confirms. Returns the preview."""
+        preview = self.post("/api/v1/preview", action)
+        self.post("/api/v1/confirm", action | options | {"token": preview["token"]})
+        return preview
+
     def log_in(self, user: str, password: str) -> Answer:
         answer = self.request("POST", "/api/v1/login", {"user": user, "password": password})
         if answer.status == 200:
@@ -107,6 +115,10 @@ class Client:
             with response:
                 raise LabError(f"/api/v1/events: {response.status} {response.read().decode()}")
         return Events(response)
+
+
+def refused(answer: Answer, status: int, code: str) -> None:
+    expect((answer.status, answer.code) == (status, code), f"{answer.status} {answer.text}, not {status} {code}")
 
 
 def _accepted(path: str, answer: Answer) -> Any:
@@ -133,11 +145,13 @@ class ConsoleLab(Console):
 
 
 @contextlib.contextmanager
-def console_lab(suite: Suite, count: int = 3, serving: Sequence[str] = ("n1",), **description: Any) -> Iterator[ConsoleLab]:
+def console_lab(suite: Suite, count: int = 3, serving: Sequence[str] = ("n1",), fencing: bool = True,
+                **description: Any) -> Iterator[ConsoleLab]:
     """`count` online nodes with the fencing device `fencing`, and systole-web on the nodes in `serving`."""
     with suite.laboratory(count, **description) as lab, ConsoleLab(lab) as console:
         console.cluster.wait_online(*lab.names, seconds=PATIENCE)
-        console.cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)))
+        if fencing:
+            console.cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)))
         for node in serving:
             console.start(node)
         try:

@@ -5,16 +5,13 @@ import pathlib
 import socket
 import ssl
 
-from console_lab import PATIENCE, Client, console_lab
+from console_lab import PATIENCE, Client, console_lab, refused
 from harness import expect, main, wait_for
 
 READING = ["overview", "lvs", "resource?id=app", "explanation?resource=app", "constraints?resource=app", "whatif", "agents",
-           "agent?name=ocf:pacemaker:Dummy", "configuration", "availability", "history"]
+           "agent?name=ocf:pacemaker:Dummy", "configuration", "availability", "history?kind=all", "health", "incidents",
+           "settings", "tasks", "scenario?events=app+fails"]
 SECRET = "hunter22"
-
-
-def refused(answer, status, code):
-    expect((answer.status, answer.code) == (status, code), f"{answer.status} {answer.text}, not {status} {code}")
 
 
 def process_status(pid):

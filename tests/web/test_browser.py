@@ -3,84 +3,13 @@
 
 With SYSTOLE_SCREENSHOTS=DIRECTORY, the scenario every_page saves each page there: light, dark and narrow.
 """
-import contextlib
-import functools
-import os
-import pathlib
-import sys
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "system"))
-
-from browser import DOWN, ENTER, ESCAPE, PATIENCE, Browser  # noqa: E402
-from console_lab import console_lab  # noqa: E402
-from harness import expect, main  # noqa: E402
+from browser import DOWN, ENTER, ESCAPE, PATIENCE
+from console_user import CLEANUP, inspect_page, visiting
+from harness import expect, main
 
 APP = "primitive app ocf:pacemaker:Dummy op monitor interval=10s"
 ON_N1 = "location app-on-n1 app 100: n1"
 MARKUP = "<img src=x onerror=alert(1)><b>bold</b>"
-CLEANUP = contextlib.ExitStack()
-
-
-@functools.cache
-def shared_browser():
-    return CLEANUP.enter_context(Browser.start())
-
-
-class User:
-    """What an administrator does in the console of n1."""
-
-    def __init__(self, console):
-        self.console, self.browser = console, shared_browser()
-
-    def log_in(self, name):
-        self.browser.fill("input[name=user]", name)
-        self.browser.fill("input[name=password]", self.console.password + ENTER)
-        self.browser.find(".status-bar", "Live")
-
-    def log_out(self):
-        self.browser.click("button.account")
-        self.browser.click("[role=menuitem]", "Log out")
-
-    def visit(self, page):
-        self.browser.open(f"{self.console.url('n1').rstrip('/')}/#/{page}")
-
-    def pick(self, subject, action):
-        self.browser.click(f"button[aria-label='Actions for {subject}']")
-        self.browser.click("[role=menuitem]", action)
-
-    def confirm(self, command, step=None):
-        """Confirms the open dialog, once it shows that command and that step of the transition."""
-        self.browser.find(".command pre", command)
-        if step:
-            self.browser.find(".transition tr", step)
-        self.browser.click("button[name=confirm]")
-        self.browser.gone("dialog.action")
-
-    def sees(self, resource, state, nodes):
-        self.browser.find(f"tr[data-resource='{resource}'][data-state='{state}'][data-nodes='{nodes}']")
-
-    def configuration(self):
-        return self.console.cluster.crm("n1", "configure", "show").stdout
-
-
-@contextlib.contextmanager
-def visiting(suite, *configuration):
-    """A new cluster, with the login form on show. Afterwards the browser's console must be clean."""
-    with console_lab(suite) as console:
-        if configuration:
-            console.cluster.load("n1", *configuration)
-            console.cluster.idle("n1")
-        user = User(console)
-        try:
-            user.browser.messages()
-            user.visit("overview")
-            yield user, user.browser, console.cluster
-            with suite.step("there was no script error and no violation of the content security policy"):
-                # Chromium also logs each request that the API refuses or that fails.
-                messages = [text for text in user.browser.messages() if not ("/api/v1/" in text and "Failed to load" in text)]
-                expect(not messages, "\n".join(messages))
-        finally:
-            user.browser.open("about:blank")
 
 
 def failover(suite):
@@ -375,7 +304,8 @@ def many_resources(suite):
             scroller = browser.find(".scroller:has(.matrix)")
             browser.run("arguments[0].scrollTop = 500", scroller)
             cluster.crm("n1", "resource", "move", "app", "n2")
-            user.sees("app", "started", "n2")
+            cluster.crm("n1", "resource", "unmanage", "r120")
+            browser.find("tr[data-resource=r120] .tag", "unmanaged")
             expect(browser.run("return arguments[0].scrollTop", scroller) == 500, "the scroll position changed")
         with suite.step("search and filters narrow the list, and survive a reload"):
             browser.fill("input[type=search]", "r14")
@@ -419,6 +349,7 @@ def explanations(suite):
             expect(hidden == 0, f"{hidden} pixels of the failures are cut off")
             browser.resize(1280, 900)
         with suite.step("a clone that runs everywhere can be moved off a node, also from its member's menu"):
+            browser.click("button", "Members of everywhere")
             user.pick("each", "Move")
             browser.choose("dialog select[name=node]", "off n3")
             user.confirm("crm resource ban everywhere n3", "Stop")
@@ -428,7 +359,7 @@ def explanations(suite):
             user.pick("t1", "Move")
             browser.choose("dialog select[name=node]", "n3")
             browser.find("dialog .notice.warn", "t1 will not move to n3: the node is in standby")
-            browser.find("dialog .notes", "will report")
+            browser.find("dialog .notes", "Afterwards")
             user.visit("resource?id=t1")
             browser.find("[data-label=Decision]", "Standby")
             browser.find("[data-label=Reasons]", "the node is in standby")
@@ -477,25 +408,6 @@ SHOP = (
 PAGES = {"overview": "[aria-label=Failures]", "resource?id=site": "main:has(.graph):has(.group) [aria-label=Definition] pre",
          "whatif": "tbody tr", "history": ".timeline", "availability": "tbody tr", "availability?resource=reports": ".figures",
          "create": "form", "edit?id=address": "input[name=ip]", "configuration": "textarea:not([readonly])"}
-LOOKS = {"light": ("light", 1280), "dark": ("dark", 1280), "narrow": ("light", 390)}
-UNNAMED_CONTROLS = """
-    return [...document.querySelectorAll("a, button, input, select, textarea")]
-        .filter((each) => !(each.ariaLabel || each.labels?.length || each.matches("a, button") && each.textContent.trim()))
-        .map((each) => each.outerHTML);
-"""
-
-
-def inspect_page(browser, name):
-    expect(not browser.run(UNNAMED_CONTROLS), f"controls without a name: {browser.run(UNNAMED_CONTROLS)}")
-    for look, (scheme, width) in LOOKS.items():
-        browser.prefer(scheme)
-        browser.resize(width, 700)
-        needed_width, height = browser.run("return [document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
-        if directory := os.environ.get("SYSTOLE_SCREENSHOTS"):
-            browser.resize(width, min(height, 2400))
-            browser.screenshot(f"{directory}/{name.replace('?', '-').replace('=', '-')}-{look}.png")
-        expect(needed_width <= width, f"{name} is {needed_width} pixels wide in a window of {width}")
-    browser.resize(1280, 900)
 
 
 def every_page(suite):

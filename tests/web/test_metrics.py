@@ -68,6 +68,9 @@ def metrics(suite):
             scrape.has("ha_cluster_pacemaker_resources", 1, resource="app", group="site", node="n3", role="started",
                        status="active")
             scrape.has("ha_cluster_pacemaker_resources", 1, resource="db", clone="dbs", role="master", status="active")
+            newer = console.login("alice").request("GET", "/metrics?roles=promoted").text
+            expect('role="promoted"' in newer and 'role="unpromoted"' in newer and 'role="master"' not in newer, newer)
+            scrape.has("ha_cluster_pacemaker_maintenance_mode_enabled", 0)
             scrape.has("ha_cluster_pacemaker_nodes", 1, node=cluster.view("n1").dc, status="dc")
             scrape.has("ha_cluster_pacemaker_migration_threshold", 5, resource="app")
             scrape.has("ha_cluster_pacemaker_location_constraints", -math.inf, constraint="never", node="n1")
