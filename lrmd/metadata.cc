@@ -122,11 +122,12 @@ void MetadataCache::answered(const std::string& name, const std::string& program
   }
   if (answer) entry.xml = *answer;
   std::optional<SecretNames>& declared = private_[name];
-  if (!declared) declared.emplace();
+  if (!declared && !entry.timed_out) declared.emplace();
   pugi::xml_document document;
   document.load_buffer(entry.xml.data(), entry.xml.size());
   for (const pugi::xml_node parameter : document.child("resource-agent").child("parameters"))
-    if (parameter.attribute("private").as_bool()) declared->emplace(parameter.attribute("name").value());
+    if (declared && parameter.attribute("private").as_bool())
+      declared->emplace(parameter.attribute("name").value());
   const auto waiting = std::exchange(entry.waiting, {});
   for (const auto& done : waiting) {
     if (alive_) done(answer);

@@ -17,7 +17,7 @@ class MetadataCache {
   // The same for any program that answers `spec` with <resource-agent> XML; `name` is for messages.
   void ask(const std::string& name, const std::string& program, ProcessSpec spec, Done done);
 
-  // What the agent of that name has declared secret. Nothing while its first answer is awaited.
+  // What the agent of that name has declared secret. Nothing until it has answered in time.
   std::optional<SecretNames> private_parameters(const std::string& name) const;
 
   static constexpr Duration kLimit = Seconds(30);

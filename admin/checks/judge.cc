@@ -118,11 +118,8 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
     append(notes,
            new_notes(before, after, [&](const cib::Document& each) { return scheduler_notes(each, now); }));
   }
-  const auto findings = cli::configuration_findings(after, now);
-  const auto known = cli::configuration_findings(findings.empty() ? nothing : old, now);
-  for (const cli::Finding& finding : findings)
-    if (!cli::has_finding(known, finding.kind, finding.object))
-      notes.push_back({Severity::kWarning, Note::Kind::kConsequence, finding.object, finding.sentence()});
+  for (const cli::Finding& finding : cli::new_configuration_findings(old, after, now))
+    notes.push_back({Severity::kWarning, Note::Kind::kConsequence, finding.object, finding.sentence()});
   return notes;
 }
 

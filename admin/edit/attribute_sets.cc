@@ -29,6 +29,15 @@ void set_in(Configuration& configuration, pugi::xml_node owner, const char* elem
 
 }  // namespace
 
+pugi::xml_node plain_set(pugi::xml_node owner, const char* element) {
+  pugi::xml_node first;
+  for (const pugi::xml_node set : owner.children(element))
+    if (!set.child("rule") && !set.attribute("id-ref") &&
+        (!first || attr(set, "id") == "cib-bootstrap-options"))
+      first = set;
+  return first;
+}
+
 void set_resource_attribute(Configuration& configuration, pugi::xml_node resource, const char* element,
                             std::string_view name, std::string_view value) {
   set_in(configuration, resource, element, fmt::format("{}-{}", attr(resource, "id"), element), name, value);

@@ -159,6 +159,14 @@ Findings configuration_findings(const cib::Document& document, LocalTime now) {
   return findings;
 }
 
+Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now) {
+  Findings findings = configuration_findings(after, now);
+  if (findings.empty()) return findings;
+  const Findings known = configuration_findings(before, now);
+  std::erase_if(findings, [&](const Finding& each) { return has_finding(known, each.kind, each.object); });
+  return findings;
+}
+
 Findings unsupported_findings(const cib::Document& document) {
   cib::ConfigurationIndex index(document.section("configuration"));
   Findings findings;

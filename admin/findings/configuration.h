@@ -13,6 +13,8 @@ Findings unfenceable_node_findings(const cib::Document& document, LocalTime now)
 // Resources that start after a promotion, and are not colocated with what is promoted.
 Findings missing_colocation_findings(const cib::Document& document);
 Findings configuration_findings(const cib::Document& document, LocalTime now);  // Both.
+// Those of `after` that `before` does not have.
+Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now);
 
 // What works under Pacemaker and Corosync, and would come to harm here: DLM, and remote nodes.
 Findings unsupported_findings(const cib::Document& document);

@@ -168,10 +168,11 @@ Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& 
   const FenceEvent* next = pending_fencing(events, node);
   if (!info.quorate && next == nullptr) return finding;
   finding.remedy = "wait for the result of its fencing";
-  if (next == nullptr || next->wait == FenceWait::kNone)
-    finding.remedy =
-        fmt::format("{} or, if you have verified that it is off: crm -F node clearstate {}",
-                    next == nullptr ? "repair its fencing" : finding.remedy, shell_quoted(printable(node)));
+  // While a fencing waits, as for a watchdog or a delay, the node may well be running.
+  if (next != nullptr && next->wait != FenceWait::kNone) return finding;
+  finding.remedy =
+      fmt::format("{} or, if you have verified that it is off: crm -F node clearstate {}",
+                  next == nullptr ? "repair its fencing" : finding.remedy, shell_quoted(printable(node)));
   finding.fixes = {{Fix::Kind::kConfirmOff, "", node}};
   return finding;
 }

@@ -511,7 +511,13 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
 
 }  // namespace
 
-std::vector<Finding> check_health(const HealthInput& input) { return Checks(input).run(); }
+std::vector<Finding> check_health(const HealthInput& input) {
+  Findings findings = Checks(input).run();
+  // The daemon's forecast takes every device to work, but it knows what the devices have listed.
+  for (const Finding& each : input.outages)
+    if (!has_finding(findings, Finding::Kind::kUnfenceable, each.object)) findings.push_back(each);
+  return findings;
+}
 
 std::string health_text(const std::vector<Finding>& findings) {
   std::string text;
@@ -539,13 +545,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (const auto space = disk_space(state)) input.disk = {state, space->free, space->size};
   if (of_host)
     if (auto files = session.check_files()) input.files = std::move(*files);
+  input.outages = forecast_fencing(session).map(outage_findings).value_or(Findings());
   auto findings = check_health(input);
-  if (const auto forecast = forecast_fencing(session)) {
-    // The daemon's forecast takes every device to work, but it knows what the devices have listed.
-    for (Finding& each : outage_findings(*forecast))
-      if (!has_finding(findings, Finding::Kind::kUnfenceable, each.object))
-        findings.push_back(std::move(each));
-  }
   if (!input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
   if (of_host) append(findings, secret_findings(session, document));

@@ -21,6 +21,7 @@ struct HealthInput {
   std::vector<FenceEvent> fencing;
   std::optional<JournalVersion> last_change;
   std::vector<DroppedChange> dropped;
+  Findings outages;  // By outage_findings().
   WallTime now{};
   bool of_host = true;  // False: this host's disk and files are left out.
                         // Of this host; nothing: it could not be told.
@@ -35,7 +36,7 @@ struct HealthInput {
 
 // By area; each area has at least one finding.
 std::vector<Finding> check_health(const HealthInput& input);
-// The same of a running cluster, with what takes longer: expected outages, single failures and, if
+// The same of a running cluster, with what takes longer: single failures and, if
 // `of_host`, the secrets on every member. `info` is with the ring.
 Findings gather_health(const Context& context, Session& session, ClusterInfo info,
                        const cib::Document& document, bool of_host);

@@ -25,12 +25,20 @@ struct Dismiss {
 
 // The second half of a restart or a deletion, which waits until the cluster has stopped the resources.
 struct AfterStop {
-  Words resources;
-  std::map<std::string, std::optional<std::string>>
-      roles;             // Their members' and their own target roles before.
-  bool deletes = false;  // Otherwise they get these roles back.
+  using Role = std::optional<std::string>;  // A target-role, if one is set.
+  struct RoleChange {
+    Role before, meanwhile;
+  };
 
+  Words resources;
+  std::map<std::string, RoleChange> roles =
+      {};                                   // What the first half has changed, in them and their members.
+  std::map<std::string, int> serving = {};  // For each, its working instances and promotions before.
+  bool deletes = false;                     // Otherwise they get their roles back.
+
+  // A role that someone has set since the first half stays.
   Result<void> apply(Configuration configuration) const;
+  // A restart ends when the resources work again, and fails if they do not.
   Result<void> carry_out(cli::Session& session) const;
 };
 

@@ -154,9 +154,12 @@ Result<void> add(Workspace& workspace, const Dismiss& request, Change& change) {
 Result<void> add(Workspace& workspace, const Reapply& request, Change& change) {
   const auto dropped = dropped_change(workspace, request.id);
   if (!dropped) return fail(dropped.error());
-  if (const Words conflicts = merge_dropped(*dropped, change.copy.mine); !conflicts.empty())
-    return fail(Errc::kConflict, "The change conflicts with the current configuration: {}",
-                join(conflicts, "; "));
+  // The conflicts quote values, of which some may be secret.
+  if (!merge_dropped(*dropped, change.copy.mine).empty())
+    return fail(Errc::kConflict,
+                "What this change touches has changed since. Make the change again by hand, and then dismiss "
+                "it; `crm history reapply {}` lists the conflicts",
+                request.id);
   change.orders.emplace_back(Dismiss{request.id});
   return {};
 }

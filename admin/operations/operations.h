@@ -73,6 +73,7 @@ struct SetMembers {
   bool append = false;  // Otherwise the present members that are not listed leave the group.
 };
 
+// In the owner's plain_set() only.
 struct SetAttributes {
   enum class Of { kCluster, kResourceDefaults, kNode } of = Of::kCluster;
   std::string node;

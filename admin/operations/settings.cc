@@ -1,7 +1,10 @@
 // Operations that change one part of an object, and keep the rest of it.
 #include "admin/edit/attribute_sets.h"
 #include "admin/edit/fit.h"
+#include "admin/language/attributes.h"
+#include "admin/language/kinds.h"
 #include "admin/operations/operations.h"
+#include "cib/document/aliases.h"
 
 namespace systole::crm {
 
@@ -28,35 +31,49 @@ Result<void> add(Workspace&, const SetAttributes& request, Change& change) {
   Configuration configuration = change.configuration();
   const bool of_node = request.of == SetAttributes::Of::kNode,
              of_cluster = request.of == SetAttributes::Of::kCluster;
-  const pugi::xml_node owner = of_node ? configuration.find_node(request.node)
-                                       : configuration.section(of_cluster ? "crm_config" : "rsc_defaults");
-  if (of_node && !owner) return fail(Errc::kNotFound, "{}", configuration.missing("node", request.node));
+  pugi::xml_node owner = of_node ? configuration.find_node(request.node)
+                                 : configuration.make_section(of_cluster ? "crm_config" : "rsc_defaults");
+  if (!owner) return fail(Errc::kNotFound, "{}", configuration.missing("node", request.node));
   const char* element = of_node      ? "instance_attributes"
                         : of_cluster ? "cluster_property_set"
                                      : "meta_attributes";
-  Words definition{of_cluster ? "property" : "rsc_defaults"};
+  Ids used = ids_in(configuration.node());
+  pugi::xml_node set = plain_set(owner, element);
+  if (!set) {
+    const std::string id = of_node ? fmt::format("nodes-{}", attr(owner, "id"))
+                                   : std::string(default_set_id(of_cluster ? "property" : "rsc_defaults"));
+    set = add_child(owner, element, unused_id(id, used));
+  }
   for (const auto& [name, value] : request.values) {
     if (value.find(kObscured) != std::string::npos)
       return fail(Errc::kInvalidConfig, "The value of {} has a masked password ({}); type it in", name,
                   kObscured);
     if (name.find_first_of("=$@ \t\r\n") != std::string::npos)
       return fail(Errc::kInvalidConfig, "\"{}\" is not a valid name: it has a blank, =, $ or @", name);
-    if (value.empty())
-      delete_attribute(owner, element, name);
-    else if (of_node)
-      set_node_attribute(configuration, owner, element, name, value);
-    else
-      definition.push_back(fmt::format("{}={}", name, value));
+    const auto pairs = cib::pairs_of_option(set, name);
+    if (pairs.empty() && !value.empty()) set_nvpair(set, name, value, used);
+    for (const pugi::xml_node pair : pairs) {
+      if (value.empty())
+        set.remove_child(pair);
+      else
+        set_attr(pair, "value", value);
+    }
   }
-  if (definition.size() == 1) return {};
-  return parse_object(definition).and_then([&](const Object& object) {
-    return configuration.put(object, Configuration::Put::kUpdate);
-  });
+  if (!set.first_child()) owner.remove_child(set);
+  if (name_of(owner) == "rsc_defaults" && !owner.first_child()) configuration.node().remove_child(owner);
+  return {};
 }
 
 Result<void> add(Workspace&, const SetLevels& request, Change& change) {
   Configuration configuration = change.configuration();
   pugi::xml_node topology = configuration.make_section("fencing-topology");
+  if (!request.levels.empty() && topology.select_node("fencing-level[not(@target)]") &&
+      !topology.find_child_by_attribute("target", request.node.c_str()))
+    change.notes.push_back(
+        {Note::Severity::kWarning, Note::Kind::kDefinition, request.node,
+         fmt::format("Levels that name {0} replace those that {0} may have by a pattern or "
+                     "an attribute",
+                     request.node)});
   for (const pugi::xml_node level : elements(topology))
     if (attr(level, "target") == request.node) topology.remove_child(level);
   Ids used = ids_in(configuration.node());

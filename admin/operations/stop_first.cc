@@ -4,29 +4,32 @@
 #include "admin/operations/operations.h"
 #include "admin/session/host.h"
 #include "admin/state/running.h"
+#include "base/text.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm {
 namespace {
 
-using TargetRoles = decltype(AfterStop::roles);
+using Role = AfterStop::Role;
 
-void note_roles(pugi::xml_node resource, TargetRoles& roles) {
-  roles[std::string(attr(resource, "id"))] = read_attribute(resource, "meta_attributes", "target-role");
-  for (const auto member : elements(resource))
-    if (is_resource(member)) note_roles(member, roles);
+Role role_of(pugi::xml_node resource) { return read_attribute(resource, "meta_attributes", "target-role"); }
+
+void put_role(Configuration& configuration, pugi::xml_node resource, const Role& role) {
+  if (role)
+    set_resource_attribute(configuration, resource, "meta_attributes", "target-role", *role);
+  else
+    delete_attribute(resource, "meta_attributes", "target-role");
 }
 
-Result<void> put_roles(Configuration& configuration, const TargetRoles& roles) {
-  for (const auto& [id, role] : roles) {
-    const auto resource = configuration.find_resource(id);
-    if (!resource) continue;  // Deleted meanwhile.
-    if (role)
-      set_resource_attribute(configuration, resource, "meta_attributes", "target-role", *role);
-    else
-      delete_attribute(resource, "meta_attributes", "target-role");
+// A member's own role would keep it running. A role that stops already is not touched: it may be that of
+// another restart, which takes it back itself.
+void plan_stop(pugi::xml_node resource, const Role& wanted, AfterStop& rest) {
+  const std::string id(attr(resource, "id"));
+  if (const Role role = role_of(resource); role != wanted && lower_case(role.value_or("")) != "stopped") {
+    if (wanted || !rest.roles.contains(id)) rest.roles[id] = {role, wanted};
   }
-  return {};
+  for (const auto member : elements(resource))
+    if (is_resource(member)) plan_stop(member, std::nullopt, rest);
 }
 
 bool is_managed(const pengine::ResourceStatus& r) {
@@ -34,11 +37,50 @@ bool is_managed(const pengine::ResourceStatus& r) {
   return std::all_of(r.children.begin(), r.children.end(), is_managed);
 }
 
-Result<void> check_stopped(const cib::Document& document, const Words& resources) {
-  const auto status = pengine::cluster_status(document, local_time(cli::host_now()));
-  for (const std::string& id : resources)
-    if (!places_of(status, id).empty()) return fail(Errc::kConflict, "{} did not stop", id);
-  return {};
+int serving_parts(const pengine::ResourceStatus& r) {
+  int parts = 0;
+  for (const pengine::ResourceStatus& child : r.children) parts += serving_parts(child);
+  if (!r.children.empty() || !r.alive || r.failed || r.on_unclean || r.pending == "Starting") return parts;
+  return r.role == "Promoted" && r.pending != "Promoting" ? 2 : 1;
+}
+
+// Of the resource, or of all its instances.
+int serving_parts(const std::vector<pengine::ResourceStatus>& resources, std::string_view id) {
+  int parts = 0;
+  for (const pengine::ResourceStatus& r : resources)
+    parts += r.id.substr(0, r.id.find(':')) == id ? serving_parts(r) : serving_parts(r.children, id);
+  return parts;
+}
+
+using StatusCheck = std::function<Result<void>(const pengine::ClusterStatus&)>;
+
+Result<void> check_status(const cib::Document& document, const StatusCheck& check) {
+  return check(pengine::cluster_status(document, local_time(cli::host_now())));
+}
+
+// Until the check passes or the cluster has nothing more to do. It may stay busy with something else for
+// long, such as a fencing that is tried again and again.
+void await(cli::Session& session, const StatusCheck& check) {
+  constexpr int kMostSeconds = 3600;
+  for (int second = 0; second < kMostSeconds; ++second) {
+    const auto idle = session.wait_idle(Seconds(1));
+    if (idle || idle.error().code != Errc::kTimeout) return;
+    if (check &&
+        session.document().and_then([&](const cib::Document& now) { return check_status(now, check); }))
+      return;
+  }
+}
+
+// The daemon may be restarting or merging just now, and a restart must give the roles back all the same.
+Result<void> with_retries(const std::function<Result<void>()>& attempt) {
+  constexpr int kAttempts = 120;
+  for (int made = 1;; ++made) {
+    auto done = attempt();
+    const auto is = [&](Errc code) { return done.error().code == code; };
+    if (done || made == kAttempts || !(is(Errc::kOld) || is(Errc::kUnavailable) || is(Errc::kTimeout)))
+      return done;
+    cli::sleep_for(Milliseconds(500));
+  }
 }
 
 }  // namespace
@@ -46,49 +88,70 @@ Result<void> check_stopped(const cib::Document& document, const Words& resources
 Result<void> add(Workspace& workspace, const StopFirst& request, Change& change) {
   Configuration configuration = change.configuration();
   const auto status = pengine::cluster_status(change.copy.base, local_time(workspace.context().now()));
-  AfterStop rest{without_tags(configuration, request.resources), {}, request.deletes};
+  AfterStop rest{.resources = without_tags(configuration, request.resources), .deletes = request.deletes};
   for (const auto& id : rest.resources) {
     const auto resource = configuration.find_resource(id);
     if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
+    if (request.deletes && name_of(resource) != "primitive" && name_of(resource) != "bundle")
+      return fail(Errc::kInvalidConfig, "deleting {} keeps its members, so delete it without a stop", id);
     if (places_of(status, id).empty() && !request.deletes)
       return fail(Errc::kInvalidConfig, "resource {0} is not running: `resource start {0}`", id);
     if (const auto* state = cli::find_status(status.resources, id); state != nullptr && !is_managed(*state))
       return fail(Errc::kInvalidConfig, "resource {} is not managed, so it would not be stopped", id);
-    note_roles(resource, rest.roles);
+    if (!request.deletes && lower_case(role_of(resource).value_or("")) == "stopped")
+      return fail(Errc::kInvalidConfig, "resource {} is being stopped or restarted already", id);
+    plan_stop(resource, "Stopped", rest);
+    rest.serving[id] = serving_parts(status.resources, id);
   }
-  TargetRoles stopped;
-  for (const auto& [id, role] : rest.roles) stopped[id] = std::nullopt;
-  for (const auto& id : rest.resources) stopped[id] = "Stopped";
+  for (const auto& [id, role] : rest.roles)
+    put_role(configuration, configuration.find_resource(id), role.meanwhile);
   change.orders.emplace_back(std::move(rest));
-  return put_roles(configuration, stopped);
+  return {};
 }
 
 Result<void> AfterStop::apply(Configuration configuration) const {
-  return deletes ? configuration.remove(resources).map([](const Words&) {}) : put_roles(configuration, roles);
+  if (deletes) return configuration.remove(resources).map([](const Words&) {});
+  for (const auto& [id, role] : roles)
+    if (const auto resource = configuration.find_resource(id);
+        resource && role_of(resource) == role.meanwhile)
+      put_role(configuration, resource, role.before);
+  return {};
 }
 
-// However the waiting ends, a restart must give the roles back. The daemon may be restarting or merging just
-// then.
 Result<void> AfterStop::carry_out(cli::Session& session) const {
-  constexpr int kAttempts = 120;
-  (void)session.wait_idle(std::chrono::hours(1));
-  Result<void> stopped, finished;
-  for (int attempt = 0; attempt < kAttempts; ++attempt) {
-    finished = session.document().and_then([&](cib::Document live) -> Result<void> {
-      stopped = check_stopped(live, resources);
+  const StatusCheck have_stopped = [this](const pengine::ClusterStatus& status) -> Result<void> {
+    for (const std::string& id : resources)
+      if (!places_of(status, id).empty()) return fail(Errc::kConflict, "{} did not stop", id);
+    return {};
+  };
+  const StatusCheck work_again = [this](const pengine::ClusterStatus& status) -> Result<void> {
+    for (const auto& [id, before] : serving)
+      if (serving_parts(status.resources, id) < before)
+        return fail(Errc::kConflict, "{0} was stopped, and has not come back in full; see: crm explain {0}",
+                    id);
+    return {};
+  };
+  // A resource whose state the user's ACLs hide looks stopped from the beginning.
+  const bool seen = std::ranges::all_of(serving, [](const auto& each) { return each.second > 0; });
+  await(session, seen ? have_stopped : nullptr);
+
+  Result<void> stopped;
+  const auto finished = with_retries([&] {
+    return session.document().and_then([&](cib::Document live) -> Result<void> {
+      stopped = check_status(live, have_stopped);
       if (deletes && !stopped) return stopped;
       WorkingCopy copy = WorkingCopy::of(std::move(live));
       return apply(Configuration(copy.mine.root())).and_then([&] {
         return copy.changed() ? commit_unmerged(session, copy) : Result<void>();
       });
     });
-    if (finished) return stopped;
-    const Errc code = finished.error().code;
-    if (code != Errc::kOld && code != Errc::kUnavailable && code != Errc::kTimeout) break;
-    cli::sleep_for(Milliseconds(500));
-  }
-  return fail(Errc::kConflict, "{} was not {}, and its target-role is still Stopped: {}",
-              join(resources, ", "), deletes ? "deleted" : "started again", finished.error().message);
+  });
+  if (!finished)
+    return fail(Errc::kConflict, "{} was not {}, and its target-role is still Stopped: {}",
+                join(resources, ", "), deletes ? "deleted" : "started again", finished.error().message);
+  if (deletes || !stopped) return stopped;
+  await(session, work_again);
+  return session.document().and_then([&](const cib::Document& now) { return check_status(now, work_again); });
 }
 
 }  // namespace systole::crm

@@ -132,13 +132,57 @@ def restricted_view(suite):
         node, bob = console.cluster.wait_running("app"), console.login("bob")
         with suite.step("a restricted user's preview says what then happens, and no answer has a hidden or an invented state"):
             console.cluster.idle("n1")
+            # The role may read the status section, and with it the node attribute master-payroll.
             for path in ("/api/v1/overview", "/api/v1/health", "/api/v1/whatif", "/api/v1/explanation?resource=app", "/metrics"):
                 answer = bob.request("GET", path)
-                expect(answer.status == 200 and not re.search('payroll|orphaned"(:|} 1)|not started', answer.text), answer.text)
+                expect(answer.status == 200 and not re.search('(?<!master-)payroll|orphaned"(:|} 1)|not started', answer.text), answer.text)
             steps = bob.act({"action": "restart", "resource": "app"})["transition"]
             expect([(step["action"], step["from"] or step["to"]) for step in steps if step["resource"] == "app"][0] == ("Stop", node),
                    steps)
             console.cluster.wait_running("app", next(step["to"] for step in steps if step["action"] == "Start"))
+
+
+def documented_operator(suite):
+    role = re.search(r"crm configure role operator (.*?)\n +crm", (ROOT / "docs/guide/access-control.md").read_text(), re.S)[1]
+    secret = " ".join(f"{name}=MARKED" for name in ("password", "snmp_priv_passwd", "check_password", "community", "api_key"))
+    with console_lab(suite) as console:
+        lab = console.lab
+        console.enable_acls()
+        console.cluster.load("n1", "role observer " + role)
+        lab.exec("n1", "sh", "-c", f"crm -F -w configure {APP} params {secret}", check=True)
+        alice, bob = console.login("alice"), console.login("bob")
+        with suite.step("the guide's operator reads no secret, and a saved CIB is not readable for all"):
+            seen = lab.exec("n1", "env", "CIB_user=bob", "cibadmin", "-Q", check=True).stdout
+            expect('id="app"' in seen and not leaks(seen), seen)
+            saved = lab.exec("n1", "sh", "-ec", "cd /var/log; crm_simulate -LRQ -I in.xml >&2; stat -c %a in.xml", check=True)
+            expect(saved.stdout == "640\n", saved)
+        with suite.step("each way to take away the only fencing device is previewed with a warning"):
+            for client, action in ((bob, {"action": "stop", "resource": "fencing"}),
+                                   (alice, {"action": "delete", "resource": "fencing", "stop": True})):
+                warnings = client.post("/api/v1/preview", action)["warnings"]
+                expect(re.search("no device can fence|no fencing device|cannot be fenced", str(warnings), re.I), (action, warnings))
+
+
+def restarts(suite):
+    with console_lab(suite) as console:
+        cluster, alice, restart = console.cluster, console.login("alice"), {"action": "restart", "resource": "app"}
+        cluster.load("n1", APP + " params state=/var/log/app/state", "location home app inf: n1",
+                     "location not-2 app -inf: n2", "location not-3 app -inf: n3")
+        cluster.idle("n1")
+        cluster.wait_running("app", "n1")
+        with suite.step("a restart whose start fails is not called done"):
+            console.lab.exec("n1", "sh", "-ec", "rm -r /var/log/app; touch /var/log/app", check=True)
+            token = alice.post("/api/v1/preview", restart)["token"]
+            answer = alice.request("POST", "/api/v1/confirm", restart | {"token": token})
+            expect(answer.status == 422 and "has not come back" in answer.text, answer.text)
+        with suite.step("a restart does not stay stopped while a fencing is tried again and again"):
+            console.lab.exec("n1", "sh", "-ec", "rm /var/log/app; crm -w resource cleanup app", check=True)
+            cluster.load("n1", "property stonith-max-attempts=1000")
+            cluster.crm("n1", "-w", "resource", "param", "fencing", "set", "command", "/bin/false")
+            console.lab.kill("n3")
+            alice.events().until("overview", lambda each: any(event["state"] == "failed" for event in each["fencing"]))
+            alice.act(restart)
+            cluster.wait_running("app", "n1")
 
 
 # Its metadata comes after the end of its first probe.
@@ -245,10 +289,16 @@ def large_requests(suite):
                        text_edit(f"primitive p{n} ocf:pacemaker:Dummy meta {pairs}" for n in range(70)),
                        create | {"operations": [{"name": "monitor", "interval": f"{n + 1}s"} for n in range(200)]})
             with concurrent.futures.ThreadPoolExecutor() as pool:
-                answers = pool.map(lambda body: alice.request("POST", "/api/v1/preview", body), largest)
-                bob.get("/api/v1/overview")
-                expect("systole_up 1" in console.metrics().text, "no metrics")
-                for answer in answers:
+                pending = [pool.submit(alice.request, "POST", "/api/v1/preview", body) for body in largest]
+                served_meanwhile = 0
+                while not pending[0].done():
+                    bob.get("/api/v1/overview")
+                    expect("systole_up 1" in console.metrics().text, "no metrics")
+                    served_meanwhile += 1
+                    concurrent.futures.wait(pending[:1], 0.1)
+                # One round can come before the previews, and one behind them.
+                expect(served_meanwhile > 2, served_meanwhile)
+                for answer in map(concurrent.futures.Future.result, pending):
                     expect(answer.status == 200, answer.text[:300])
 
 
@@ -312,6 +362,12 @@ def documented_nginx(console):
                 server.terminate()
 
 
+HELD_FENCING = """#!/bin/sh
+until [ -e /etc/corosync/released ]; do sleep 0.1; done
+exec /run/lab/power "$@"
+"""
+
+
 def behind_nginx(suite):
     with console_lab(suite) as console, documented_nginx(console) as (port, tls):
         alice, stranger = Client(port, tls, "127.0.0.2"), Client(port, tls, "127.0.0.3")
@@ -329,15 +385,19 @@ def behind_nginx(suite):
             answer = alice.request("POST", "/api/v1/preview", STOP, origin | {"Host": "127.0.0.1"})
             expect(f"Origin https://127.0.0.1:{port} and Host 127.0.0.1" in answer.text, answer.text)
         with suite.step("a slow fencing is answered before it ends, and the event stream follows it"):
-            console.cluster.crm("n1", "-w", "resource", "param", "fencing", "set", "pcmk_delay_base", "10s")
+            for node in ("n1", "n2"):
+                console.lab.write(node, "/etc/corosync/held", HELD_FENCING, 0o755)
+            console.cluster.crm("n1", "-w", "resource", "param", "fencing", "set", "command", "/etc/corosync/held %a %n")
             page = alice.events()
             alice.act({"action": "fence", "node": "n3"}, wait=False)
             expect(alice.get("/api/v1/tasks")["tasks"][0]["state"] == "running", "it has ended already")
+            for node in ("n1", "n2"):
+                console.lab.write(node, "/etc/corosync/released", "")
             overview = page.until("overview", lambda each: [task["state"] for task in each["tasks"]] == ["succeeded"])
             expect(overview["fencing"][0]["origin"] == "systole-web by alice on n1", overview["fencing"])
             page.close()
 
 
 if __name__ == "__main__":
-    main("web-guards", directory_account, locked_account, api_tokens, restricted_view, secrets, large_requests, idle_connections,
-         local_socket, behind_nginx)
+    main("web-guards", directory_account, locked_account, api_tokens, restricted_view, documented_operator, restarts, secrets,
+         large_requests, idle_connections, local_socket, behind_nginx)

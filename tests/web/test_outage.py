@@ -7,7 +7,8 @@ from harness import expect, main
 POWER = {"command": "/run/lab/power %a %n", "status_command": "/run/lab/power status %n", "pcmk_host_list": "n1 n2 n3"}
 PAGES = {"overview": ".findings", "resource?id=site": "main:has(.graph):has(.group) [aria-label=Definition] pre",
          "node?name=n3": "[aria-label=Attributes]", "whatif?events=n2 dies": "main:not(:has([aria-busy=true])) .loader",
-         "history": ".incident", "decision?resource=site": "main .group", "availability": "tbody tr", "settings": "tbody code",
+         "history": ".incident", "decision?resource=site": "main .group", "availability": "tbody .strip .unknown",
+         "availability?resource=site": "main .strip", "settings": "tbody code",
          "configuration": "textarea:not([readonly])", "values": "form", "levels?node=n3": "form", "group?id=site": "form",
          "clone": "form", "constraint?kind=colocation": "form", "create": "form", "edit?id=pdu": "form"}
 
@@ -85,18 +86,20 @@ def night(suite):
                                    (".findings li", "bmc"), (".findings button", "Confirm that n3 is off")):
                 expect(browser.run("return arguments[0].getBoundingClientRect().bottom < 700", browser.find(selector, text)), text)
             browser.find("tr[data-resource=db-clone] .badge.bad", "No primary")
+            browser.find("[aria-label=Fencing] .badge.bad", "Failing")
         with suite.step("every other page tells of it too, and fits the window"):
             for page, content in PAGES.items():
                 user.visit(page)
                 browser.find(content)
                 browser.find("body", "recovery is blocked")
-                inspect_page(browser, f"outage-{page.partition('?')[0]}")
+                inspect_page(browser, f"outage-{page.replace(' ', '-')}")
         with suite.step("confirming that n3 is off takes a tick, and ends the outage as predicted"):
             browser.click("nav a", "Overview")
             browser.click(".findings button", "Confirm that n3 is off")
             browser.find(".transition tr", "Promote")
             inspect_page(browser, "outage-confirm")
             browser.click("button[name=confirm]")
+            expect(browser.has_focus("input[name=pledge]") and "UNCLEAN" in cluster.text("n1"), "it was confirmed without the tick")
             browser.click("input[name=pledge]")
             user.confirm("crm -F node clearstate n3")
             user.sees("site", "started", predicted)
@@ -111,10 +114,12 @@ def night(suite):
             browser.click("tr:has(.badge.bad) a", "Events")
             story = browser.run("return arguments[0].innerText", browser.find(".incident", "alice cleaned up site"))
             parts = ("Lasted", "node n3 was lost", "As seen by n1, n2", "of n3 failed", "alice confirmed that n3 is off",
-                     f"site moved from n3 to {predicted}", "alice cleaned up site")
+                     f"site moved from n3 to {predicted}\nCause: a node was lost", "alice cleaned up site")
             places = [story.find(part) for part in parts]
             expect(-1 not in places and places == sorted(places) and len(browser.visible(".incident")) == 1, story)
             inspect_page(browser, "incident")
+            for tone, text in (("bad", "of n3 failed"), ("good", "is off")):
+                browser.find(f".incident [data-kind=fencing]:has(.badge.{tone})", text)
         with suite.step("a move links to its decision, and the search narrows the history"):
             browser.click(".incident a[href*='decision?resource=site']")
             browser.find("[aria-label='What was planned']", "shop")
@@ -122,6 +127,13 @@ def night(suite):
             browser.fill("input[type=search]", "confirmed")
             browser.find("[aria-label=Timeline] [data-kind=fencing]")
             browser.gone("[aria-label=Timeline] [data-kind=change]")
+        with suite.step("the incident is found from a member of the group, but not before its date"):
+            user.visit("resource?id=shop")
+            browser.click("main a", "Events")
+            browser.find(".incident", "n3 was lost")
+            browser.run("arguments[0].value = '2020-01-01T00:00'; for (const type of ['input', 'change']) "
+                        "arguments[0].dispatchEvent(new Event(type))", browser.find("input[name=until]"))
+            browser.find("[aria-label=Incidents]", "No incident was found")
 
 
 def remedies(suite):
@@ -185,6 +197,7 @@ def daily_work(suite):
             user.pick("db-clone", "Demote")
             user.confirm("crm resource demote db-clone", "Demote")
             browser.gone("tr[data-resource=db-clone]", "Promoted")
+            browser.find("tr[data-resource=db-clone] .badge.warn", "Demoted")
             user.pick("db-clone", "Promote")
             user.confirm("crm resource promote db-clone", "Promote")
         with suite.step("a running resource is stopped and deleted"):

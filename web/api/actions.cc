@@ -98,7 +98,7 @@ Result<Action> read_delete(ActionRequest& request) {
   const std::string id = of_resource ? request.required_resource() : request.members.word("object");
   if (!of_resource || !request.members.flag("stop"))
     return request.action(crm::Delete{{id}}, {"configure", "delete", id}, {.deep = true});
-  auto action = request.action(crm::StopFirst{{id}, true}, {});
+  auto action = request.action(crm::StopFirst{{id}, true}, {}, {.deep = true});
   if (action)
     action->command = [id](const cib::Document&, const Json&) {
       return command_line({"-w", "resource", "stop", id}) + " && " +

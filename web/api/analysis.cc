@@ -119,6 +119,11 @@ Json explanation_json(const pengine::Explanation& explained) {
   return json;
 }
 
+// One answer for all faults. If it depended on the user's words, it would confirm a guess of what is hidden.
+Error unknown_to_user(std::string_view what) {
+  return {Errc::kNotFound, fmt::format("{} is not known, or your ACLs hide it", what)};
+}
+
 pengine::Survey shown_survey(const Sight& sight, LocalTime now) {
   if (!sight.sees_states()) return {};
   pengine::Survey survey = pengine::survey(sight.whole(), now, {.votes = cli::votes_of(sight.info())});
@@ -154,7 +159,7 @@ Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& r
   if (const crm::Configuration readable(sight.readable().root());
       sight.restricted() && !readable.find_resource(resource.substr(0, resource.find(':'))))
     return fail(Errc::kNotFound, "{}", readable.missing("resource", resource));
-  if (!sight.sees_states() || sight.hides(resource)) {
+  if (!sight.sees_states() || sight.is_hidden_name(resource)) {
     Json json = explanation_json({.resource = resource});
     json.update({{"predicted", false}, {"text", "Your ACLs hide its state, so it cannot be explained"}});
     return json;
@@ -163,7 +168,8 @@ Result<Json> explanation(const Sight& sight, LocalTime now, const std::string& r
   Mask(document).hide_in_exit_reasons(document);
   auto explained =
       pengine::explain(document, now, resource, {.node = node, .max_trials = affordable_trials(document)});
-  if (!explained) return fail(Error{explained.error().code, sight.told(explained.error().message)});
+  if (!explained && sight.restricted()) return fail(unknown_to_user("The node or the instance"));
+  if (!explained) return fail(explained.error());
   cli::complete_quorum(explained->quorum, sight.info());
   hide_reasons(sight, *explained);
   return explanation_json(*explained);
@@ -196,14 +202,14 @@ Result<Json> past_decision(crm::PastInput input, const std::string& resource) {
 Result<Json> scenario(const Sight& sight, LocalTime now, const std::vector<std::string>& events) {
   if (!sight.sees_states())
     return fail(Errc::kDenied, "Your ACLs hide the status section, so nothing can be predicted");
+  const Error unknown_event = unknown_to_user("One of the events, or a name in it,");
   for (const std::string& event : events)
     for (const std::string& word : split(event))
-      if (sight.info().find(word) == nullptr && sight.hides(word))
-        return fail(Errc::kNotFound, "{} does not exist, or you may not see it", word);
+      if (sight.info().find(word) == nullptr && sight.is_hidden_name(word)) return fail(unknown_event);
   cib::Document document = sight.whole().clone();
   Mask(document).hide_in_exit_reasons(document);
   auto outcome = pengine::what_if(document, now, events, cli::votes_of(sight.info()));
-  if (!outcome) return fail(Error{outcome.error().code, sight.told(outcome.error().message)});
+  if (!outcome) return fail(sight.restricted() ? unknown_event : outcome.error());
   Json services = Json::array();
   for (const pengine::ServiceOutcome& service : outcome->services)
     if (!sight.hides(service.id))

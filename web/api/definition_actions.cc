@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "web/api/configuration_text.h"
 #include "web/api/resource_form.h"
+#include "web/api/settings.h"
 
 namespace systole::web {
 namespace {
@@ -27,6 +28,23 @@ crm::PutObjects statement(crm::Words words, bool replaces = false) {
   else
     put.read.errors.push_back(object.error().message);
   return put;
+}
+
+// For a form that replaces something whole. The member "before" is what the form was filled from.
+Result<Action> replacement(ActionRequest& request, crm::Operation operation, std::string_view what,
+                           const Json& present) {
+  const Json* before = request.members.any("before");
+  if (before != nullptr && *before != present)
+    return fail(Errc::kConflict, "Someone has changed {} since this form was opened. Nothing was changed",
+                what);
+  return request.definition(std::move(operation));
+}
+
+Result<Action> constraint_action(ActionRequest& request, const crm::Words& words) {
+  const pugi::xml_node present =
+      request.live.section("constraints").find_child_by_attribute("id", words[1].c_str());
+  return replacement(request, statement(words, request.members.flag("replace")), words[1],
+                     present ? constraint_fields(present) : Json());
 }
 
 std::string qualified(const std::string& id, const std::string& qualifier) {
@@ -103,8 +121,10 @@ Result<Action> read_group(ActionRequest& request) {
 }
 
 Result<Action> read_members(ActionRequest& request) {
-  return request.definition(
-      crm::SetMembers{request.required_resource(), request.required_resources("members")});
+  const std::string group = request.required_resource();
+  return replacement(request, crm::SetMembers{group, request.required_resources("members")},
+                     "the members of " + group,
+                     member_ids(crm::Configuration(request.live.root()).find_resource(group)));
 }
 
 Result<Action> read_clone(ActionRequest& request) {
@@ -121,10 +141,9 @@ Result<Action> read_clone(ActionRequest& request) {
 Result<Action> read_location(ActionRequest& request) {
   Members& members = request.members;
   const std::string role = role_member(members, "role");
-  return request.definition(
-      statement({"location", members.required_word("id"), request.required_resource(),
-                 role.empty() ? "" : "role=" + role, score_word(members), request.required_node()},
-                members.flag("replace")));
+  return constraint_action(
+      request, {"location", members.required_word("id"), request.required_resource(),
+                role.empty() ? "" : "role=" + role, score_word(members), request.required_node()});
 }
 
 Result<Action> read_colocation(ActionRequest& request) {
@@ -132,9 +151,8 @@ Result<Action> read_colocation(ActionRequest& request) {
   const auto side = [&](const char* key, const char* role) {
     return qualified(request.required_resource(key), role_member(members, role));
   };
-  return request.definition(statement({"colocation", members.required_word("id"), score_word(members),
-                                       side("resource", "role"), side("with", "with_role")},
-                                      members.flag("replace")));
+  return constraint_action(request, {"colocation", members.required_word("id"), score_word(members),
+                                     side("resource", "role"), side("with", "with_role")});
 }
 
 // The cluster would repeat the first action for the second resource, which is not what a form with two fields
@@ -146,17 +164,17 @@ Result<Action> read_order(ActionRequest& request) {
     return qualified(request.required_resource(key), action.empty() ? "start" : action);
   };
   const std::string kind = members.choice("kind", {"Mandatory", "Optional", "Serialize"});
-  return request.definition(
-      statement({"order", members.required_word("id"), kind.empty() ? "Mandatory:" : kind + ":",
-                 side("first", "first_action"), side("next", "next_action")},
-                members.flag("replace")));
+  return constraint_action(request,
+                           {"order", members.required_word("id"), kind.empty() ? "Mandatory:" : kind + ":",
+                            side("first", "first_action"), side("next", "next_action")});
 }
 
 Result<Action> read_levels(ActionRequest& request) {
   constexpr std::size_t kMostLevels = 9;
   request.members.require("levels");
-  return request.definition(
-      crm::SetLevels{request.required_node(), request.members.lists_of_words("levels", kMostLevels)});
+  const std::string node = request.required_node();
+  return replacement(request, crm::SetLevels{node, request.members.lists_of_words("levels", kMostLevels)},
+                     "the fencing levels of " + node, levels_json(request.live, node));
 }
 
 Result<Action> read_values(ActionRequest& request, crm::SetAttributes::Of owner) {

@@ -75,6 +75,39 @@ TEST_F(FormsTest, ValuesAreSetAndDeleted) {
       HasSubstr("“x”"));
 }
 
+TEST_F(FormsTest, ValuesLeaveSetsWithRulesAlone) {
+  const std::string by_day = "rule date gt 2020-01-01 resource-stickiness=100";
+  crm("configure\nrsc_defaults by-day: " + by_day + "\nrsc_defaults usual: resource-stickiness=5\n");
+  act({{"action", "defaults"}, {"values", {{"resource-stickiness", "6"}}}});
+  EXPECT_EQ(get("settings")["defaults"]["values"]["resource-stickiness"], "6");
+  act({{"action", "defaults"}, {"values", {{"resource-stickiness", ""}}}});
+  EXPECT_EQ(get("settings")["defaults"]["values"], Json::object());
+  EXPECT_THAT(shown(), HasSubstr("resource-stickiness=100"));
+}
+
+TEST_F(FormsTest, AFormDoesNotOverwriteWhatOthersChanged) {
+  crm("configure\nprimitive a Dummy\nprimitive b Dummy\nprimitive x Dummy\ngroup g a b\n");
+  const Json members{
+      {"action", "members"}, {"resource", "g"}, {"members", {"b", "a"}}, {"before", Json::array({"a", "b"})}};
+  Json home = item_with(get("settings")["constraints"], "id", "home")["fields"];
+  home.update({{"before", home}, {"action", "location"}, {"replace", true}, {"score", "20"}});
+  const Json levels{
+      {"action", "levels"}, {"node", "node1"}, {"levels", Json::array()}, {"before", Json::array()}};
+  for (const Json& action : {members, home, levels}) preview(action);
+  crm("configure\nmodgroup g add x\nset home.node node2\nprimitive pdu stonith:fence_test params "
+      "command=true\nfencing_topology node1: pdu\ncommit force\n");
+  for (const Json& action : {members, home, levels})
+    EXPECT_THAT(refusal(action, 409), HasSubstr("Someone has changed"));
+}
+
+TEST_F(FormsTest, ARestartIsRefusedWhileAnotherStopsTheResource) {
+  crm("resource stop web");
+  EXPECT_THAT(refusal({{"action", "restart"}, {"resource", "web"}}, 422), HasSubstr("being stopped"));
+  crm("configure group g web");
+  EXPECT_THAT(refusal({{"action", "delete"}, {"resource", "g"}, {"stop", true}}, 422),
+              HasSubstr("keeps its members"));
+}
+
 TEST_F(FormsTest, ARestartAndADeletionPreviewBothHalves) {
   crm("configure\nprimitive a Dummy\ncolocation c inf: a web\norder o Mandatory: web a\nlocation l a 5: "
       "node1\n");

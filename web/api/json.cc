@@ -73,6 +73,11 @@ const Json* Members::take(const std::string& key, Json::value_t type, std::strin
   return nullptr;
 }
 
+const Json* Members::any(const std::string& key) {
+  taken_.insert(key);
+  return has(key) ? &object_.at(key) : nullptr;
+}
+
 std::string Members::checked_text(const std::string& key, const Json& value) {
   if (value.is_string() && std::ranges::none_of(value.get_ref<const std::string&>(), is_control_sign))
     return value.get<std::string>();

@@ -42,6 +42,8 @@ class Members {
   NamedValues values(const std::string& key, std::size_t most = limits::kListItems);  // An object of strings.
   std::vector<NamedValues> list_of_values(const std::string& key);
 
+  const Json* any(const std::string& key);  // Null if it is not given.
+
   void refuse(std::string message);
   // kInvalidArgument for a fault, or for a member that no getter asked for.
   Result<void> finish() const;

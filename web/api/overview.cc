@@ -5,6 +5,8 @@
 #include "admin/changes/forecast.h"
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
+#include "admin/findings/outage.h"
+#include "admin/session/fence_requests.h"
 #include "admin/state/directors.h"
 #include "admin/state/running.h"
 #include "base/ocf.h"
@@ -223,6 +225,7 @@ Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight) {
     auto fencing = cluster.fence_history();
     if (!fencing && fencing.error().code != Errc::kDenied) return fail(fencing.error());
     if (fencing) input.fencing = std::move(*fencing);
+    input.outages = cli::forecast_fencing(cluster).map(cli::outage_findings).value_or(cli::Findings());
   }
   if (!input.sight.restricted())
     input.dropped = cluster.dropped_changes({}).value_or(std::vector<cli::DroppedChange>());
@@ -238,6 +241,7 @@ Json overview(const cli::Context& context, const OverviewInput& input) {
                                               .status = &status,
                                               .fencing = input.fencing,
                                               .dropped = input.dropped,
+                                              .outages = input.outages,
                                               .now = now,
                                               .of_host = false});
   findings = sight.shown(std::move(findings));

@@ -11,6 +11,7 @@ struct OverviewInput {
   Sight sight;                           // With the ring.
   std::vector<cli::FenceEvent> fencing;  // In any order.
   std::vector<cli::DroppedChange> dropped;
+  cli::Findings outages;
 };
 Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight);
 

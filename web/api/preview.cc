@@ -68,10 +68,15 @@ Result<Json> carry_out(const Actor& actor, Trial& trial, Tasks* background) {
   }
   if (change.copy.changed())
     if (const auto done = crm::commit_unmerged(actor.cluster, change.copy); !done) return fail(done.error());
-  if (!room)
-    return crm::send_orders(actor.cluster, change.orders).map([&] {
-      return Json{{"command", trial.command()}, {"notes", trial.notes()}};
-    });
+  if (!room) {
+    const auto sent = crm::send_orders(actor.cluster, change.orders);
+    // Dismissing needs more rights than the change itself, which has been made.
+    if (!sent && (!change.copy.changed() || change.order<crm::Dismiss>() == nullptr))
+      return fail(sent.error());
+    if (!sent)
+      change.tell("The change is applied, but it is still listed as dropped: " + sent.error().message);
+    return Json{{"command", trial.command()}, {"notes", trial.notes()}};
+  }
   const auto work = [connect = actor.connect, who = actor.identity, orders = change.orders] {
     return crm::send_orders(*connect(who), orders);
   };

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/edit/agents.h"
+#include "admin/edit/attribute_sets.h"
 #include "admin/edit/configuration.h"
 #include "admin/language/format.h"
 #include "admin/language/xml.h"
@@ -14,14 +15,7 @@ namespace {
 
 constexpr const char *kParameterSet = "instance_attributes", *kMetaSet = "meta_attributes";
 
-// A form shows the first set of each kind that always applies, and of that the pairs with a value of their
-// own.
-pugi::xml_node form_set(pugi::xml_node resource, const char* element) {
-  for (const pugi::xml_node set : resource.children(element))
-    if (!set.child("rule") && !set.attribute("id-ref")) return set;
-  return {};
-}
-
+// A form shows the plain set of each kind, and of that the pairs with a value of their own.
 bool is_form_pair(pugi::xml_node pair) {
   return pair.attribute("name") && pair.attribute("value") && !pair.attribute("id-ref");
 }
@@ -47,7 +41,7 @@ bool form_shows_all(pugi::xml_node resource) {
     if (crm::name_of(part) == "operations")
       return !part.attribute("id-ref") &&
              !part.find_node([](pugi::xml_node n) { return crm::name_of(n) == "nvpair"; });
-    return (part == form_set(resource, kParameterSet) || part == form_set(resource, kMetaSet)) &&
+    return (part == crm::plain_set(resource, kParameterSet) || part == crm::plain_set(resource, kMetaSet)) &&
            std::ranges::all_of(crm::elements(part), is_form_pair);
   };
   return !resource.attribute("template") && std::ranges::all_of(crm::elements(resource), is_shown);
@@ -64,7 +58,7 @@ std::string agent_of(const crm::Configuration& configuration, pugi::xml_node res
 Json inherited_parameters(const crm::Configuration& configuration, pugi::xml_node resource) {
   Json inherited = Json::object();
   const auto add = [&](pugi::xml_node owner) {
-    for (const auto& [name, value] : form_values(form_set(owner, kParameterSet)))
+    for (const auto& [name, value] : form_values(crm::plain_set(owner, kParameterSet)))
       if (!inherited.contains(name)) inherited[name] = {{"value", value}, {"from", crm::attr(owner, "id")}};
   };
   for (; crm::is_resource(resource); resource = resource.parent()) {
@@ -75,7 +69,7 @@ Json inherited_parameters(const crm::Configuration& configuration, pugi::xml_nod
 }
 
 void fill_set(pugi::xml_node resource, const char* element, const NamedValues& values, crm::Ids& used) {
-  pugi::xml_node set = form_set(resource, element);
+  pugi::xml_node set = crm::plain_set(resource, element);
   if (!set && values.empty()) return;
   if (!set)
     set = crm::add_child(resource, element,
@@ -166,9 +160,6 @@ Result<Json> resource_form(const cib::Document& document, const std::string& id,
   if (!resource) return fail(Errc::kNotFound, "{}", configuration.missing("resource", id));
   const auto text = configuration_text(document, crm::describe(resource), declared);
   if (!text) return fail(text.error());
-  crm::Words members;
-  for (const pugi::xml_node part : crm::elements(resource))
-    if (crm::is_resource(part)) members.push_back(crm::object_id(part));
   std::vector<NamedValues> operations;
   for (const pugi::xml_node operation : resource.child("operations").children("op"))
     operations.push_back(operation_values(operation));
@@ -179,10 +170,10 @@ Result<Json> resource_form(const cib::Document& document, const std::string& id,
               {"template", crm::attr(resource, "template")},
               {"inherited", inherited_parameters(configuration, resource)},
               {"description", crm::attr(resource, "description")},
-              {"parameters", form_values(form_set(resource, kParameterSet))},
-              {"meta", form_values(form_set(resource, kMetaSet))},
+              {"parameters", form_values(crm::plain_set(resource, kParameterSet))},
+              {"meta", form_values(crm::plain_set(resource, kMetaSet))},
               {"operations", operations},
-              {"members", members},
+              {"members", member_ids(resource)},
               {"complete", form_shows_all(resource)},
               {"text", text->text},
               {"base", text->base}};
@@ -216,8 +207,15 @@ Result<std::string> edited_definition(const cib::Document& document, const std::
   return filled_definition(resource, configuration, fields);
 }
 
+std::vector<std::string> member_ids(pugi::xml_node container) {
+  crm::Words members;
+  for (const pugi::xml_node part : crm::elements(container))
+    if (crm::is_resource(part)) members.push_back(crm::object_id(part));
+  return members;
+}
+
 NamedValues form_values_of(pugi::xml_node owner, const char* element) {
-  return form_values(form_set(owner, element));
+  return form_values(crm::plain_set(owner, element));
 }
 
 }  // namespace systole::web

@@ -26,6 +26,8 @@ Result<std::string> created_definition(const cib::Document& document, const std:
 Result<std::string> edited_definition(const cib::Document& document, const std::string& id,
                                       const ResourceFields& fields, const SecretNames& declared);
 
+std::vector<std::string> member_ids(pugi::xml_node container);
+
 // The pairs that a form shows of the sets named `element`.
 NamedValues form_values_of(pugi::xml_node owner, const char* element);
 

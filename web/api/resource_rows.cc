@@ -169,6 +169,7 @@ class RowBuilder {
     if (!first.agent.empty()) json["agent"] = first.agent;
     if (const auto text = crm::attr(definition, "description"); !text.empty()) json["description"] = text;
     for (const auto& [name, applies] : {std::pair{"promotable", first.promotable},
+                                        {"demoted", first.kept_unpromoted && !first.disabled},
                                         {"disabled", first.disabled && definition},
                                         {"unmanaged", first.left_alone && !first.maintenance},
                                         {"maintenance", first.maintenance},

@@ -11,10 +11,18 @@ namespace systole::web {
 namespace {
 
 Json options_json(cib::OptionScope scope, const NamedValues& values) {
-  return {{"values", values}, {"options", parameters_json(crm::describe_options(scope, "").parameters)}};
+  auto parameters = crm::describe_options(scope, "").parameters;
+  for (crm::AgentParameter& parameter : parameters) {
+    const cib::Option* option = cib::find_option(scope, parameter.name);
+    if (option == nullptr || option->type != cib::OptionType::kChoice) continue;
+    for (const std::string_view word : option->word_list()) parameter.options.emplace_back(word);
+    parameter.longdesc.clear();  // It lists the same words.
+  }
+  return {{"values", values}, {"options", parameters_json(parameters)}};
 }
 
-// The members of the action that would make this constraint. Null if it has parts that no form has.
+}  // namespace
+
 Json constraint_fields(pugi::xml_node constraint) {
   static const NamedValues kMembers = {{"id", "id"},
                                        {"rsc", "resource"},
@@ -43,7 +51,8 @@ Json constraint_fields(pugi::xml_node constraint) {
   return fields;
 }
 
-Json levels_json(pugi::xml_node topology, const std::string& node) {
+Json levels_json(const cib::Document& document, const std::string& node) {
+  const pugi::xml_node topology = document.section("configuration").child("fencing-topology");
   std::map<int, crm::Words> by_index;
   for (const pugi::xml_node level : topology.children("fencing-level"))
     if (crm::attr(level, "target") == node)
@@ -53,8 +62,6 @@ Json levels_json(pugi::xml_node topology, const std::string& node) {
   for (const auto& [index, devices] : by_index) levels.push_back(devices);
   return levels;
 }
-
-}  // namespace
 
 Json settings(const cib::Document& document) {
   Mask mask;
@@ -70,7 +77,7 @@ Json settings(const cib::Document& document) {
     nodes.push_back({{"name", name},
                      {"attributes", form_values_of(node, "instance_attributes")},
                      {"transient", transient},
-                     {"levels", levels_json(topology, name)}});
+                     {"levels", levels_json(masked, name)}});
   }
   for (const pugi::xml_node constraint : crm::elements(masked.section("constraints")))
     constraints.push_back({{"id", crm::attr(constraint, "id")},

@@ -9,4 +9,9 @@ namespace systole::web {
 // The answer of GET /api/v1/settings.
 Json settings(const cib::Document& document);
 
+// Two of its parts. The members of the action that would make a constraint; null if it has parts that no form
+// has.
+Json constraint_fields(pugi::xml_node constraint);
+Json levels_json(const cib::Document& document, const std::string& node);
+
 }  // namespace systole::web

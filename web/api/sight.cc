@@ -64,6 +64,7 @@ void Sight::restrict_to(const cib::acl::Permissions& permissions) {
               [&](pugi::xml_node element) { note_definition(rights, element, readable_ids); });
   std::erase_if(hidden_, [this](const std::string& name) { return visible_.contains(name); });
   note_states(rights);
+  for (const std::string& name : hidden_) longest_hidden_ = std::max(longest_hidden_, name.size());
 }
 
 void Sight::note_definition(const cib::acl::Rights& rights, pugi::xml_node element,
@@ -108,6 +109,8 @@ bool Sight::hides(const std::string& id) const {
   return restricted() && !visible_.contains(configured_id(id)) && (hidden_.contains(id) || is_revealing(id));
 }
 
+bool Sight::is_hidden_name(std::string_view word) const { return hidden_.contains(configured_id(word)); }
+
 // The cluster derives names from ids, such as db_start_0 and fail-count-db, so the parts of a word count too.
 bool Sight::is_revealing(std::string_view text) const {
   if (!restricted()) return false;
@@ -117,8 +120,11 @@ bool Sight::is_revealing(std::string_view text) const {
     if (hidden_.contains(word)) return true;
     const auto parts = split<std::string_view>(word, "-_.");
     for (auto first = parts.begin(); first != parts.end(); ++first)
-      for (auto last = first; last != parts.end(); ++last)
-        if (hidden_.contains(std::string_view(first->begin(), last->end()))) return true;
+      for (auto last = first; last != parts.end(); ++last) {
+        const std::string_view span(first->begin(), last->end());
+        if (span.size() > longest_hidden_) break;
+        if (hidden_.contains(span)) return true;
+      }
   }
   return std::ranges::any_of(hidden_texts_,
                              [&](const std::string& hidden) { return text.find(hidden) != text.npos; });

@@ -32,6 +32,8 @@ class Sight {
 
   // Of a resource, an instance, a constraint, a rule or a ticket. The unknown ones count as hidden.
   bool hides(const std::string& id) const;
+  // For a word of the user's: it is compared with names only, never with hidden values.
+  bool is_hidden_name(std::string_view word) const;
   // Whether a sentence may tell of something hidden. It errs on the side of yes.
   bool is_revealing(std::string_view text) const;
   std::string told(std::string text) const { return is_revealing(text) ? kHidden : std::move(text); }
@@ -57,6 +59,7 @@ class Sight {
   bool sees_states_ = true;
   std::set<std::string, std::less<>> visible_, hidden_;  // Names; none is in both.
   std::set<std::string> unknown_, hidden_texts_;
+  std::size_t longest_hidden_ = 0;
 };
 
 }  // namespace systole::web

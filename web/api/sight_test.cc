@@ -74,6 +74,17 @@ TEST_F(SightTest, AHiddenStateIsUnknown) {
   get("scenario", {{"events", "node1 dies"}}, 403);
 }
 
+TEST_F(SightTest, NoAnswerConfirmsAGuess) {
+  crm("configure primitive db Db params password=hunter22");
+  become_dave(std::string(kTeam) + " read ref:db deny xpath:\"//nvpair[@name='password']\"");
+  const auto answers = [this](const std::string& guess) {
+    return Json{get("explanation", {{"resource", "db"}, {"node", guess}}, 404),
+                get("scenario", {{"events", guess + " fails"}}, 404)};
+  };
+  EXPECT_EQ(answers("hunter22"), answers("hunter23"));
+  EXPECT_EQ(answers("payroll"), answers("payrall"));
+}
+
 TEST_F(SightTest, AHiddenPasswordCausesNoRestartAndHasNoDigest) {
   crm("configure primitive db Db params password=hunter22");
   become_dave("read cib deny xpath:\"//nvpair[@name='password']\"");

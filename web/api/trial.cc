@@ -4,6 +4,7 @@
 #include "admin/changes/patch.h"
 #include "admin/checks/judge.h"
 #include "admin/checks/validation.h"
+#include "admin/findings/configuration.h"
 #include "admin/findings/services.h"
 #include "admin/state/running.h"
 #include "admin/state/votes.h"
@@ -40,20 +41,22 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   if (!added) return added;
   const crm::WorkingCopy& copy = change_.copy;
   (void)mask_.masked(copy.mine);
-  if (!crm::refuses(change_.notes) && copy.changed())
-    crm::append(change_.notes, crm::review(workspace, copy.base, copy.mine, action.scrutiny));
+  const auto* rest = change_.order<crm::AfterStop>();
+  const bool deletes = rest != nullptr && rest->deletes;
+  const cib::Document last = copy.mine.clone();
+  if (rest != nullptr)
+    if (auto applied = rest->apply(crm::Configuration(last.root())); !applied) return applied;
+  if (!crm::refuses(change_.notes) && (copy.changed() || deletes))
+    crm::append(change_.notes,
+                crm::review(workspace, copy.base, deletes ? last : copy.mine, action.scrutiny));
   if (crm::refuses(change_.notes))
     return fail(Errc::kInvalidConfig, "{}",
                 crm::join(lines(change_.notes, crm::Note::Severity::kError), "\n"));
 
-  if (copy.changed() || change_.order<crm::AfterStop>() != nullptr) {
+  if (copy.changed() || rest != nullptr) {
     cli::Session& cluster = **workspace.session();
     auto allowed = crm::would_accept(cluster, copy.base, copy.mine);
-    const cib::Document last = copy.mine.clone();
-    if (const auto* rest = change_.order<crm::AfterStop>(); allowed && rest != nullptr) {
-      allowed = rest->apply(crm::Configuration(last.root()));
-      if (allowed && rest->deletes) allowed = crm::would_accept(cluster, copy.base, last);
-    }
+    if (allowed && deletes) allowed = crm::would_accept(cluster, copy.base, last);
     if (!allowed) return allowed;
     SecretNames declared = workspace.private_parameters(copy.base.section("resources"));
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
@@ -143,6 +146,24 @@ std::vector<std::string> Trial::node_warnings() const {
   return list;
 }
 
+crm::Notes Trial::consequences(const cib::Document& last) const {
+  crm::Notes notes;
+  if (!predictable()) return notes;
+  const auto warn = [&](const cli::Finding& finding, std::string text) {
+    notes.push_back(
+        {crm::Note::Severity::kWarning, crm::Note::Kind::kConsequence, finding.object, std::move(text)});
+  };
+  const LocalTime now = local_time(now_);
+  for (const cli::Finding& finding : sight_.shown(cli::new_configuration_findings(sight_.whole(), last, now)))
+    if (finding.kind != cli::Finding::Kind::kHidden) warn(finding, finding.sentence());
+  for (const cli::Finding& down :
+       cli::side_effect_findings(sight_.whole(), last, now, cli::votes_of(sight_.info())))
+    if (!sight_.hides(down.object))
+      warn(down,
+           sight_.is_revealing(down.text) ? down.object + " will be down after this change" : down.text);
+  return notes;
+}
+
 std::vector<std::string> Trial::warnings(const Actor& actor) {
   using enum crm::Note::Severity;
   const crm::WorkingCopy& copy = change_.copy;
@@ -150,25 +171,23 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
   crm::Workspace workspace(context, &actor.cluster);
   crm::Notes all = change_.notes;
   crm::append(all, crm::validate_new_resources(workspace, copy.base, copy.mine));
-  // The review has seen only the readable part.
-  if (sight_.restricted() && predictable() && copy.changed())
-    for (const cli::Finding& down :
-         cli::side_effect_findings(sight_.whole(), after_, local_time(now_), cli::votes_of(sight_.info())))
-      if (!sight_.hides(down.object))
-        all.push_back(
-            {kWarning, crm::Note::Kind::kConsequence, down.object,
-             sight_.is_revealing(down.text) ? down.object + " will be down after this change" : down.text});
-  if (change_.order<crm::AfterStop>() != nullptr) {
+  const auto* rest = change_.order<crm::AfterStop>();
+  const cib::Document last = after_.clone();
+  if (rest != nullptr) (void)rest->apply(crm::Configuration(last.root()));
+  // A restart has no lasting consequence. Of other changes, the review has seen only the readable part.
+  if (rest != nullptr && !rest->deletes)
     std::erase_if(all, [](const crm::Note& note) { return note.kind == crm::Note::Kind::kConsequence; });
+  else if (sight_.restricted() && (copy.changed() || rest != nullptr))
+    crm::append(all, consequences(last));
+  if (rest != nullptr)
     all.push_back({kWarning, crm::Note::Kind::kConsequence, "",
                    fmt::format("This takes two changes. If {} or its console goes down between them, what "
                                "was stopped stays stopped until you start it",
                                sight_.info().local_node)});
-  }
 
   std::vector<std::string> list = node_warnings();
   std::ranges::move(lines(all, kWarning), std::back_inserter(list));
-  if (auto loss = lost_access(sight_.whole(), after_, {actor.identity.user, actor.identity.groups}))
+  if (auto loss = lost_access(sight_.whole(), last, {actor.identity.user, actor.identity.groups}))
     list.insert(list.begin(), std::move(*loss));
   if (!sight_.info().quorate && copy.changed())
     list.emplace_back("This partition has no quorum. The change may be superseded when the cluster merges");

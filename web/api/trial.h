@@ -44,6 +44,7 @@ class Trial {
   Result<cib::Document> whole_with(const cib::Document& changed) const;
   std::vector<crm::ForecastStep> all_steps() const;
   std::vector<std::string> node_warnings() const;
+  crm::Notes consequences(const cib::Document& last) const;  // Of a change of the whole CIB to `last`.
   std::vector<std::string> lines(const crm::Notes& notes, crm::Note::Severity severity);
 
   Sight sight_;

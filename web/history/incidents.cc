@@ -123,7 +123,29 @@ Json incident_json(const Incident& incident) {
       {"events", events}};
 }
 
+bool is_in_container(const ipc::Availability& record, std::string inner, const std::string& outer) {
+  constexpr int kDeepest = 3;  // A member of a cloned group.
+  for (int depth = 0; depth < kDeepest && !inner.empty(); ++depth) {
+    if (inner == outer) return true;
+    const auto found = std::ranges::find(record.resources(), inner, &ipc::Availability::Resource::id);
+    inner = found == record.resources().end() ? "" : found->parent();
+  }
+  return false;
+}
+
 }  // namespace
+
+bool involves(const Json& incident, const ipc::Availability& record, const std::string& resource,
+              const std::string& node) {
+  const auto of_resource = [&](const Json& part) {
+    const std::string id = part.value("resource", "");
+    return is_in_container(record, resource, id) || is_in_container(record, id, resource);
+  };
+  const auto of_node = [&](const Json& event) { return concerns_node(event, node); };
+  return (resource.empty() || std::ranges::any_of(incident["outages"], of_resource) ||
+          std::ranges::any_of(incident["events"], of_resource)) &&
+         (node.empty() || std::ranges::any_of(incident["events"], of_node));
+}
 
 Json incidents(const std::vector<TimelineEvent>& events, const ipc::Availability& record,
                const std::set<std::string>& unfenced) {

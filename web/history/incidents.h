@@ -11,4 +11,9 @@ namespace systole::web {
 Json incidents(const std::vector<TimelineEvent>& events, const ipc::Availability& record,
                const std::set<std::string>& unfenced);
 
+// Whether one of them concerns that resource and that node; an empty name means any. A resource is concerned
+// by what happens to its containers and to its members.
+bool involves(const Json& incident, const ipc::Availability& record, const std::string& resource,
+              const std::string& node);
+
 }  // namespace systole::web

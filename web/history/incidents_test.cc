@@ -44,6 +44,18 @@ TEST(Incidents, OneLastsWhileItsNodeIsNotFenced) {
   EXPECT_EQ(told[1]["end"], 100);
 }
 
+TEST(Incidents, AreFoundByAMemberAndByTheExactNode) {
+  ipc::Availability record;
+  auto& member = *record.add_resources();
+  member.set_id("shop");
+  member.set_parent("site");
+  const Json incident =
+      Json::parse(R"({"outages": [{"resource": "site"}], "events": [{"node": "n10", "partition": "n1"}]})");
+  EXPECT_TRUE(involves(incident, record, "shop", "n10"));
+  EXPECT_FALSE(involves(incident, record, "sit", ""));
+  EXPECT_FALSE(involves(incident, record, "", "n1"));
+}
+
 TEST(Incidents, AnOrderlyShutdownIsNone) {
   EXPECT_EQ(incidents({happened(5, kQuorumLost, "", ""), happened(5, kNodeLeft, "", "n2")}, {}, {}),
             Json::array());

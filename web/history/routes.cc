@@ -91,7 +91,8 @@ Response get_history(const Request& request, cli::Session& cluster) {
                              static_cast<std::size_t>(query.number("limit", 1, kMostListed, kDefaultEvents)),
                              request.parameter("kind"),
                              request.parameter("resource"),
-                             request.parameter("search")};
+                             request.parameter("search"),
+                             request.parameter("node")};
   if (!wanted.kind.empty() && std::ranges::count(kEventKinds, wanted.kind) == 0)
     query.refuse("kind", fmt::format("one of {}", fmt::join(kEventKinds, ", ")));
   if (!query.outcome()) return error_response(query.outcome().error());
@@ -132,7 +133,8 @@ Response get_incidents(const Request& request, cli::Session& cluster) {
   for (Json& incident : incidents(page->events, *record, *unfenced)) {
     const bool in_period = (until == 0 || incident["begin"] <= crm::in_seconds(until)) &&
                            (incident["end"].is_null() || incident["end"] >= crm::in_seconds(since));
-    if (in_period && matches_search(incident, request.parameter("search")) && ++matching <= kMostIncidents)
+    if (in_period && involves(incident, *record, request.parameter("resource"), request.parameter("node")) &&
+        matches_search(incident, request.parameter("search")) && ++matching <= kMostIncidents)
       listed.push_back(std::move(incident));
   }
   return {.body = json_line(
@@ -176,9 +178,11 @@ Response get_change(const Request& request, cli::Session& cluster) {
 
 void add_history_routes(RouteTable& routes) {
   routes.add({"GET", "/api/v1/availability", get_availability, {"since", "until", "resource", "outages"}});
-  routes.add(
-      {"GET", "/api/v1/history", get_history, {"since", "until", "limit", "kind", "resource", "search"}});
-  routes.add({"GET", "/api/v1/incidents", get_incidents, {"since", "until", "search"}});
+  routes.add({"GET",
+              "/api/v1/history",
+              get_history,
+              {"since", "until", "limit", "kind", "resource", "search", "node"}});
+  routes.add({"GET", "/api/v1/incidents", get_incidents, {"since", "until", "search", "resource", "node"}});
   routes.add({"GET", "/api/v1/decision", get_decision, {"at", "resource"}});
   routes.add({"GET", "/api/v1/history/change", get_change, {"entry"}});
 }

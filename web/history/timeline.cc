@@ -63,6 +63,7 @@ class Timeline {
   bool add(TimelineEvent event) {
     if (!wants(event.kind()) || (!query_.search.empty() && !matches_search(event.json(), query_.search)))
       return false;
+    if (!query_.node.empty() && !concerns_node(event.json(), query_.node)) return false;
     events_.push_back(std::move(event));
     return true;
   }
@@ -79,7 +80,7 @@ class Timeline {
     ipc::AvailabilityRequest request;
     request.set_since_ms(query_.since_ms);
     request.set_until_ms(query_.until_ms);
-    request.set_most_events(wants("failure") && wants("move") && query_.search.empty()
+    request.set_most_events(wants("failure") && wants("move") && query_.search.empty() && query_.node.empty()
                                 ? static_cast<std::uint32_t>(query_.limit) + 1
                                 : UINT32_MAX);
     if (!query_.resource.empty()) request.add_resources(query_.resource);
@@ -203,7 +204,8 @@ class Timeline {
 
   Result<void> add_changes() {
     if (!wants("change")) return {};
-    const bool filtered = query_.until_ms != 0 || !query_.resource.empty() || !query_.search.empty();
+    const bool filtered =
+        query_.until_ms != 0 || !query_.resource.empty() || !query_.search.empty() || !query_.node.empty();
     const auto versions =
         cluster_.history(filtered ? kJournalEntries : static_cast<unsigned>(query_.limit) + 1);
     if (!versions) return fail(versions.error());
@@ -270,6 +272,13 @@ bool matches_search(const Json& value, const std::string& search) {
     if (leaf.is_string()) text += lower_case(leaf.get<std::string>()) + '\n';
   return std::ranges::all_of(split(lower_case(search)),
                              [&](const std::string& word) { return text.find(word) != std::string::npos; });
+}
+
+bool concerns_node(const Json& event, const std::string& node) {
+  for (const char* member : {"node", "from", "to", "target"})
+    if (event.value(member, "") == node) return true;
+  const auto objects = event.value("objects", std::vector<std::string>());
+  return std::ranges::count(objects, object_name("node", node)) > 0;
 }
 
 Result<Mask> read_mask(cli::Session& cluster) {

@@ -45,10 +45,13 @@ struct TimelinePage {
 // Whether each word of `search` occurs in a string within `value`, in any case of letters.
 bool matches_search(const Json& value, const std::string& search);
 
+// Whether TimelineEvent::json() happened to or on that node.
+bool concerns_node(const Json& event, const std::string& node);
+
 struct TimelineQuery {
   std::int64_t since_ms = 0, until_ms = 0;  // Unix time; 0: no limit.
   std::size_t limit = 100;
-  std::string kind = {}, resource = {}, search = {};
+  std::string kind = {}, resource = {}, search = {}, node = {};
 };
 
 // A source that the user may not read, or that the daemon is too old for, becomes a note.

@@ -68,7 +68,7 @@ export function resourceActions(resource: Resource, overview: Overview): MenuIte
   const hasPrimary = resource.on.some((place) => place.state === "promoted");
   const offered = [
     failed && cleanup(id),
-    (disabled || state === "partial" || (state !== "started" && !failed)) && bulkAction("start", [id]),
+    (disabled || state === "partial" || (state === "stopped" && !failed)) && bulkAction("start", [id]),
     (!disabled || resource.on.length > 0) && bulkAction("stop", [id]),
     { label: promotable ? "Move the primary" : "Move", run: () => proposeMove(resource, overview) },
     resource.moved && item("Clear move", `Clear the move of ${id}`, { action: "clear", resource: id }),

@@ -75,11 +75,11 @@ export type Action =
   | { action: BulkVerb; resources: string[] }
   | { action: "clear"; resource: string }
   | { action: "delete"; resource?: string; object?: string; stop?: boolean }
-  | { action: "group" | "members"; id?: string; resource?: string; members: string[] }
+  | { action: "group" | "members"; id?: string; resource?: string; members: string[]; before?: string[] }
   | { action: "clone"; id: string; resource: string; meta: Values }
-  | { action: ConstraintKind; replace: boolean }
+  | { action: ConstraintKind; replace: boolean; before?: Values }
   | { action: "properties" | "defaults" | "attributes"; node?: string; values: Values }
-  | { action: "levels"; node: string; levels: string[][] }
+  | { action: "levels"; node: string; levels: string[][]; before: string[][] }
   | { action: "move" | "ban"; resource: string; node?: string; lifetime?: string }
   | { action: "cleanup"; resource?: string; node?: string }
   | { action: "standby" | "online" | "fence" | "confirm-off"; node: string }

@@ -79,6 +79,7 @@ export interface Resource {
   description?: string;
   promotable?: boolean;
   disabled?: boolean;
+  demoted?: boolean;
   unmanaged?: boolean;
   maintenance?: boolean;
   orphaned?: boolean;

@@ -70,6 +70,12 @@ function partitionNotice({ view, properties }: Overview): Child {
   );
 }
 
+function hiddenNotice({ nodes }: Overview): Child {
+  return nodes.some(({ state }) => state === "unknown")
+    ? notice("warn", "", "Your ACLs hide the status section, so the states and problems of nodes and resources are unknown.")
+    : notice("info", "", "Your ACLs hide part of the cluster. What you see takes the hidden part into account.");
+}
+
 function clusterNotices(overview: Overview): Child {
   const { maintenance } = overview.properties;
   const end = clusterMaintenance(false);
@@ -82,8 +88,7 @@ function clusterNotices(overview: Overview): Child {
         h("p", {}, "It does not start, stop or monitor resources. ", button(end.label, end.run, { class: "small" })),
       ),
     currentAddress().page !== "overview" && worstFinding(overview),
-    overview.partial_view &&
-      notice("info", "", "Your ACLs hide part of the cluster. What you see takes the hidden part into account."),
+    overview.partial_view && hiddenNotice(overview),
     runningTasks(overview.tasks),
   ];
 }

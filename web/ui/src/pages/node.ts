@@ -84,7 +84,7 @@ export class NodePage implements Page {
         "Resources",
         [
           node.online && pageButton("What if it dies?", "whatif", { events: `node ${name} dies` }),
-          pageButton("Events", "history", { search: name }),
+          pageButton("Events", "history", { node: name }),
         ],
         resourcesOn(name, overview),
       ),

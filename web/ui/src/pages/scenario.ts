@@ -31,13 +31,20 @@ function scenarioView({ services, dead_ends, assumptions, settled }: Scenario): 
   const touched = services.filter(({ fate }) => fate !== "untouched");
   const problems = [...dead_ends, ...(settled ? [] : ["The cluster would not come to rest."])];
   return [
-    problems.length > 0 && padded(problems.map((text) => notice("bad", "", text))),
+    problems.length > 0 &&
+      padded(
+        notice(
+          "bad",
+          "",
+          problems.map((text) => h("p", {}, text)),
+        ),
+      ),
     touched.length === 0
       ? empty("No service would be affected.")
       : table(touched, ({ id }) => id, [
           { title: "Service", cell: ({ id }) => resourceLink(id) },
           { title: "Fate", cell: ({ fate }) => badge(...(FATES.get(fate) ?? (["info", "arrow"] as const)), capitalize(fate)) },
-          { title: "Now", cell: (each) => places(each.before, each.promoted_before) },
+          { title: "Before", cell: (each) => places(each.before, each.promoted_before) },
           { title: "Afterwards", kind: "wide", cell: (each) => places(each.after, each.promoted_after) },
         ]),
     assumptions.map((text) => h("p", { class: "footnote" }, `Assumed: ${text}.`)),
@@ -52,8 +59,14 @@ function usualEvents({ nodes, resources }: Overview): string[] {
   return [...nodes.flatMap(ofNode), "quorum lost", ...resources.filter(({ kind }) => kind === "primitive").flatMap(ofResource)];
 }
 
+export interface ScenarioPanel {
+  element: HTMLElement;
+  /** Simulates again if the cluster has changed. */
+  follow: (version: string) => void;
+}
+
 /** The events are in the page's address, so a scenario can be linked to. */
-export function scenarioPanel(overview: Overview, initial: string[]): HTMLElement {
+export function scenarioPanel(overview: Overview, initial: string[]): ScenarioPanel {
   const events = new Set(initial);
   const chosen = h("div", { class: "tools" });
   const loader = new Loader(() => getScenario([...events]), scenarioView, "Simulating…");
@@ -79,7 +92,7 @@ export function scenarioPanel(overview: Overview, initial: string[]): HTMLElemen
     changed();
   };
   changed();
-  return panel(
+  const element = panel(
     "Failures of your choice",
     undefined,
     padded(
@@ -95,4 +108,5 @@ export function scenarioPanel(overview: Overview, initial: string[]): HTMLElemen
     ),
     loader.element,
   );
+  return { element, follow: (version) => events.size > 0 && loader.follow(version) };
 }

@@ -12,7 +12,7 @@ import { Loader } from "../widgets/loader";
 import { Pager } from "../widgets/pager";
 import { badge } from "../widgets/states";
 import { table } from "../widgets/table";
-import { scenarioPanel } from "./scenario";
+import { type ScenarioPanel, scenarioPanel } from "./scenario";
 
 const MOST_NAMES = 30;
 
@@ -46,6 +46,7 @@ export class WhatIfPage implements Page {
     "Simulating each failure…",
   );
   private readonly pager = new Pager(() => this.loader.draw());
+  private scenario: ScenarioPanel | undefined;
   private search = "";
   private version = "";
   private simulatedVersion = "";
@@ -66,14 +67,17 @@ export class WhatIfPage implements Page {
     this.element = h("div", { class: "stack wide-gaps" }, heading, panel("Single failures", searching, this.loader.element));
   }
 
-  /** The simulation is expensive in a large cluster, so it is repeated only on request. */
+  /** The survey is expensive in a large cluster, so it is repeated only on request. */
   update(overview: Overview): void {
-    const { version } = overview;
-    const first = this.version === "";
-    this.version = version;
-    if (first) this.element.firstChild?.after(scenarioPanel(overview, this.query.get("events")?.split(";") ?? []));
-    if (first) this.loader.load();
-    else this.loader.draw();
+    this.version = overview.version;
+    if (this.scenario) {
+      this.scenario.follow(overview.version);
+      this.loader.draw();
+      return;
+    }
+    this.scenario = scenarioPanel(overview, this.query.get("events")?.split(";") ?? []);
+    this.element.firstChild?.after(this.scenario.element);
+    this.loader.load();
   }
 
   private async simulate(): Promise<Survey> {

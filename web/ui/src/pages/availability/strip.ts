@@ -46,6 +46,10 @@ export function strip(record: ResourceRecord, { since, until, gaps }: Availabili
   const unknown = gaps
     .filter(({ end }) => (end ?? until) > start)
     .map(({ begin, end }) => span("unknown", begin, end, "nothing was recorded"));
+  // The record has only the sum of a resource's own unknown time. While that state lasts, the sum is drawn at the end.
+  const inGaps = gaps.reduce((sum, { begin, end }) => sum + Math.max(0, (end ?? until) - Math.max(begin, start)), 0);
+  if (record.state === "unknown" && record.unknown_seconds > inGaps)
+    unknown.push(span("unknown", until - (record.unknown_seconds - inGaps), null, "its node is lost and not fenced"));
   // Only the newest outages are listed; before the oldest of them the bar would wrongly show none.
   const allListed = record.outages.length >= record.planned_outages + record.unplanned_outages;
   const drawnFrom = allListed ? start : (record.outages.at(-1)?.begin ?? until);

@@ -104,7 +104,13 @@ export class ConstraintPage extends FormPage {
         fields.map((each) => control(each, values, overview)),
         !edited && field("Name", id),
       ),
-      action: () => ({ action: kind, replace: Boolean(edited), ...{ id: id.value.trim() || name(values) }, ...values }),
+      action: () => ({
+        action: kind,
+        replace: Boolean(edited),
+        before: edited ? old : undefined,
+        ...{ id: id.value.trim() || name(values) },
+        ...values,
+      }),
     };
   }
 }

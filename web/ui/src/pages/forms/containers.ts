@@ -21,6 +21,7 @@ export class GroupPage extends FormPage {
   protected async build(overview: Overview): Promise<Form> {
     const resource = this.query.get("id");
     const members = resource ? (await getDefinition(resource)).members : (this.query.get("members")?.split(" ") ?? []);
+    const before = [...members];
     const id = input({ name: "id", required: true });
     return {
       about: "The members of a group run on one node. They start in this order, and stop in the reverse order.",
@@ -28,7 +29,8 @@ export class GroupPage extends FormPage {
         !resource && h("div", { class: "fields" }, field("Name", id)),
         orderedList("member", [...members, ...freeResources(overview, "primitive")], members),
       ],
-      action: () => (resource ? { action: "members", resource, members } : { action: "group", id: id.value.trim(), members }),
+      action: () =>
+        resource ? { action: "members", resource, members, before } : { action: "group", id: id.value.trim(), members },
     };
   }
 }

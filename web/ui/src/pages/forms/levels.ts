@@ -31,7 +31,8 @@ export class LevelsPage extends FormPage {
         ),
       );
     };
-    for (const level of [...((await getSettings()).nodes.find(({ name }) => name === node)?.levels ?? []), []]) addLevel(level);
+    const before = (await getSettings()).nodes.find(({ name }) => name === node)?.levels ?? [];
+    for (const level of [...before, []]) addLevel([...level]);
     return {
       about: "Levels are tried in order, until all devices of one level succeed. Empty levels are left out.",
       content: [
@@ -42,7 +43,7 @@ export class LevelsPage extends FormPage {
           button([icon("plus"), "Add level"], () => addLevel([]), { class: "small" }),
         ),
       ],
-      action: () => ({ action: "levels", node, levels: levels.filter(({ length }) => length > 0) }),
+      action: () => ({ action: "levels", node, levels: levels.filter(({ length }) => length > 0), before }),
     };
   }
 }

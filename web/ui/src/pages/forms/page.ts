@@ -18,6 +18,7 @@ export interface Form {
 export abstract class FormPage implements Page {
   readonly element = h("div", { class: "stack wide-gaps editor" });
   private isEdited = () => false;
+  private overview: Overview | undefined;
 
   /** `back` is the address of the page that follows. */
   constructor(
@@ -28,11 +29,20 @@ export abstract class FormPage implements Page {
   protected abstract build(overview: Overview): Promise<Form>;
 
   update(overview: Overview): void {
-    if (this.element.hasChildNodes()) return;
-    this.element.append(pageHeading(this.title));
+    const first = !this.overview;
+    this.overview = overview;
+    if (first) this.load();
+  }
+
+  private load(): void {
+    const { overview } = this;
+    if (!overview) return;
+    this.isEdited = () => false;
+    this.element.replaceChildren(pageHeading(this.title));
+    const retry = button("Try again", () => this.load(), { class: "small" });
     this.build(overview).then(
       (form) => this.show(form, overview.user.read_only),
-      (thrown) => this.element.append(errorNotice(asApiError(thrown))),
+      (thrown) => this.element.append(errorNotice(asApiError(thrown), h("p", {}, retry))),
     );
   }
 
@@ -47,7 +57,8 @@ export abstract class FormPage implements Page {
       this.isEdited = () => false;
       location.hash = this.back;
     };
-    const review = () => propose({ title: this.title, verb: "Apply", action, done });
+    const reload = { label: "Discard my edits and load the current state", run: () => this.load() };
+    const review = () => propose({ title: this.title, verb: "Apply", action, done, reload });
     const form = editorForm(h("section", { class: "panel" }, padded(content)), review, button("Cancel", done));
     this.element.replaceChildren(...toNodes([pageHeading(this.title, about), readOnlyNotice(readOnly), form]));
   }

@@ -26,7 +26,9 @@ function withoutRepeats(events: HistoryEvent[]): HistoryEvent[] {
 function story({ title, begin, end, outages, events }: Incident, index: number): HTMLElement {
   const length =
     end === null ? badge("bad", "warning", "Not over") : end > begin && badge("idle", "clock", `Lasted ${duration(end - begin)}`);
-  const told = withoutRepeats(events);
+  const firstOwn = events.findIndex(({ kind, time }) => kind !== "change" || time >= begin);
+  const earlier = events.slice(0, Math.max(firstOwn, 0));
+  const told = withoutRepeats(events.slice(earlier.length));
   return h(
     "details",
     { class: "group incident", "data-key": Math.round(begin), open: index === 0 },
@@ -38,6 +40,13 @@ function story({ title, begin, end, outages, events }: Incident, index: number):
         { title: "Cause", kind: "wide", cell: (outage) => outage.text },
         { title: "Recovered on", cell: (outage) => outage.recovered_on || "–" },
       ]),
+    earlier.length > 0 &&
+      h(
+        "details",
+        { class: "group" },
+        h("summary", {}, `${count(earlier.length, "change")} in the minute before`),
+        eventsByDay(earlier.slice(-MOST_EVENTS)),
+      ),
     eventsByDay(told.slice(0, MOST_EVENTS)),
     told.length > MOST_EVENTS && empty(`The timeline has the other ${count(told.length - MOST_EVENTS, "event")}.`),
   );

@@ -27,14 +27,14 @@ const MANY = "1000";
 export class HistoryPage implements Page {
   readonly title = "History";
   readonly element: HTMLElement;
-  private readonly filter: Record<"kind" | "resource" | "since" | "until" | "search", string>;
+  private readonly filter: Record<"kind" | "resource" | "node" | "since" | "until" | "search", string>;
   private readonly loader = new Loader(
     () => getHistory({ ...this.filter, limit: this.limit }),
     (history) => this.timeline(history),
   );
   private readonly incidents = new Loader(() => {
-    const { since, until, search, resource } = this.filter;
-    return getIncidents({ since, until, search: `${search} ${resource}`.trim() });
+    const { since, until, search, resource, node } = this.filter;
+    return getIncidents({ since, until, search, resource, node });
   }, incidentsView);
   private limit = FEW;
 
@@ -43,11 +43,12 @@ export class HistoryPage implements Page {
     this.filter = {
       kind: given("kind") || "all",
       resource: given("resource"),
+      node: given("node"),
       since: given("since"),
       until: given("until"),
       search: given("search"),
     };
-    const { kind, resource, since, until, search } = this.filter;
+    const { kind, resource, node, since, until, search } = this.filter;
     const refine = (name: keyof typeof this.filter) => (value: string) => {
       this.filter[name] = value;
       remember("history", this.filter);
@@ -59,8 +60,8 @@ export class HistoryPage implements Page {
       { class: "stack wide-gaps" },
       pageHeading(
         "History",
-        ["What happened", resource && [" to ", resourceLink(resource)], ", in your local time."],
-        (resource || since || until) && pageButton("Show everything", "history"),
+        ["What happened", resource && [" to ", resourceLink(resource)], node && ` on ${node}`, ", in your local time."],
+        (resource || node || since || until) && pageButton("Show everything", "history"),
         pageButton("Decision at a past time", "decision", { resource }),
       ),
       h(

@@ -5,9 +5,12 @@ import { detail, empty, panel, timestamp } from "../../widgets/blocks";
 import { badge, stateBadge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 
-function readiness({ fencing, can_fence }: Overview["properties"]): HTMLElement {
-  if (!fencing) return badge("warn", "warning", "Disabled");
-  return can_fence ? badge("good", "check", "Enabled") : badge("bad", "warning", "Cannot fence");
+function readiness({ properties, nodes, fencing }: Overview): HTMLElement {
+  if (!properties.fencing) return badge("warn", "warning", "Disabled");
+  if (!properties.can_fence) return badge("bad", "warning", "Cannot fence");
+  const unclean = nodes.filter(({ state }) => state === "unclean").map(({ name }) => name);
+  const failing = fencing.some(({ target, state }) => state === "failed" && unclean.includes(target));
+  return failing ? badge("bad", "warning", "Failing") : badge("good", "check", "Enabled");
 }
 
 function what({ action, device, executed_by, origin, remark }: FencingEvent): Child {
@@ -15,12 +18,13 @@ function what({ action, device, executed_by, origin, remark }: FencingEvent): Ch
   return [capitalize(action), device && ` with ${device}`, detail(people.filter(Boolean).join(", "))];
 }
 
-export function fencingPanel({ fencing, properties, partial_view }: Overview): HTMLElement {
+export function fencingPanel(overview: Overview): HTMLElement {
+  const { fencing, partial_view } = overview;
   const events = table(fencing, (event) => `${event.target} ${event.time}`, [
     { title: "Node", cell: (event) => event.target },
     { title: "Result", cell: (event) => stateBadge(event.state) },
     { title: "Action", kind: "wide", cell: what },
     { title: "Time", cell: (event) => timestamp(event.time) },
   ]);
-  return panel("Fencing", !partial_view && readiness(properties), fencing.length > 0 ? events : empty("No fencing is on record."));
+  return panel("Fencing", !partial_view && readiness(overview), fencing.length > 0 ? events : empty("No fencing is on record."));
 }

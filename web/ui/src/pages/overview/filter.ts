@@ -13,6 +13,7 @@ function stateTest(state: string, { failures }: Overview): (resource: Resource) 
       return (resource) =>
         failed.has(resource.id) ||
         resource.condition !== undefined ||
+        resource.demoted === true ||
         (resource.state !== "started" && !(resource.state === "stopped" && resource.disabled));
     case "started":
     case "stopped":

@@ -21,6 +21,7 @@ export function stateOf(resource: Resource, failed: Set<string>): Child {
   return [
     unwanted ? stopped() : stateBadge(resource.condition ?? resource.state),
     resource.disabled && tag("disabled", "Its target-role is Stopped"),
+    resource.demoted && badge("warn", "down", "Demoted"),
     resource.maintenance ? tag("maintenance") : resource.unmanaged && tag("unmanaged"),
     resource.moved && tag("moved", "A move or ban holds it until that is cleared"),
     resource.orphaned && tag("orphaned", "Deleted from the configuration, but still active"),
