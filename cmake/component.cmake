@@ -17,6 +17,10 @@ endif()
 target_include_directories(options INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 # One definition for the whole build: spdlog and fmt as compiled libraries, Asio without deprecated names.
 target_compile_definitions(options INTERFACE BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_SEPARATE_COMPILATION)
+# A current clang refuses the way in which fmt 10 checks format strings at compile time.
+if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND fmt_VERSION MATCHES "^10\\.")
+  target_compile_definitions(options INTERFACE FMT_CONSTEVAL=)
+endif()
 
 # precompiled(name header...): a target whose precompiled headers others reuse.
 file(CONFIGURE OUTPUT ${CMAKE_BINARY_DIR}/empty.cc CONTENT "")

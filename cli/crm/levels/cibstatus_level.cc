@@ -106,9 +106,10 @@ bool run_status_node(Shell& shell, const Invocation& call) {
   report::SimulationRequest request;
   const std::string& state = call.args[1];
   if (state != "online" && state != "offline" && state != "unclean") return shell.usage(call);
-  (state == "online"    ? request.nodes_up
-   : state == "offline" ? request.nodes_down
-                        : request.nodes_failed) = {object_id(node)};
+  auto& nodes = state == "online"    ? request.nodes_up
+                : state == "offline" ? request.nodes_down
+                                     : request.nodes_failed;
+  nodes.push_back(object_id(node));
   return inject_event(shell, call, request);
 }
 
