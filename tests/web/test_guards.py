@@ -114,7 +114,8 @@ def api_tokens(suite):
                 done = lab.exec("n1", "systole-web", "--create-token", name, "--user", user)
                 expect(done.returncode != 0 and done.stderr and not done.stdout, done)
             for token in ("of-alice", alice.token[:-1], bob.token.replace("bob", "alice")):
-                refused(bob.request("GET", "/api/v1/overview", headers={"Authorization": f"Bearer {token}"}), 401, "unauthenticated")
+                answer = bob.request("GET", "/api/v1/overview", headers={"Authorization": f"Bearer {token}"})
+                refused(answer, 401, "unauthenticated")
         with suite.step("a token outlives a restart, but neither its revocation nor a lock of its account"):
             console.start("n1")
             lab.exec("n1", "systole-web", "--revoke-token", "of-alice", check=True)
@@ -135,10 +136,11 @@ def restricted_view(suite):
             # The role may read the status section, and with it the node attribute master-payroll.
             for path in ("/api/v1/overview", "/api/v1/health", "/api/v1/whatif", "/api/v1/explanation?resource=app", "/metrics"):
                 answer = bob.request("GET", path)
-                expect(answer.status == 200 and not re.search('(?<!master-)payroll|orphaned"(:|} 1)|not started', answer.text), answer.text)
+                wrong = re.search('(?<!master-)payroll|orphaned"(:|} 1)|not started', answer.text)
+                expect(answer.status == 200 and not wrong, answer.text)
             steps = bob.act({"action": "restart", "resource": "app"})["transition"]
-            expect([(step["action"], step["from"] or step["to"]) for step in steps if step["resource"] == "app"][0] == ("Stop", node),
-                   steps)
+            own = [(step["action"], step["from"] or step["to"]) for step in steps if step["resource"] == "app"]
+            expect(own[0] == ("Stop", node), steps)
             console.cluster.wait_running("app", next(step["to"] for step in steps if step["action"] == "Start"))
 
 
@@ -156,11 +158,11 @@ def documented_operator(suite):
             expect('id="app"' in seen and not leaks(seen), seen)
             saved = lab.exec("n1", "sh", "-ec", "cd /var/log; crm_simulate -LRQ -I in.xml >&2; stat -c %a in.xml", check=True)
             expect(saved.stdout == "640\n", saved)
-        with suite.step("each way to take away the only fencing device is previewed with a warning"):
-            for client, action in ((bob, {"action": "stop", "resource": "fencing"}),
-                                   (alice, {"action": "delete", "resource": "fencing", "stop": True})):
-                warnings = client.post("/api/v1/preview", action)["warnings"]
-                expect(re.search("no device can fence|no fencing device|cannot be fenced", str(warnings), re.I), (action, warnings))
+        with suite.step("stopping the only fencing device has a warning for her too, and deleting it is refused"):
+            warnings = bob.post("/api/v1/preview", {"action": "stop", "resource": "fencing"})["warnings"]
+            expect(re.search("no device can fence|cannot be fenced", str(warnings)), warnings)
+            answer = alice.request("POST", "/api/v1/preview", {"action": "delete", "resource": "fencing", "stop": True})
+            expect(answer.status == 422 and "no fencing device" in answer.text, answer.text)
 
 
 def restarts(suite):
@@ -219,8 +221,8 @@ def secrets(suite):
     with console_lab(suite, 2, daemon=["env", "SYSTOLE_FENCE_DIR=/etc/corosync", f"{LAB_BIN}/systoled"]) as console:
         lab, cluster = console.lab, console.cluster
         for node in lab.names:
-            lab.exec(node, "sh", "-ec", "mount -n -t tmpfs tmpfs $0; install -D /dev/stdin $0/test/Talker", "/usr/lib/ocf/resource.d",
-                     input=TALKER, check=True)
+            lab.exec(node, "sh", "-ec", "mount -n -t tmpfs tmpfs $0; install -D /dev/stdin $0/test/Talker",
+                     "/usr/lib/ocf/resource.d", input=TALKER, check=True)
             lab.write(node, "/etc/corosync/fence_talker", FENCE_TALKER, 0o755)
             lab.write(node, "/etc/corosync/alert", "#!/bin/sh\nenv >>/var/lib/systole/alerts\n", 0o755)
         with suite.step("agents that print their secrets fail, and the rest of what they said is kept"):
@@ -239,7 +241,8 @@ def secrets(suite):
                 expect(done.stdout and not leaks(done.stdout + done.stderr), (command, done.stderr, leaks(done.stdout)))
         with suite.step("no answer of the console holds one"):
             alice = console.login("alice")
-            changes = [f"history/change?entry={each['entry']}" for each in alice.get("/api/v1/history?kind=change&limit=3")["events"]]
+            newest = alice.get("/api/v1/history?kind=change&limit=3")["events"]
+            changes = [f"history/change?entry={each['entry']}" for each in newest]
             for path in ("overview", "health", "configuration", "settings", "resource?id=talker", "resource?id=switch", "incidents",
                          "explanation?resource=talker", "history?kind=all", "availability", "whatif", "scenario?events=n2+dies",
                          "decision?at=9999999999&resource=talker", *changes):
@@ -252,8 +255,8 @@ def secrets(suite):
                     content = path.read_bytes() if path.is_file() and not path.is_symlink() else b""
                     if b"MARKED" in (bz2.decompress(content) if path.suffix == ".bz2" else content):
                         holders.append((path.name, path.stat().st_mode & 0o77))
-            expect(holders and all(re.match(r"journal\.|cib\.xml|pe-.*bz2|.*\.started", name) and not mode for name, mode in holders),
-                   holders)
+            stores = r"journal\.|cib\.xml|pe-.*bz2|.*\.started"
+            expect(holders and all(re.match(stores, name) and not mode for name, mode in holders), holders)
         with suite.step("a terminal shows none of a parameter, unless it is asked to"):
             for words, shown in (("", False), ("obscure:none", True)):
                 text = lab.exec("n1", "script", "-qec", f"crm configure show switch {words}", "/dev/null", check=True).stdout
@@ -353,7 +356,8 @@ def documented_nginx(console):
         block = re.search(r"```nginx\n(.*?)```", manual, re.S)[1].replace("listen 443", f"listen 127.0.0.1:{port}")
         block = block.replace("/etc/nginx", folder).replace(":7630", f":{console.port('n1')}")
         paths = "".join(f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-        pathlib.Path(folder, "conf").write_text(f"daemon off; pid {folder}/pid; events {{}} http {{ access_log off; {paths} {block} }}")
+        whole = f"daemon off; pid {folder}/pid; events {{}} http {{ access_log off; {paths} {block} }}"
+        pathlib.Path(folder, "conf").write_text(whole)
         with subprocess.Popen(["/usr/sbin/nginx", "-e", "stderr", "-c", f"{folder}/conf"]) as server:
             try:
                 wait_for(pathlib.Path(folder, "pid").exists, PATIENCE, "the start of nginx")

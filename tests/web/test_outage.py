@@ -232,7 +232,8 @@ def daily_work(suite):
 
 
 def many_nodes(suite):
-    database = ("primitive db ocf:pacemaker:Stateful", "clone database db meta promotable=true", "primitive app ocf:pacemaker:Dummy")
+    database = ("primitive db ocf:pacemaker:Stateful", "clone database db meta promotable=true",
+                "primitive app ocf:pacemaker:Dummy")
     with visiting(suite, *database, count=32) as (user, browser, cluster):
         with suite.step("with 32 nodes, the lost one leads the findings, and the pages fit the window"):
             user.log_in("alice")
