@@ -177,14 +177,13 @@ def restarts(suite):
             token = alice.post("/api/v1/preview", restart)["token"]
             answer = alice.request("POST", "/api/v1/confirm", restart | {"token": token})
             expect(answer.status == 422 and "has not come back" in answer.text, answer.text)
-        with suite.step("a restart does not stay stopped while a fencing is tried again and again"):
+        with suite.step("a restart is refused while its start would wait for a fencing"):
             console.lab.exec("n1", "sh", "-ec", "rm /var/log/app; crm -w resource cleanup app", check=True)
-            cluster.load("n1", "property stonith-max-attempts=1000")
             cluster.crm("n1", "-w", "resource", "param", "fencing", "set", "command", "/bin/false")
             console.lab.kill("n3")
             alice.events().until("overview", lambda each: any(event["state"] == "failed" for event in each["fencing"]))
-            alice.act(restart)
-            cluster.wait_running("app", "n1")
+            answer = alice.request("POST", "/api/v1/preview", restart)
+            expect(answer.status == 422 and "n3 is lost and not fenced" in answer.text, answer.text)
 
 
 # Its metadata comes after the end of its first probe.

@@ -15,6 +15,14 @@
 
 namespace systole::web {
 
+std::set<std::string> unfenced_nodes(const cib::Document& document) {
+  std::set<std::string> nodes;
+  if (cib::is_true(cli::property(document, "stonith-enabled", "true")))
+    for (const crm::NodeState& node : crm::node_states(document))
+      if (node.lost) nodes.insert(node.name);
+  return nodes;
+}
+
 Trial::Trial(Sight sight, crm::Change change, WallTime now)
     : sight_(std::move(sight)), change_(std::move(change)), now_(now), mask_(sight_.readable()) {}
 
@@ -43,6 +51,10 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   (void)mask_.masked(copy.mine);
   const auto* rest = change_.order<crm::AfterStop>();
   const bool deletes = rest != nullptr && rest->deletes;
+  if (const auto lost = unfenced_nodes(sight_.whole()); rest != nullptr && !deletes && !lost.empty())
+    return fail(Errc::kInvalidConfig,
+                "{} is lost and not fenced yet. What a restart stops could not start again until then",
+                *lost.begin());
   const cib::Document last = copy.mine.clone();
   if (rest != nullptr)
     if (auto applied = rest->apply(crm::Configuration(last.root())); !applied) return applied;
@@ -127,11 +139,10 @@ std::vector<std::string> Trial::node_warnings() const {
   if (change_.order<crm::ConfirmOff>() != nullptr && !info.quorate)
     list.emplace_back("This partition has no quorum, so the node may be running services in another one");
   const auto* fence = change_.order<crm::Fence>();
-  if (predictable() && cib::is_true(cli::property(after_, "stonith-enabled", "true")))
-    for (const crm::NodeState& node : crm::node_states(after_))
-      if (node.lost && (fence == nullptr || fence->node != node.name))
-        list.push_back(fmt::format(
-            "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node.name));
+  for (const std::string& node : unfenced_nodes(after_))
+    if (predictable() && (fence == nullptr || fence->node != node))
+      list.push_back(fmt::format(
+          "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node));
   if (fence == nullptr) return list;
   const std::string& target = fence->node;
   if (info.quorate && !after_.root().attribute("have-quorum").as_bool())

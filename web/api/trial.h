@@ -8,6 +8,9 @@
 
 namespace systole::web {
 
+// The lost nodes that starts have to wait for. None if fencing is disabled.
+std::set<std::string> unfenced_nodes(const cib::Document& document);
+
 // On whose behalf an action is tried or carried out.
 struct Actor {
   const cli::Context& context;

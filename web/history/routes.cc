@@ -4,10 +4,9 @@
 
 #include "admin/changes/sides.h"
 #include "admin/state/figures.h"
-#include "admin/state/running.h"
 #include "base/text.h"
-#include "cib/document/values.h"
 #include "web/api/analysis.h"
+#include "web/api/trial.h"
 #include "web/history/incidents.h"
 #include "web/history/timeline.h"
 
@@ -101,14 +100,6 @@ Response get_history(const Request& request, cli::Session& cluster) {
   Json events = Json::array();
   for (const TimelineEvent& event : page->events) events.push_back(event.json());
   return {.body = json_line({{"events", events}, {"more", page->more}, {"notes", page->notes}})};
-}
-
-std::set<std::string> unfenced_nodes(const cib::Document& document) {
-  std::set<std::string> nodes;
-  if (cib::is_true(cli::property(document, "stonith-enabled", "true")))
-    for (const crm::NodeState& node : crm::node_states(document))
-      if (node.lost) nodes.insert(node.name);
-  return nodes;
 }
 
 // Incidents are told whole, so the period selects among them, and does not cut them.
