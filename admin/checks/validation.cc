@@ -68,6 +68,9 @@ class Validation {
     if (end->code == ocf::kOk || end->code == ocf::kUnimplemented) return std::nullopt;
     const std::string reason = refusal_text(*call, *end, *agent);
     if (end->code == ocf::kInsufficientPrivileges) return unchecked(reason);
+    // The console is not root, and the node may lack the resource's files. Other codes say little then.
+    if (is_new(primitive) && end->code != ocf::kNotConfigured && end->code != ocf::kInvalidArgs)
+      return std::nullopt;
     if (is_new(primitive))
       return Note{Note::Severity::kWarning, Note::Kind::kValidation, id,
                   fmt::format("{} may fail to start: on {}, {} refuses its parameters: {}", id, here,

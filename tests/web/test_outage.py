@@ -228,6 +228,11 @@ def daily_work(suite):
             browser.click("button", "Preview")
             browser.find("dialog .notice.warn", "vip may fail to start")
             browser.press(ESCAPE)
+            browser.fill("textarea", "primitive plain ocf:pacemaker:Dummy")
+            browser.click("button", "Preview")
+            browser.find(".transition tr", "plain")
+            expect("may fail to start" not in browser.page_text(), browser.page_text())
+            browser.press(ESCAPE)
             browser.click("button", "Discard edits")
 
 

@@ -97,6 +97,8 @@ std::vector<Incident> begin_incidents(const std::vector<TimelineEvent>& events,
       incident.title = event.text;
     else if (event.what == What::kNodeLost && incident.away.empty())
       incident.title += ", and " + event.text;
+    else if (event.what == What::kQuorumLost && !incident.lost_quorum)
+      incident.title += ", and quorum was lost";
     if (event.what == What::kNodeLost) incident.away.insert(event.node);
     if (event.what == What::kFailure) incident.resources.insert(event.resource);
     incident.lost_quorum |= event.what == What::kQuorumLost;
@@ -104,7 +106,18 @@ std::vector<Incident> begin_incidents(const std::vector<TimelineEvent>& events,
   return list;
 }
 
-Json incident_json(const Incident& incident) {
+// Without quorum nothing is recorded, so services may have been down for that much longer.
+std::int64_t unrecorded_ms(const Incident& incident, const ipc::Availability& record) {
+  std::int64_t sum = 0;
+  for (const auto& gap : record.gaps()) {
+    const std::int64_t end = gap.end_ms() == 0 ? record.until_ms() : gap.end_ms();
+    if (end >= incident.begin - kQuietMs && (incident.ongoing || gap.begin_ms() <= incident.end))
+      sum += end - gap.begin_ms();
+  }
+  return sum;
+}
+
+Json incident_json(const Incident& incident, const ipc::Availability& record) {
   Json events = Json::array(), outages = Json::array();
   for (const TimelineEvent* event : incident.events) events.push_back(event->json());
   for (const auto& [resource, outage] : incident.outages)
@@ -119,6 +132,7 @@ Json incident_json(const Incident& incident) {
       {"title", incident.title.empty() ? incident.outages.front().resource + " was down" : incident.title},
       {"begin", crm::in_seconds(incident.begin)},
       {"end", incident.ongoing ? Json() : Json(crm::in_seconds(incident.end))},
+      {"unrecorded_seconds", crm::in_seconds(unrecorded_ms(incident, record))},
       {"outages", outages},
       {"events", events}};
 }
@@ -166,7 +180,7 @@ Json incidents(const std::vector<TimelineEvent>& events, const ipc::Availability
       newest->add(event);
   }
   Json told = Json::array();
-  for (const Incident& incident : list) told.push_back(incident_json(incident));
+  for (const Incident& incident : list) told.push_back(incident_json(incident, record));
   return told;
 }
 

@@ -56,6 +56,18 @@ TEST(Incidents, AreFoundByAMemberAndByTheExactNode) {
   EXPECT_FALSE(involves(incident, record, "", "n1"));
 }
 
+TEST(Incidents, TheTimeWithoutQuorumIsTold) {
+  ipc::Availability record;
+  auto& gap = *record.add_gaps();
+  gap.set_begin_ms(1'010'000);
+  gap.set_end_ms(1'050'000);
+  const Json told = incidents({happened(1050, kQuorumRegained, "", ""), happened(1010, kQuorumLost, "", ""),
+                               happened(1000, kNodeLost, "n2 was lost", "n2")},
+                              record, {});
+  EXPECT_EQ(told[0]["title"], "n2 was lost, and quorum was lost");
+  EXPECT_EQ(told[0]["unrecorded_seconds"], 40);
+}
+
 TEST(Incidents, AnOrderlyShutdownIsNone) {
   EXPECT_EQ(incidents({happened(5, kQuorumLost, "", ""), happened(5, kNodeLeft, "", "n2")}, {}, {}),
             Json::array());

@@ -119,7 +119,7 @@ export function fixAction({ label, request, form, resource }: Fix): MenuItem {
 
 export function nodeActions({ name, state, standby, maintenance: inMaintenance }: ClusterNode, viewer: string): MenuItem[] {
   const ownNode = name === viewer ? " This console runs on it and will lose its connection." : "";
-  const danger = `${name} is reset or powered off at once. Its resources are not stopped cleanly.${ownNode}`;
+  const danger = `${name} is rebooted at once, whatever stonith-action says. Its resources are not stopped cleanly.${ownNode}`;
   return [
     ...(state === "unclean" ? [confirmOff(name)] : []),
     standby

@@ -19,6 +19,7 @@ export interface History {
 }
 
 export interface Incident {
+  unrecorded_seconds: number;
   title: string;
   begin: number;
   end: number | null;

@@ -58,15 +58,15 @@ function connectionNotice({ connection, overview, currentAt }: Feed): Child {
 function partitionNotice({ view, properties }: Overview): Child {
   const reach = `${view.node} does not reach ${someOf(view.absent, 8)}.`;
   if (view.quorate) return undefined;
+  const lack =
+    view.votes < view.needed_votes
+      ? `It needs ${view.needed_votes} votes and has ${view.votes}.`
+      : "It has enough votes, but still waits; the overview's findings say for what.";
   return notice(
     "bad",
     `This partition (${someOf(view.members, 8)}) has no quorum`,
     view.absent.length > 0 && h("p", {}, `${reach} Resources may be running there that this view does not show.`),
-    h(
-      "p",
-      {},
-      `It needs ${view.needed_votes} votes and has ${view.votes}. The no-quorum-policy is ${properties.no_quorum_policy}.`,
-    ),
+    h("p", {}, `${lack} The no-quorum-policy is ${properties.no_quorum_policy}.`),
   );
 }
 

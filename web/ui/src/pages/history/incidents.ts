@@ -4,7 +4,7 @@ import type { HistoryEvent, Incident, Incidents } from "../../api/record";
 import { resourceLink } from "../../app/addresses";
 import { type Child, h } from "../../dom/build";
 import { count, dayAndTime, duration } from "../../format";
-import { empty, muted } from "../../widgets/blocks";
+import { empty, muted, notice, padded } from "../../widgets/blocks";
 import { badge } from "../../widgets/states";
 import { table } from "../../widgets/table";
 import { outageLength } from "../availability/figures";
@@ -23,7 +23,7 @@ function withoutRepeats(events: HistoryEvent[]): HistoryEvent[] {
   return runs.map(([event, times]) => (times > 1 ? { ...event, text: `${event.text} (${times} times)` } : event));
 }
 
-function story({ title, begin, end, outages, events }: Incident, index: number): HTMLElement {
+function story({ title, begin, end, outages, events, unrecorded_seconds }: Incident, index: number): HTMLElement {
   const length =
     end === null ? badge("bad", "warning", "Not over") : end > begin && badge("idle", "clock", `Lasted ${duration(end - begin)}`);
   const firstOwn = events.findIndex(({ kind, time }) => kind !== "change" || time >= begin);
@@ -33,6 +33,14 @@ function story({ title, begin, end, outages, events }: Incident, index: number):
     "details",
     { class: "group incident", "data-key": Math.round(begin), open: index === 0 },
     h("summary", {}, muted(dayAndTime(begin)), " ", title, " ", length),
+    unrecorded_seconds > 0 &&
+      padded(
+        notice(
+          "warn",
+          "",
+          `Nothing was recorded for ${duration(unrecorded_seconds)}. Services may have been down for all of that time too.`,
+        ),
+      ),
     outages.length > 0 &&
       table(outages, (outage) => `${outage.resource} ${outage.begin}`, [
         { title: "Service", cell: (outage) => resourceLink(outage.resource) },
