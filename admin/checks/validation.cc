@@ -7,6 +7,7 @@
 #include "admin/state/running.h"
 #include "base/ocf.h"
 #include "base/secrets.h"
+#include "base/text.h"
 #include "cib/document/values.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "report/format/output.h"
