@@ -88,7 +88,7 @@ std::string causes_by_node(const pengine::RootCause& cause, const ClusterConditi
     if (action.task == (promotion ? "promote" : "start"))
       add(action.node, fmt::format("its {} is blocked{}{}", promotion ? "promotion" : "start",
                                    action.reason.empty() ? "" : ": ", action.reason));
-  for (std::size_t n = 0; n < cause.instances.front().nodes.size(); ++n) {
+  for (std::size_t n = 0; !cause.instances.empty() && n < cause.instances.front().nodes.size(); ++n) {
     for (const InstanceExplanation& instance : cause.instances) {
       const NodeExplanation& node = instance.nodes[n];
       if (promotion ? node.here : instance.placement.to.empty())

@@ -150,8 +150,9 @@ class ExplanationPrinter {
 
   // Of a clone it is told once why no instance is on a node, not instance by instance.
   bool many() const {
+    if (e_.instances.size() < 2) return false;
     const InstanceExplanation& first = e_.instances.front();
-    return e_.instances.size() > 1 && first.placement.resource != first.placement.configured;
+    return first.placement.resource != first.placement.configured;
   }
 
   // Instances that are nowhere and are to stay so.
@@ -324,6 +325,7 @@ class ExplanationPrinter {
   }
 
   void ways() {
+    if (e_.instances.empty()) return;
     const InstanceExplanation& first = e_.instances.front();
     bool title = false;
     for (const NodeExplanation& n : first.nodes) {
