@@ -10,14 +10,13 @@ namespace {
 void set_in(Configuration& configuration, pugi::xml_node owner, const char* element, const std::string& base,
             std::string_view name, std::string_view value) {
   auto used = ids_in(configuration.node());
-  pugi::xml_node plain;
   for (const auto set : owner.children(element)) {
     if (const auto pairs = cib::pairs_of_option(set, name); !pairs.empty()) {
       for (const auto pair : pairs) set_attr(pair, "value", value);
       return;
     }
-    if (!plain && !set.child("rule") && !set.attribute("id-ref")) plain = set;
   }
+  pugi::xml_node plain = plain_set(owner, element);
   if (!plain) {
     // Before members, where the schema wants a container's sets.
     plain = name_of(owner) == "primitive" || name_of(owner) == "node" ? owner.append_child(element)

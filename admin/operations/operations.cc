@@ -157,7 +157,7 @@ Result<void> add(Workspace& workspace, const Reapply& request, Change& change) {
   // The conflicts quote values, of which some may be secret.
   if (!merge_dropped(*dropped, change.copy.mine).empty())
     return fail(Errc::kConflict,
-                "What this change touches has changed since. Make the change again by hand, and then dismiss "
+                "This change conflicts with a later one. Make it again by hand, and then dismiss "
                 "it; `crm history reapply {}` lists the conflicts",
                 request.id);
   change.orders.emplace_back(Dismiss{request.id});
