@@ -2,7 +2,7 @@
 
 #include <fmt/format.h>
 
-#include "admin/session/live_session.h"
+#include "admin/session/plain_answers.h"
 #include "base/shell_quoted.h"
 #include "report/format/output.h"
 #include "report/status/fencing_words.h"

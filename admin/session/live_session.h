@@ -10,6 +10,4 @@ namespace systole::cli {
 std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client,
                                       const ipc::Identity& who);
 
-FenceWait plain_wait(int kind);  // Of an ipc::FenceWait::Kind.
-
 }  // namespace systole::cli

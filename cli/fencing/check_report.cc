@@ -7,7 +7,7 @@
 
 #include "admin/findings/outage.h"
 #include "admin/session/daemon_words.h"
-#include "admin/session/live_session.h"
+#include "admin/session/plain_answers.h"
 #include "base/shell_quoted.h"
 #include "cli/tool/output.h"
 #include "report/format/json_line.h"

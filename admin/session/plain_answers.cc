@@ -1,0 +1,141 @@
+#include "admin/session/plain_answers.h"
+
+#include "ipc/systole.pb.h"
+
+namespace systole::cli {
+namespace {
+
+ClusterInfo::Link::Traffic plain(const ipc::Status::Traffic& t) { return {t.packets(), t.bytes()}; }
+
+template <typename WireKeys>
+ClusterInfo::Keys plain(const WireKeys& keys) {
+  ClusterInfo::Keys out;
+  for (const auto& [name, key] : keys) out[name] = {key.type(), key.value()};
+  return out;
+}
+
+}  // namespace
+
+ClusterInfo plain_info(const ipc::Status& s) {
+  ClusterInfo info;
+  for (const auto& n : s.nodes()) {
+    info.nodes.push_back({n.id(),
+                          n.name(),
+                          n.incarnation(),
+                          n.votes(),
+                          n.member(),
+                          n.local(),
+                          {n.addresses().begin(), n.addresses().end()},
+                          n.joins(),
+                          n.device_alive(),
+                          n.device_casts()});
+  }
+  for (const auto& l : s.links()) {
+    info.links.push_back({l.peer(),
+                          l.link(),
+                          l.local(),
+                          l.remote(),
+                          l.up(),
+                          l.latency_us(),
+                          l.loss(),
+                          l.mtu(),
+                          l.priority(),
+                          l.transport(),
+                          l.used(),
+                          l.ups(),
+                          l.downs(),
+                          l.latency_min_us(),
+                          l.latency_max_us(),
+                          l.latency_samples(),
+                          plain(l.tx_data()),
+                          plain(l.rx_data()),
+                          plain(l.tx_link()),
+                          plain(l.rx_link())});
+  }
+  for (const auto& p : s.peers()) {
+    info.peers.push_back({p.id(),
+                          p.incarnation(),
+                          p.member(),
+                          p.heard(),
+                          p.hears_us(),
+                          p.flaps(),
+                          p.quarantine_ms(),
+                          {p.levels().oldest(), p.levels().newest()}});
+  }
+  for (const auto& r : s.refused()) info.refused.push_back({r.sender(), r.reason(), r.frames()});
+  info.level = s.level();
+  info.levels = {s.levels().oldest(), s.levels().newest()};
+  info.key = s.key().fingerprint();
+  info.next_key = s.key().next();
+  info.key_phase = s.key().phase();
+  info.key_waiting_for.assign(s.key().waiting_for().begin(), s.key().waiting_for().end());
+  for (const auto& [name, value] : s.counters()) info.counters[name] = value;
+  info.ring_sequence = s.ring_sequence();
+  info.ring_representative = s.ring_representative();
+  info.quorate = s.quorate();
+  info.two_node = s.two_node();
+  info.wait_for_all = s.wait_for_all();
+  info.waiting_for_all = s.waiting_for_all();
+  info.last_man_standing = s.last_man_standing();
+  info.auto_tie_breaker = s.auto_tie_breaker();
+  info.allow_downscale = s.allow_downscale();
+  info.device_votes = s.device_votes();
+  info.device_casts = s.device_casts();
+  info.device_master_wins = s.device_master_wins();
+  info.device_is_disk = s.device_is_disk();
+  info.device_problem = s.device_problem();
+  info.votes = s.votes();
+  info.expected_votes = s.expected_votes();
+  info.threshold = s.threshold();
+  info.cluster_name = s.cluster_name();
+  info.local_node = s.local_node();
+  info.local_id = s.local_id();
+  info.dc = s.dc();
+  info.dc_version = s.dc_version();
+  info.state = s.state();
+  info.ring_state = s.ring_state();
+  info.synced = s.synced();
+  info.tells_view = s.takes_groups();
+  info.read_only = s.read_only();
+  info.partial_view = s.partial_view();
+  info.warnings = {s.warnings().begin(), s.warnings().end()};
+  info.shutting_down = s.shutting_down();
+  info.token_rotation_us = s.token_rotation_us();
+  info.worst_delay_us = s.worst_delay_us();
+  info.delays = s.delays();
+  info.transport = s.transport();
+  for (const auto& [name, value] : s.totem()) info.totem[name] = value;
+  for (const auto& [name, ahead] : s.clock_ahead_ms()) info.clock_ahead_ms[name] = ahead;
+  if (s.has_engine()) info.engine = {plain(s.engine().settings()), plain(s.engine().statistics())};
+  return info;
+}
+
+std::vector<FenceEvent> plain_events(const ipc::Response& response) {
+  std::vector<FenceEvent> events;
+  for (const auto& f : response.fencing()) {
+    events.push_back({f.target(),
+                      f.action(),
+                      f.device(),
+                      f.executed_by(),
+                      f.origin(),
+                      f.reason(),
+                      f.succeeded(),
+                      f.completed(),
+                      {f.failed_attempts().begin(), f.failed_attempts().end()},
+                      f.called_off(),
+                      f.survived(),
+                      plain_wait(f.wait()),
+                      Milliseconds(f.time_left_ms()),
+                      f.since(),
+                      f.instead_of()});
+    for (const auto& each : f.miswired()) events.back().miswired.push_back({each.node(), each.device()});
+  }
+  return events;
+}
+
+FenceWait plain_wait(int kind) {
+  static_assert(ipc::FenceWait::Kind_MAX + 1 == static_cast<int>(FenceWait::kOther));
+  return ipc::FenceWait::Kind_IsValid(kind) ? static_cast<FenceWait>(kind) : FenceWait::kOther;
+}
+
+}  // namespace systole::cli
