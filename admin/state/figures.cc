@@ -123,6 +123,18 @@ std::string cause_text(const ipc::Availability::Outage& outage) {
                      outage.detail());
 }
 
+std::string cause_text(const ipc::Availability::Event& move) {
+  if (move.cause() == "move")
+    return (move.detail().empty() ? "an administrator" : move.detail()) + " moved it";
+  ipc::Availability::Outage outage;
+  // The node was back before the recovery from its loss had come to rest.
+  const bool returned = move.cause() == "node-lost" && move.detail() == move.node();
+  outage.set_cause(returned ? "node-joined" : move.cause());
+  outage.set_node(move.cause_node().empty() ? move.from() : move.cause_node());
+  outage.set_detail(move.detail());
+  return cause_text(outage);
+}
+
 nlohmann::ordered_json availability_json(const ipc::Availability& record) {
   RecordJson resources = RecordJson::array(), gaps = RecordJson::array();
   for (const auto& resource : record.resources()) resources.push_back(resource_json(resource));

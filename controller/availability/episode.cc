@@ -3,11 +3,19 @@
 namespace systole::controller::availability {
 
 void Episode::end_after(std::int64_t now, std::int64_t rest) {
-  if (now - last_ > (busy_ ? kBusyMs : rest)) *this = {};
+  if (now - last_ <= (busy_ ? kBusyMs : rest)) return;
+  const std::optional<Join> join = std::move(outweighed_join_);
+  *this = {};
+  if (!join || now - join->at > kPatienceMs) return;
+  trigger_ = Trigger::kJoin;
+  cause_ = causes::kNodeJoined;
+  detail_ = join->node;
+  last_ = now;
 }
 
 void Episode::note(std::int64_t now, Trigger trigger, const char* cause, const std::string& detail) {
   end_after(now, kRestMs);
+  if (trigger == Trigger::kJoin && trigger_ > trigger) outweighed_join_ = {now, detail};
   if (trigger_ > trigger) return;
   trigger_ = trigger;
   cause_ = cause;

@@ -27,11 +27,17 @@ class Episode {
   Entry explain(std::int64_t now, const Item& item);
 
  private:
+  struct Join {
+    std::int64_t at;
+    std::string node;
+  };
+
   void end_after(std::int64_t now, std::int64_t rest);
 
   std::optional<Trigger> trigger_;
   std::string cause_, detail_;
   std::set<std::pair<std::string, std::string>> disturbed_;  // Family and id of what failed or was lost.
+  std::optional<Join> outweighed_join_;  // It begins the next episode, because what it causes may come late.
   std::int64_t last_ = 0;
   bool acted_ = false, busy_ = false;
 };

@@ -165,6 +165,15 @@ TEST_F(AvailabilitySummary, TimeOutsideTheSpansIsUnknownEvenWithinAnOutage) {
             std::tuple("n1", "n2", "move"));
 }
 
+TEST_F(AvailabilitySummary, AMoveHasTheCauseOfTheLastPartOfItsOutage) {
+  record.add({kEpoch + 600, "r", State::kPlanned, "stopped", "n1"});
+  record.add({kEpoch + 610, "r", State::kUnplanned, "failure", "n2", "start: error"});
+  record.add({kEpoch + 620, "r", State::kUp, "", "n3"});
+  const ipc::Availability::Event move = ask(0, 0)->events(0);
+  EXPECT_EQ(std::tuple(move.from(), move.cause(), move.cause_node(), move.detail()),
+            std::tuple("n1", "failure", "n2", "start: error"));
+}
+
 TEST_F(AvailabilitySummary, APeriodCutsOutagesAtItsEdges) {
   const auto r = ask(kEpoch + 105, kEpoch + 202)->resources(0);
   EXPECT_EQ(std::tuple(r.up_ms(), r.unplanned_ms(), r.planned_ms()), std::tuple(90, 5, 2));

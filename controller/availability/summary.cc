@@ -178,7 +178,7 @@ struct Happening {
 void find_moves(const Record::Series& series, std::vector<Happening>& found) {
   const Entry *left = nullptr, *outage = nullptr;
   for (const Entry* entry : series) {
-    if (entry->is_down() && outage == nullptr) outage = entry;
+    if (entry->is_down() && (outage == nullptr || outage->state != entry->state)) outage = entry;
     if (entry->state == State::kDeleted) left = outage = nullptr;
     if (entry->state != State::kUp) continue;
     if (left != nullptr && !left->node.empty() && !entry->node.empty() && left->node != entry->node)
@@ -211,7 +211,10 @@ void list_events(const Record& record, const Period& period, std::size_t most, A
     event.set_detail(happening.entry->detail);
     event.set_exit_reason(happening.entry->exit_reason);
     if (happening.left != nullptr) event.set_from(happening.left->node);
-    if (happening.outage != nullptr) event.set_cause(happening.outage->cause);
+    if (happening.outage == nullptr) continue;
+    event.set_cause(happening.outage->cause);
+    event.set_detail(happening.outage->detail);
+    event.set_cause_node(happening.outage->node);
   }
 }
 

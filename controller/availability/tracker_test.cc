@@ -129,6 +129,17 @@ class AvailabilityTracker : public testing::Test {
   int calls = 0;
 };
 
+TEST(AvailabilityEpisode, AJoinDuringARecoveryExplainsALaterStop) {
+  Episode episode;
+  episode.note(0, Episode::Trigger::kNodeLoss, causes::kNodeLost, "n3");
+  episode.acted(100, false);
+  episode.note(1000, Episode::Trigger::kJoin, causes::kNodeJoined, "n3");
+  EXPECT_EQ(episode.explain(1500, {}).cause, causes::kNodeLost);
+  EXPECT_EQ(episode.explain(5000, {}).cause, causes::kNodeJoined);
+  episode.acted(5000, false);
+  EXPECT_EQ(episode.explain(9000, {}).cause, causes::kScheduler);
+}
+
 TEST_F(AvailabilityTracker, AGroupIsDownFromAMembersFailureUntilItsLastMemberRunsAgain) {
   begin("<group id='g'>" + tracked_primitive("a") + tracked_primitive("b") + "</group>");
   run(1, "a", "start");

@@ -68,6 +68,21 @@ bool disturbs(const TimelineEvent& event, const std::vector<TimelineEvent>& all)
   });
 }
 
+// Either may be recorded first: the device's answer, or the loss that it has caused.
+std::string headline(const TimelineEvent& event, const std::vector<TimelineEvent>& all) {
+  constexpr std::int64_t kCloseMs = 30'000;
+  if (event.what != What::kNodeLost) return event.text;
+  bool on_request = false;
+  for (const TimelineEvent& other : all) {
+    if (other.what != What::kFencing || other.node != event.node ||
+        std::abs(other.at_ms - event.at_ms) > kCloseMs)
+      continue;
+    if (!other.on_request) return event.text;
+    on_request = true;
+  }
+  return on_request ? event.node + " was fenced on request" : event.text;
+}
+
 // Oldest first, with their outages and without their events.
 std::vector<Incident> begin_incidents(const std::vector<TimelineEvent>& events,
                                       const ipc::Availability& record) {
@@ -94,9 +109,9 @@ std::vector<Incident> begin_incidents(const std::vector<TimelineEvent>& events,
     }
     const TimelineEvent& event = *std::get<const TimelineEvent*>(disturbance);
     if (incident.title.empty())
-      incident.title = event.text;
+      incident.title = headline(event, events);
     else if (event.what == What::kNodeLost && incident.away.empty())
-      incident.title += ", and " + event.text;
+      incident.title += ", and " + headline(event, events);
     else if (event.what == What::kQuorumLost && !incident.lost_quorum)
       incident.title += ", and quorum was lost";
     if (event.what == What::kNodeLost) incident.away.insert(event.node);
@@ -117,6 +132,16 @@ std::int64_t unrecorded_ms(const Incident& incident, const ipc::Availability& re
   return sum;
 }
 
+// What was found stopped after a gap in the record may have been down since the gap began.
+std::int64_t unknown_ms(const ipc::Availability::Outage& outage, const ipc::Availability& record) {
+  constexpr std::int64_t kAdjacentMs = 1000;
+  if (outage.cause() == "found-stopped")
+    for (const auto& gap : record.gaps())
+      if (std::abs(outage.begin_ms() - gap.end_ms()) < kAdjacentMs)
+        return outage.unknown_ms() + gap.end_ms() - gap.begin_ms();
+  return outage.unknown_ms();
+}
+
 Json incident_json(const Incident& incident, const ipc::Availability& record) {
   Json events = Json::array(), outages = Json::array();
   for (const TimelineEvent* event : incident.events) events.push_back(event->json());
@@ -125,7 +150,7 @@ Json incident_json(const Incident& incident, const ipc::Availability& record) {
                        {"begin", crm::in_seconds(outage->begin_ms())},
                        {"end", outage->end_ms() == 0 ? Json() : Json(crm::in_seconds(outage->end_ms()))},
                        {"down_seconds", crm::in_seconds(outage->down_ms())},
-                       {"unknown_seconds", crm::in_seconds(outage->unknown_ms())},
+                       {"unknown_seconds", crm::in_seconds(unknown_ms(*outage, record))},
                        {"text", crm::cause_text(*outage)},
                        {"recovered_on", outage->recovered_on()}});
   return {

@@ -68,6 +68,26 @@ TEST(Incidents, TheTimeWithoutQuorumIsTold) {
   EXPECT_EQ(told[0]["unrecorded_seconds"], 40);
 }
 
+TEST(Incidents, WhatWasFoundStoppedMayHaveBeenDownDuringTheGap) {
+  ipc::Availability record;
+  auto& gap = *record.add_gaps();
+  gap.set_begin_ms(1'010'000);
+  gap.set_end_ms(1'050'000);
+  auto& outage = *record.add_resources()->add_outages();
+  outage.set_cause("found-stopped");
+  outage.set_begin_ms(1'050'000);
+  EXPECT_EQ(incidents({}, record, {})[0]["outages"][0]["unknown_seconds"], 40);
+}
+
+TEST(Incidents, ANodeThatSomeoneFencedIsNotCalledLost) {
+  std::vector events{happened(101, kFencing, "", "n2"), happened(100, kNodeLost, "n2 was lost", "n2")};
+  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
+  events[0].on_request = true;
+  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was fenced on request");
+  events.push_back(happened(100, kFencing, "failed", "n2"));
+  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
+}
+
 TEST(Incidents, AnOrderlyShutdownIsNone) {
   EXPECT_EQ(incidents({happened(5, kQuorumLost, "", ""), happened(5, kNodeLeft, "", "n2")}, {}, {}),
             Json::array());

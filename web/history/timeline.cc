@@ -141,9 +141,6 @@ class Timeline {
   }
 
   void add_move(const ipc::Availability::Event& event) {
-    ipc::Availability::Outage outage;
-    outage.set_cause(event.cause());
-    outage.set_node(event.from());
     add({kMove,
          event.at_ms(),
          fmt::format("{} moved from {} to {}", event.resource(), event.from(), event.node()),
@@ -151,7 +148,7 @@ class Timeline {
           {"from", event.from()},
           {"to", event.node()},
           {"cause", event.cause()},
-          {"why", crm::cause_text(outage)}},
+          {"why", crm::cause_text(event)}},
          event.from(),
          event.resource()});
   }
@@ -197,7 +194,10 @@ class Timeline {
             {"executed_by", event.executed_by},
             {"origin", event.origin},
             {"remark", mask_.text(cli::event_remark(event))}},
-           event.target});
+           event.target,
+           "",
+           event.succeeded && !cli::was_confirmed_by_hand(event) &&
+               cli::client_and_node(event).first != "systoled"});
     }
     return {};
   }

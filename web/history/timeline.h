@@ -31,6 +31,7 @@ struct TimelineEvent {
   std::string text;
   Json members = Json::object();  // Those of its kind.
   std::string node = {}, resource = {};
+  bool on_request = false;  // A fencing that succeeded, and that the cluster did not order itself.
 
   std::string_view kind() const;
   Json json() const;
