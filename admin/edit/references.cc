@@ -40,12 +40,29 @@ bool drop_from_sets(pugi::xml_node object, string_view id) {
   return count_references(object) < (pairwise ? 2u : 1u);
 }
 
+// The later levels of its target move up, because the shell's language cannot write a gap in the indexes.
+void remove_level(pugi::xml_node level) {
+  const auto has_same_target = [level](pugi::xml_node other) {
+    return std::ranges::all_of(std::array{"target", "target-pattern", "target-attribute", "target-value"},
+                               [&](const char* name) { return attr(other, name) == attr(level, name); });
+  };
+  const int index = level.attribute("index").as_int();
+  const bool shared = level.parent().find_child([&](pugi::xml_node other) {
+    return other != level && has_same_target(other) && other.attribute("index").as_int() == index;
+  });
+  for (const auto other : elements(level.parent()))
+    if (const int later = other.attribute("index").as_int();
+        !shared && later > index && has_same_target(other))
+      set_attr(other, "index", std::to_string(later - 1));
+  level.parent().remove_child(level);
+}
+
 void drop_device(pugi::xml_node topology, string_view id) {
   for (auto level : elements(topology)) {
     auto devices = split(attr(level, "devices"), ",");
     if (std::erase(devices, std::string(id)) == 0) continue;
     if (devices.empty())
-      topology.remove_child(level);
+      remove_level(level);
     else
       set_attr(level, "devices", join(devices, ","));
   }

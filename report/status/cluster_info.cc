@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "base/text.h"
 #include "report/status/fencing_words.h"
 
 namespace systole::cli {
@@ -18,7 +19,8 @@ std::string event_remark(const FenceEvent& event) {
   if (event.succeeded || event.called_off)
     parts.insert(parts.end(), event.failed_attempts.begin(), event.failed_attempts.end());
   if (event.survived) parts.push_back(event.target + " was still running afterwards");
-  return fmt::format("{}", fmt::join(parts, "; "));
+  // An agent's output may have several lines.
+  return fmt::format("{}", fmt::join(split(fmt::format("{}", fmt::join(parts, "; ")), "\r\n"), " "));
 }
 
 std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
