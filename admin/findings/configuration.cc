@@ -1,5 +1,6 @@
 #include "admin/findings/configuration.h"
 
+#include "admin/findings/idle_constraints.h"
 #include "base/text.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
@@ -136,7 +137,8 @@ Findings missing_colocation_findings(const cib::Document& document) {
     for (const auto& [first, then] : starts_after_promotion(order)) {
       if (!colocations) colocations.emplace(document);
       const pugi::xml_node follower = colocations->top(then), clone = colocations->top(first);
-      if (!follower || !clone || is_clone(follower) || colocations->follows_primary(follower, clone))
+      if (!follower || !clone || !(is_clone(clone) || std::string_view(clone.name()) == "bundle") ||
+          is_clone(follower) || colocations->follows_primary(follower, clone))
         continue;
       const std::string id = order.attribute("id").value();
       findings.push_back(
@@ -156,6 +158,7 @@ Findings missing_colocation_findings(const cib::Document& document) {
 Findings configuration_findings(const cib::Document& document, LocalTime now) {
   Findings findings = unfenceable_node_findings(document, now);
   append(findings, missing_colocation_findings(document));
+  append(findings, idle_constraint_findings(document));
   return findings;
 }
 

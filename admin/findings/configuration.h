@@ -12,7 +12,8 @@ namespace systole::cli {
 Findings unfenceable_node_findings(const cib::Document& document, LocalTime now);
 // Resources that start after a promotion, and are not colocated with what is promoted.
 Findings missing_colocation_findings(const cib::Document& document);
-Findings configuration_findings(const cib::Document& document, LocalTime now);  // Both.
+// Both, and idle_constraint_findings().
+Findings configuration_findings(const cib::Document& document, LocalTime now);
 // Those of `after` that `before` does not have.
 Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now);
 

@@ -24,7 +24,8 @@ struct Fix {
     kDismiss,
     kEnableFencing,
     kAddDevice,
-    kAllowResources
+    kAllowResources,
+    kStopWaiting
   };
   Kind kind = Kind::kCleanup;
   std::string object = {};  // A resource or a dropped change; may be empty.
@@ -50,7 +51,8 @@ struct Finding {
     kMissingColocation,
     kUnsupported,
     kHidden,
-    kUnclean
+    kUnclean,
+    kIdleConstraint
   };
 
   Grade grade = Grade::kGood;
@@ -67,9 +69,10 @@ struct Finding {
   }
   const char* kind_name() const {
     static constexpr const char* kNames[] = {
-        "other",           "unfenceable",        "not-running",    "no-primary",   "blocked",   "degraded",
-        "missing-agent",   "missing-secret",     "dropped-change", "not-survived", "unmanaged", "standby",
-        "move-constraint", "missing-colocation", "unsupported",    "hidden",       "unclean"};
+        "other",     "unfenceable",   "not-running",     "no-primary",         "blocked",
+        "degraded",  "missing-agent", "missing-secret",  "dropped-change",     "not-survived",
+        "unmanaged", "standby",       "move-constraint", "missing-colocation", "unsupported",
+        "hidden",    "unclean",       "idle-constraint"};
     return kNames[static_cast<std::size_t>(kind)];
   }
 };

@@ -10,6 +10,7 @@
 #include "admin/findings/failed_resources.h"
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
+#include "admin/findings/idle_constraints.h"
 #include "admin/findings/missing_secrets.h"
 #include "admin/findings/options.h"
 #include "admin/findings/outage.h"
@@ -150,7 +151,8 @@ void Checks::check_ring() {
           "if this lasts, look at the links and at the log");
   if (info_.dc.empty())
     wrong("there is no DC, so no resource is started, stopped or recovered",
-          "a member becomes DC once the membership has formed; check quorum and the log if this lasts");
+          info_.quorate ? "a member becomes DC once the membership has formed; check the log if this lasts"
+                        : "without quorum, a member becomes DC after dc-deadtime (20 s unless it is set)");
   if (!info_.synced)
     wrong("this node does not have the cluster's configuration yet", "wait; see the log if this lasts");
   if (info_.token_rotation_us > token_us() / 2)
@@ -293,6 +295,8 @@ void Checks::check_quorum() {
           missing_runs() ? votes_remedy()
                          : fmt::format("start the missing nodes; if you have verified that they are off: {}",
                                        pengine::kCancelWaitForAll));
+    if (!missing_runs() && info_.votes >= info_.threshold)
+      findings_.back().fixes = {{Fix::Kind::kStopWaiting}};
   } else if (!info_.quorate) {
     wrong(fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
           members() < info_.nodes.size() && !missing_runs()
@@ -472,6 +476,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, holdup_findings(document));
   append(findings_, option_findings(document));
   append(findings_, missing_colocation_findings(document));
+  append(findings_, idle_constraint_findings(document));
 }
 
 void Checks::check_fencing(const pengine::ClusterStatus& status) {

@@ -1,6 +1,7 @@
 #include "admin/operations/change.h"
 
 #include "admin/state/votes.h"
+#include "base/ocf.h"
 #include "cib/document/fail_counts.h"
 #include "pengine/analysis/whatif_events.h"
 #include "report/status/cluster_view_parts.h"
@@ -18,20 +19,36 @@ bool is_within(const cib::Document& document, const std::string& history_id, con
 }
 
 // The cluster erases the whole history of a failed resource and probes it again. To plan what follows, the
-// probe is assumed to find the resource as its last good operation left it, or stopped if there was none.
-void forget_failures(cib::Document& document, const cli::Cleanup& what, WallTime now) {
-  for (const pengine::FailureStatus& failure : pengine::cluster_status(document, local_time(now)).failures) {
-    if ((!what.node.empty() && failure.node != what.node) ||
-        !is_within(document, failure.resource, what.resource))
-      continue;
-    const pugi::xml_node entry = cli::failure_entry(document, failure);
-    pugi::xml_node history = entry.parent();
-    const std::string call(attr(entry, "call-id"));
-    for (const pugi::xml_node operation : elements(history))
-      if (attr(operation, "call-id") == call) history.remove_child(operation);
-    if (!history.find_child_by_attribute("lrm_rsc_op", "interval", "0"))
-      history.parent().remove_child(history);
+// probe is assumed to find what the newest operation has found: a resource that did not stop still runs, and
+// one that a monitor found stopped is stopped. After other failures it is as its last good operation left it.
+void forget_failure(pugi::xml_node entry) {
+  pugi::xml_node history = entry.parent();
+  const int call = entry.attribute("call-id").as_int();
+  const bool newest =
+      !history.find_child([&](pugi::xml_node op) { return op.attribute("call-id").as_int() > call; });
+  const bool runs = newest && attr(entry, "operation") == "stop",
+             stopped = newest && entry.attribute("rc-code").as_int() == ocf::kNotRunning;
+  for (pugi::xml_node operation : elements(history)) {
+    if (operation.attribute("call-id").as_int() != call) continue;
+    if (runs && attr(operation, "id").ends_with("_last_0")) {
+      for (const char* name : {"transition-key", "transition-magic", "exit-reason"})
+        operation.remove_attribute(name);
+      set_attr(operation, "operation", "start");
+      set_attr(operation, "rc-code", "0");
+      set_attr(operation, "op-status", "0");
+    } else {
+      history.remove_child(operation);
+    }
   }
+  if ((stopped && !runs) || !history.find_child_by_attribute("lrm_rsc_op", "interval", "0"))
+    history.parent().remove_child(history);
+}
+
+void forget_failures(cib::Document& document, const cli::Cleanup& what, WallTime now) {
+  for (const pengine::FailureStatus& failure : pengine::cluster_status(document, local_time(now)).failures)
+    if ((what.node.empty() || failure.node == what.node) &&
+        is_within(document, failure.resource, what.resource))
+      forget_failure(cli::failure_entry(document, failure));
 }
 
 // Removes the transient attributes of a node, or of all, whose names `matches`.
@@ -57,6 +74,8 @@ Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders
       sent = session.cleanup(*cleanup);
     else if (const auto* off = std::get_if<ConfirmOff>(&order))
       sent = session.confirm_off(off->node);
+    else if (std::holds_alternative<StopWaiting>(order))
+      sent = session.cancel_wait_for_all();
     else if (const auto* dismissal = std::get_if<Dismiss>(&order))
       sent = session.dropped_changes({dismissal->id}).map([](const auto&) {});
     else if (const auto* rest = std::get_if<AfterStop>(&order))
@@ -83,6 +102,8 @@ cib::Document expected_cib(cib::Document after, const std::vector<Order>& orders
       });
     } else if (const auto* off = std::get_if<ConfirmOff>(&order)) {
       pengine::inject_node(after, off->node, false, true);
+    } else if (std::holds_alternative<StopWaiting>(order)) {
+      pengine::inject_quorum(after, true);
     } else if (std::holds_alternative<Fence>(order)) {
       pengine::inject_node(after, std::get<Fence>(order).node, false, false);
       pengine::follow_membership(after, cli::votes_of(info));

@@ -19,6 +19,9 @@ struct ConfirmOff {
   std::string node;
 };
 
+// Cancels wait_for_all.
+struct StopWaiting {};
+
 struct Dismiss {
   std::string id;  // Of a dropped change.
 };
@@ -43,7 +46,8 @@ struct AfterStop {
 };
 
 // A request that is no change of the configuration.
-using Order = std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, Dismiss, AfterStop>;
+using Order =
+    std::variant<TransientAttribute, cli::Cleanup, Fence, ConfirmOff, StopWaiting, Dismiss, AfterStop>;
 
 struct Change {
   WorkingCopy copy;

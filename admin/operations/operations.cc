@@ -144,6 +144,17 @@ Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change
   return {};
 }
 
+Result<void> add(Workspace& workspace, const StopWaiting& request, Change& change) {
+  const auto info = workspace.cluster_info();
+  if (!info || info->quorate || !info->waiting_for_all)
+    return fail(Errc::kInvalidConfig, "This partition is not waiting for all nodes");
+  if (info->votes < info->threshold)
+    return fail(Errc::kInvalidConfig, "This partition has {} of the {} votes that it needs for quorum",
+                info->votes, info->threshold);
+  change.orders.emplace_back(request);
+  return {};
+}
+
 Result<void> add(Workspace& workspace, const Dismiss& request, Change& change) {
   return dropped_change(workspace, request.id).map([&](const cli::DroppedChange& dropped) {
     change.orders.emplace_back(request);

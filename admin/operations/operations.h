@@ -5,6 +5,7 @@
 #include "admin/edit/put_objects.h"
 #include "admin/operations/change.h"
 #include "admin/operations/definitions.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::crm {
 
@@ -88,7 +89,7 @@ struct SetLevels {
 
 using Operation = std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
                                ClusterMaintenance, Drain, Delete, PutObjects, Undo, StopFirst, ConfirmOff,
-                               Dismiss, Reapply, SetMembers, SetAttributes, SetLevels>;
+                               StopWaiting, Dismiss, Reapply, SetMembers, SetAttributes, SetLevels>;
 
 // Each adds its part to a change. After an error, the change is not to be used.
 Result<void> add(Workspace& workspace, const SetMeta& request, Change& change);
@@ -106,6 +107,7 @@ Result<void> add(Workspace& workspace, const PutObjects& request, Change& change
 Result<void> add(Workspace& workspace, const Undo& request, Change& change);
 Result<void> add(Workspace& workspace, const StopFirst& request, Change& change);
 Result<void> add(Workspace& workspace, const ConfirmOff& request, Change& change);
+Result<void> add(Workspace& workspace, const StopWaiting& request, Change& change);
 Result<void> add(Workspace& workspace, const Dismiss& request, Change& change);
 Result<void> add(Workspace& workspace, const Reapply& request, Change& change);
 Result<void> add(Workspace& workspace, const SetMembers& request, Change& change);
@@ -120,6 +122,10 @@ Words without_tags(const Configuration& configuration, const Words& ids);
 std::optional<std::string> find_running(Workspace& workspace, const Words& resources);
 // An error if there is one, so that it is not deleted; with force, a warning.
 Notes check_inactive(Workspace& workspace, const Words& resources, bool force);
+// An error while a lost node is not fenced: what a restart stops could not start again.
+Result<void> check_restart(const cib::Document& live);
+// Why the cluster would neither stop nor start the resource; nothing if it would.
+std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id);
 // "PT1H30M", "P1D", "30min", "2h". kParse.
 Result<Seconds> parse_lifetime(std::string_view text);
 std::string utc_text(WallTime when);  // "2026-11-20 13:40:00Z"

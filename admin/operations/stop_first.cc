@@ -37,6 +37,10 @@ bool is_managed(const pengine::ResourceStatus& r) {
   return std::all_of(r.children.begin(), r.children.end(), is_managed);
 }
 
+bool is_blocked(const pengine::ResourceStatus& r) {
+  return r.blocked || std::ranges::any_of(r.children, is_blocked);
+}
+
 int serving_parts(const pengine::ResourceStatus& r) {
   int parts = 0;
   for (const pengine::ResourceStatus& child : r.children) parts += serving_parts(child);
@@ -85,6 +89,20 @@ Result<void> with_retries(const std::function<Result<void>()>& attempt) {
 
 }  // namespace
 
+std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id) {
+  const auto* state = cli::find_status(status.resources, id);
+  if (state == nullptr || is_managed(*state)) return std::nullopt;
+  return is_blocked(*state) ? "is blocked by a failure and needs a cleanup" : "is not managed";
+}
+
+Result<void> check_restart(const cib::Document& live) {
+  const auto lost = unfenced_nodes(live);
+  if (lost.empty()) return {};
+  return fail(Errc::kInvalidConfig,
+              "{} is lost and not fenced yet. What a restart stops could not start again until then",
+              *lost.begin());
+}
+
 Result<void> add(Workspace& workspace, const StopFirst& request, Change& change) {
   Configuration configuration = change.configuration();
   const auto status = pengine::cluster_status(change.copy.base, local_time(workspace.context().now()));
@@ -96,8 +114,8 @@ Result<void> add(Workspace& workspace, const StopFirst& request, Change& change)
       return fail(Errc::kInvalidConfig, "deleting {} keeps its members, so delete it without a stop", id);
     if (places_of(status, id).empty() && !request.deletes)
       return fail(Errc::kInvalidConfig, "resource {0} is not running: `resource start {0}`", id);
-    if (const auto* state = cli::find_status(status.resources, id); state != nullptr && !is_managed(*state))
-      return fail(Errc::kInvalidConfig, "resource {} is not managed, so it would not be stopped", id);
+    if (const auto why = why_left_alone(status, id))
+      return fail(Errc::kInvalidConfig, "resource {} {}, so it would not be stopped", id, *why);
     if (!request.deletes && lower_case(role_of(resource).value_or("")) == "stopped")
       return fail(Errc::kInvalidConfig, "resource {} is being stopped or restarted already", id);
     plan_stop(resource, "Stopped", rest);

@@ -106,4 +106,12 @@ std::vector<NodeState> node_states(const cib::Document& document) {
   return states;
 }
 
+std::set<std::string> unfenced_nodes(const cib::Document& document) {
+  std::set<std::string> nodes;
+  if (cib::is_true(cli::property(document, "stonith-enabled", "true")))
+    for (const NodeState& node : node_states(document))
+      if (node.lost) nodes.insert(node.name);
+  return nodes;
+}
+
 }  // namespace systole::crm

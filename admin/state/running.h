@@ -1,6 +1,7 @@
 // Where resources run, how often they failed, and how the nodes are. Pure.
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,5 +28,7 @@ struct NodeState {
   bool lost = false;  // Not here, and neither stopped in order nor fenced: its services may still run there.
 };
 std::vector<NodeState> node_states(const cib::Document& document);
+// The lost nodes that starts have to wait for. None if fencing is disabled.
+std::set<std::string> unfenced_nodes(const cib::Document& document);
 
 }  // namespace systole::crm

@@ -177,8 +177,15 @@ def restarts(suite):
             token = alice.post("/api/v1/preview", restart)["token"]
             answer = alice.request("POST", "/api/v1/confirm", restart | {"token": token})
             expect(answer.status == 422 and "has not come back" in answer.text, answer.text)
-        with suite.step("a restart is refused while its start would wait for a fencing"):
+        with suite.step("a restart does not wait for the slow start of what depends on it"):
             console.lab.exec("n1", "sh", "-ec", "rm /var/log/app; crm -w resource cleanup app", check=True)
+            cluster.load("n1", "primitive slow ocf:heartbeat:Delay params startdelay=15 mondelay=0 stopdelay=0 op start timeout=60",
+                         "order after Mandatory: app slow")
+            cluster.idle("n1")
+            alice.act(restart)
+            states = {row["id"]: row["state"] for row in alice.get("/api/v1/overview")["resources"]}
+            expect(states["app"] == "started" and states["slow"] != "started", states)
+        with suite.step("a restart is refused while its start would wait for a fencing"):
             cluster.crm("n1", "-w", "resource", "param", "fencing", "set", "command", "/bin/false")
             console.lab.kill("n3")
             alice.events().until("overview", lambda each: any(event["state"] == "failed" for event in each["fencing"]))

@@ -114,7 +114,7 @@ def night(suite):
             browser.click("tr:has(.badge.bad) a", "Events")
             story = browser.run("return arguments[0].innerText", browser.find(".incident", "alice cleaned up site"))
             parts = ("Lasted", "node n3 was lost", "As seen by n1, n2", "of n3 failed", "alice confirmed that n3 is off",
-                     f"site moved from n3 to {predicted}\nCause: a node was lost", "alice cleaned up site")
+                     f"site moved from n3 to {predicted}\nCause: node n3 was lost", "alice cleaned up site")
             places = [story.find(part) for part in parts]
             expect(-1 not in places and places == sorted(places) and len(browser.visible(".incident")) == 1, story)
             inspect_page(browser, "incident")
@@ -168,6 +168,33 @@ def remedies(suite):
                          "primitive:fencing (target-role=Stopped)"):
                 browser.find("[aria-label=Timeline] li", text)
             expect("n2 was lost" not in browser.page_text(), browser.page_text())
+
+
+def power_cut(suite):
+    configuration = ("primitive app ocf:pacemaker:Dummy", "property dc-deadtime=3s")
+    with visiting(suite, *configuration, count=2, two_node=True) as (user, browser, cluster):
+        with suite.step("one of two nodes comes back alone, and its console gets the service running"):
+            for node in ("n1", "n2"):
+                cluster.lab.kill(node)
+            cluster.lab.start("n1")
+            user.console.start("n1")
+            user.log_in("alice")
+            browser.find("[data-finding=not-running]", "app")
+            user.pick("node n2", "Confirm that n2 is off")
+            browser.click("input[name=pledge]")
+            user.confirm("clearstate n2")
+            browser.gone("[data-finding=unclean]")
+            browser.click(".findings button", "Stop waiting")
+            browser.click("input[name=pledge]")
+            user.confirm("cancel_wait_for_all", "Start")
+            user.sees("app", "started", "n1")
+            expect(cluster.view("n1").online == ["n1"], "n2 was switched on")
+        with suite.step("a confirmation that a proxy gave up on is not called a failure"):
+            user.pick("app", "Stop")
+            browser.find(".command pre", "crm resource stop app")
+            browser.run("window.fetch = async () => new Response('<html>', {status: 504})")
+            browser.click("button[name=confirm]")
+            browser.find("dialog", "may have been applied")
 
 
 def daily_work(suite):
@@ -255,4 +282,4 @@ def many_nodes(suite):
 
 if __name__ == "__main__":
     with CLEANUP:
-        main("outage", night, remedies, daily_work, many_nodes)
+        main("outage", night, remedies, power_cut, daily_work, many_nodes)

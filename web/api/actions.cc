@@ -87,6 +87,15 @@ Result<Action> read_confirm_off(ActionRequest& request) {
   return request.action(crm::ConfirmOff{node}, {"-F", "node", "clearstate", node});
 }
 
+Result<Action> read_stop_waiting(ActionRequest& request) {
+  auto action = request.action(crm::StopWaiting{}, {});
+  if (action)
+    action->command = [](const cib::Document&, const Json&) {
+      return "corosync-cmapctl -s quorum.cancel_wait_for_all u8 1";
+    };
+  return action;
+}
+
 template <typename Operation>
 Result<Action> read_dropped(ActionRequest& request, const char* verb) {
   const std::string id = request.members.required_word("change");
@@ -138,6 +147,7 @@ constexpr std::pair<std::string_view, ActionReader> kActions[] = {
     {"text", read_text},
     {"undo", read_undo},
     {"confirm-off", read_confirm_off},
+    {"stop-waiting", read_stop_waiting},
     {"reapply", [](ActionRequest& r) { return read_dropped<crm::Reapply>(r, "reapply"); }},
     {"dismiss", [](ActionRequest& r) { return read_dropped<crm::Dismiss>(r, "dismiss"); }},
     {"group", read_group},

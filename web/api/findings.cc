@@ -54,6 +54,8 @@ Json fix_json(const cli::Fix& fix) {
       return property("Enable fencing", "stonith-enabled", "true");
     case kAllowResources:
       return property("Let resources run", "stop-all-resources", "false");
+    case kStopWaiting:
+      return request("Stop waiting for the other nodes", "stop-waiting");
     case kAddDevice:
       break;
   }

@@ -75,16 +75,20 @@ const char* node_state_word(const pengine::NodeStatus& node) {
 Json nodes_json(const pengine::ClusterStatus& status, const cli::ClusterInfo& info) {
   static constexpr const char* kNodeKinds[] = {"member", "remote", "guest"};
   Json nodes = Json::array();
-  for (const pengine::NodeStatus& node : status.nodes)
+  for (const pengine::NodeStatus& node : status.nodes) {
+    // Until there is a DC, nobody writes to the status section that a member has joined.
+    const cli::ClusterInfo::Node* known = info.find(node.name);
+    const bool joining = info.dc.empty() && !node.online && known != nullptr && known->member;
     nodes.push_back({{"name", node.name},
                      {"kind", kNodeKinds[static_cast<std::size_t>(node.kind)]},
-                     {"state", node_state_word(node)},
-                     {"text", node.state_text()},
+                     {"state", joining ? "pending" : node_state_word(node)},
+                     {"text", joining ? "pending" : node.state_text()},
                      {"online", node.online},
                      {"standby", (node.standby && !node.pending) || node.standby_on_fail},
                      {"maintenance", node.maintenance},
                      {"dc", node.name == info.dc},
                      {"resources", node.resources_running}});
+  }
   return nodes;
 }
 

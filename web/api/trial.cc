@@ -15,14 +15,6 @@
 
 namespace systole::web {
 
-std::set<std::string> unfenced_nodes(const cib::Document& document) {
-  std::set<std::string> nodes;
-  if (cib::is_true(cli::property(document, "stonith-enabled", "true")))
-    for (const crm::NodeState& node : crm::node_states(document))
-      if (node.lost) nodes.insert(node.name);
-  return nodes;
-}
-
 Trial::Trial(Sight sight, crm::Change change, WallTime now)
     : sight_(std::move(sight)), change_(std::move(change)), now_(now), mask_(sight_.readable()) {}
 
@@ -51,10 +43,9 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   (void)mask_.masked(copy.mine);
   const auto* rest = change_.order<crm::AfterStop>();
   const bool deletes = rest != nullptr && rest->deletes;
-  if (const auto lost = unfenced_nodes(sight_.whole()); rest != nullptr && !deletes && !lost.empty())
-    return fail(Errc::kInvalidConfig,
-                "{} is lost and not fenced yet. What a restart stops could not start again until then",
-                *lost.begin());
+  if (rest != nullptr && !deletes)
+    if (auto possible = crm::check_restart(sight_.whole()); !possible) return possible;
+  if (const auto* meta = std::get_if<crm::SetMeta>(&action.operation)) warn_if_left_alone(*meta);
   const cib::Document last = copy.mine.clone();
   if (rest != nullptr)
     if (auto applied = rest->apply(crm::Configuration(last.root())); !applied) return applied;
@@ -67,8 +58,8 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
 
   if (copy.changed() || rest != nullptr) {
     cli::Session& cluster = **workspace.session();
-    auto allowed = crm::would_accept(cluster, copy.base, copy.mine);
-    if (allowed && deletes) allowed = crm::would_accept(cluster, copy.base, last);
+    auto allowed = check_access(cluster, copy.mine);
+    if (allowed && deletes) allowed = check_access(cluster, last);
     if (!allowed) return allowed;
     SecretNames declared = workspace.private_parameters(copy.base.section("resources"));
     declared.merge(workspace.private_parameters(copy.mine.section("resources")));
@@ -77,6 +68,28 @@ Result<void> Trial::check(crm::Workspace& workspace, const Action& action) {
   return whole_with(copy.mine).map([this](cib::Document whole) {
     after_ = crm::expected_cib(std::move(whole), change_.orders, sight_.info(), now_);
   });
+}
+
+void Trial::warn_if_left_alone(const crm::SetMeta& request) {
+  if (request.name != "target-role" || !predictable()) return;
+  const auto status = sight_.shown(pengine::cluster_status(sight_.whole(), local_time(now_)));
+  for (const std::string& id : request.resources)
+    if (const auto why = crm::why_left_alone(status, id))
+      change_.notes.push_back({crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, id,
+                               fmt::format("{} {}, so this has no effect until that ends", id, *why)});
+}
+
+// The daemon names the XML element that it refuses, which a user of the console has never seen.
+Result<void> Trial::check_access(cli::Session& cluster, const cib::Document& changed) const {
+  auto allowed = crm::would_accept(cluster, change_.copy.base, changed);
+  if (allowed || allowed.error().code != Errc::kDenied) return allowed;
+  constexpr std::size_t kMostNamed = 5;
+  crm::Words objects;
+  for (const crm::ObjectChange& each : crm::object_changes(change_.copy.base, changed))
+    if (objects.size() < kMostNamed) objects.push_back(each.object);
+  if (objects.empty()) return allowed;
+  return fail(Errc::kDenied, "Permission denied: your ACLs do not allow this change of {}",
+              crm::join(objects, ", "));
 }
 
 // By the same patch that the daemon will get.
@@ -93,7 +106,7 @@ Result<cib::Document> Trial::whole_with(const cib::Document& changed) const {
 std::vector<crm::ForecastStep> Trial::all_steps() const {
   std::vector<crm::ForecastStep> list = crm::forecast(sight_.whole(), after_, now_);
   // The plan before takes the fencing to succeed, but it is the confirmation that lets these steps happen.
-  if (change_.order<crm::ConfirmOff>() != nullptr)
+  if (change_.order<crm::ConfirmOff>() != nullptr && sight_.info().quorate)
     for (crm::ForecastStep& step : list) step.caused = true;
   if (const auto* rest = change_.order<crm::AfterStop>()) {
     pengine::Situation stopped{after_.clone()};
@@ -137,10 +150,14 @@ std::vector<std::string> Trial::node_warnings() const {
   const cli::ClusterInfo& info = sight_.info();
   std::vector<std::string> list;
   if (change_.order<crm::ConfirmOff>() != nullptr && !info.quorate)
-    list.emplace_back("This partition has no quorum, so the node may be running services in another one");
+    list.emplace_back(
+        "This partition has no quorum, so the node may be running services in another one. The confirmation "
+        "does "
+        "not give it quorum");
   const auto* fence = change_.order<crm::Fence>();
-  for (const std::string& node : unfenced_nodes(after_))
-    if (predictable() && (fence == nullptr || fence->node != node))
+  for (const std::string& node : crm::unfenced_nodes(after_))
+    if (predictable() && change_.order<crm::StopWaiting>() == nullptr &&
+        (fence == nullptr || fence->node != node))
       list.push_back(fmt::format(
           "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node));
   if (fence == nullptr) return list;
@@ -202,8 +219,11 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
     list.insert(list.begin(), std::move(*loss));
   if (!sight_.info().quorate && copy.changed())
     list.emplace_back("This partition has no quorum. The change may be superseded when the cluster merges");
-  if (!predictable())
+  if (!sight_.sees_states())
     list.emplace_back("Your ACLs hide the status section, so the transition cannot be shown");
+  else if (!predictable())
+    list.emplace_back(
+        "There is no DC yet. This takes effect once there is one, and the transition cannot be shown");
   return list;
 }
 

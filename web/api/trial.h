@@ -8,9 +8,6 @@
 
 namespace systole::web {
 
-// The lost nodes that starts have to wait for. None if fencing is disabled.
-std::set<std::string> unfenced_nodes(const cib::Document& document);
-
 // On whose behalf an action is tried or carried out.
 struct Actor {
   const cli::Context& context;
@@ -27,7 +24,8 @@ class Trial {
   crm::Change& change() { return change_; }
   const Json& difference() const { return difference_; }
   const std::string& command() const { return command_; }
-  bool predictable() const { return sight_.sees_states(); }
+  // Without a DC, the status section does not say who is here.
+  bool predictable() const { return sight_.sees_states() && !sight_.info().dc.empty(); }
 
   // Those on hidden resources are merged, and have Sight::kHidden as their resource.
   std::vector<crm::ForecastStep> steps() const;
@@ -44,6 +42,8 @@ class Trial {
   Trial(Sight sight, crm::Change change, WallTime now);
 
   Result<void> check(crm::Workspace& workspace, const Action& action);
+  void warn_if_left_alone(const crm::SetMeta& request);
+  Result<void> check_access(cli::Session& cluster, const cib::Document& changed) const;
   Result<cib::Document> whole_with(const cib::Document& changed) const;
   std::vector<crm::ForecastStep> all_steps() const;
   std::vector<std::string> node_warnings() const;

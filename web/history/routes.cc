@@ -4,9 +4,9 @@
 
 #include "admin/changes/sides.h"
 #include "admin/state/figures.h"
+#include "admin/state/running.h"
 #include "base/text.h"
 #include "web/api/analysis.h"
-#include "web/api/trial.h"
 #include "web/history/incidents.h"
 #include "web/history/timeline.h"
 
@@ -114,7 +114,7 @@ Response get_incidents(const Request& request, cli::Session& cluster) {
   if (!record) return error_response(record.error());
   auto page = timeline(cluster, {.limit = kMostEvents, .kind = "all"});
   if (!page) return error_response(page.error());
-  const auto unfenced = cluster.document().map(unfenced_nodes);
+  const auto unfenced = cluster.document().map(crm::unfenced_nodes);
   if (!unfenced) return error_response(unfenced.error());
   if (page->more)
     page->notes.push_back(fmt::format(

@@ -58,6 +58,8 @@ bool run_restart(Shell& shell, const Invocation& call) {
   auto stop = shell.fresh_document().and_then(
       [&](cib::Document live) { return prepare(shell, std::move(live), StopFirst{call.args}); });
   if (!stop) return shell.error(stop.error().message);
+  if (const auto possible = check_restart(stop->copy.base); !possible && !shell.options().force)
+    return shell.error(possible.error().message + "; crm -F restarts it all the same");
   const AfterStop rest = std::get<AfterStop>(std::exchange(stop->orders, {}).front());
   const std::string names = join(call.args, " ");
   shell.info(fmt::format("ordering {} to stop", names));
@@ -242,7 +244,7 @@ constexpr Command kCommands[] = {
     {.name = "restart",
      .usage = "<rsc> [<rsc>...]",
      .brief = "stop, wait, start",
-     .help = "What depends on it is stopped and started too.",
+     .help = "What depends on it is stopped and started too. While a lost node is not fenced, this needs -F.",
      .run = run_restart,
      .args = {Arg::kResource}},
     {.name = "promote",

@@ -112,8 +112,20 @@ function confirmOff(node: string): MenuItem {
   );
 }
 
+function stopWaiting(label: string): MenuItem {
+  const danger =
+    "This partition gets quorum, and fences the missing nodes that you have not confirmed to be off. A fencing by reboot switches them on.";
+  return item(
+    label,
+    label,
+    { action: "stop-waiting" },
+    { verb: "Stop waiting", danger, pledge: "I have verified that the missing nodes have no power" },
+  );
+}
+
 export function fixAction({ label, request, form, resource }: Fix): MenuItem {
   if (!request) return { label, run: () => (form === "edit" ? go("edit", { id: resource }) : go("create", { class: "stonith" })) };
+  if (request.action === "stop-waiting") return stopWaiting(label);
   return request.action === "confirm-off" ? confirmOff(request.node) : item(label, label, request, { verb: "Apply" });
 }
 

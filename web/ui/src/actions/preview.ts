@@ -29,7 +29,7 @@ function place({ from, to }: Step): string {
 }
 
 function reason({ action, reason }: Step): Child {
-  if (reason === "node availability") return detail("it may not run there");
+  if (reason === "node availability") return detail("no node is available for it");
   if (reason === "(hidden)") return detail("for a reason that your ACLs hide");
   return detail(reason && (action === "Fence" ? reason : `due to ${reason}`));
 }

@@ -83,6 +83,7 @@ export type Action =
   | { action: "move" | "ban"; resource: string; node?: string; lifetime?: string }
   | { action: "cleanup"; resource?: string; node?: string }
   | { action: "standby" | "online" | "fence" | "confirm-off"; node: string }
+  | { action: "stop-waiting" }
   | { action: "maintenance"; on: boolean; resource?: string; node?: string }
   | { action: "drain" | "undrain"; server: string; resource: string }
   | ({ action: "create"; resource: string; agent: string; group?: string; clone?: string } & Settings)

@@ -1,0 +1,161 @@
+#include "admin/findings/idle_constraints.h"
+
+#include <fmt/format.h>
+
+#include "admin/edit/attribute_sets.h"
+#include "admin/edit/configuration.h"
+#include "admin/language/xml.h"
+#include "base/shell_quoted.h"
+#include "cib/document/values.h"
+#include "report/format/output.h"
+#include "report/status/resource_tree.h"
+
+namespace systole::cli {
+namespace {
+
+using crm::attr;
+using crm::name_of;
+
+// A resource as a constraint names it.
+struct NamedResource {
+  pugi::xml_node resource;  // Null if the name is not a resource's.
+  std::string_view manner;  // Its role, or its action in an order.
+};
+struct NamedPair {
+  NamedResource first, second;
+};
+
+bool is_set_off(pugi::xml_node group, const char* option) {
+  return cib::is_false(crm::read_attribute(group, "meta_attributes", option).value_or(""));
+}
+
+// Null unless both are members of one group.
+pugi::xml_node shared_group(const NamedPair& pair) {
+  const pugi::xml_node group = pair.first.resource.parent();
+  return name_of(group) == "group" && group == pair.second.resource.parent() ? group : pugi::xml_node();
+}
+
+bool is_listed_before(pugi::xml_node earlier, pugi::xml_node later) {
+  while (earlier && earlier != later) earlier = earlier.next_sibling();
+  return !earlier.empty();
+}
+
+class IdleConstraints {
+ public:
+  explicit IdleConstraints(const cib::Document& document)
+      : document_(document), ids_(document.section("configuration")) {}
+
+  // The first objection; empty if there is none.
+  std::string objection(pugi::xml_node constraint) {
+    read(constraint);
+    for (const NamedResource& each : named_)
+      if (lacks_promotion(each))
+        return fmt::format("it names \"{}\" for {}, which is not a promotable clone", each.manner,
+                           attr(each.resource, "id"));
+    for (const NamedPair& pair : pairs_) {
+      if (!pair.first.resource || !pair.second.resource) continue;
+      std::string text = name_of(constraint) == "rsc_order" ? against_order(constraint, pair)
+                                                            : against_colocation(constraint, pair);
+      if (!text.empty()) return text;
+    }
+    return {};
+  }
+
+ private:
+  NamedResource name(std::string_view id, std::string_view manner) {
+    return named_.emplace_back(NamedResource{ids_.resource(std::string(id)), manner});
+  }
+
+  void read(pugi::xml_node constraint) {
+    named_.clear();
+    pairs_.clear();
+    if (name_of(constraint) == "rsc_order") {
+      const char* action = constraint.attribute("first-action").as_string("start");
+      pairs_.push_back(
+          {name(attr(constraint, "first"), action),
+           name(attr(constraint, "then"), constraint.attribute("then-action").as_string(action))});
+    } else {
+      pairs_.push_back(
+          {name(attr(constraint, "rsc"),
+                constraint.attribute("rsc-role").as_string(constraint.attribute("role").value())),
+           name(attr(constraint, "with-rsc"), attr(constraint, "with-rsc-role"))});
+    }
+    for (const pugi::xml_node rule : constraint.children("rule"))
+      name(attr(constraint, "rsc"), attr(rule, "role"));
+    for (const pugi::xml_node set : constraint.children("resource_set")) read_set(constraint, set);
+  }
+
+  void read_set(pugi::xml_node constraint, pugi::xml_node set) {
+    const bool orders = name_of(constraint) == "rsc_order";
+    const bool chain =
+        (orders || name_of(constraint) == "rsc_colocation") && !cib::is_false(attr(set, "sequential"));
+    NamedResource previous;
+    for (const pugi::xml_node member : set.children("resource_ref")) {
+      const NamedResource next =
+          name(attr(member, "id"), orders ? set.attribute("action").as_string("start") : attr(set, "role"));
+      if (chain) pairs_.push_back({std::exchange(previous, next), next});
+    }
+  }
+
+  // A bundle is promotable by an attribute of its container, so it is not judged.
+  bool lacks_promotion(const NamedResource& each) const {
+    constexpr std::string_view kOfPromotables[] = {"Promoted", "Master", "promote", "demote"};
+    if (!each.resource || std::ranges::count(kOfPromotables, each.manner) == 0) return false;
+    const pugi::xml_node top = top_resource(each.resource);
+    if (name_of(top) != "clone") return name_of(top) != "master" && name_of(top) != "bundle";
+    return std::ranges::none_of(effective_pairs(document_, top, "meta_attributes"), [](const Found& pair) {
+      return pair.name == "promotable" && cib::is_true(pair.value);
+    });
+  }
+
+  // A resource that is ordered before itself is reported by the scheduler.
+  static std::string against_order(pugi::xml_node constraint, const NamedPair& pair) {
+    const auto& [first, then] = pair;
+    if (attr(constraint, "kind") == "Serialize" || first.manner != then.manner ||
+        first.resource == then.resource)
+      return {};
+    const bool starts = first.manner == "start";
+    const pugi::xml_node group = shared_group(pair);
+    if (!group || (!starts && first.manner != "stop") || is_set_off(group, "ordered") ||
+        is_listed_before(first.resource, then.resource) == starts)
+      return {};
+    return fmt::format("it {0}s {1} before {2}, but their group {3} {0}s {2} first", first.manner,
+                       attr(first.resource, "id"), attr(then.resource, "id"), attr(group, "id"));
+  }
+
+  static std::string against_colocation(pugi::xml_node constraint, const NamedPair& pair) {
+    const std::string_view id = attr(pair.first.resource, "id");
+    if (pair.first.resource == pair.second.resource)
+      return fmt::format("it colocates {} with itself, which has no effect", id);
+    const pugi::xml_node group = shared_group(pair);
+    if (!group || cib::parse_score(attr(constraint, "score"), 0) >= 0 || is_set_off(group, "collocated"))
+      return {};
+    return fmt::format("it keeps {} away from {}, but their group {} keeps them together", id,
+                       attr(pair.second.resource, "id"), attr(group, "id"));
+  }
+
+  const cib::Document& document_;
+  crm::IdIndex ids_;
+  std::vector<NamedResource> named_;  // Of the constraint that is being judged.
+  std::vector<NamedPair> pairs_;
+};
+
+}  // namespace
+
+Findings idle_constraint_findings(const cib::Document& document) {
+  const pugi::xml_node constraints = document.section("constraints");
+  if (!constraints.first_child()) return {};
+  IdleConstraints idle(document);
+  Findings findings;
+  for (const pugi::xml_node constraint : crm::elements(constraints)) {
+    const std::string text = idle.objection(constraint), id(attr(constraint, "id"));
+    if (text.empty()) continue;
+    findings.push_back({Finding::Grade::kNote, "config",
+                        printable(fmt::format("constraint {} does not work as it is written: {}", id, text)),
+                        printable("correct it, or: crm configure delete " + shell_quoted(id)),
+                        Finding::Kind::kIdleConstraint, id});
+  }
+  return findings;
+}
+
+}  // namespace systole::cli

@@ -1,0 +1,116 @@
+// What the API says and offers while something is wrong.
+#include "web/testing/api_test_support.h"
+
+namespace systole::web {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+using testing::Not;
+
+class OutageTest : public ApiTest {
+ protected:
+  std::string warnings(const Json& action) { return preview(action)["warnings"].dump(); }
+  std::string warnings_of_text(const std::string& line) {
+    return warnings(text_edit(get("configuration"), "location home", line + "\nlocation home"));
+  }
+};
+
+TEST_F(OutageTest, AMemberIsPendingAndNothingIsPredictedUntilThereIsADc) {
+  crm("configure\nproperty stonith-enabled=true\ncommit force\n");
+  cluster_.document.section("status").remove_children();
+  cluster_.info.dc.clear();
+  cluster_.info.nodes[1].member = cluster_.info.nodes[2].member = cluster_.info.quorate = false;
+  const Json nodes = get("overview")["nodes"];
+  EXPECT_EQ(nodes[0]["state"], "pending");
+  EXPECT_EQ(nodes[1]["state"], "unclean");
+  const Json previewed = preview({{"action", "confirm-off"}, {"node", "node2"}});
+  EXPECT_EQ(previewed["predicted"], false);
+  EXPECT_THAT(previewed["warnings"].dump(), HasSubstr("no DC yet"));
+}
+
+TEST_F(OutageTest, OnlyAPartitionWithEnoughVotesMayStopWaiting) {
+  const Json action{{"action", "stop-waiting"}};
+  EXPECT_THAT(refusal(action, 422), HasSubstr("not waiting"));
+  cluster_.info.quorate = false;
+  cluster_.info.waiting_for_all = true;
+  EXPECT_EQ(item_with(get("overview")["findings"], "area", "quorum")["fixes"][0]["request"], action);
+  cluster_.info.votes = 1;
+  EXPECT_THAT(item_with(get("overview")["findings"], "area", "quorum")["fixes"], IsEmpty());
+  EXPECT_THAT(refusal(action, 422), HasSubstr("1 of the 2 votes"));
+}
+
+TEST_F(OutageTest, WhatDidNotStopIsExpectedToBeRunningAfterItsCleanup) {
+  crm("configure\nprimitive a Dummy op stop on-fail=block\nlocation there a 10: node3\n");
+  settle();
+  crm("resource stop a");
+  settle({{.resource = "a", .task = "stop", .node = "node3", .rc = 1}});
+  EXPECT_THAT(refusal({{"action", "delete"}, {"resource", "a"}, {"stop", true}}, 422),
+              HasSubstr("needs a cleanup"));
+  const Json cleanup{{"action", "cleanup"}, {"resource", "a"}};
+  EXPECT_THAT(steps(preview(cleanup)), ElementsAre("Stop a node3>"));
+  crm("resource start a\nconfigure delete there\nconfigure rsc_defaults resource-stickiness=100");
+  EXPECT_THAT(steps(preview(cleanup)), IsEmpty());
+}
+
+TEST_F(OutageTest, TheStopOfAnUnmanagedResourceSaysWhyNothingHappens) {
+  const Json stop{{"action", "stop"}, {"resource", "web"}};
+  EXPECT_EQ(warnings(stop), "[]");
+  crm("resource unmanage web");
+  EXPECT_THAT(warnings(stop), HasSubstr("web is not managed"));
+}
+
+TEST_F(OutageTest, ARestartBesideAnUnfencedNodeIsRefusedEverywhere) {
+  crm("configure\nproperty stonith-enabled=true\ncommit force\n");
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  const std::string before = shown();
+  EXPECT_THAT(refusal({{"action", "restart"}, {"resource", "web"}}, 422), HasSubstr("node3 is lost"));
+  EXPECT_THAT(crm("resource restart web", 1), HasSubstr("node3 is lost"));
+  EXPECT_EQ(shown(), before);
+}
+
+TEST_F(OutageTest, AnAgentsLinesAreJoinedInAFinding) {
+  cluster_.fencing = {
+      {.target = "node2", .action = "reboot", .reason = "no route\ngiving up", .completed = 1}};
+  EXPECT_THAT(get("overview")["findings"].dump(), HasSubstr("no route giving up"));
+}
+
+TEST_F(OutageTest, ConstraintsThatCannotWorkAreWarnedOf) {
+  crm("configure\nprimitive a Dummy\nprimitive b Dummy\ngroup g a b\nprimitive c Dummy\nclone cc c\n"
+      "primitive p Dummy\nclone pc p meta promotable=true\ncommit force\n");
+  for (const auto& [line, expected] : NamedValues{
+           {"order o Mandatory: b a", "starts b before a, but their group g starts a first"},
+           {"order o Mandatory: web b a", "starts b before a"},
+           {"order o Mandatory: a:stop b:stop", "stops a before b"},
+           {"colocation x inf: web web", "colocates web with itself"},
+           {"colocation x -inf: a b", "keeps a away from b"},
+           {"colocation x inf: web g:Promoted", "for g, which is not a promotable clone"},
+           {"order o Mandatory: cc:promote web:start", "for cc, which is not a promotable clone"},
+           {"location l g rule role=Promoted 10: #uname eq node1", "for g, which is not a promotable clone"}})
+    EXPECT_THAT(warnings_of_text(line), HasSubstr(expected)) << line;
+  for (const char* line :
+       {"order o Mandatory: a b", "order o Mandatory: b:stop a:stop", "colocation x inf: b a",
+        "colocation x inf: web pc:Promoted", "order o Mandatory: ( b a ) web"})
+    EXPECT_THAT(warnings_of_text(line), Not(HasSubstr("does not work"))) << line;
+  crm("configure colocation x inf: web web");
+  EXPECT_EQ(item_with(get("health")["findings"], "kind", "idle-constraint")["object"], "x");
+}
+
+TEST_F(OutageTest, DeletingADeviceLeavesNoGapInTheLevels) {
+  crm("configure\nprimitive bmc stonith:fence_test params command=true\nprimitive pdu stonith:fence_test "
+      "params "
+      "command=true\nfencing_topology node1: bmc pdu node2: pdu\ndelete bmc\ncommit force\n");
+  EXPECT_THAT(shown(), HasSubstr("fencing_topology node1: pdu"));
+}
+
+TEST_F(OutageTest, ARefusalByAclsNamesTheObject) {
+  crm("configure\nprimitive a Dummy\nrole team read cib write ref:a\nacl_target dave team\nproperty "
+      "enable-acl=true\n");
+  user_ = "dave";
+  EXPECT_THAT(refusal({{"action", "stop"}, {"resource", "web"}}, 403),
+              HasSubstr("this change of primitive:web"));
+}
+
+}  // namespace
+}  // namespace systole::web
