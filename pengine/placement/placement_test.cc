@@ -232,6 +232,17 @@ TEST_F(Placing, APrimaryLeavesTheOnlyNodeOfWhatAvoidsIt) {
   EXPECT_EQ(placed(), "a=n2 b=n1");
 }
 
+TEST_F(Placing, WhatAvoidsAGroupAlsoAvoidsTheMembersThatFollowAnUnmanagedOne) {
+  add(collection("group", "g", primitive("a") + primitive("b", {{"is-managed", "false"}}) + primitive("c")) +
+      primitive("x"));
+  run_on("a", "n3");
+  run_on("b", "n2");
+  locate("a", "n3", "INFINITY");
+  locate("x", "n2", "100");
+  colocate("x", "g", "-INFINITY");
+  EXPECT_EQ(placed(), "a=n3 b=n2 c=n2 x=n1");
+}
+
 TEST_F(Placing, WithoutInfluenceAnActivePrimaryStays) {
   add(primitive("a") + primitive("b"));
   run_on("a", "n1");

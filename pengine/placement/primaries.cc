@@ -133,6 +133,13 @@ class Follower {
     for (const Position& position : positions_)
       for (const NodeId node : amounts.ids())
         if (position.node && at(node, position)) amounts[node] = -kInfinity;
+    // The members of a group that follow an unmanaged one go to its node, which need not be the group's.
+    if (is_group(config_[link_.primary]) && link_.primary_role == Role::kUnknown && !positions_.empty())
+      for (const ResourceId member : config_[link_.primary].children)
+        for (const NodeId node : amounts.ids())
+          if (board_.cluster().observed[member].managed && board_[member].node &&
+              at(node, {board_[member].node}))
+            amounts[node] = -kInfinity;
     // What is unmanaged stays on every node where it is active, though it is placed on only one.
     each_primitive(config_, link_.primary, [&](ResourceId id) {
       const ResourceState& state = board_.cluster().observed[id];
