@@ -40,20 +40,23 @@ bool drop_from_sets(pugi::xml_node object, string_view id) {
   return count_references(object) < (pairwise ? 2u : 1u);
 }
 
-// The later levels of its target move up, because the shell's language cannot write a gap in the indexes.
+// If its target's levels are numbered 1, 2, 3 and so on, they stay so: the shell's language cannot write a
+// gap.
 void remove_level(pugi::xml_node level) {
   const auto has_same_target = [level](pugi::xml_node other) {
     return std::ranges::all_of(std::array{"target", "target-pattern", "target-attribute", "target-value"},
                                [&](const char* name) { return attr(other, name) == attr(level, name); });
   };
-  const int index = level.attribute("index").as_int();
-  const bool shared = level.parent().find_child([&](pugi::xml_node other) {
-    return other != level && has_same_target(other) && other.attribute("index").as_int() == index;
-  });
-  for (const auto other : elements(level.parent()))
-    if (const int later = other.attribute("index").as_int();
-        !shared && later > index && has_same_target(other))
-      set_attr(other, "index", std::to_string(later - 1));
+  std::vector<pugi::xml_node> levels;
+  bool counted = true;
+  for (const auto other : elements(level.parent())) {
+    if (!has_same_target(other)) continue;
+    levels.push_back(other);
+    counted &= other.attribute("index").as_uint() == levels.size();
+  }
+  std::erase(levels, level);
+  for (std::size_t i = 0; counted && i < levels.size(); ++i)
+    set_attr(levels[i], "index", std::to_string(i + 1));
   level.parent().remove_child(level);
 }
 

@@ -137,8 +137,8 @@ Findings missing_colocation_findings(const cib::Document& document) {
     for (const auto& [first, then] : starts_after_promotion(order)) {
       if (!colocations) colocations.emplace(document);
       const pugi::xml_node follower = colocations->top(then), clone = colocations->top(first);
-      if (!follower || !clone || !(is_clone(clone) || std::string_view(clone.name()) == "bundle") ||
-          is_clone(follower) || colocations->follows_primary(follower, clone))
+      if (!follower || !clone || !may_be_promoted(document, clone) || is_clone(follower) ||
+          colocations->follows_primary(follower, clone))
         continue;
       const std::string id = order.attribute("id").value();
       findings.push_back(

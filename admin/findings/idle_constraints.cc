@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "admin/edit/attribute_sets.h"
 #include "admin/edit/configuration.h"
 #include "admin/language/xml.h"
 #include "base/shell_quoted.h"
@@ -25,10 +24,6 @@ struct NamedPair {
   NamedResource first, second;
 };
 
-bool is_set_off(pugi::xml_node group, const char* option) {
-  return cib::is_false(crm::read_attribute(group, "meta_attributes", option).value_or(""));
-}
-
 // Null unless both are members of one group.
 pugi::xml_node shared_group(const NamedPair& pair) {
   const pugi::xml_node group = pair.first.resource.parent();
@@ -47,11 +42,16 @@ class IdleConstraints {
 
   // The first objection; empty if there is none.
   std::string objection(pugi::xml_node constraint) {
+    if (name_of(constraint) == "rsc_ticket") return {};  // It holds for the whole resource then.
     read(constraint);
     for (const NamedResource& each : named_)
       if (lacks_promotion(each))
-        return fmt::format("it names \"{}\" for {}, which is not a promotable clone", each.manner,
-                           attr(each.resource, "id"));
+        return fmt::format(
+            "it applies \"{}\" to {}, which is not a promotable clone{}", each.manner,
+            attr(each.resource, "id"),
+            attr(constraint, "then") == attr(each.resource, "id") && !constraint.attribute("then-action")
+                ? " (without an action of its own, it takes that of the first resource)"
+                : "");
     for (const NamedPair& pair : pairs_) {
       if (!pair.first.resource || !pair.second.resource) continue;
       std::string text = name_of(constraint) == "rsc_order" ? against_order(constraint, pair)
@@ -97,19 +97,20 @@ class IdleConstraints {
     }
   }
 
-  // A bundle is promotable by an attribute of its container, so it is not judged.
   bool lacks_promotion(const NamedResource& each) const {
     constexpr std::string_view kOfPromotables[] = {"Promoted", "Master", "promote", "demote"};
-    if (!each.resource || std::ranges::count(kOfPromotables, each.manner) == 0) return false;
-    const pugi::xml_node top = top_resource(each.resource);
-    if (name_of(top) != "clone") return name_of(top) != "master" && name_of(top) != "bundle";
-    return std::ranges::none_of(effective_pairs(document_, top, "meta_attributes"), [](const Found& pair) {
-      return pair.name == "promotable" && cib::is_true(pair.value);
+    return each.resource && std::ranges::count(kOfPromotables, each.manner) > 0 &&
+           !may_be_promoted(document_, each.resource);
+  }
+
+  bool is_set_off(pugi::xml_node group, std::string_view option) const {
+    return std::ranges::any_of(effective_pairs(document_, group, "meta_attributes"), [&](const Found& pair) {
+      return pair.name == option && cib::is_false(pair.value);
     });
   }
 
   // A resource that is ordered before itself is reported by the scheduler.
-  static std::string against_order(pugi::xml_node constraint, const NamedPair& pair) {
+  std::string against_order(pugi::xml_node constraint, const NamedPair& pair) const {
     const auto& [first, then] = pair;
     if (attr(constraint, "kind") == "Serialize" || first.manner != then.manner ||
         first.resource == then.resource)
@@ -123,15 +124,16 @@ class IdleConstraints {
                        attr(first.resource, "id"), attr(then.resource, "id"), attr(group, "id"));
   }
 
-  static std::string against_colocation(pugi::xml_node constraint, const NamedPair& pair) {
+  std::string against_colocation(pugi::xml_node constraint, const NamedPair& pair) const {
     const std::string_view id = attr(pair.first.resource, "id");
     if (pair.first.resource == pair.second.resource)
       return fmt::format("it colocates {} with itself, which has no effect", id);
     const pugi::xml_node group = shared_group(pair);
     if (!group || cib::parse_score(attr(constraint, "score"), 0) >= 0 || is_set_off(group, "collocated"))
       return {};
-    return fmt::format("it keeps {} away from {}, but their group {} keeps them together", id,
-                       attr(pair.second.resource, "id"), attr(group, "id"));
+    return fmt::format(
+        "it keeps {} away from {}, but their group {} can run only on one node, so one of them may not start",
+        id, attr(pair.second.resource, "id"), attr(group, "id"));
   }
 
   const cib::Document& document_;
@@ -141,6 +143,14 @@ class IdleConstraints {
 };
 
 }  // namespace
+
+bool may_be_promoted(const cib::Document& document, pugi::xml_node resource) {
+  const pugi::xml_node top = top_resource(resource);
+  if (name_of(top) != "clone") return name_of(top) == "master" || name_of(top) == "bundle";
+  return std::ranges::any_of(effective_pairs(document, top, "meta_attributes"), [](const Found& pair) {
+    return pair.name == "promotable" && cib::is_true(pair.value);
+  });
+}
 
 Findings idle_constraint_findings(const cib::Document& document) {
   const pugi::xml_node constraints = document.section("constraints");

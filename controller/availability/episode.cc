@@ -11,10 +11,13 @@ void Episode::end_after(std::int64_t now, std::int64_t rest) {
   cause_ = causes::kNodeJoined;
   detail_ = join->node;
   last_ = now;
+  resumed_ = true;
 }
 
 void Episode::note(std::int64_t now, Trigger trigger, const char* cause, const std::string& detail) {
   end_after(now, kRestMs);
+  // A join that has merely waited for its effects gives way to anything new.
+  if (std::exchange(resumed_, false)) trigger_.reset();
   if (trigger == Trigger::kJoin && trigger_ > trigger) outweighed_join_ = {now, detail};
   if (trigger_ > trigger) return;
   trigger_ = trigger;

@@ -40,6 +40,7 @@ class Episode {
   std::optional<Join> outweighed_join_;  // It begins the next episode, because what it causes may come late.
   std::int64_t last_ = 0;
   bool acted_ = false, busy_ = false;
+  bool resumed_ = false;  // This episode began with such a join.
 };
 
 }  // namespace systole::controller::availability

@@ -165,9 +165,10 @@ TEST_F(AvailabilitySummary, TimeOutsideTheSpansIsUnknownEvenWithinAnOutage) {
             std::tuple("n1", "n2", "move"));
 }
 
-TEST_F(AvailabilitySummary, AMoveHasTheCauseOfTheLastPartOfItsOutage) {
+TEST_F(AvailabilitySummary, AMoveHasTheCauseOfTheUnplannedPartOfItsOutage) {
   record.add({kEpoch + 600, "r", State::kPlanned, "stopped", "n1"});
   record.add({kEpoch + 610, "r", State::kUnplanned, "failure", "n2", "start: error"});
+  record.add({kEpoch + 615, "r", State::kPlanned, "stopped", "n2"});
   record.add({kEpoch + 620, "r", State::kUp, "", "n3"});
   const ipc::Availability::Event move = ask(0, 0)->events(0);
   EXPECT_EQ(std::tuple(move.from(), move.cause(), move.cause_node(), move.detail()),

@@ -178,7 +178,7 @@ struct Happening {
 void find_moves(const Record::Series& series, std::vector<Happening>& found) {
   const Entry *left = nullptr, *outage = nullptr;
   for (const Entry* entry : series) {
-    if (entry->is_down() && (outage == nullptr || outage->state != entry->state)) outage = entry;
+    if (entry->is_down() && (outage == nullptr || outage->state < entry->state)) outage = entry;
     if (entry->state == State::kDeleted) left = outage = nullptr;
     if (entry->state != State::kUp) continue;
     if (left != nullptr && !left->node.empty() && !entry->node.empty() && left->node != entry->node)

@@ -135,6 +135,9 @@ TEST(AvailabilityEpisode, AJoinDuringARecoveryExplainsALaterStop) {
   episode.acted(100, false);
   episode.note(1000, Episode::Trigger::kJoin, causes::kNodeJoined, "n3");
   EXPECT_EQ(episode.explain(1500, {}).cause, causes::kNodeLost);
+  Episode disconnected = episode;
+  disconnected.note(5000, Episode::Trigger::kAttribute, causes::kAttribute, "pingd");
+  EXPECT_EQ(disconnected.explain(5000, {}).cause, causes::kAttribute);
   EXPECT_EQ(episode.explain(5000, {}).cause, causes::kNodeJoined);
   episode.acted(5000, false);
   EXPECT_EQ(episode.explain(9000, {}).cause, causes::kScheduler);

@@ -36,6 +36,9 @@ TEST_F(OutageTest, OnlyAPartitionWithEnoughVotesMayStopWaiting) {
   cluster_.info.quorate = false;
   cluster_.info.waiting_for_all = true;
   EXPECT_EQ(item_with(get("overview")["findings"], "area", "quorum")["fixes"][0]["request"], action);
+  crm("configure\nproperty stonith-enabled=true\ncommit force\n");
+  pengine::inject_node(cluster_.document, "node3", false, false);
+  EXPECT_THAT(warnings(action), HasSubstr("node3 is lost and not fenced yet"));
   cluster_.info.votes = 1;
   EXPECT_THAT(item_with(get("overview")["findings"], "area", "quorum")["fixes"], IsEmpty());
   EXPECT_THAT(refusal(action, 422), HasSubstr("1 of the 2 votes"));
@@ -58,7 +61,7 @@ TEST_F(OutageTest, TheStopOfAnUnmanagedResourceSaysWhyNothingHappens) {
   const Json stop{{"action", "stop"}, {"resource", "web"}};
   EXPECT_EQ(warnings(stop), "[]");
   crm("resource unmanage web");
-  EXPECT_THAT(warnings(stop), HasSubstr("web is not managed"));
+  EXPECT_THAT(warnings(stop), HasSubstr("web or a part of it is not managed"));
 }
 
 TEST_F(OutageTest, ARestartBesideAnUnfencedNodeIsRefusedEverywhere) {
@@ -85,13 +88,13 @@ TEST_F(OutageTest, ConstraintsThatCannotWorkAreWarnedOf) {
            {"order o Mandatory: a:stop b:stop", "stops a before b"},
            {"colocation x inf: web web", "colocates web with itself"},
            {"colocation x -inf: a b", "keeps a away from b"},
-           {"colocation x inf: web g:Promoted", "for g, which is not a promotable clone"},
-           {"order o Mandatory: cc:promote web:start", "for cc, which is not a promotable clone"},
-           {"location l g rule role=Promoted 10: #uname eq node1", "for g, which is not a promotable clone"}})
+           {"colocation x inf: web g:Promoted", "to g, which is not a promotable clone"},
+           {"order o Mandatory: cc:promote web:start", "to cc, which is not a promotable clone"},
+           {"location l g rule role=Promoted 10: #uname eq node1", "to g, which is not a promotable clone"}})
     EXPECT_THAT(warnings_of_text(line), HasSubstr(expected)) << line;
   for (const char* line :
-       {"order o Mandatory: a b", "order o Mandatory: b:stop a:stop", "colocation x inf: b a",
-        "colocation x inf: web pc:Promoted", "order o Mandatory: ( b a ) web"})
+       {"order o Mandatory: a b", "rsc_ticket t site: web:Promoted", "order o Mandatory: b:stop a:stop",
+        "colocation x inf: b a", "colocation x inf: web pc:Promoted", "order o Mandatory: ( b a ) web"})
     EXPECT_THAT(warnings_of_text(line), Not(HasSubstr("does not work"))) << line;
   crm("configure colocation x inf: web web");
   EXPECT_EQ(item_with(get("health")["findings"], "kind", "idle-constraint")["object"], "x");

@@ -75,8 +75,9 @@ void Trial::warn_if_left_alone(const crm::SetMeta& request) {
   const auto status = sight_.shown(pengine::cluster_status(sight_.whole(), local_time(now_)));
   for (const std::string& id : request.resources)
     if (const auto why = crm::why_left_alone(status, id))
-      change_.notes.push_back({crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, id,
-                               fmt::format("{} {}, so this has no effect until that ends", id, *why)});
+      change_.notes.push_back(
+          {crm::Note::Severity::kWarning, crm::Note::Kind::kDefinition, id,
+           fmt::format("{} or a part of it {}. That part is neither started nor stopped", id, *why)});
 }
 
 // The daemon names the XML element that it refuses, which a user of the console has never seen.
@@ -106,8 +107,8 @@ Result<cib::Document> Trial::whole_with(const cib::Document& changed) const {
 std::vector<crm::ForecastStep> Trial::all_steps() const {
   std::vector<crm::ForecastStep> list = crm::forecast(sight_.whole(), after_, now_);
   // The plan before takes the fencing to succeed, but it is the confirmation that lets these steps happen.
-  if (change_.order<crm::ConfirmOff>() != nullptr && sight_.info().quorate)
-    for (crm::ForecastStep& step : list) step.caused = true;
+  if (change_.order<crm::ConfirmOff>() != nullptr)
+    for (crm::ForecastStep& step : list) step.caused |= !step.decision.blocked;
   if (const auto* rest = change_.order<crm::AfterStop>()) {
     pengine::Situation stopped{after_.clone()};
     pengine::settle(stopped, local_time(now_), cli::votes_of(sight_.info()));
@@ -152,14 +153,14 @@ std::vector<std::string> Trial::node_warnings() const {
   if (change_.order<crm::ConfirmOff>() != nullptr && !info.quorate)
     list.emplace_back(
         "This partition has no quorum, so the node may be running services in another one. The confirmation "
-        "does "
-        "not give it quorum");
+        "does not give it quorum");
   const auto* fence = change_.order<crm::Fence>();
   for (const std::string& node : crm::unfenced_nodes(after_))
-    if (predictable() && change_.order<crm::StopWaiting>() == nullptr &&
-        (fence == nullptr || fence->node != node))
+    if (predictable() && (fence == nullptr || fence->node != node))
       list.push_back(fmt::format(
           "{} is lost and not fenced yet. Steps that need it to be off will wait for that", node));
+  if (change_.order<crm::StopWaiting>() != nullptr && !list.empty())
+    list.emplace_back("If the fencing of a node fails because it has no power, confirm that it is off");
   if (fence == nullptr) return list;
   const std::string& target = fence->node;
   if (info.quorate && !after_.root().attribute("have-quorum").as_bool())
@@ -223,7 +224,7 @@ std::vector<std::string> Trial::warnings(const Actor& actor) {
     list.emplace_back("Your ACLs hide the status section, so the transition cannot be shown");
   else if (!predictable())
     list.emplace_back(
-        "There is no DC yet. This takes effect once there is one, and the transition cannot be shown");
+        "There is no DC yet, so the transition cannot be shown, and none begins until there is one");
   return list;
 }
 

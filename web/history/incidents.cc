@@ -71,6 +71,7 @@ bool disturbs(const TimelineEvent& event, const std::vector<TimelineEvent>& all)
 // Either may be recorded first: the device's answer, or the loss that it has caused.
 std::string headline(const TimelineEvent& event, const std::vector<TimelineEvent>& all) {
   constexpr std::int64_t kCloseMs = 30'000;
+  constexpr std::int64_t kTooSoonMs = 5000;  // For a person to have noticed the loss.
   if (event.what != What::kNodeLost) return event.text;
   bool on_request = false;
   for (const TimelineEvent& other : all) {
@@ -78,7 +79,7 @@ std::string headline(const TimelineEvent& event, const std::vector<TimelineEvent
         std::abs(other.at_ms - event.at_ms) > kCloseMs)
       continue;
     if (!other.on_request) return event.text;
-    on_request = true;
+    on_request |= other.at_ms < event.at_ms + kTooSoonMs;
   }
   return on_request ? event.node + " was fenced on request" : event.text;
 }

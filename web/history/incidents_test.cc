@@ -84,6 +84,9 @@ TEST(Incidents, ANodeThatSomeoneFencedIsNotCalledLost) {
   EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
   events[0].on_request = true;
   EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was fenced on request");
+  events[0].at_ms = 120'000;
+  EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
+  events[0].at_ms = 101'000;
   events.push_back(happened(100, kFencing, "failed", "n2"));
   EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
 }
