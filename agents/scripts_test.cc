@@ -92,7 +92,8 @@ TEST_F(Scripts, BadParametersFailTheStartButNeitherProbeNorStop) {
     EXPECT_EQ(run(agent, "stop", variable), 0) << agent << " " << parameter;
   };
   for (const char* agent : {"systole/Dummy", "systole/Stateful"}) {
-    for (const std::string& path : {state_, std::string("/dev/null/x"), state_ + "/" + std::string(300, 'x')})
+    for (const std::string& path :
+         {state_, std::string("/dev/null/x"), fmt::format("{}/{:x<300}", state_, "")})
       refused(agent, "state=" + path, 1);
   }
   for (const char* value : {"abc", "-1", "1.2.3", "1s2"})

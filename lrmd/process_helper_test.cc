@@ -47,10 +47,17 @@ TEST_F(Helper, InheritsNoDescriptorsAndStandardSignals) {
   auto s = spec("/bin/cat");
   s.argv.push_back("/proc/self/status");
   const std::string status = world.run(s).output;
+  // 32 and 33 belong to the C library, which does not let us touch them. QEMU gives them other numbers, which
+  // are those that popen() leaves ignored.
+  unsigned long long reserved = 0;
+  FILE* plain = ::popen("sed -n 's/^SigIgn://p' /proc/self/status", "r");
+  ASSERT_NE(plain, nullptr);
+  EXPECT_EQ(std::fscanf(plain, "%llx", &reserved), 1);
+  ::pclose(plain);
+  reserved = (reserved & ~0x7fffffffULL) | 0x180000000ULL;
   const auto mask = [&](const std::string& name) {
     const auto at = status.find(name + ":");
-    // 32 and 33 belong to the C library, which does not let us touch them.
-    return std::strtoull(status.c_str() + at + name.size() + 1, nullptr, 16) & ~0x180000000ULL;
+    return std::strtoull(status.c_str() + at + name.size() + 1, nullptr, 16) & ~reserved;
   };
   ASSERT_NE(status.find("SigIgn:"), std::string::npos);
   EXPECT_EQ(mask("SigBlk"), 0U);

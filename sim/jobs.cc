@@ -108,7 +108,7 @@ class Pool {
     check(w.pid >= 0, "another process");
     if (w.pid == 0) {
       ::close(pipe[0]);
-      while ((*w.at = shared_->next++) < end_) {
+      for (*w.at = shared_->next++; *w.at < end_; *w.at = shared_->next++) {
         const std::string result = work_(*w.at);
         const Header header{*w.at, result.size()};
         write_all(pipe[1], &header, sizeof header);

@@ -181,7 +181,7 @@ def plan_parts(parts: list[str]) -> Plan:
         command = [sys.executable, "tests/portability/builds.py", "--only", part.replace("-", "_")]
         plan.add(part, [Job(part, command, results.of_script, 3 * 3600)])
     if "deadlines" in parts:  # Last, when the background lane has nothing left to do.
-        timed = [path for path in scripts_in("system") if "deadline(" in (ROOT / path).read_text()]
+        timed = [path for part in ("system", "web", "lvs") for path in scripts_in(part) if "deadline(" in (ROOT / path).read_text()]
         plan.real("deadlines", timed, "deadlines-", SYSTOLE_DEADLINES="1")
     return plan
 

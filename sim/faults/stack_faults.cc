@@ -108,7 +108,8 @@ void Injector::churn_in_switchover(Cluster::Machine& m, SeededRandom& random) {
         other = another(cluster_.machine(promoting), details);
       if (other == nullptr) return;
       const char* const kinds[] = {"crash-host", "crash-daemon", "shutdown", "die-young"};
-      const FaultKind& kind = fault_kind(kinds[details.below(std::size(kinds))]);
+      const std::string chosen = kinds[details.below(std::size(kinds))];
+      const FaultKind& kind = fault_kind(chosen);
       world_.trace(fmt::format("FAULT during the promotion: {} ({})", kind.name, other->name));
       (this->*kind.bring)(*other, details);
     });

@@ -261,7 +261,7 @@ TEST_F(RingChanges, OneVoteAtATime) {
 TEST_F(RingChanges, AReloadThatIsCutOffLeavesNoTwoQuorums) {
   const auto quorate = [&](std::size_t i) { return cluster->running(i) && cluster->quorum(i).quorate; };
   unsigned made = 0, missed = 0;
-  const std::uint64_t seeds = seed_count(40, 7, 7);
+  const std::uint64_t seeds = seed_count(40, 7, 40);
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     begin(seed);
     const ClusterConfig before = RingCluster::make_config(seed % 2 == 0 ? 5 : 4);

@@ -170,7 +170,7 @@ TEST(FencerFallback, IsUsedAfterTheDevicesHaveFailed) {
   c.nodes[1]->fencer->set_fallback(&fallback);
   c.plant.devices["pdu"].lies = true;
   c.view({1, 2});
-  const Outcome& outcome = outcome_of(c, "n3", "off");
+  const Outcome outcome = outcome_of(c, "n3", "off");
   EXPECT_TRUE(outcome.succeeded);
   EXPECT_EQ(outcome.device, kWatchdogDevice);
   EXPECT_EQ(outcome.attempts.size(), 2U);

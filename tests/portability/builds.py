@@ -16,6 +16,7 @@ sys.path.insert(0, str(ROOT / "tests" / "system"))
 
 from harness import Failed, expect, main  # noqa: E402
 from lab import packages  # noqa: E402
+from tools.results import WARNING  # noqa: E402
 
 INSTALL = "tests/testbeds/install-packages"
 PACKAGES = ["systole", "systole-compat", "systole-qnetd"]
@@ -58,11 +59,18 @@ class Debian:
         return "".join(lines)
 
 
+def without_warnings(output):
+    """./dev test does not see the warnings of what an earlier command has compiled."""
+    expect(not WARNING.search(output), "the compiler has warned")
+    return output
+
+
 def first_commands(suite, system):
     with suite.step("./dev demo installs what it needs, builds, and shows a recovery"):
-        system.run("./dev demo")
+        without_warnings(system.run("./dev demo"))
     with suite.step("./dev package writes three packages"):
-        expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", system.run("./dev package"), re.M)) == PACKAGES, "other packages")
+        said = without_warnings(system.run("./dev package"))
+        expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", said, re.M)) == PACKAGES, "other packages")
     with suite.step("./dev test passes, with the README's scenario from the packages"):
         for part, why in re.findall(r"^skipped: (.*?): (.*)", system.run("./dev test"), re.M):
             suite.skip(part, why)

@@ -49,6 +49,7 @@ Result<Account> member_named(const std::string& user) {
 
 // Answers each hidden prompt with the password. A visible prompt asks for something that we do not have.
 int converse(int count, const pam_message** messages, pam_response** responses, void* password) {
+  if (count <= 0) return PAM_CONV_ERR;
   for (int i = 0; i < count; ++i)
     if (messages[i]->msg_style == PAM_PROMPT_ECHO_ON) return PAM_CONV_ERR;
   *responses = static_cast<pam_response*>(std::calloc(static_cast<std::size_t>(count), sizeof(pam_response)));
