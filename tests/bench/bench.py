@@ -79,7 +79,7 @@ class Report:
                 peer = statistics.median(peer_runs) if peer_runs else None
                 yield metric, {"what": text, "unit": unit, "median": median, "min": min(values), "max": max(values),
                                "runs": values, "target": target, "less_is_better": less, "met": met, "peer": peer,
-                               "peer_is_quoted": False, "peer_runs": peer_runs, "ratio": ratio(median, peer, less)}
+                               "peer_runs": peer_runs, "ratio": ratio(median, peer, less)}
 
     def table(self):
         head = ("", "median", "spread", "target") + (("peer", "ratio") if self.peer_runs else ())
