@@ -124,7 +124,7 @@ std::optional<std::string> find_running(Workspace& workspace, const Words& resou
 Notes check_inactive(Workspace& workspace, const Words& resources, bool force);
 // An error while a lost node is not fenced: what a restart stops could not start again.
 Result<void> check_restart(const cib::Document& live);
-// Why the cluster would neither stop nor start the resource; nothing if it would.
+// Why the cluster would neither stop nor start the resource or a part of it; nothing if it manages all.
 std::optional<std::string> why_left_alone(const pengine::ClusterStatus& status, const std::string& id);
 // "PT1H30M", "P1D", "30min", "2h". kParse.
 Result<Seconds> parse_lifetime(std::string_view text);

@@ -1,5 +1,6 @@
 #include "web/history/incidents.h"
 #include <gmock/gmock.h>
+#include "admin/state/figures.h"
 
 namespace systole::web {
 namespace {
@@ -89,6 +90,23 @@ TEST(Incidents, ANodeThatSomeoneFencedIsNotCalledLost) {
   events[0].at_ms = 101'000;
   events.push_back(happened(100, kFencing, "failed", "n2"));
   EXPECT_EQ(incidents(events, {}, {})[0]["title"], "n2 was lost");
+}
+
+TEST(Incidents, AMoveNamesWhoOrWhatCausedIt) {
+  const auto why = [](const char* cause, const char* detail, const char* cause_node = "") {
+    ipc::Availability::Event move;
+    move.set_from("n1");
+    move.set_node("n3");
+    move.set_cause(cause);
+    move.set_detail(detail);
+    move.set_cause_node(cause_node);
+    return crm::cause_text(move);
+  };
+  EXPECT_EQ(why("move", "alice"), "alice moved it");
+  EXPECT_EQ(why("node-lost", "n1"), "node n1 was lost");
+  EXPECT_EQ(why("node-lost", "n3"), "moved because n3 joined");
+  EXPECT_EQ(why("failure", "", "n2"), "failed on n2");
+  EXPECT_EQ(why("failure", ""), "failed on n1") << "an older daemon names no node";
 }
 
 TEST(Incidents, AnOrderlyShutdownIsNone) {
