@@ -65,7 +65,7 @@ add_custom_target(suites)
 
 # A quick build optimises fully only these components, where the time of a running cluster or simulation goes. The rest
 # compiles in a third less time.
-set(hot_components "balancer_checks|base|cib|membership|pengine.*|sim_ring|sim_world")
+set(hot_components "balancer_checks|base|cib|cib_values|membership|pengine.*|sim_ring|sim_world")
 include(CheckCXXCompilerFlag)
 check_cxx_compiler_flag(-munroll-only-small-loops SYSTOLE_UNROLLS_SMALL_LOOPS)
 function(optimise_less target)
