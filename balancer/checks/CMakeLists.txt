@@ -9,8 +9,8 @@ foreach(feature LDAP MYSQL PGSQL)
     list(APPEND left_out ${check}_probe.cc)
   endif()
 endforeach()
-# Beast and the MariaDB client have headers that do not mix with the others.
-compile_apart(http_plain.cc mysql_probe.cc)
+# The MariaDB client's headers do not mix with the others.
+compile_apart(mysql_probe.cc)
 compile_apart(radius_probe.cc)  # In a batch, GCC 12 wrongly warns of an overread in it.
 component(balancer_checks
   DIRECTORIES . WITHOUT ${left_out}

@@ -167,6 +167,7 @@ class Schedule {
   Outcome timed_out() {
     const double seconds = static_cast<double>(timeout_.count()) / 1000;
     if (probe_->silence_passes()) return passed(fmt::format("No error within {:g} s", seconds));
+    if (auto partial = probe_->outcome_so_far()) return *partial;
     // Only once in a row: a director that is always late must still notice dead servers.
     if (Poller::now() > deadline_ + kStall && !std::exchange(stalled_, true))
       return {{.reason = "The director stalled"}, true};

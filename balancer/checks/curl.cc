@@ -128,7 +128,10 @@ std::size_t CurlProbe::write(char* bytes, std::size_t /*size*/, std::size_t coun
 }
 
 void CurlProbe::complete(CURLcode code) {
-  if (code == CURLE_OK) return finish(on_complete());
+  long status = 0;
+  curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
+  const bool broke_off = status != 0 && (code == CURLE_PARTIAL_FILE || code == CURLE_RECV_ERROR);
+  if (code == CURLE_OK || broke_off) return finish(on_complete());
   long error = 0;
   curl_easy_getinfo(easy_, CURLINFO_OS_ERRNO, &error);
   if (code == CURLE_COULDNT_CONNECT && error != 0) return finish(system_failure(static_cast<int>(error)));

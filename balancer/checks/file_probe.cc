@@ -29,11 +29,10 @@ class FileProbe final : public Probe {
     constexpr std::int64_t kLimit = std::int64_t{1} << 31;
     const auto value = std::clamp<std::int64_t>(std::strtoll(text.data(), nullptr, 10), -kLimit, kLimit);
     const std::string reason = fmt::format("{} holds {}", file.path, value);
-    if (file.weight == 0) return finish((value == 0) != file.reverse ? passed(reason) : failed(reason));
+    if (file.weight == 0) return finish(value == 0 ? passed(reason) : failed(reason));
     const std::int64_t product = value * file.weight * (file.reverse ? -1 : 1);
     Outcome judged = product > -kLimit ? passed(reason) : failed(reason);
-    if (file.dynamic && judged.result.healthy)
-      judged.result.weight_adjustment = std::min(product, kLimit - 1);
+    if (judged.result.healthy) judged.result.weight_adjustment = std::min(product, kLimit - 1);
     finish(judged);
   }
 };

@@ -59,7 +59,13 @@ class FtpProbe final : public LineProbe {
     if (last_ == "USER" && reply.starts_with("331"))
       return command("PASS", check_.password.empty() ? default_identity() : check_.password);
     if (last_ == "EPSV" && reply.starts_with('5')) return command("PASV");
-    if (!reply.starts_with('2')) return leave(failed(fmt::format("{} failed: {}", last_, reply)));
+    if (!reply.starts_with('2')) {
+      // Without `receive`, the greeting is all that ldirectord asks for.
+      const bool suffices =
+          check_.dialect == Dialect::kLdirectord && check_.receive.empty() && last_ != "Greeting";
+      return leave(suffices ? passed(fmt::format("Greeting succeeded, {} failed: {}", last_, reply))
+                            : failed(fmt::format("{} failed: {}", last_, reply)));
+    }
     if (last_ == "Greeting") return command("USER", check_.login.empty() ? "anonymous" : check_.login);
     if (last_ == "USER" || last_ == "PASS")
       return check_.request.empty() ? leave(passed("Login succeeded")) : command("TYPE", "I");

@@ -1,8 +1,9 @@
-// One HTTP request and its response, for the two transports: a plain socket, and libcurl.
+// One HTTP request and its response, for the two transports: a socket, and libcurl.
 #pragma once
 
 #include <openssl/evp.h>
 
+#include "balancer/checks/http_reply.h"
 #include "balancer/checks/probe.h"
 
 namespace systole::balancer::checks {
@@ -13,18 +14,16 @@ struct HttpRequest {
   std::uint16_t port = 0;
   std::string target;  // "/path?query"
   std::string host_header;
+  std::string login;  // "user:password", or empty.
 };
 
 // Takes a response as it arrives, and compares it with what the check expects.
-class HttpResponse {
+class HttpResponse final : public ReplySink {
  public:
   HttpResponse(Context& context, const CheckUrl& url);
-  void add_body(std::string_view bytes);
+  void add_text(std::string_view bytes) override;
+  void add_digested(std::string_view bytes) override;
   Outcome judge();
-
-  int status = 0;
-  std::string location;
-  bool malformed = false;  // The plain transport could not parse it; libcurl is more lenient.
 
  private:
   const CheckUrl& url_;
@@ -32,9 +31,10 @@ class HttpResponse {
   std::unique_ptr<EVP_MD_CTX, void (*)(EVP_MD_CTX*)> digest_{nullptr, EVP_MD_CTX_free};
 };
 
-// Both pass once the whole response has arrived. The request and the response outlive the probe.
-ProbePtr plain_fetch(Context& context, const Check& check, const HttpRequest& request,
-                     HttpResponse& response);
+// Both pass once the response has arrived, or as much of it as the server sends. The request and the response
+// outlive the probe.
+ProbePtr socket_fetch(Context& context, const Check& check, const HttpRequest& request,
+                      HttpResponse& response);
 ProbePtr curl_fetch(Context& context, const Check& check, const HttpRequest& request, HttpResponse& response);
 
 }  // namespace systole::balancer::checks

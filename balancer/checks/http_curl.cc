@@ -1,4 +1,4 @@
-// HTTP through libcurl: with TLS, through a proxy, or to a host given by name.
+// HTTP through libcurl: through a proxy, or to a host given by name.
 #include "balancer/checks/curl.h"
 #include "balancer/checks/http.h"
 #include "balancer/checks/socket.h"
@@ -27,20 +27,11 @@ class CurlFetch final : public CurlProbe {
     option(CURLOPT_USERAGENT, "ldirectord");
     option(CURLOPT_PATH_AS_IS, 1L);
     option(CURLOPT_NOBODY, check_.http.head ? 1L : 0L);
-    option(CURLOPT_HTTP_VERSION,
-           long{check_.http.version_1_0 ? CURL_HTTP_VERSION_1_0 : CURL_HTTP_VERSION_1_1});
-    option(CURLOPT_SSL_VERIFYPEER, check_.http.ca_file.empty() ? 0L : 1L);
-    text_option(CURLOPT_CAINFO, check_.http.ca_file);
-    text_option(CURLOPT_SSLCERT, check_.http.certificate_file);
-    text_option(CURLOPT_SSLKEY, check_.http.key_file);
-    option(CURLOPT_KEYPASSWD, check_.http.key_password.c_str());
+    option(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+    if (!request_.login.empty()) option(CURLOPT_USERPWD, request_.login.c_str());
   }
 
-  void text_option(CURLoption name, const std::string& value) {
-    if (!value.empty()) option(name, value.c_str());
-  }
-
-  void on_body(std::string_view bytes) override { response_.add_body(bytes); }
+  void on_body(std::string_view bytes) override { response_.add_text(bytes); }
 
   Outcome on_complete() override {
     long status = 0;

@@ -40,35 +40,59 @@ std::optional<HttpRequest> parse_url(const std::string& base, const std::string&
     return value;
   };
   const std::string scheme = part(CURLUPART_SCHEME), host = part(CURLUPART_HOST), port = part(CURLUPART_PORT),
-                    query = part(CURLUPART_QUERY);
+                    query = part(CURLUPART_QUERY), user = part(CURLUPART_USER, CURLU_URLDECODE);
   if (scheme != "http" && scheme != "https") return std::nullopt;
   return HttpRequest{.tls = scheme == "https",
                      .host = host.starts_with('[') ? host.substr(1, host.size() - 2) : host,
                      .port = static_cast<std::uint16_t>(std::stoi(part(CURLUPART_PORT, CURLU_DEFAULT_PORT))),
                      .target = request_target(part(CURLUPART_PATH) + (query.empty() ? "" : "?" + query)),
-                     .host_header = port.empty() ? host : host + ":" + port};
+                     .host_header = port.empty() ? host : host + ":" + port,
+                     .login = user.empty() ? "" : user + ":" + part(CURLUPART_PASSWORD, CURLU_URLDECODE)};
+}
+
+// Asks the real server for what a URL names, on the URL's port if it has one.
+HttpRequest at_real_server(HttpRequest request, const Check& check) {
+  const bool names_port = request.host_header.ends_with(fmt::format(":{}", request.port));
+  if (!names_port && request.tls == check.tls) request.port = check.port;
+  request.host = check.address;
+  return request;
 }
 
 std::optional<HttpRequest> first_request(const Check& check, const CheckUrl& url) {
+  const bool is_keepalived = check.dialect == Dialect::kKeepalived;
   std::optional<HttpRequest> request;
-  if (is_absolute_url(url.path)) {
+  if (is_absolute_url(url.path) && !is_keepalived) {
     request = parse_url(url.path);
+    if (request && check.dialect == Dialect::kOwn && check.kind == CheckKind::kHttp)
+      request = at_real_server(*request, check);
   } else {
-    request = {check.tls, check.address, check.port, request_target(url.path), bracketed(check.address)};
-    if (check.port != (check.tls ? 443 : 80)) request->host_header += ":" + std::to_string(check.port);
+    request = {check.tls, check.address, check.port, is_keepalived ? url.path : request_target(url.path),
+               bracketed(check.address)};
+    if (is_keepalived || (check.dialect == Dialect::kOwn && check.port != (check.tls ? 443 : 80)))
+      request->host_header += ":" + std::to_string(check.port);
   }
   if (request && !url.virtualhost.empty()) request->host_header = url.virtualhost;
   return request;
 }
 
-// Nothing if `location` leads to another host.
-std::optional<HttpRequest> redirected(const HttpRequest& from, const std::string& location) {
-  const std::string base = (from.tls ? "https://" : "http://") + from.host_header + from.target;
+// Nothing if it is not followed. ldirectord goes wherever it is sent, and forgets the virtual host. We stay
+// on the server.
+std::optional<HttpRequest> redirected(const HttpRequest& from, const HttpResponse& response,
+                                      Dialect dialect) {
+  const int status = response.status;
+  if (response.location.empty() || ((status < 301 || status > 303) && status != 307 && status != 308))
+    return std::nullopt;
+  const std::string scheme = from.tls ? "https://" : "http://";
+  if (dialect == Dialect::kLdirectord)
+    return parse_url(fmt::format("{}{}:{}{}", scheme, bracketed(from.host), from.port, from.target),
+                     response.location);
+  const std::string base = scheme + from.host_header + from.target;
   const auto named = parse_url(base);
-  auto to = parse_url(base, location);
+  auto to = parse_url(base, response.location);
   if (!named || !to || (::strcasecmp(to->host.c_str(), named->host.c_str()) != 0 && to->host != from.host))
     return std::nullopt;
   to->host = from.host;
+  to->login = from.login;
   if (to->tls == from.tls && to->port == named->port) to->port = from.port;
   return to;
 }
@@ -91,21 +115,26 @@ class HttpProbe final : public Probe {
     fetch();
   }
 
-  void fetch(bool lenient = false) {
+  // ldirectord judges a body that does not end by what has arrived.
+  std::optional<Outcome> outcome_so_far() override {
+    if (check_.dialect != Dialect::kLdirectord || !response_->has_header) return std::nullopt;
+    Outcome judged = response_->judge();
+    return judged.result.healthy ? std::optional(std::move(judged)) : std::nullopt;
+  }
+
+  void fetch() {
     response_.emplace(context_, url());
-    const bool plain = !lenient && !request_.tls && check_.kind == CheckKind::kHttp &&
-                       SocketAddress::parse(request_.host, 0);
-    fetch_ = (plain ? plain_fetch : curl_fetch)(context_, check_, request_, *response_);
+    const bool direct = check_.kind == CheckKind::kHttp && SocketAddress::parse(request_.host, 0);
+    fetch_ = (direct ? socket_fetch : curl_fetch)(context_, check_, request_, *response_);
     fetch_->run(fetched_);
   }
 
   void on_fetched() {
     Outcome result = *fetch_->outcome();
     fetch_.reset();
-    if (response_->malformed) return fetch(true);
     if (!result.result.healthy) return finish(result);
-    if (check_.http.follow_redirects && response_->status / 100 == 3 && !response_->location.empty()) {
-      if (auto next = redirected(request_, response_->location)) {
+    if (check_.http.follow_redirects) {
+      if (auto next = redirected(request_, *response_, check_.dialect)) {
         if (++redirects_ > kMaxRedirects) return finish(failed("Too many redirects"));
         request_ = *next;
         return fetch();
@@ -137,8 +166,11 @@ HttpResponse::HttpResponse(Context& context, const CheckUrl& url) : url_(url) {
   if (digest_ && EVP_DigestInit_ex(digest_.get(), EVP_md5(), nullptr) != 1) digest_.reset();
 }
 
-void HttpResponse::add_body(std::string_view bytes) {
+void HttpResponse::add_text(std::string_view bytes) {
   if (search_) search_->feed(bytes);
+}
+
+void HttpResponse::add_digested(std::string_view bytes) {
   if (digest_) EVP_DigestUpdate(digest_.get(), bytes.data(), bytes.size());
 }
 
@@ -171,8 +203,8 @@ Result<void> validate_http(const Check& check) {
     if (check.kind == CheckKind::kHttpProxy && !is_absolute_url(url.path))
       return fail(Errc::kInvalidConfig,
                   "An http_proxy check needs an absolute URL as its request, not \"{}\"", url.path);
-    if (url.virtualhost.find_first_of("\r\n") != std::string::npos)
-      return fail(Errc::kInvalidConfig, "The virtual host contains a line break");
+    if ((url.virtualhost + url.path).find_first_of("\r\n") != std::string::npos)
+      return fail(Errc::kInvalidConfig, "The virtual host or the path contains a line break");
     if (url.regex.empty()) continue;
     if (auto pattern = compile_pattern(url.regex, url.regex_options); !pattern) return fail(pattern.error());
   }

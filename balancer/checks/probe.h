@@ -63,6 +63,9 @@ class Probe {
   }
   const std::optional<Outcome>& outcome() const { return outcome_; }
   virtual bool silence_passes() const { return false; }
+  virtual std::optional<Outcome> outcome_so_far() {
+    return std::nullopt;
+  }  // If time runs out now; else it fails.
 
  protected:
   virtual void start() = 0;

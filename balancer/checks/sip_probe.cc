@@ -15,8 +15,10 @@ std::string sip_options(const Check& check, int fd) {
       token);
 }
 
-// Nothing for a provisional response.
-std::optional<Outcome> judge_sip(std::string_view response) {
+// Nothing for a provisional response. ldirectord takes only the first, and only with the usual reason phrase.
+std::optional<Outcome> judge_sip(std::string_view response, Dialect dialect) {
+  if (dialect == Dialect::kLdirectord && !response.starts_with("SIP/2.0 200 OK"))
+    return failed(fmt::format("OPTIONS failed: {}", response));
   if (response.starts_with("SIP/2.0 1")) return std::nullopt;
   if (response.starts_with("SIP/2.0 200")) return passed("SIP status 200");
   return failed(fmt::format("OPTIONS failed: {}", response));
@@ -29,7 +31,7 @@ class SipUdpProbe final : public DatagramProbe {
  private:
   std::string request() override { return sip_options(check_, socket()); }
   void on_reply(std::string_view bytes) override {
-    if (auto judged = judge_sip(bytes)) finish(*judged);
+    if (auto judged = judge_sip(bytes, check_.dialect)) finish(*judged);
   }
 };
 
@@ -42,7 +44,7 @@ class SipTcpProbe final : public StreamProbe {
   void on_data(std::string_view bytes) override {
     input_ += bytes;
     for (std::size_t end = 0; (end = input_.find("\r\n\r\n")) != std::string::npos; input_.erase(0, end + 4))
-      if (auto judged = judge_sip(input_)) return finish(*judged);
+      if (auto judged = judge_sip(input_, check_.dialect)) return finish(*judged);
     if (input_.size() > 64 << 10) finish(failed("The response's header is longer than 64 KiB"));
   }
   std::string input_;

@@ -145,6 +145,7 @@ bool StreamProbe::establish() {
       return false;
     }
     connected_ = true;
+    if (tls_ != nullptr && !prepare_tls(tls_)) return false;
   }
   if (tls_ != nullptr) {
     ERR_clear_error();
@@ -163,7 +164,7 @@ void StreamProbe::wait_for_tls(int result) {
   tls_wants_write_ = error == SSL_ERROR_WANT_WRITE;
   if (error == SSL_ERROR_WANT_READ || tls_wants_write_) return;
   const char* reason = ERR_reason_error_string(ERR_get_error());
-  finish(
+  on_broken(
       failed(fmt::format("TLS failed: {}", reason != nullptr ? reason : "the server closed the connection")));
   ERR_clear_error();
 }
@@ -180,7 +181,7 @@ void StreamProbe::receive() {
     count = ::recv(socket_.get(), buffer.data(), buffer.size(), 0);
   }
   if (count == 0) return on_end();
-  if (count < 0) return errno == EAGAIN ? void() : finish(system_failure(errno));
+  if (count < 0) return errno == EAGAIN ? void() : on_broken(system_failure(errno));
   received_ += static_cast<std::size_t>(count);
   if (received_ > kMaxReplyBytes) return finish(reply_too_long());
   on_data({buffer.data(), static_cast<std::size_t>(count)});

@@ -40,10 +40,12 @@ class StreamProbe : public Probe {
   void flush();                                            // Needed after send() outside the handlers below.
   int socket() const { return socket_.get(); }
 
+  virtual bool prepare_tls(ssl_st* /*tls*/) { return true; }  // False: it has finished the probe.
   virtual void on_connected() {}
   virtual void on_sent() {}
   virtual void on_data(std::string_view bytes) = 0;
   virtual void on_end() { finish(failed("The server closed the connection")); }
+  virtual void on_broken(const Outcome& cause) { finish(cause); }  // A reset, or any end of TLS.
 
  private:
   void on_ready();

@@ -60,6 +60,7 @@ struct DialogueStep {
   std::string command;  // Empty for the greeting.
   std::string_view good_reply;
   std::string_view name;
+  std::string second_try;  // A command for when the first is refused.
 };
 
 std::string imap_string(const std::string& text) {
@@ -69,6 +70,14 @@ std::string imap_string(const std::string& text) {
     quoted += c;
   }
   return quoted + '"';
+}
+
+std::vector<DialogueStep> smtp_dialogue(const Check& check) {
+  const std::string name = check.request.empty() ? full_host_name(local_host_name()) : check.request;
+  if (check.dialect == Dialect::kKeepalived)
+    return {{"", "220", "Greeting"}, {"HELO " + name, "250", "HELO"}, {"QUIT", "", "HELO"}};
+  return {{"", check.dialect == Dialect::kLdirectord ? "2" : "220", "Greeting"},
+          {"EHLO " + name, "2", "HELO", "HELO " + name}};
 }
 
 std::vector<DialogueStep> dialogue_of(const Check& check) {
@@ -84,8 +93,7 @@ std::vector<DialogueStep> dialogue_of(const Check& check) {
               {"USER " + check.login, "+OK", "Login"},
               {"PASS " + check.password, "+OK", "Login"}};
     case CheckKind::kSmtp:
-      return {{"", "220", "Greeting"},
-              {"HELO " + (check.request.empty() ? local_host_name() : check.request), "250", "HELO"}};
+      return smtp_dialogue(check);
     default:
       return {{"", "20", "Greeting"}};
   }
@@ -98,17 +106,20 @@ class DialogueProbe final : public LineProbe {
 
  private:
   bool continues(std::string_view line) const {
+    if (check_.dialect == Dialect::kKeepalived) return false;  // It takes each line for a reply.
     if (check_.kind == CheckKind::kSmtp) return line.size() > 3 && line[3] == '-';
     return check_.kind == CheckKind::kImap && step_ > 0 && line.starts_with("* ");
   }
 
   void on_line(std::string_view line) override {
     if (continues(line)) return;
-    const DialogueStep& step = steps_[step_];
+    DialogueStep& step = steps_[step_];
+    if (!line.starts_with(step.good_reply) && !step.second_try.empty())
+      return send(std::exchange(step.second_try, "") + "\r\n");
     if (!line.starts_with(step.good_reply))
       return finish(failed(fmt::format("{} failed: {}", step.name, line)));
     if (++step_ < steps_.size()) return send(steps_[step_].command + "\r\n");
-    send(check_.kind == CheckKind::kImap ? "b LOGOUT\r\n" : "QUIT\r\n");
+    if (step.command != "QUIT") send(check_.kind == CheckKind::kImap ? "b LOGOUT\r\n" : "QUIT\r\n");
     finish(passed(fmt::format("{} succeeded", step.name)));
   }
 

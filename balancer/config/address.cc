@@ -83,6 +83,18 @@ std::optional<int> prefix_of(const Address& netmask) {
   return ones;
 }
 
+bool contains(const Network& network, const Address& address) {
+  const Address mask = netmask_of(network.address.family, network.prefix);
+  for (std::size_t i = 0; i < mask.size(); ++i) {
+    if (((network.address.bytes[i] ^ address.bytes[i]) & mask.bytes[i]) != 0) return false;
+  }
+  return address.family == network.address.family;
+}
+
+bool is_among(const Endpoint& server, std::span<const Endpoint> patterns) {
+  return std::ranges::any_of(patterns, [&](const Endpoint& pattern) { return covers(pattern, server); });
+}
+
 Address successor(Address address) {
   for (std::size_t i = address.size(); i-- > 0;) {
     if (++address.bytes[i] != 0) break;

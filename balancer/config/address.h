@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 
@@ -53,6 +54,15 @@ std::string to_string(const Network& network);    // 10.0.0.0/24
 Address netmask_of(Family family, int prefix);
 // The number of leading ones, or nothing if other bits are set.
 std::optional<int> prefix_of(const Address& netmask);
+bool contains(const Network& network, const Address& address);
+// Whether `pattern` names `server`. Its port 0 stands for every port.
+inline bool covers(const Endpoint& pattern, const Endpoint& server) {
+  return pattern.address == server.address && (pattern.port == 0 || pattern.port == server.port);
+}
+inline std::string pattern_text(const Endpoint& pattern) {
+  return pattern.port == 0 ? to_string(pattern.address) : to_string(pattern);
+}
+bool is_among(const Endpoint& server, std::span<const Endpoint> patterns);
 // The numerically next address. The highest wraps to zero.
 Address successor(Address address);
 

@@ -37,9 +37,14 @@ enum class CheckKind : std::uint8_t {
   kSmtp,
 };
 
+// Whose verdicts a check gives, where the programs differ: a file's checks give those of the program that it
+// was written for.
+enum class Dialect : std::uint8_t { kOwn, kLdirectord, kKeepalived };
+
 // One request of an HTTP check.
 struct CheckUrl {
-  std::string path;         // "/x", "x" or an absolute URL, which overrides the check's address and port.
+  std::string
+      path;  // "/x", "x" or an absolute URL. Only in ldirectord's dialect does its host replace the address.
   std::string virtualhost;  // The Host header. Empty: the URL's host, or the address.
   std::vector<std::pair<int, int>> status_codes;  // Inclusive ranges. Empty: 200 to 299.
   std::string digest;                             // MD5 of the body, in hexadecimal.
@@ -56,10 +61,9 @@ struct HttpCheck {
   std::vector<CheckUrl> urls;  // All must pass. Empty: "/".
   bool head = false;
   bool version_1_0 = false;
-  bool follow_redirects = false;  // On the same server only. ldirectord follows, keepalived does not.
+  bool follow_redirects = false;  // To other hosts only in ldirectord's dialect.
   bool sni = true;
-  std::string ca_file, certificate_file, key_file,
-      key_password;  // Without a CA, any certificate is accepted.
+  std::string certificate_file, key_file, key_password;  // The client's. The server's is not verified.
 
   auto operator<=>(const HttpCheck&) const = default;
 };
@@ -85,15 +89,22 @@ struct ExternalCheck {
 
 struct FileCheck {
   std::string path;
-  std::int32_t weight = 1;  // Multiplies the file's number. 0: any number but 0 is a failure.
+  // Multiplies the file's number, and the product is added to the server's weight. 0: any number but 0 is a
+  // failure.
+  std::int32_t weight = 1;
   bool reverse = false;
-  bool dynamic = false;  // The product is added to the server's weight.
 
   auto operator<=>(const FileCheck&) const = default;
 };
 
+// Mail servers refuse a greeting with a name that has no domain.
+inline std::string full_host_name(const std::string& name) {
+  return name.find('.') == std::string::npos ? name + ".localdomain" : name;
+}
+
 struct Check {
   CheckKind kind = CheckKind::kOn;
+  Dialect dialect = Dialect::kOwn;
   std::string address;  // Numeric, without brackets. Unused by kExternal and kFile.
   std::uint16_t port = 0;
   bool tls = false;  // https, imaps, pops, ldaps.

@@ -11,6 +11,8 @@ Loaded read_ldirectord(const std::string& path, std::string_view text, const Sys
 Loaded read_keepalived(const std::string& path, std::string_view text, const System& system);
 // Adds to what configfile said, if there is one.
 void read_parameters(const Parameters& parameters, const System& system, Loaded& loaded);
+// Only the parameters drain and evict.
+void read_drains(const Parameters& parameters, Config& config);
 
 // Collects services, and keeps their ids and their servers unique and their number within the limit.
 class ServiceList {

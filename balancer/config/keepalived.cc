@@ -1,6 +1,7 @@
 // keepalived's virtual servers, and the global settings that concern them. Source: keepalived.conf(5).
 #include "balancer/config/front_ends.h"
 #include "balancer/config/keepalived_block.h"
+#include "balancer/config/keepalived_pruner.h"
 
 namespace systole::balancer {
 namespace {
@@ -56,7 +57,7 @@ void add_group_entry(const Statement& entry, std::vector<VirtualTarget>& targets
   for (const Address& address : group_addresses(entry.words[0]))
     targets.push_back({{address, optional_port(entry, 1)}});
   if (targets.size() > kMostServers)
-    refuse("the group has more than {} addresses; make it smaller", kMostServers);
+    refuse_file("the group has more than {} addresses; make it smaller", kMostServers);
 }
 
 Forwarding forwarding_in(const Statement& statement) {
@@ -114,8 +115,8 @@ ConnectionSync sync_in(const Statement& statement) {
 
 class KeepalivedReader {
  public:
-  KeepalivedReader(const StatementTree& tree, const System& system)
-      : root_(tree.root), loaded_{{}, tree.warnings, tree.files}, services_(loaded_) {
+  KeepalivedReader(const Statement& root, Loaded loaded, const System& system)
+      : root_(root), loaded_(std::move(loaded)), services_(loaded_) {
     if (system.has_user("keepalived_script")) context_.script_user.user = "keepalived_script";
   }
 
@@ -145,7 +146,7 @@ class KeepalivedReader {
         "vrrp_script vrrp_sync_group vrrp_track_process track_group garp_group bfd_instance "
         "linkbeat_interfaces "
         "interface_up_down_delays instance use_pid_dir namespace_with_ipsets child_wait_time include_check");
-    root_.warn_of_rest(loaded_.warnings);
+    root_.warn_of_rest(loaded_);
     return std::move(loaded_);
   }
 
@@ -193,11 +194,12 @@ class KeepalivedReader {
 
   void read_ssl(const Statement& statement) {
     Block ssl(statement);
-    context_.tls.ca_file = text_in(ssl.last("ca"));
+    if (const Statement* ca = ssl.last("ca"))
+      warn(*ca, "ca has no effect; as in keepalived, certificates are not verified");
     context_.tls.certificate_file = text_in(ssl.last("certificate"));
     context_.tls.key_file = text_in(ssl.last("key"));
     context_.tls.key_password = text_in(ssl.last("password"));
-    ssl.warn_of_rest(loaded_.warnings);
+    ssl.warn_of_rest(loaded_);
   }
 
   void read_track_file(const Statement& statement) {
@@ -213,7 +215,7 @@ class KeepalivedReader {
           {file.path, has_value ? number_in<std::int64_t>(init, 0, -kLargestInt - 1, kLargestInt) : 0,
            overwrite});
     }
-    block.warn_of_rest(loaded_.warnings);
+    block.warn_of_rest(loaded_);
   }
 
   Command command_in(const Statement* statement) const {
@@ -243,15 +245,16 @@ class KeepalivedReader {
     server.notify_down = command_in(block.last("notify_down"));
     for (const Statement* found : block.all(kCheckerKeywords)) {
       Block checker(*found, &block);
-      server.checks.push_back(at(found->place, [&] {
-        return read_checker(checker, destination.endpoint.address, context_, loaded_.warnings);
-      }));
+      for (Check& check : at(found->place, [&] {
+             return read_checker(checker, destination.endpoint.address, context_, loaded_);
+           }))
+        server.checks.push_back(std::move(check));
       server.starts_down |= flag_in(checker.inherited("alpha"));
       server.log_all_failures |= flag_in(checker.last("log_all_failures"), log_all_failures_);
-      checker.warn_of_rest(loaded_.warnings);
+      checker.warn_of_rest(loaded_);
     }
     block.all(kCheckDefaults);
-    block.warn_of_rest(loaded_.warnings);
+    block.warn_of_rest(loaded_);
     return server;
   }
 
@@ -376,7 +379,7 @@ class KeepalivedReader {
     Block block(settings);
     block.all("real_server");
     const VirtualService common = read_service(block, real_servers);
-    block.warn_of_rest(loaded_.warnings);
+    block.warn_of_rest(loaded_);
     if (common.servers.empty())
       return warn(statement, "the virtual server has no real_server and is ignored");
     const Protocol protocol =
@@ -418,10 +421,27 @@ class KeepalivedReader {
 
 }  // namespace
 
+// keepalived logs a wrong statement, and runs without it.
 Loaded read_keepalived(const std::string& path, std::string_view text, const System& system) {
-  const auto tree = parse_keepalived_tree(path, text, system);
+  constexpr int kMostDifferentMistakes = 20;
+  auto tree = parse_keepalived_tree(path, text, system, Unclosed::kClose);
   if (!tree) throw Refusal{tree.error().message, true};
-  return KeepalivedReader(*tree, system).read();
+  Loaded tolerated{.warnings = tree->warnings, .files = tree->files};
+  for (const Statement& open : tree->unclosed)
+    tolerated.tolerate({open.place, unclosed_text(open)}, "it ends with the file");
+  for (int round = 0;; ++round) {
+    try {
+      return KeepalivedReader(tree->root, tolerated, system).read();
+    } catch (const Refusal& refusal) {
+      if (refusal.fatal || round == kMostDifferentMistakes) throw;
+      const Pruner pruned(tree->root, refusal);
+      if (pruned.places().empty()) throw;
+      for (const std::string& place : pruned.places()) {
+        tolerated.tolerate({place, refusal.message.substr(refusal.place.size() + 2)},
+                           pruned.had_block() ? "the block is ignored" : "the line is ignored");
+      }
+    }
+  }
 }
 
 }  // namespace systole::balancer

@@ -28,14 +28,24 @@ const Statement* Block::inherited(std::string_view keywords) {
   return own != nullptr ? own : outer;
 }
 
-void Block::warn_of_rest(std::vector<std::string>& warnings) const {
+std::vector<Mistake> Block::warn_of_rest(std::vector<std::string>& warnings) const {
   const std::vector<std::string_view> known(known_.begin(), known_.end());
+  std::vector<Mistake> mistakes;
   for (const Statement& child : statement_.block) {
     if (known_.contains(child.words[0])) continue;
+    const std::string advice = suggestion(child.words[0], known);
     warnings.push_back(fmt::format("{}: the keyword {} is not known here and is ignored{}{}", child.place,
                                    shown(child.words[0]), child.block.empty() ? "" : " with its block",
-                                   suggestion(child.words[0], known)));
+                                   advice));
+    if (!advice.empty())
+      mistakes.push_back(
+          {child.place, fmt::format("the keyword {} is not known here{}", shown(child.words[0]), advice)});
   }
+  return mistakes;
+}
+
+void Block::warn_of_rest(Loaded& loaded) const {
+  for (Mistake& mistake : warn_of_rest(loaded.warnings)) loaded.mistakes.push_back(std::move(mistake));
 }
 
 const std::string& argument(const Statement& statement, std::size_t index) {

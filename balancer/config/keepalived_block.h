@@ -4,6 +4,7 @@
 #include <set>
 
 #include "balancer/config/keepalived_tree.h"
+#include "balancer/config/load.h"
 #include "balancer/config/values.h"
 
 namespace systole::balancer {
@@ -18,8 +19,9 @@ class Block {
   std::vector<const Statement*> all(std::string_view keywords);
   const Statement* last(std::string_view keywords);
   const Statement* inherited(std::string_view keywords);
-  // Warns of each keyword that nobody asked for.
-  void warn_of_rest(std::vector<std::string>& warnings) const;
+  // Warns of each keyword that nobody asked for. Returns those that resemble a known one.
+  std::vector<Mistake> warn_of_rest(std::vector<std::string>& warnings) const;
+  void warn_of_rest(Loaded& loaded) const;
 
  private:
   const Statement& statement_;
@@ -33,7 +35,16 @@ const std::string& argument(const Statement& statement, std::size_t index = 1);
 template <typename T, typename Read>
 T read_statement(const Statement* statement, T otherwise, Read reader) {
   if (statement == nullptr) return otherwise;
-  return at(statement->place + ": " + statement->words[0], [&] { return T(reader(*statement)); });
+  return at(statement->place, [&] {
+    try {
+      return T(reader(*statement));
+    } catch (Refusal& refusal) {
+      if (refusal.has_place) throw;
+      refusal.message.insert(0, statement->words[0] + ": ");
+      refusal.words = statement->words;
+      throw;
+    }
+  });
 }
 template <typename T>
 T number_in(const Statement* statement, T otherwise, std::int64_t least, std::int64_t most) {
@@ -54,9 +65,9 @@ struct CheckContext {
 inline constexpr std::string_view kCheckerKeywords =
     "TCP_CHECK HTTP_GET SSL_GET SMTP_CHECK DNS_CHECK MISC_CHECK PING_CHECK UDP_CHECK FILE_CHECK BFD_CHECK";
 
-// Port 0 in the result stands for the real server's.
-Check read_checker(Block& checker, const Address& server, const CheckContext& context,
-                   std::vector<std::string>& warnings);
+// Usually one. Port 0 in the result stands for the real server's.
+std::vector<Check> read_checker(Block& checker, const Address& server, const CheckContext& context,
+                                Loaded& loaded);
 void read_file_weight(const Statement* weight, FileCheck& file);
 
 }  // namespace systole::balancer

@@ -29,11 +29,16 @@ CheckUrl read_url(Block& url) {
   return result;
 }
 
-void read_http(Block& checker, const CheckContext& context, Check& check,
-               std::vector<std::string>& warnings) {
+void read_http(Block& checker, const CheckContext& context, Check& check, Loaded& loaded) {
   check.kind = CheckKind::kHttp;
   check.tls = checker.statement().words[0] == "SSL_GET";
-  if (check.tls) check.http = context.tls;
+  if (check.tls) {
+    check.http = context.tls;
+  } else {
+    loaded.differences.try_emplace(
+        "unlike keepalived, HTTP_GET accepts a good reply after which the server resets the connection",
+        checker.statement().place);
+  }
   check.http.sni = flag_in(checker.last("enable_sni"));
   check.http.version_1_0 = read_statement(checker.last("http_protocol"), true, [](const Statement& found) {
     return read_choice(argument(found), "1.0 1.0c 1.1") < 2;
@@ -42,8 +47,9 @@ void read_http(Block& checker, const CheckContext& context, Check& check,
   for (const Statement* statement : checker.all("url")) {
     Block url(*statement, &checker);
     check.http.urls.push_back(read_url(url));
-    url.warn_of_rest(warnings);
+    url.warn_of_rest(loaded);
   }
+  if (check.http.urls.empty()) refuse("{} has no url; add one", checker.statement().words[0]);
 }
 
 // The bytes of a hexadecimal string, and a mask in which each X is zero.
@@ -95,7 +101,7 @@ FileCheck read_file_check(Block& checker, const CheckContext& context) {
   if (!context.files.contains(name)) refuse("there is no track_file block named {}; add one", shown(name));
   FileCheck file = context.files.at(name);
   read_file_weight(checker.last("weight"), file);
-  file.dynamic = flag_in(checker.last("dynamic"));
+  checker.all("dynamic");  // The manual asks for it, but keepalived always adjusts the weight.
   return file;
 }
 
@@ -133,14 +139,19 @@ void read_timing(Block& checker, Check& check) {
       timer_in(checker.inherited("delay_before_retry"), is_dns ? check.interval : Seconds(is_http ? 3 : 1));
 }
 
-void read_smtp(Block& checker, Check& check, std::vector<std::string>& warnings) {
+// One for each host block.
+std::vector<Check> read_smtp(Block& checker, Check check, Loaded& loaded) {
   check.kind = CheckKind::kSmtp;
   check.request = text_in(checker.last("helo_name"));
-  if (const Statement* statement = checker.last("host")) {
+  std::vector<Check> checks;
+  for (const Statement* statement : checker.all("host")) {
     Block host(*statement);
-    read_connection(host, check);
-    host.warn_of_rest(warnings);
+    Check& one = checks.emplace_back(check);
+    read_connection(host, one);
+    one.timeout = positive_timer_in(host.last("connect_timeout"), one.timeout);
+    host.warn_of_rest(loaded);
   }
+  return checks.empty() ? std::vector{check} : checks;
 }
 
 }  // namespace
@@ -151,16 +162,16 @@ void read_file_weight(const Statement* weight, FileCheck& file) {
   file.reverse = weight->words.back() == "reverse";
 }
 
-Check read_checker(Block& checker, const Address& server, const CheckContext& context,
-                   std::vector<std::string>& warnings) {
+std::vector<Check> read_checker(Block& checker, const Address& server, const CheckContext& context,
+                                Loaded& loaded) {
   const std::string& type = checker.statement().words[0];
-  if (type == "BFD_CHECK") refuse("BFD_CHECK is not supported; use PING_CHECK or TCP_CHECK");
-  Check check;
+  if (type == "BFD_CHECK") refuse_file("BFD_CHECK is not supported; use PING_CHECK or TCP_CHECK");
+  Check check{.dialect = Dialect::kKeepalived};
   if (type == "FILE_CHECK") {
     check.kind = CheckKind::kFile;
     check.file = read_file_check(checker, context);
     check.interval = Seconds(1);
-    return check;
+    return {check};
   }
   if (type == "MISC_CHECK") {
     check.kind = CheckKind::kExternal;
@@ -170,8 +181,7 @@ Check read_checker(Block& checker, const Address& server, const CheckContext& co
     check.address = to_string(server);
     read_connection(checker, check);
   }
-  if (type == "HTTP_GET" || type == "SSL_GET") read_http(checker, context, check, warnings);
-  if (type == "SMTP_CHECK") read_smtp(checker, check, warnings);
+  if (type == "HTTP_GET" || type == "SSL_GET") read_http(checker, context, check, loaded);
   if (type == "UDP_CHECK") {
     check.kind = CheckKind::kUdp;
     check.datagram = read_udp(checker);
@@ -185,7 +195,7 @@ Check read_checker(Block& checker, const Address& server, const CheckContext& co
     });
   }
   read_timing(checker, check);
-  return check;
+  return type == "SMTP_CHECK" ? read_smtp(checker, check, loaded) : std::vector{check};
 }
 
 }  // namespace systole::balancer

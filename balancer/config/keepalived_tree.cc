@@ -69,11 +69,13 @@ class TreeBuilder {
     open_.emplace_back();
   }
 
-  StatementTree build(const std::string& path, std::string_view text) {
+  StatementTree build(const std::string& path, std::string_view text, Unclosed unclosed) {
     add_file(path, text);
-    if (open_.size() > 1) {
-      at(open_.back().place,
-         [&] { refuse("the block of {} is not closed; add }}", shown(open_.back().words[0])); });
+    while (open_.size() > 1) {
+      const Statement head{open_.back().words, {}, open_.back().place};
+      if (unclosed == Unclosed::kRefuse) at(head.place, [&] { refuse("{}", unclosed_text(head)); });
+      tree_.unclosed.push_back(head);
+      close_block(head.place);
     }
     tree_.root = std::move(open_[0]);
     return std::move(tree_);
@@ -295,10 +297,14 @@ class TreeBuilder {
 
 }  // namespace
 
+std::string unclosed_text(const Statement& head) {
+  return fmt::format("the block of {} is not closed; add }}", shown(head.words[0]));
+}
+
 Result<StatementTree> parse_keepalived_tree(const std::string& path, std::string_view text,
-                                            const System& system) {
+                                            const System& system, Unclosed unclosed) {
   try {
-    return TreeBuilder(system).build(path, text);
+    return TreeBuilder(system).build(path, text, unclosed);
   } catch (const Refusal& refusal) {
     return fail(Errc::kInvalidConfig, "{}", refusal.message);
   }

@@ -22,10 +22,15 @@ struct StatementTree {
   std::vector<std::string> warnings;
   std::vector<std::string> files;
   std::map<std::string, std::string> conditions;  // The ids of @ID and @^ID, each with its first place.
+  std::vector<Statement> unclosed;                // With Unclosed::kClose: the heads of those blocks.
 };
+
+// What becomes of a block that is open at the end of the file.
+enum class Unclosed { kRefuse, kClose };
+std::string unclosed_text(const Statement& head);
 
 // `text` is the content of `path`. Fails with kInvalidConfig.
 Result<StatementTree> parse_keepalived_tree(const std::string& path, std::string_view text,
-                                            const System& system);
+                                            const System& system, Unclosed unclosed = Unclosed::kRefuse);
 
 }  // namespace systole::balancer

@@ -30,6 +30,11 @@ char take_escape(std::string_view& rest) {
   return index == std::string_view::npos ? letter : "\a\b\033\f\n\r\t\v"[index];
 }
 
+// A quote inside a word that nothing closes is an ordinary character, as in a password.
+bool opens_quote(std::string_view rest, bool in_word) {
+  return (rest[0] == '"' || rest[0] == '\'') && (!in_word || rest.find(rest[0], 1) != std::string_view::npos);
+}
+
 // Takes a quoted string off `rest`, and appends its content to `word`.
 void take_quoted(std::string_view& rest, std::string& word) {
   const char quote = rest[0];
@@ -54,7 +59,7 @@ LineWord take_line_word(std::string_view& rest) {
   bool inner = false;
   while (!rest.empty() && rest[0] != ' ' && rest[0] != '\t') {
     const char letter = rest[0];
-    if (letter == '"' || letter == '\'') {
+    if (opens_quote(rest, !word.text.empty())) {
       take_quoted(rest, word.text);
       continue;
     }
@@ -76,7 +81,7 @@ std::string_view without_keepalived_comment(std::string_view line) {
     if (quote != 0) {
       if (letter == '\\') ++i;
       if (letter == quote) quote = 0;
-    } else if (letter == '"' || letter == '\'') {
+    } else if (opens_quote(line.substr(i), i > 0 && line[i - 1] != ' ' && line[i - 1] != '\t')) {
       quote = letter;
     } else if (letter == '#' || letter == '!') {
       return trimmed(line.substr(0, i));

@@ -43,13 +43,34 @@ class Settings {
   const Section& global_;
 };
 
-const char* service_of_port(std::uint16_t port) {
-  static const std::map<int, const char*> kServices{
-      {21, "ftp"},          {25, "smtp"},    {53, "dns"},   {80, "http"},     {110, "pop"},
-      {119, "nntp"},        {143, "imap"},   {389, "ldap"}, {443, "https"},   {587, "submission"},
-      {636, "ldaps"},       {993, "imaps"},  {995, "pops"}, {1521, "oracle"}, {1812, "radius"},
-      {3128, "http_proxy"}, {3306, "mysql"}, {5060, "sip"}, {5432, "pgsql"}};
-  return kServices.contains(port) ? kServices.at(port) : "none";
+constexpr auto kUsualPorts = std::to_array<std::pair<std::uint16_t, std::string_view>>({{21, "ftp"},
+                                                                                        {25, "smtp"},
+                                                                                        {53, "dns"},
+                                                                                        {80, "http"},
+                                                                                        {110, "pop"},
+                                                                                        {119, "nntp"},
+                                                                                        {143, "imap"},
+                                                                                        {389, "ldap"},
+                                                                                        {443, "https"},
+                                                                                        {587, "submission"},
+                                                                                        {636, "ldaps"},
+                                                                                        {993, "imaps"},
+                                                                                        {995, "pops"},
+                                                                                        {1521, "oracle"},
+                                                                                        {1812, "radius"},
+                                                                                        {3128, "http_proxy"},
+                                                                                        {3306, "mysql"},
+                                                                                        {5060, "sip"},
+                                                                                        {5432, "pgsql"}});
+
+std::string_view service_of_port(std::uint16_t port) {
+  const auto found = std::ranges::find(kUsualPorts, port, [](const auto& entry) { return entry.first; });
+  return found != kUsualPorts.end() ? found->second : "none";
+}
+
+std::uint16_t port_of_service(std::string_view service) {
+  const auto found = std::ranges::find(kUsualPorts, service, [](const auto& entry) { return entry.second; });
+  return found != kUsualPorts.end() ? found->first : std::uint16_t{0};
 }
 
 Method read_ldirectord_method(std::string_view word) {
@@ -129,7 +150,7 @@ class SectionReader {
       : section_(section),
         settings_(section, global),
         system_(system),
-        warnings_(loaded.warnings),
+        loaded_(loaded),
         family_(section.head.name == "virtual6" ? Family::kIpv6 : Family::kIpv4) {}
 
   VirtualService read() {
@@ -150,10 +171,30 @@ class SectionReader {
   }
 
  private:
-  void warn(std::string_view directive, std::string_view message) {
+  const std::string& place_of(std::string_view directive) const {
     const Directive* found = settings_.find(directive);
-    warnings_.push_back(
-        fmt::format("{}: {}", found != nullptr ? found->place : section_.head.place, message));
+    return found != nullptr ? found->place : section_.head.place;
+  }
+
+  void warn(std::string_view directive, std::string_view message) {
+    loaded_.warnings.push_back(fmt::format("{}: {}", place_of(directive), message));
+  }
+
+  void note_difference(std::string_view message) {
+    loaded_.differences.try_emplace(fmt::format("unlike the original ldirectord, this one {}", message),
+                                    section_.head.place);
+  }
+
+  // For what ldirectord leaves to ipvsadm, which then refuses this one service.
+  template <typename T, typename Read>
+  T read_or_tolerate(std::string_view name, T otherwise, Read reader) {
+    try {
+      return settings_.read(name, otherwise, reader);
+    } catch (const Refusal& refusal) {
+      loaded_.tolerate({place_of(name), refusal.message.substr(place_of(name).size() + 2)},
+                       "the line is ignored");
+      return otherwise;
+    }
   }
 
   Endpoint read_endpoint(std::string_view text) const {
@@ -186,7 +227,10 @@ class SectionReader {
   void read_options() {
     ServiceOptions& options = service_.options;
     const ServiceId& id = service_.id;
-    options.scheduler = settings_.read("scheduler", std::string("wrr"), read_scheduler);
+    options.scheduler = read_or_tolerate("scheduler", std::string("wrr"), read_scheduler);
+    options.scheduler_flags = read_or_tolerate("schedflags", 0U, [&](std::string_view value) {
+      return read_scheduler_flags(value, options.scheduler);
+    });
     options.persistence = static_cast<std::uint32_t>(settings_.number("persistent", 0, 0));
     options.netmask = settings_.read("netmask", std::optional<Address>(),
                                      [&](std::string_view value) { return read_netmask(value, family_); });
@@ -213,8 +257,9 @@ class SectionReader {
       connects_between_ = read_number<std::uint32_t>(value, 0, 1'000'000);
       return std::string("negotiate");
     });
-    negotiation_ = settings_.read("service", check_of_service(service_of_port(service_.id.endpoint.port)),
-                                  check_of_service);
+    const std::string usual(service_of_port(service_.id.endpoint.port));
+    negotiation_ = settings_.read("service", check_of_service(usual), check_of_service);
+    check_service_ = lower_case(settings_.text("service", usual.c_str()));
     if (check_type_ == "negotiate" && negotiation_.kind == CheckKind::kOn &&
         settings_.find("service") == nullptr && connects_between_ == 0) {
       warn("checktype",
@@ -232,8 +277,12 @@ class SectionReader {
     Check check = negotiation_;
     if (check.kind == CheckKind::kOn)
       return connects_between_ > 0 ? Check{.kind = CheckKind::kConnect} : check;
-    set_exchange(check, exchange.empty() ? settings_.text("request") : exchange[0],
-                 exchange.empty() ? settings_.text("receive") : exchange[1], settings_.text("virtualhost"));
+    std::string request = exchange.empty() ? settings_.text("request") : exchange[0];
+    // Only a real= line can name another place. A URL in the section is asked for as a path.
+    if (exchange.empty() && check.kind == CheckKind::kHttp && !request.starts_with('/'))
+      request.insert(0, "/");
+    set_exchange(check, request, exchange.empty() ? settings_.text("receive") : exchange[1],
+                 settings_.text("virtualhost"));
     check.http.head = settings_.read(
         "httpmethod", false, [](std::string_view value) { return read_choice(value, "get head") == 1; });
     check.login = settings_.text("login");
@@ -244,21 +293,24 @@ class SectionReader {
     return check;
   }
 
-  Check make_check(const Endpoint& target, const std::vector<std::string>& exchange) const {
+  Check make_check(const Endpoint& server, std::uint16_t port,
+                   const std::vector<std::string>& exchange) const {
     Check check;
     if (check_type_ == "negotiate") {
       check = negotiation(exchange);
     } else if (check_type_.starts_with("external")) {
       auto command = settings_.read("checkcommand", std::vector<std::string>{"/bin/true"}, command_words);
       if (check_type_ == "external-perl") command.insert(command.begin(), "perl");
-      check = external_check(std::move(command), service_.id, target);
+      check = external_check(std::move(command), service_.id, server);
     } else {
       check.kind = std::array{CheckKind::kOn, CheckKind::kOff, CheckKind::kConnect, CheckKind::kPing}.at(
           read_choice(check_type_, "on off connect ping"));
     }
-    check.address = to_string(target.address);
-    check.port = check.kind == CheckKind::kPing ? 0 : target.port;
-    check.udp = service_.id.protocol == Protocol::kUdp;
+    check.dialect = Dialect::kLdirectord;
+    check.address = to_string(server.address);
+    check.port = check.kind == CheckKind::kPing ? 0 : port;
+    check.udp = service_.id.protocol == Protocol::kUdp ||
+                (check.kind == CheckKind::kDns && service_.id.protocol == Protocol::kMark);
     check.interval = Seconds(settings_.number("checkinterval", 10, 1));
     check.connect_timeout = timeout("checktimeout", "negotiatetimeout", 5);
     const bool negotiates = check_type_ == "negotiate" && check.kind != CheckKind::kConnect;
@@ -270,6 +322,29 @@ class SectionReader {
     return check;
   }
 
+  void advise(const Check& check, bool has_port, const Directive& real) {
+    const bool pings = check.kind == CheckKind::kPing || (check.kind == CheckKind::kConnect && check.udp);
+    const bool uses_port = !pings && check.kind != CheckKind::kOn && check.kind != CheckKind::kOff &&
+                           check.kind != CheckKind::kExternal;
+    const std::uint16_t virtual_port = service_.id.endpoint.port;
+    if (uses_port && check.port == 0) {
+      loaded_.warnings.push_back(real.place +
+                                 ": the check has no port, so it always fails; add one, or checkport");
+    } else if (uses_port && !has_port && port_of_service(check_service_) == 0) {
+      note_difference("checks a real server without a port on the virtual port; the original takes it out");
+    } else if (uses_port && !has_port && virtual_port != 0 && check.port != virtual_port) {
+      loaded_.warnings.push_back(
+          fmt::format("{}: the server has no port, so it is checked on {}, the usual port of {}; add a port",
+                      real.place, check.port, check_service_));
+    }
+    if (check.tls && check.kind != CheckKind::kLdap)
+      note_difference(
+          "accepts any certificate; on Debian the original takes a server out whose certificate it cannot "
+          "verify");
+    if (check.kind == CheckKind::kDns && check.receive.empty())
+      note_difference("accepts any answer if there is no receive; the original accepts none");
+  }
+
   void read_real(const Directive& real) {
     const std::size_t blank = std::min(real.value.find_first_of(" \t"), real.value.size());
     const std::string where = real.value.substr(0, blank);
@@ -278,9 +353,12 @@ class SectionReader {
     const Endpoint last = read_endpoint(arrow == std::string::npos ? where : where.substr(arrow + 2));
     const Address first =
         arrow == std::string::npos ? last.address : read_host(where.substr(0, arrow), family_, system_);
-    const std::uint16_t check_port =
-        settings_.read("checkport", last.port != 0 ? last.port : service_.id.endpoint.port,
-                       [&](std::string_view value) { return read_port(value, system_); });
+    const std::uint16_t given_port = settings_.read(
+        "checkport", last.port, [&](std::string_view value) { return read_port(value, system_); });
+    const std::uint16_t usual_port = port_of_service(check_service_);
+    const std::uint16_t check_port = given_port != 0   ? given_port
+                                     : usual_port != 0 ? usual_port
+                                                       : service_.id.endpoint.port;
     for (const Address& address : address_range(first, last.address)) {
       RealServer server{.destination = options.destination, .origin = real.place};
       server.destination.endpoint = {address, last.port};
@@ -289,10 +367,11 @@ class SectionReader {
       if (server.destination.forwarding.method == Method::kNat) server.destination.endpoint.port = last.port;
       if (arrow == std::string::npos && !parse_endpoint(split_port(where).host))
         server.name = split_port(where).host;
-      Check check = make_check({address, check_port}, options.exchange);
+      Check check = make_check({address, last.port}, check_port, options.exchange);
+      if (address == first) advise(check, given_port != 0, real);
       if (check.kind != CheckKind::kOn) server.checks.push_back(std::move(check));
       server.failure_count = settings_.number("failurecount", 1, 1);
-      server.quiescent = settings_.boolean("quiescent", true);
+      server.quiescent = settings_.boolean("quiescent", false);
       add_server(service_, std::move(server));
     }
   }
@@ -303,7 +382,7 @@ class SectionReader {
     service_.fallback = settings_.read(name, std::optional<Fallback>(), [&](std::string_view value) {
       const std::vector<std::string> words = split(value);
       if (words.empty() || words.size() > 3) refuse("write ADDRESS[:PORT] [gate|masq|ipip]");
-      Fallback fallback{{.endpoint = read_endpoint(words[0])}, settings_.boolean("quiescent", true)};
+      Fallback fallback{{.endpoint = read_endpoint(words[0])}, settings_.boolean("quiescent", false)};
       if (words.size() > 1) fallback.destination.forwarding.method = read_ldirectord_method(words[1]);
       if (words.size() > 2) fallback.destination.weight = read_number<std::int32_t>(words[2], 1, kLargestInt);
       fit_to_service(fallback.destination, service_.id);
@@ -314,10 +393,10 @@ class SectionReader {
   const Section& section_;
   Settings settings_;
   const System& system_;
-  std::vector<std::string>& warnings_;
+  Loaded& loaded_;
   Family family_;
   VirtualService service_;
-  std::string check_type_;
+  std::string check_type_, check_service_;
   std::uint32_t connects_between_ = 0;
   Check negotiation_;
 };
@@ -338,6 +417,7 @@ void read_ldirectord_globals(const Section& global, Config& config) {
 Loaded read_ldirectord(const std::string& path, std::string_view text, const System& system) {
   const Sections sections = split_sections(path, text);
   Loaded loaded{.files = {path}};
+  for (const Mistake& mistake : sections.mistakes) loaded.tolerate(mistake, "the original accepts it too");
   read_ldirectord_globals(sections.global, loaded.config);
   ServiceList services(loaded);
   for (const Section& section : sections.virtuals) {

@@ -6,6 +6,8 @@
 #include <string_view>
 #include <vector>
 
+#include "balancer/config/load.h"
+
 namespace systole::balancer {
 
 struct Directive {
@@ -23,6 +25,7 @@ struct Section {
 struct Sections {
   Section global;
   std::vector<Section> virtuals;
+  std::vector<Mistake> mistakes;  // Text beside a value, which ldirectord passes over.
 };
 
 // Throws Refusal.

@@ -8,10 +8,47 @@ namespace systole::balancer {
 namespace {
 
 void require_server_limit(std::size_t servers) {
-  if (servers > kMostServers) refuse("more than {} real servers; split the configuration", kMostServers);
+  if (servers > kMostServers) refuse_file("more than {} real servers; split the configuration", kMostServers);
+}
+
+bool is_loopback(const Address& address) {
+  return address.family == Family::kIpv4 ? address.bytes[0] == 127 : address == parse_address("::1");
+}
+
+// The kernel drops a packet from another host rather than translate it to a loopback address.
+void deliver_fallback_locally(VirtualService& service, std::vector<std::string>& warnings) {
+  if (!service.fallback) return;
+  Destination& fallback = service.fallback->destination;
+  const Method method = fallback.forwarding.method;
+  if (!is_loopback(fallback.endpoint.address) || (method != Method::kNat && method != Method::kFullNat))
+    return;
+  if (fallback.endpoint.port == service.id.endpoint.port || fallback.endpoint.port == 0) {
+    fallback.forwarding = {};
+    return;
+  }
+  warnings.push_back(
+      fmt::format("the fallback {} of {} gets no client, because NAT cannot reach a loopback address; use "
+                  "the service's own "
+                  "port, or another address of the director",
+                  to_string(fallback.endpoint), to_string(service.id)));
 }
 
 }  // namespace
+
+void Loaded::tolerate(Mistake mistake, std::string_view consequence) {
+  warnings.push_back(fmt::format("{}: {} ({})", mistake.place, mistake.text, consequence));
+  mistakes.push_back(std::move(mistake));
+}
+
+Result<void> without_new_mistakes(const Loaded& running, const Loaded& next) {
+  std::set<std::string_view> known;
+  for (const Mistake& mistake : running.mistakes) known.insert(mistake.text);
+  for (const Mistake& mistake : next.mistakes) {
+    if (!known.contains(mistake.text))
+      return fail(Errc::kInvalidConfig, "{}: {}", mistake.place, mistake.text);
+  }
+  return {};
+}
 
 void add_server(VirtualService& service, RealServer server) {
   require_server_limit(service.servers.size() + 1);
@@ -32,6 +69,7 @@ void ServiceList::add(VirtualService service) {
     }
   }
   service.servers = std::move(unique);
+  deliver_fallback_locally(service, loaded_.warnings);
   require_server_limit(servers_ += std::max<std::size_t>(service.servers.size(), 1));
   loaded_.config.services.push_back(std::move(service));
 }
@@ -64,6 +102,15 @@ Result<Loaded> load_file(const std::string& path, const System& system) {
   } catch (const Refusal& refusal) {
     return fail(Errc::kInvalidConfig, "{}", refusal.message);
   }
+}
+
+Result<Config> with_drains(Config config, const Parameters& parameters) {
+  try {
+    read_drains(parameters, config);
+  } catch (const Refusal& refusal) {
+    return fail(Errc::kInvalidArgument, "{}", refusal.message);
+  }
+  return config;
 }
 
 Result<Loaded> load_parameters(const Parameters& parameters, const System& system) {

@@ -9,6 +9,7 @@ namespace {
 
 using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::Pair;
 
 class Load : public testing::Test {
  protected:
@@ -83,16 +84,84 @@ TEST_F(Load, ErrorsNameFileLineAndRemedy) {
               HasSubstr(":2: real belongs to a virtual section; indent"));
   EXPECT_THAT(table("virtual=10.0.0.1:80\n\treal=10.0.0.2->10.9.0.0 gate"), HasSubstr(":2: the range"));
   EXPECT_THAT(table("virtual=1\nvirtual=1"), HasSubstr(":2: fwm 1 is defined twice"));
-  EXPECT_THAT(table("\nvirtual_server 10.0.0.1 80 {\n"),
-              HasSubstr(":2: the block of \"virtual_server\" is not closed"));
-  EXPECT_THAT(table("virtual_server 10.0.0.1 80 {\nreal_server 10.0.0.2 {\nweight x\n}\n}"),
-              HasSubstr(":3: weight: invalid number"));
+  EXPECT_THAT(table("virtual_server 10.0.0.1 80 {\nreal_server 10.0.0.2 {\nBFD_CHECK {\n}\n}\n}"),
+              HasSubstr(":3: BFD_CHECK is not supported"));
   EXPECT_THAT(table("\n"), HasSubstr(":1: the file is empty"));
   EXPECT_THAT(table("include lb"), HasSubstr(":1: /etc/lb includes itself"));
   EXPECT_THAT(table("$A=x ${A}\n$A"), HasSubstr(":2: variables and loops nest"));
   EXPECT_THAT(table("~SEQ(A, 2000000000) x"), HasSubstr(":1: ~SEQ has more"));
   EXPECT_THAT(file("virtaul_server 10.0.0.1 80 {\n}").value().warnings,
               ElementsAre(HasSubstr("did you mean virtual_server?")));
+}
+
+TEST_F(Load, KeepalivedRunsWithoutAWrongStatement) {
+  const auto loaded = file(
+      "vrrp_instance a {\nauth_pass it's # a comment\n}\nvirtual_server 10.0.0.1 80 {\nprotocol TCP\nquorum "
+      "0\nweight 3\n"
+      "lb_algo loadbalance\nreal_server 10.0.0.2 {\nweight x\n}\nreal_server web {\nweight 2\n}\n"
+      "real_server 10.0.0.3 {\nweight x\nHTTP_GET {\nretry 1\n}\n}\n");
+  EXPECT_EQ(outcome(loaded),
+            "-A -t 10.0.0.1:80 -s wlc\n-a -t 10.0.0.1:80 -r 10.0.0.2:80 -m -w 3\n-a -t 10.0.0.1:80 -r "
+            "10.0.0.3:80 -m -w 3\n");
+  EXPECT_EQ(loaded->config.services.at(0).quorum, 1);
+  EXPECT_THAT(loaded->warnings,
+              ElementsAre(HasSubstr(":4: the block of \"virtual_server\" is not closed"),
+                          HasSubstr(":8: lb_algo: invalid"), HasSubstr(":10: weight: invalid number"),
+                          HasSubstr(":16: weight: invalid number"), HasSubstr(":12: invalid address"),
+                          HasSubstr(":17: HTTP_GET has no url"), HasSubstr(":6: quorum: invalid number"),
+                          HasSubstr(":1: vrrp_instance is ignored")));
+}
+
+TEST_F(Load, LdirectordPassesOverTextBesideAValue) {
+  const auto loaded = file(
+      "supervised\nchecktimeout=3s\nvirtual=10.0.0.1:80 web\n\treal=10.0.0.2 gate\n\tscheduler=sh x\n"
+      "\tschedflags=sh-fallback,sh-port\n\trequest=\"a\" b\n\tpersistent=60s\nvirtual=2\n\tscheduler=best\n");
+  EXPECT_EQ(outcome(loaded),
+            "-A -t 10.0.0.1:80 -s sh -p 60 -b sh-fallback,sh-port\n-a -t 10.0.0.1:80 -r 10.0.0.2:80 -g -w "
+            "1\n-A -f 2 -s wrr\n");
+  const Check& check = loaded->config.services.at(0).servers.at(0).checks.at(0);
+  EXPECT_TRUE(loaded->config.supervised);
+  EXPECT_EQ(check.timeout, Seconds(3));
+  EXPECT_EQ(check.http.urls.at(0).path, "/a");
+  EXPECT_EQ(loaded->mistakes.size(), 6U);
+}
+
+TEST_F(Load, AReloadMayKeepAMistakeButNotBringOne) {
+  const auto with = [&](std::string_view lines) {
+    return file(fmt::format("virtual_server 10.0.0.1 80 {{\n{}real_server 10.0.0.2\n}}", lines)).value();
+  };
+  const Loaded running = with("quorum 0\n");
+  EXPECT_TRUE(without_new_mistakes(running, with("lb_kind DR\nquorum 0\nfuture_keyword\n")));
+  EXPECT_THAT(without_new_mistakes(running, with("lb_kind DRR\n")).error().message,
+              HasSubstr(":2: lb_kind: invalid"));
+  EXPECT_THAT(without_new_mistakes(running, with("lb_knid DR\n")).error().message,
+              HasSubstr("did you mean lb_kind?"));
+}
+
+// As ldirectord 4.12 does.
+TEST_F(Load, LdirectordChecksAServerWithoutAPortOnTheUsualOne) {
+  for (const char* head : {"1", "10.0.0.1:8081", "10.0.0.1:0\n\tpersistent=5"})
+    EXPECT_EQ(
+        first_server(fmt::format("virtual={}\n\treal=10.0.0.2 gate\n\tservice=http", head)).checks.at(0).port,
+        80);
+  EXPECT_THAT(file("virtual=1\n\treal=10.0.0.2 gate\n\tchecktype=connect")->warnings,
+              ElementsAre(HasSubstr("has no port")));
+  EXPECT_THAT(file("virtual=10.0.0.1:81\n\treal=10.0.0.2 gate\n\tchecktype=connect")->differences,
+              ElementsAre(Pair(HasSubstr("on the virtual port"), "/etc/lb:1")));
+  EXPECT_THAT(file("virtual=10.0.0.1:443\n\treal=10.0.0.2 gate")->differences,
+              ElementsAre(Pair(HasSubstr("any certificate"), "/etc/lb:1")));
+}
+
+TEST_F(Load, ALoopbackFallbackIsDeliveredDirectly) {
+  Parameters nat{{"ip", "10.0.0.1"},
+                 {"port", "80"},
+                 {"method", "nat"},
+                 {"real_servers", "10.0.0.2"},
+                 {"fallback", "127.0.0.1"}};
+  EXPECT_EQ(load_parameters(nat, system)->config.services.at(0).fallback->destination.forwarding.method,
+            Method::kDirect);
+  nat["fallback"] = "127.0.0.1:8080";
+  EXPECT_THAT(load_parameters(nat, system)->warnings, ElementsAre(HasSubstr("gets no client")));
 }
 
 TEST_F(Load, KeepalivedTemplatesGroupsAndIncludes) {
@@ -148,6 +217,8 @@ TEST_F(Load, ResourceParameters) {
       {{"fwmark", "8"}, {"ip", "10.0.0.1"}, {"port", "80 90-99"}, {"real_servers", "10.0.0.2"}}, system);
   EXPECT_EQ(marked.value().config.services.at(0).mark_rules.at(1),
             (MarkRule{*parse_network("10.0.0.1"), Protocol::kTcp, 90, 99}));
+  const Check& check = marked->config.services.at(0).servers.at(0).checks.at(0);
+  EXPECT_TRUE(check.kind == CheckKind::kConnect && check.port == 80);
   EXPECT_THAT(resource({{"ip", "10.0.0.1"}, {"port", "80"}, {"real_servers", "10.0.0.2:81"}}),
               HasSubstr("cannot map port"));
   EXPECT_THAT(

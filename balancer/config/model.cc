@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace systole::balancer {
 namespace {
 
@@ -74,6 +76,15 @@ std::string to_string(const ServiceId& id) {
   return fmt::format("fwm {}{}", id.mark, id.family() == Family::kIpv6 ? " (IPv6)" : "");
 }
 
+void pass_over_idle_servers(TableService& service) {
+  const auto is_idle = [](const auto& entry) { return entry.second.weight == 0; };
+  if (std::ranges::none_of(service.destinations, is_idle)) return;
+  ServiceOptions& options = service.options;
+  if (options.scheduler == "sh" || options.scheduler == "mh") options.scheduler_flags |= kSchedulerFlag1;
+  // dh has no such flag. lblc also keeps each destination address on one server.
+  if (options.scheduler == "dh") options.scheduler = "lblc";
+}
+
 TableContents healthy_table(const Config& config) {
   TableContents table;
   for (const VirtualService& service : config.services) {
@@ -81,6 +92,7 @@ TableContents healthy_table(const Config& config) {
     entry.options = service.options;
     for (const RealServer& server : service.servers)
       entry.destinations[server.destination.endpoint] = server.destination;
+    pass_over_idle_servers(entry);
   }
   return table;
 }

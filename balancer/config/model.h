@@ -207,6 +207,9 @@ struct Config {
   std::optional<ConnectionSync> sync;
   std::map<std::string, std::string> sysctls;  // Asked for by the user: "net.ipv4.vs.sloppy_tcp" to "1".
   std::vector<Endpoint> drained;               // These get weight 0. Port 0 means every port.
+  std::vector<Endpoint> evicted;               // Likewise, and their persistent clients go elsewhere.
+  // Persistent clients leave every server of weight 0 on this host. The director sets it while it has to.
+  bool expires_templates = false;
 
   std::string log;  // A file if it starts with "/", else a syslog facility. Empty: the program's default.
   bool supervised = false;
@@ -225,6 +228,9 @@ const char* to_string(Method method);      // dr, nat, tun, fullnat
 // "tcp 10.0.0.1:80", "fwm 8", "fwm 8 (IPv6)"
 std::string to_string(const ServiceId& id);
 
+// The kernel's hashing schedulers refuse the clients that they assign to a server of weight 0. If `service`
+// has such a server, this gives it options that pass the server over.
+void pass_over_idle_servers(TableService& service);
 // The table with every real server healthy.
 TableContents healthy_table(const Config& config);
 // As `ipvsadm -Sn` prints it.

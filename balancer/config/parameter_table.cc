@@ -43,7 +43,8 @@ constexpr std::array kParameters = std::to_array<Parameter>({
     {"quiescent", "boolean", "false", "Keep failed servers with weight 0",
      "If true, a failed server keeps its open connections. If false, it is removed and they are ended."},
     {"fallback", "string", "", "Fallback server",
-     "Serves while no real server does. Written like an entry of real_servers."},
+     "Serves while no real server does. Written like an entry of real_servers. 127.0.0.1 is the director "
+     "itself."},
     {"fullnat_source", "string", "", "Source address for full NAT",
      "The address that real servers see. By default, that of the outgoing interface."},
     {"check", "string", "", "Health check",
@@ -51,7 +52,8 @@ constexpr std::array kParameters = std::to_array<Parameter>({
      "nntp, "
      "pgsql, pop, pops, radius, simpletcp, sip or smtp. The default is connect for a TCP port, otherwise "
      "ping."},
-    {"check_port", "string", "", "Port to check", "By default, the real server's port."},
+    {"check_port", "string", "", "Port to check",
+     "By default, the real server's port; with fwmark, the first of port."},
     {"check_interval", "string", "5s", "Check interval", "The time between two checks of a server."},
     {"check_timeout", "string", "5s", "Check timeout", "A check that takes longer fails."},
     {"check_failures", "integer", "1", "Failures that take a server out",
@@ -76,8 +78,17 @@ constexpr std::array kParameters = std::to_array<Parameter>({
      "An ldirectord.cf or keepalived.conf that defines the virtual services, instead of ip and real_servers.",
      kWithFile},
     {"drain", "string", "", "Drained servers",
-     "These get weight 0: a list of ADDRESS or ADDRESS:PORT. `crm lvs drain` and `undrain` edit it.",
+     "These get weight 0, and keep their connections and persistent clients: a list of ADDRESS or "
+     "ADDRESS:PORT. "
+     "`crm lvs drain` and `undrain` edit it.",
      kWithFile},
+    {"evict", "string", "", "Drained servers that lose their persistent clients",
+     "Like drain, but the next connection of a persistent client goes to another server. `crm lvs drain "
+     "--now` and "
+     "`undrain` edit it.",
+     kWithFile},
+    {"revision", "string", "", "Revision of the configuration file",
+     "Any change of it makes every director read configfile again. `crm lvs reload` edits it.", kWithFile},
     {"panic_threshold", "integer", "0", "Panic threshold",
      "While fewer than this percentage of a service's servers are healthy, failed checks take no server out. "
      "0 turns this off.",

@@ -6,6 +6,8 @@
 
 namespace systole::balancer {
 
+inline constexpr const char* kDefaultConfigFile = "/etc/ha.d/ldirectord.cf";
+
 // None is required, and a running director takes a change of any of them by reload.
 struct Parameter {
   std::string_view name;

@@ -129,7 +129,6 @@ class ParameterReader {
   }
 
   void read_common(Config& config) const {
-    config.drained = read("drain", read_drained);
     config.sysctls = read("sysctls", read_sysctls);
     if (given("tcp_timeout")) config.timeouts.tcp = read("tcp_timeout", read_whole_seconds);
     if (given("tcpfin_timeout")) config.timeouts.tcp_fin = read("tcpfin_timeout", read_whole_seconds);
@@ -236,14 +235,9 @@ class ParameterReader {
     ServiceOptions& options = service_.options;
     const ServiceId& id = service_.id;
     options.scheduler = read("scheduler", read_scheduler);
-    for (const std::string& flag : list_items(text("scheduler_flags"))) {
-      if (scheduler_flag(flag) == 0 ||
-          !(flag.starts_with("flag-") || flag.starts_with(options.scheduler + "-"))) {
-        refuse("parameter scheduler_flags: {} is not a flag of the scheduler {}; remove it", shown(flag),
-               options.scheduler);
-      }
-      options.scheduler_flags |= scheduler_flag(flag);
-    }
+    options.scheduler_flags = read("scheduler_flags", [&](std::string_view value) {
+      return read_scheduler_flags(value, options.scheduler);
+    });
     options.persistence = read("persistence", read_whole_seconds);
     if (given("netmask"))
       options.netmask =
@@ -305,7 +299,13 @@ class ParameterReader {
   }
 
   std::vector<Check> checks_of(Endpoint target) const {
-    const bool is_tcp = service_.id.protocol == Protocol::kTcp || given("check_port");
+    // A mark's servers are checked on its first TCP port. A ping would not notice a dead service.
+    const auto rule = std::ranges::find(service_.mark_rules, Protocol::kTcp, &MarkRule::protocol);
+    const bool by_rule =
+        rule != service_.mark_rules.end() && rule->first_port != 0 && rule->last_port == rule->first_port;
+    const bool is_tcp = service_.id.protocol == Protocol::kTcp || given("check_port") || by_rule;
+    if (by_rule && target.port == 0 && lower_case(text("check")) != "external")
+      target.port = rule->first_port;
     if (given("check_port")) target.port = port("check_port");
     const std::string kind = given("check")               ? lower_case(text("check"))
                              : is_tcp && target.port != 0 ? "connect"
@@ -363,6 +363,16 @@ class ParameterReader {
 
 void read_parameters(const Parameters& parameters, const System& system, Loaded& loaded) {
   ParameterReader(parameters, system).read_into(loaded);
+  read_drains(parameters, loaded.config);
+}
+
+void read_drains(const Parameters& parameters, Config& config) {
+  for (const auto& [name, list] :
+       {std::pair("drain", &config.drained), std::pair("evict", &config.evicted)}) {
+    const auto found = parameters.find(name);
+    *list = at(fmt::format("parameter {}", name),
+               [&] { return read_drained(found == parameters.end() ? "" : found->second); });
+  }
 }
 
 }  // namespace systole::balancer

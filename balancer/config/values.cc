@@ -135,8 +135,8 @@ std::vector<Address> address_range(const Address& first, const Address& last) {
   std::vector<Address> addresses{first};
   while (addresses.back() != last) {
     if (addresses.size() == kLargestRange) {
-      refuse("the range {} to {} has more than {} addresses; make it smaller", to_string(first),
-             to_string(last), kLargestRange);
+      refuse_file("the range {} to {} has more than {} addresses; make it smaller", to_string(first),
+                  to_string(last), kLargestRange);
     }
     addresses.push_back(successor(addresses.back()));
   }
@@ -152,6 +152,16 @@ unsigned scheduler_flag(std::string_view word) {
   if (word == "flag-1" || word == "sh-fallback" || word == "mh-fallback") return kSchedulerFlag1;
   if (word == "flag-2" || word == "sh-port" || word == "mh-port") return kSchedulerFlag2;
   return word == "flag-3" ? kSchedulerFlag3 : 0;
+}
+
+unsigned read_scheduler_flags(std::string_view text, const std::string& scheduler) {
+  unsigned flags = 0;
+  for (const std::string& flag : split(text, " ,\t\r\n")) {
+    if (scheduler_flag(flag) == 0 || !(flag.starts_with("flag-") || flag.starts_with(scheduler + "-")))
+      refuse("{} is not a flag of the scheduler {}; remove it", shown(flag), scheduler);
+    flags |= scheduler_flag(flag);
+  }
+  return flags;
 }
 
 std::optional<Address> read_netmask(std::string_view text, Family family) {

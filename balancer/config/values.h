@@ -21,11 +21,19 @@ inline constexpr std::int64_t kLongestSeconds = 31 * 24 * 3600;
 struct Refusal {
   std::string message;
   bool has_place = false;
+  bool fatal = false;              // Leaving the statement out would not give what the original program does.
+  std::string place;               // As given to at(); `message` begins with it.
+  std::vector<std::string> words;  // Of the statement, if its value is wrong.
 };
 
 template <typename... Args>
 [[noreturn]] void refuse(fmt::format_string<Args...> format, Args&&... args) {
   throw Refusal{fmt::format(format, std::forward<Args>(args)...)};
+}
+
+template <typename... Args>
+[[noreturn]] void refuse_file(fmt::format_string<Args...> format, Args&&... args) {
+  throw Refusal{.message = fmt::format(format, std::forward<Args>(args)...), .fatal = true};
 }
 
 // Runs `read`. A refusal that does not say yet where it happened gets `place`, such as "FILE:LINE".
@@ -35,7 +43,7 @@ decltype(auto) at(const std::string& place, Read&& read) {
     return read();
   } catch (const Refusal& refusal) {
     if (refusal.has_place) throw;
-    throw Refusal{place + ": " + refusal.message, true};
+    throw Refusal{place + ": " + refusal.message, true, refusal.fatal, place, refusal.words};
   }
 }
 
@@ -64,6 +72,8 @@ std::vector<Address> address_range(const Address& first, const Address& last);
 std::string read_scheduler(std::string_view text);
 // 0 if `word` is not the name of a flag.
 unsigned scheduler_flag(std::string_view word);
+// A list of flags of `scheduler`.
+unsigned read_scheduler_flags(std::string_view text, const std::string& scheduler);
 // A prefix length or an IPv4 netmask. Nothing for a single host.
 std::optional<Address> read_netmask(std::string_view text, Family family);
 std::pair<int, int> read_range(std::string_view text, int least, int most);  // "200" or "200-299"

@@ -15,6 +15,7 @@ SETS = {
     "pcs": (["pcs"], ("python3-",)),
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
     "prometheus": (["prometheus"], ()),
+    "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.
 }
 PYTHON = "/usr/bin/python3"  # Debian's, which crmsh and pcs run with.
 

@@ -1,103 +1,33 @@
 #!/usr/bin/env python3
 """Health checks, made by `ldirectord --dry-run` on loopback in a network namespace of its own.
 
-Real servers: nginx (HTTP, HTTPS, proxy), dnsmasq, slapd, PostgreSQL, MariaDB, vsftpd, and the kernel (connect, ping).
-Scripted servers: SMTP, POP, IMAP, NNTP, SIP, RADIUS, simpletcp, UDP, and all that misbehave.
+Real servers: those of debian_servers.py, and the kernel (connect, ping).
+Scripted servers: NNTP, SIP, simpletcp, UDP, and all that misbehave.
 """
-import contextlib
-import glob
 import hashlib
-import hmac
 import json
 import os
 import socket
-import ssl
 import subprocess
 import sys
-import tempfile
-import threading
 import time
 
-TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path.insert(0, f"{TESTS}/system")
-from harness import binaries, deadline, expect, main  # noqa: E402
+from debian_servers import (install_servers, start_dnsmasq, start_dovecot, start_exim, start_freeradius, start_mariadb,
+                            start_nginx, start_postgresql, start_slapd, start_vsftpd)
+from scripted_servers import SIP, WEB
+from server_bed import ServerBed, answer, dialogue, hang, until
 
-PACKAGES = "nginx-light dnsmasq-base slapd postgresql mariadb-server-core vsftpd openssl".split()
+from harness import binaries, deadline, expect, main
+
 CLOSED = 9
 
 
-def until(condition, what, seconds=90):
-    end = time.monotonic() + seconds
-    while not (value := condition()):
-        expect(time.monotonic() < end, f"{what}: not within {seconds} s")
-        time.sleep(0.2)
-    return value
-
-
-def listening(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
-
-
-class Bed(contextlib.ExitStack):
-    """A directory, servers, and a director."""
+class Bed(ServerBed):
+    """Servers, and a director."""
 
     def __init__(self):
         super().__init__()
-        self.dir = self.enter_context(tempfile.TemporaryDirectory())
-        os.chmod(self.dir, 0o777)
-        self.env = os.environ | {"SYSTOLE_LVS_DIR": self.dir, "http_proxy": f"http://127.0.0.1:{CLOSED}"}
-
-    def write(self, name, text):
-        with open(f"{self.dir}/{name}", "w", encoding="utf-8") as file:
-            file.write(text)
-        os.chmod(file.name, 0o755)
-        return file.name
-
-    def run(self, *command, **options):
-        return subprocess.run(command, check=True, capture_output=True, text=True, cwd=self.dir, env=self.env, **options).stdout
-
-    def start(self, *command, port=None, **options):
-        log = self.enter_context(open(f"{self.dir}/{os.path.basename(command[0])}.log", "a+", encoding="utf-8"))
-        process = subprocess.Popen(command, stdout=log, stderr=log, cwd=self.dir, env=self.env, **options)
-        self.callback(process.wait)
-        self.callback(process.terminate)
-        process.output = lambda: log.seek(0) or log.read()[-3000:]
-        if port:
-            until(lambda: process.poll() is not None or listening(port), command[0])
-            expect(process.poll() is None, process.output())
-        return process
-
-    def certificate(self):
-        self.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=test",
-                 "-keyout", "key.pem", "-out", "cert.pem")
-        return f"{self.dir}/cert.pem", f"{self.dir}/key.pem"
-
-    def tcp(self, talk, tls=None):
-        listener = self.enter_context(socket.create_server(("127.0.0.1", 0), backlog=512))
-
-        def serve(connection):
-            with contextlib.suppress(OSError), (tls.wrap_socket(connection, server_side=True) if tls else connection) as peer:
-                talk(peer)
-
-        def accept():
-            with contextlib.suppress(OSError):
-                while True:
-                    threading.Thread(target=serve, args=[listener.accept()[0]], daemon=True).start()
-        threading.Thread(target=accept, daemon=True).start()
-        return listener.getsockname()[1]
-
-    def udp(self, answer):
-        server = self.enter_context(socket.socket(type=socket.SOCK_DGRAM))
-        server.bind(("127.0.0.1", 0))
-
-        def serve():
-            with contextlib.suppress(OSError):
-                while True:
-                    request, peer = server.recvfrom(4096)
-                    server.sendto(answer(request), peer)
-        threading.Thread(target=serve, daemon=True).start()
-        return server.getsockname()[1]
+        self.env |= {"SYSTOLE_LVS_DIR": self.dir, "http_proxy": f"http://127.0.0.1:{CLOSED}"}
 
     def direct(self, text):
         self.director = self.start(f"{binaries()}/ldirectord", "-d", "--dry-run", self.write("test.cf", text), "start")
@@ -139,55 +69,6 @@ def keepalived_section(virtual, port, check):
             + check.replace("; ", "\n").replace("{ ", "{\n").replace(" }", "\n}") + "\n}\n}\n")
 
 
-def dialogue(greeting, replies):
-    def talk(peer):
-        peer.sendall(greeting)
-        for line in peer.makefile("rb"):
-            peer.sendall(next((reply for start, reply in replies.items() if line.startswith(start)), b""))
-    return talk
-
-
-def answer(text, forever=b"", pause=0.0):
-    def talk(peer):
-        peer.recv(4096)
-        peer.sendall(text)
-        while forever:
-            peer.sendall(forever)
-            time.sleep(pause)
-    return talk
-
-
-def hang(peer):
-    while peer.recv(4096):
-        pass
-
-
-def radius(request):
-    signed = request[:22] + bytes(16) + request[38:]
-    at = 38 + request[39] + 2
-    password = bytes(a ^ b for a, b in zip(request[at:at + 16], hashlib.md5(b"shared" + request[4:20]).digest())).rstrip(b"\0")
-    good = password == b"secret" and hmac.digest(b"shared", signed, "md5") == request[22:38]
-    head = bytes([2 if good else 3, request[1], 0, 20])
-    return head + hashlib.md5(head + request[4:20] + b"shared").digest()
-
-
-def start_nginx(bed):
-    certificate, key = bed.certificate()
-    bed.write("big", "x" * 32760 + "a needle across two pieces" + "y" * 300_000)
-    bed.start("/usr/sbin/nginx", "-e", "stderr", "-c", bed.write("nginx.conf", f"""
-        daemon off; master_process off; pid {bed.dir}/nginx.pid;
-        events {{}} http {{ access_log off; server {{ listen 80; listen 443 ssl; root {bed.dir};
-        ssl_certificate {certificate}; ssl_certificate_key {key};
-        location = /ok {{ return 200 "hello $host sni=$ssl_server_name from=$remote_addr"; }}
-        location = /plain {{ return 200 "hello"; }} location = /moved {{ return 302 /ok; }}
-        location = /loop {{ return 302 /loop; }} location = /away {{ return 302 http://127.0.0.2/ok; }} }} }}"""), port=443)
-
-
-def start_dnsmasq(bed):
-    bed.start("/usr/sbin/dnsmasq", "-d", "-C", "/dev/null", "--no-resolv", "--no-hosts", "--local=/test/",
-              "--host-record=www.test,192.0.2.7", port=53)
-
-
 def web_and_names(suite):
     with Bed() as bed:
         start_nginx(bed)
@@ -200,10 +81,11 @@ def web_and_names(suite):
             ("HEAD", True, "200", 80, http + '"/big"; httpmethod=HEAD'),
             ("long body", True, "200", 80, http + '"/big"; receive="(?<=x)a needle.*pieces.*"'),
             ("anchor", False, "does not match", 80, http + '"/big"; receive="^y"'),
-            ("virtual host", True, "200", 80, http + '"/moved"; receive="hello v.test"; virtualhost="v.test"'),
+            ("virtual host", True, "200", 80, http + '"/ok"; receive="hello v.test"; virtualhost="v.test"'),
+            ("redirect to a name", True, "200", 80, http + '"/moved"; receive="hello localhost"; virtualhost="localhost"'),
             ("loop", False, "redirects", 80, http + '"/loop"'),
-            ("other host", False, "302", 80, http + '"/away"'),
-            ("absolute", True, "200", CLOSED, http + '"http://127.0.0.1/ok"'),
+            ("other host", False, "refused", 80, http + '"/away"'),
+            ("URL in the section", False, "refused", CLOSED, http + '"http://127.0.0.1/ok"'),
             ("refused", False, "refused", CLOSED, http + '"/ok"'),
             ("https", True, "200", 443, 'service=https; request="/ok"; receive="sni=v.test"; virtualhost="v.test"'),
             ("no TLS", False, "", 80, 'service=https; request="/ok"'),
@@ -225,12 +107,13 @@ def keepalived_checks(suite):
     with Bed() as bed:
         start_nginx(bed)
         start_dnsmasq(bed)
-        echo, smtp = bed.udp(lambda request: request), bed.tcp(dialogue(b"220 hi\r\n", {b"HELO me": b"250 ok\r\n"}))
+        echo = bed.udp(lambda request: request)
+        smtp = bed.tcp(dialogue(b"220 hi\r\n", {b"HELO me": b"250 ok\r\n", b"QUIT": b"221 bye\r\n"}))
         head = "".join(f"track_file f{value} {{\nfile {bed.write(f'f{value}', str(value))}\n}}\n" for value in (0, 3))
         exit12 = bed.write("exit12", '#!/bin/sh\nid -un\nexit 12\n')
         servers = bed.judge(suite, [
             ("dynamic", True, "nobody", 80, f"MISC_CHECK {{ misc_path {exit12}; misc_dynamic; user nobody }}"),
-            ("file weight", True, "holds 3", 80, "FILE_CHECK { track_file f3; dynamic; weight 2 }"),
+            ("file weight", True, "holds 3", 80, "FILE_CHECK { track_file f3; weight 2 }"),
             ("file", False, "holds 3", 80, "FILE_CHECK { track_file f3; weight 0 }"),
             ("file 0", True, "holds 0", 80, "FILE_CHECK { track_file f0; weight 0 }"),
             ("static", False, "12", 80, f"MISC_CHECK {{ misc_path {exit12} }}"),
@@ -255,25 +138,35 @@ def keepalived_checks(suite):
             expect([servers[1000]["weight"], servers[1001]["weight"]] == [10, 11], f"{servers[1000]} {servers[1001]}")
 
 
+def resource_checks(suite):
+    """A resource's own parameters follow neither original where that would keep a dead server."""
+    with Bed() as bed:
+        start_nginx(bed)
+        cases = [("URL", "up", 80, {"check_request": "http://www.test/ok", "check_receive": "hello www.test"}),
+                 ("URL of a healthy server", "down", CLOSED, {"check_request": "http://127.0.0.1/ok"}),
+                 ("redirect", "up", 80, {"check_request": "/moved", "check_host": "v.test", "check_receive": "v.test"}),
+                 ("redirect to another host", "down", 80, {"check_request": "/away"}),
+                 ("SIP after a provisional response", "up", bed.tcp(SIP["trying first"]), {"check": "sip"}),
+                 *((name, state, bed.tcp(WEB[name]), {}) for name, state in (
+                     ("status script", "up"), ("no colon", "up"), ("short body", "up"), ("no header", "down"),
+                     ("silent in the body", "down")))]
+        for name, state, port, parameters in cases:
+            with suite.step(f"{name}: {state}"):
+                parameters = {"ip": "192.0.2.1", "port": 80, "real_servers": "127.0.0.1", "check": "http", "check_port": port,
+                              "check_timeout": "3s", **parameters}
+                bed.env = {key: value for key, value in bed.env.items() if not key.startswith("OCF_")}
+                bed.env |= {f"OCF_RESKEY_{key}": str(value) for key, value in parameters.items()}
+                bed.director = bed.start(f"{binaries()}/ldirectord", "-d", "--dry-run", "--resource", "ldirectord.test.cf", "start")
+                server = until(lambda: (now := bed.servers()) and now[80]["checked"] and now[80], "a result")
+                bed.director.terminate()
+                bed.director.wait()
+                expect(server["state"] == state, server)
+
+
 def databases_directories_and_files(suite):
     with Bed() as bed:
-        postgres = sorted(glob.glob("/usr/lib/postgresql/*/bin"))[-1]
-        bed.run(f"{postgres}/initdb", "-N", "-D", "pg", "-U", "u", "-A", "scram-sha-256", f"--pwfile={bed.write('pw', 'secret')}",
-                user="nobody")
-        bed.start(f"{postgres}/postgres", "-D", "pg", "-k", bed.dir, port=5432, user="nobody")
-        until(lambda: subprocess.run([f"{postgres}/pg_isready", "-qh", "127.0.0.1"], check=False).returncode == 0, "PostgreSQL")
-        os.makedirs(f"{bed.dir}/my/d")
-        bed.start("/usr/sbin/mariadbd", "--no-defaults", "--user=root", f"--datadir={bed.dir}/my", f"--socket={bed.dir}/my.sock",
-                  "--skip-grant-tables", "--skip-innodb", "--default-storage-engine=MyISAM", port=3306)
-        certificate, key = bed.certificate()
-        bed.start("/usr/sbin/slapd", "-d", "0", "-h", "ldap://127.0.0.1 ldaps://127.0.0.1", "-f", bed.write("slapd.conf", f"""
-include /etc/ldap/schema/core.schema\nTLSCertificateFile {certificate}\nTLSCertificateKeyFile {key}
-database monitor\nrootdn cn=u,cn=Monitor\nrootpw secret\n"""), port=636)
-        os.mkdir(f"{bed.dir}/ftp", 0o755)
-        bed.write("ftp/file", "alive\n" * 50_000 + "end\n")
-        bed.write("vsftpd.conf", f"listen=YES\nanonymous_enable=YES\nanon_root={bed.dir}/ftp\nftp_username=daemon\n"
-                  f"secure_chroot_dir={bed.dir}/ftp\nseccomp_sandbox=NO\nisolate=NO\nisolate_network=NO\n")
-        bed.start("/usr/sbin/vsftpd", f"{bed.dir}/vsftpd.conf", port=21)
+        for start in (start_postgresql, start_mariadb, start_slapd, start_vsftpd):
+            start(bed)
         pg, my = 'service=pgsql; login="u"; database="postgres"; ', 'service=mysql; login="u"; database="d"; request='
         ldap = 'request="cn=Monitor"; login="cn=u,cn=Monitor"; '
         bed.judge(suite, [
@@ -293,41 +186,50 @@ database monitor\nrootdn cn=u,cn=Monitor\nrootpw secret\n"""), port=636)
             ("no entry", False, "No such", 389, 'service=ldap; request="cn=none,cn=Monitor"'),
             ("ftp", True, "retrieved", 21, 'service=ftp; request="file"; receive="^end$"'),
             ("ftp mismatch", False, "not match", 21, 'service=ftp; request="file"; receive="dead"'),
-            ("no file", False, "RETR failed: 550", 21, 'service=ftp; request="none"'),
+            ("no file", False, "RETR failed: 550", 21, 'service=ftp; request="none"; receive="alive"'),
             ("ftp login", True, "Login", 21, "service=ftp"),
         ])
         bed.stop(suite)
 
 
+def mail_and_radius(suite):
+    with Bed() as bed:
+        for start in (start_exim, start_dovecot, start_freeradius):
+            start(bed)
+        bed.env["HOSTNAME"] = "lb1"
+        good, bad = 'login="u"; passwd="secret"; service=', 'login="v"; passwd="wrong"; service='
+        ports = {"pop": 110, "pops": 995, "imap": 143, "imaps": 993}
+        bed.judge(suite, [
+            *((name, True, "Login", port, good + name) for name, port in ports.items()),
+            *((f"{name} password", False, "Authentication failed", port, bad + name) for name, port in ports.items()),
+            *((f"{name} greeting", True, "Greeting", port, "service=" + name) for name, port in ports.items()),
+            ("smtp, which demands a full name", True, "HELO", 25, "service=smtp"),
+            ("submission", True, "HELO", 587, "service=submission"),
+            ("radius", True, "accepted", 1812, good + 'radius; secret="shared"; protocol=udp'),
+            ("radius password", False, "rejected", 1812, bad + 'radius; secret="shared"; protocol=udp'),
+            ("radius secret", False, "Timed out", 1812, good + 'radius; secret="other"; protocol=udp; negotiatetimeout=3'),
+        ], "checkinterval=600\nnegotiatetimeout=60\n")
+        bed.stop(suite)
+
+
 def scripted_protocols(suite):
     with Bed() as bed:
-        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        tls.load_cert_chain(*bed.certificate())
-        pop = dialogue(b"+OK\r\n", {b"USER u": b"+OK\r\n", b"PASS secret": b"+OK\r\n", b"PASS": b"-ERR denied\r\n"})
-        imap = dialogue(b"* OK\r\n", {b'a LOGIN "u" "secret"': b"* CAPABILITY x\r\na OK\r\n", b"a LOGIN": b"a NO denied\r\n"})
-        good, bad = 'login="u"; passwd="secret"; service=', 'login="u"; passwd="wrong"; service='
         script = bed.write("check.pl", 'print "@ARGV\\n"; exit 0;')
         bed.judge(suite, [
-            ("pop", True, "Login", bed.tcp(pop), good + "pop"),
-            ("pops", True, "Login", bed.tcp(pop, tls), good + "pops"),
-            ("pop password", False, "denied", bed.tcp(pop), bad + "pop"),
-            ("imap", True, "Login", bed.tcp(imap), good + "imap"),
-            ("imaps password", False, "denied", bed.tcp(imap, tls), bad + "imaps"),
-            ("smtp", True, "HELO", bed.tcp(dialogue(b"220-a\r\n220 b\r\n", {b"HELO": b"250 ok\r\n"})), "service=submission"),
+            ("smtp", True, "HELO", bed.tcp(dialogue(b"220-a\r\n220 b\r\n", {b"EHLO": b"250 ok\r\n"})), "service=submission"),
             ("busy smtp", False, "421 ?[2J", bed.tcp(dialogue(b"421 \x1b[2J\r\n", {})), "service=smtp"),
             ("nntp", True, "Greeting", bed.tcp(dialogue(b"201 hi\r\n", {})), "service=nntp"),
-            ("sip", True, "200", bed.tcp(answer(b"SIP/2.0 100 Trying\r\n\r\nSIP/2.0 200 OK\r\n\r\n")), "service=sip"),
+            ("sip", True, "200", bed.tcp(SIP["healthy"]), "service=sip"),
             ("sip by UDP", False, "503", bed.udp(lambda _: b"SIP/2.0 503 No\r\n\r\n"), "service=sip; protocol=udp"),
-            ("radius", True, "accepted", bed.udp(radius), good + 'radius; secret="shared"; protocol=udp'),
-            ("radius password", False, "rejected", bed.udp(radius), bad + 'radius; secret="shared"; protocol=udp'),
-            ("radius secret", False, "secret", bed.udp(radius), good + 'radius; secret="other"; protocol=udp'),
+            ("radius secret", False, "secret", bed.udp(lambda request: b"\2" + request[1:2] + b"\0\x14" + bytes(16)),
+             'service=radius; login="u"; passwd="secret"; secret="shared"; protocol=udp'),
             ("simpletcp", True, "matches", bed.tcp(dialogue(b"hi\n", {b"ping\n": b"pong\n"})),
              r'service=simpletcp; request="ping\n"; receive="^pong$"'),
             ("chunks", True, "200", bed.tcp(answer(b"HTTP/1.1 103 Hint\r\n\r\nHTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n"
                                                    b"1\r\no\r\n1\r\nk\r\n0\r\n\r\n")), 'service=http; receive="^ok$"'),
             ("bare LF", True, "200", bed.tcp(answer(b"HTTP/1.0 200 OK\nA: b\n\nok")), 'service=http; receive="ok"'),
-            ("cut short", False, "closed", bed.tcp(answer(b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok")), "service=http"),
-            ("perl", True, "192.0.2.1 1017 127.0.0.1", 80, f'checktype=external-perl; checkcommand="{script}"'),
+            ("cut short", True, "200", bed.tcp(answer(b"HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nok")), "service=http"),
+            ("perl", True, "192.0.2.1 1010 127.0.0.1 1010", 80, f'checktype=external-perl; checkcommand="{script}"'),
             ("external", False, "status 1", 80, 'checktype=external; checkcommand="/bin/false"'),
         ])
         bed.stop(suite)
@@ -349,7 +251,7 @@ def misbehaving_servers(suite):
             *((f"silent {n}", False, "Timed out", silent, f'negotiatetimeout=2; service=http; request="/{n}"') for n in range(100)),
             ("no reply to QUIT", True, "Login", ftp, "service=ftp"),
             ("no end of download", False, "Timed out", ftp, 'negotiatetimeout=2; service=ftp; request="f"; receive="alive"'),
-            ("trickle", False, "Timed out", bed.tcp(answer(ok, b"x", 0.1)), quick + "http"),
+            ("trickle", False, "Timed out", bed.tcp(answer(ok, b"x", 0.1)), quick + 'http; receive="y"'),
             ("endless", False, "16 MiB", bed.tcp(answer(ok, b"x" * 65536)), once + 'http; receive="y"'),
             ("endless header", False, "", bed.tcp(answer(ok[:-2], b"A: b\r\n" * 9999)), once + "http"),
             ("costly", False, "too much", bed.tcp(answer(ok + b"a" * 20_000 + b"!b")), once + 'http; receive="(a+)+b"'),
@@ -407,8 +309,8 @@ if __name__ == "__main__":
         print("skipped: health checks: a network namespace needs root\n0 passed, 0 failed, 1 skipped")
         sys.exit(0)
     if "CHECKS_NAMESPACE" not in os.environ:
-        subprocess.run([f"{TESTS}/testbeds/install-packages", *PACKAGES], check=True)
+        install_servers()
         os.execvpe("unshare", ["unshare", "--net", sys.executable, *sys.argv], os.environ | {"CHECKS_NAMESPACE": "1"})
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
-    main("checks", web_and_names, keepalived_checks, databases_directories_and_files, scripted_protocols, misbehaving_servers,
-         schedule_and_crm)
+    main("checks", web_and_names, keepalived_checks, resource_checks, databases_directories_and_files, mail_and_radius,
+         scripted_protocols, misbehaving_servers, schedule_and_crm)

@@ -14,6 +14,7 @@ from lab.cluster_view import wait_for
 
 CONFIGURATION = """logfile="{directory}/log"
 checkinterval=1
+quiescent=yes
 virtual=192.0.2.1:80
 \treal=127.0.0.1:{port} masq 3
 \trequest="health"
