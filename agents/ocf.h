@@ -21,6 +21,7 @@ enum class Ocf : int {
   kNotInstalled = 5,
   kNotConfigured = 6,
   kNotRunning = 7,
+  kDegraded = 190,
 };
 
 // OCF_RESKEY_name, or `otherwise` when it is absent or empty.

@@ -30,6 +30,7 @@ Paths paths_from_environment() {
   take("SYSTOLE_FENCE_DIR", paths.fence_agents);
   take("SYSTOLE_TOOLS_DIR", paths.tools);
   take("SYSTOLE_AGENTS_DIR", paths.own_agents);
+  take("SYSTOLE_LVS_DIR", paths.lvs);
   return paths;
 }
 

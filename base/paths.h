@@ -27,7 +27,12 @@ struct Paths {
   std::string tools = "/usr/sbin";  // SYSTOLE_TOOLS_DIR, or beside the program: first in agents' PATH
   std::string own_agents =
       "/usr/lib/systole/agents";  // SYSTOLE_AGENTS_DIR: our OCF agents, resource.d's shape
+  std::string lvs;                // SYSTOLE_LVS_DIR: the directors' sockets; empty: RUN/lvs
 
+  std::string lvs_directory() const { return lvs.empty() ? run + "/lvs" : lvs; }
+  std::string director_socket(const std::string& name) const {
+    return lvs_directory() + "/" + name + ".sock";
+  }
   std::string socket() const { return run + "/ipc"; }
   std::string started() const { return run + "/started"; }  // What runs here, for the daemon's next life.
   std::string journal() const { return state + "/journal.sqlite"; }

@@ -52,7 +52,9 @@ bool export_argument(const Agent& agent, const std::string& argument) {
 
 Ocf print_status(const Agent& agent) {
   const Ocf code = agent.act("monitor");
-  fmt::print("{}\n", code == Ocf::kSuccess ? "running" : code == Ocf::kNotRunning ? "stopped" : "failed");
+  fmt::print("{}\n", code == Ocf::kSuccess || code == Ocf::kDegraded ? "running"
+                     : code == Ocf::kNotRunning                      ? "stopped"
+                                                                     : "failed");
   return code;
 }
 

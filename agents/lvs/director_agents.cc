@@ -12,7 +12,8 @@
 namespace systole::agents {
 namespace {
 
-constexpr const char* kDefaultConfigFile = "/etc/ha.d/ldirectord.cf";
+using balancer::kDefaultConfigFile;
+
 constexpr const char* kDebianProgram = "/usr/sbin/ldirectord";
 
 // Agents are in PREFIX/agents/systole, or in a build's resource.d/systole; programs are in bin beside those.
@@ -48,8 +49,9 @@ Ocf run_director(const std::string& program, std::string_view action) {
     exit_reason(end.error().message);
     return end.error().code == Errc::kNotFound ? Ocf::kNotInstalled : Ocf::kGeneric;
   }
-  const Ocf code =
-      end->code <= static_cast<int>(Ocf::kNotRunning) ? static_cast<Ocf>(end->code) : Ocf::kGeneric;
+  const bool is_ocf =
+      end->code <= static_cast<int>(Ocf::kNotRunning) || end->code == static_cast<int>(Ocf::kDegraded);
+  const Ocf code = is_ocf ? static_cast<Ocf>(end->code) : Ocf::kGeneric;
   if (action != "monitor" || (code != Ocf::kSuccess && code != Ocf::kNotRunning))
     relay_messages(end->output, code != Ocf::kSuccess);
   return code;

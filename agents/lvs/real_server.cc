@@ -9,6 +9,7 @@
 
 #include "agents/ipaddr/netlink.h"
 #include "agents/lvs/agent.h"
+#include "balancer/ipvs/host_addresses.h"
 #include "balancer/ipvs/ledger.h"
 #include "balancer/ipvs/machine.h"
 
@@ -135,7 +136,7 @@ std::vector<Setting> needed_settings(const RealServerPlan& plan, balancer::Setti
   if (plan.tunnel && !plan.address.v6)
     needed.push_back({"sysctl net/ipv4/conf/" + plan.device + "/rp_filter", "2"});
   needed.push_back({"link " + plan.device + " up", "yes"});
-  needed.push_back({fmt::format("address {} on {}", to_string(plan.address), plan.device), "yes"});
+  needed.push_back({balancer::address_key(to_string(plan.address), plan.device), "yes"});
   return needed;
 }
 

@@ -11,6 +11,7 @@
 
 #include "balancer/config/values.h"
 #include "balancer/director/daemon.h"
+#include "base/ocf.h"
 #include "base/text.h"
 
 namespace systole::balancer {
@@ -19,7 +20,6 @@ namespace {
 constexpr Seconds kPingTimeout{15};
 constexpr Seconds kReloadTimeout{60};
 constexpr Seconds kStopTimeout{10};
-constexpr int kNotRunning = 7;
 
 // OCF's exit codes for a resource. Otherwise LSB's, but that every fault of the configuration is 2.
 int report_error(const Instance& instance, const Error& error) {
@@ -52,20 +52,34 @@ int report_outcome(const Instance& instance, const Result<std::string>& outcome)
 
 Result<std::string> ask_director(const Instance& instance, std::string_view request, Seconds timeout) {
   const auto connection = connect_to(instance.control_socket(), timeout);
-  if (!connection) return fail(connection.error());
+  if (!connection)
+    return fail(connection.error().code == Errc::kDenied ? Errc::kDenied : Errc::kIo, "{}",
+                connection.error().message);
   send_all(connection->get(), request);
   return decode_outcome(receive_all(connection->get()));
+}
+
+// Not a failure: the cluster would stop the director, and could not start it with that configuration.
+int report_degraded(std::string_view refusal) {
+  fmt::print(stderr,
+             "The director runs on with its previous configuration, because it refused the new one: {}\n",
+             refusal);
+  return ocf::kDegraded;
 }
 
 int reload_director(const Instance& instance) {
   if (!instance.running_pid()) {
     fmt::print(stderr, "{} is stopped; start it instead\n", instance.name);
-    return instance.is_resource ? kNotRunning : 1;
+    return instance.is_resource ? ocf::kNotRunning : 1;
   }
   std::string request(kReloadRequest);
   for (const auto& [name, value] : instance.parameters)
     request += fmt::format("{0}{1}{0}{2}", '\0', name, value);
-  return report_outcome(instance, ask_director(instance, request, kReloadTimeout));
+  const auto outcome = ask_director(instance, request, kReloadTimeout);
+  if (!outcome && instance.is_resource && outcome.error().code != Errc::kTimeout) {
+    if (ask_director(instance, kPingRequest, kPingTimeout)) return report_degraded(outcome.error().message);
+  }
+  return report_outcome(instance, outcome);
 }
 
 // Whoever started the director waits for all its descriptors to close, and must not kill it with its own
@@ -142,15 +156,16 @@ int report_status(const Instance& instance) {
   if (const auto pid = instance.running_pid()) {
     const auto answer = ask_director(instance, kPingRequest, kPingTimeout);
     if (!answer && answer.error().code != Errc::kDenied) return report_error(instance, answer.error());
-    if (!instance.is_resource)
-      fmt::print("ldirectord for {} is running with pid: {}\n", instance.configuration, *pid);
+    const int code = answer && !answer->empty() ? report_degraded(*answer) : 0;
+    if (instance.is_resource) return code;
+    fmt::print("ldirectord for {} is running with pid: {}\n", instance.configuration, *pid);
     return 0;
   }
   const bool died = std::filesystem::exists(instance.pid_file());
   if (instance.is_resource) {
     return died ? report_error(instance,
                                {Errc::kIo, fmt::format("the director of {} has died", instance.name)})
-                : kNotRunning;
+                : ocf::kNotRunning;
   }
   // Debian's OCF agent looks for the words "ldirectord stale pid file".
   if (died) fmt::print("ldirectord stale pid file {} for {}\n", instance.pid_file(), instance.configuration);
@@ -159,9 +174,12 @@ int report_status(const Instance& instance) {
 }
 
 int validate_configuration(const Instance& instance) {
-  return report_outcome(instance, instance.load().map([](const Loaded& loaded) {
-    return fmt::format("{}", fmt::join(loaded.warnings, "\n"));
-  }));
+  const auto loaded = instance.load();
+  if (!loaded) return report_error(instance, loaded.error());
+  print_warnings(loaded->warnings);
+  for (const auto& [difference, place] : loaded->differences)
+    print_warnings({fmt::format("{}: {}", place, difference)});
+  return 0;
 }
 
 // A director is not stopped for a configuration that cannot start.

@@ -91,12 +91,14 @@ class Daemon {
       wait_and_dispatch(std::chrono::ceil<Milliseconds>(wake - effects_.now()));
       const Time now = effects_.now();
       if (now >= next_watch) {
-        watch_host(loaded_.config);
+        director_->set_maintenance(maintenance_.read(loaded_.config.maintenance_directory));
+        if (addresses_unread_) read_addresses();
         watch_files();
         next_watch = now + kWatchInterval;
       }
       if (director_->needs_flush() && now >= next_flush) {
         director_->flush();
+        follow_templates();
         next_flush = effects_.now() + kFlushSpacing;
       }
       if (now >= next_inspection) {
@@ -141,6 +143,7 @@ class Daemon {
   Result<void> open_descriptors() {
     return catch_signals()
         .map([&](Fd fd) { signals_ = std::move(fd); })
+        .and_then([&] { return addresses_.open(); })
         .and_then([&] { return listen_at(instance_.status_socket()); })
         .map([&](Fd fd) { status_ = std::move(fd); })
         .map([&] { open_to_cluster_group(instance_.status_socket()); })  // For systole-web.
@@ -158,9 +161,31 @@ class Daemon {
   }
 
   Result<void> apply(const Config& config) {
-    if (auto applied = host_ ? host_->apply(config) : Result<void>(); !applied) return applied;
-    watch_host(config);
+    if (auto applied = apply_to_host(config); !applied) return applied;
+    director_->set_maintenance(maintenance_.read(config.maintenance_directory));
+    read_addresses();
     return director_->configure(config);
+  }
+
+  Result<void> apply_to_host(Config config) {
+    config.expires_templates = expires_templates_;
+    return host_ ? host_->apply(config) : Result<void>();
+  }
+
+  void follow_templates() {
+    const bool needed = director_->must_expire_templates();
+    if (std::exchange(expires_templates_, needed) == needed) return;
+    if (const auto applied = apply_to_host(loaded_.config); !applied) {
+      log_.error("Could not change what becomes of persistent clients: {}", applied.error().message);
+      expires_templates_ = !needed;
+    }
+  }
+
+  void read_addresses() {
+    auto addresses = read_host_addresses();
+    if (addresses) director_->set_addresses(std::move(*addresses));
+    if (!addresses && !addresses_unread_) log_.error("Will retry: {}", addresses.error().message);
+    addresses_unread_ = !addresses;
   }
 
   void adopt(Loaded loaded) {
@@ -175,6 +200,7 @@ class Daemon {
     }
     loaded_ = std::move(loaded);
     handled_files_ = seen_files_ = fingerprint(loaded_.files);
+    follow_templates();
   }
 
   void command_other(const std::string& configuration, const char* action) {
@@ -185,18 +211,29 @@ class Daemon {
 
   // Returns the warnings.
   Result<std::string> reload(Parameters parameters) {
-    Instance changed = instance_;
-    changed.parameters = std::move(parameters);
-    auto loaded = changed.load();
-    auto applied = loaded.and_then([&](const Loaded& next) { return switch_to(next.config); });
+    instance_.parameters = std::move(parameters);
+    auto loaded = instance_.load();
+    auto applied = loaded.and_then([&](const Loaded& next) {
+      return without_new_mistakes(loaded_, next).and_then([&] { return switch_to(next.config); });
+    });
+    refused_ = applied ? "" : applied.error().message;
     if (!applied) {
-      log_.error("Could not reload, keeping the running configuration: {}", applied.error().message);
+      log_.error("Could not reload, keeping the running configuration: {}", refused_);
+      apply_drains();
       return fail(applied.error());
     }
-    instance_ = std::move(changed);
     adopt(std::move(*loaded));
     log_.notice("Reloaded {} with {} virtual services", instance_.name, loaded_.config.services.size());
     return fmt::format("{}", fmt::join(loaded_.warnings, "\n"));
+  }
+
+  // Somebody may be about to stop a server that they have drained, so a mistake elsewhere does not hold that
+  // up.
+  void apply_drains() {
+    auto drained = with_drains(loaded_.config, instance_.parameters);
+    if (!drained || *drained == loaded_.config || !switch_to(*drained)) return;
+    loaded_.config = std::move(*drained);
+    follow_templates();
   }
 
   Result<void> switch_to(const Config& config) {
@@ -211,16 +248,26 @@ class Daemon {
   }
 
   void wait_and_dispatch(Milliseconds most) {
-    std::array<pollfd, 4> waited{{{checker_->descriptor(), POLLIN, 0},
+    std::array<pollfd, 5> waited{{{checker_->descriptor(), POLLIN, 0},
                                   {signals_.get(), POLLIN, 0},
                                   {status_.get(), POLLIN, 0},
-                                  {control_.get(), POLLIN, 0}}};
+                                  {control_.get(), POLLIN, 0},
+                                  {addresses_.descriptor(), POLLIN, 0}}};
     if (poll(waited.data(), waited.size(), static_cast<int>(std::max<std::int64_t>(most.count(), 0))) <= 0)
       return;
+    if (waited[4].revents != 0) follow_addresses();
     if (waited[0].revents != 0) checker_->process();
     if (waited[1].revents != 0) handle_signal();
     if (waited[2].revents != 0) answer_status();
     if (waited[3].revents != 0) answer_request();
+  }
+
+  // At once: clients arrive as soon as the virtual address is announced.
+  void follow_addresses() {
+    addresses_.clear();
+    read_addresses();
+    director_->flush();
+    follow_templates();
   }
 
   void handle_signal() {
@@ -237,8 +284,10 @@ class Daemon {
     const auto client = std::make_shared<Fd>(accept4(status_.get(), nullptr, nullptr, SOCK_CLOEXEC));
     if (!client->open()) return;
     set_socket_timeout(client->get(), Seconds(2));
-    replies_.post(
-        [client, text = director_->status(instance_.name, getpid())] { send_all(client->get(), text); });
+    const auto revision = instance_.parameters.find("revision");
+    const Director::Process process{instance_.name, getpid(),
+                                    revision == instance_.parameters.end() ? "" : revision->second, refused_};
+    replies_.post([client, text = director_->status(process)] { send_all(client->get(), text); });
   }
 
   void answer_request() {
@@ -247,17 +296,9 @@ class Daemon {
     set_socket_timeout(client.get(), Seconds(2));
     const std::optional<std::string> request = receive_all(client.get());
     if (!request) return;
-    send_all(client.get(),
-             encode_outcome(request->starts_with(kReloadRequest) ? reload(parameters_in(*request))
-                                                                 : std::string()));
-  }
-
-  void watch_host(const Config& config) {
-    director_->set_maintenance(maintenance_.read(config.maintenance_directory));
-    const auto needs_address = [](const VirtualService& service) { return service.needs_address; };
-    if (std::any_of(config.services.begin(), config.services.end(), needs_address)) {
-      director_->set_local_addresses(local_addresses());
-    }
+    send_all(
+        client.get(),
+        encode_outcome(request->starts_with(kReloadRequest) ? reload(parameters_in(*request)) : refused_));
   }
 
   // A change counts once the files have been the same for two looks, so that a half-written one is not read.
@@ -275,6 +316,7 @@ class Daemon {
 
   void inspect() {
     director_->inspect();
+    follow_templates();
     const auto repaired = host_ ? host_->repair() : Result<void>();
     const std::string error = repaired ? "" : repaired.error().message;
     if (std::exchange(host_error_, error) != error && !repaired)
@@ -288,6 +330,7 @@ class Daemon {
   HostEffects effects_;
   Worker replies_{8};
   MaintenanceDirectory maintenance_;
+  AddressWatch addresses_;
   std::unique_ptr<Table> table_;
   std::optional<Host> host_;  // Not in a dry run.
   std::unique_ptr<Checker> checker_;
@@ -295,6 +338,9 @@ class Daemon {
   Fd signals_, status_, control_;
   Loaded loaded_;
   std::string seen_files_, handled_files_, host_error_;
+  std::string refused_;  // Why the last reload was refused, if it was.
+  bool expires_templates_ = false;
+  bool addresses_unread_ = false;
   bool to_standard_output_ = false;
   bool stopping_ = false;
 };

@@ -8,7 +8,8 @@
 namespace systole::balancer {
 
 // A request on the control socket is one of these words. After kReloadRequest come a resource's parameters:
-// each name and each value follows a NUL byte.
+// each name and each value follows a NUL byte. The answer to kPingRequest is why the last reload was refused,
+// or empty.
 inline constexpr std::string_view kPingRequest = "ping";
 inline constexpr std::string_view kReloadRequest = "reload";
 

@@ -36,18 +36,9 @@ Result<void> Director::configure(const Config& config) {
                                      previous != nullptr ? previous->announced_quorum : std::nullopt});
   }
   services_ = std::move(next);
-  for (const Endpoint& server : config.drained) {
-    if (std::count(drained_.begin(), drained_.end(), server) == 0) {
-      log_.notice("Draining {}: it gets no new connections",
-                  server.port == 0 ? to_string(server.address) : to_string(server));
-    }
-  }
-  for (const Endpoint& server : std::exchange(drained_, config.drained)) {
-    if (std::count(drained_.begin(), drained_.end(), server) == 0) {
-      log_.notice("{} is no longer drained",
-                  server.port == 0 ? to_string(server.address) : to_string(server));
-    }
-  }
+  announce_drains(config);
+  circumstances_.drained = config.drained;
+  circumstances_.evicted = config.evicted;
   notify_at_start_ = config.notify_at_start;
   assign_checks();
   dirty_.clear();
@@ -59,13 +50,31 @@ Result<void> Director::configure(const Config& config) {
   return {};
 }
 
+void Director::announce_drains(const Config& config) {
+  const auto names = [](const std::vector<Endpoint>& drained, const std::vector<Endpoint>& evicted) {
+    std::set<std::string> all;
+    for (const auto* list : {&drained, &evicted}) {
+      for (const Endpoint& server : *list) all.insert(pattern_text(server));
+    }
+    return all;
+  };
+  const auto before = names(circumstances_.drained, circumstances_.evicted),
+             after = names(config.drained, config.evicted);
+  for (const std::string& server : after) {
+    if (!before.contains(server)) log_.notice("Draining {}: it gets no new clients", server);
+  }
+  for (const std::string& server : before) {
+    if (!after.contains(server)) log_.notice("{} is no longer drained", server);
+  }
+}
+
 void Director::assign_checks() {
   std::vector<const Check*> checks;
   std::vector<std::pair<Managed*, std::size_t>> owners;
   for (auto& [id, managed] : services_) {
     const VirtualService& service = managed.pool.service();
     const bool suspended = service.needs_address && id.protocol != Protocol::kMark &&
-                           !local_addresses_.contains(id.endpoint.address);
+                           !circumstances_.addresses.held.contains(id.endpoint.address);
     for (std::size_t i = 0; i < service.servers.size(); ++i) {
       managed.pool.states()[i].checks.clear();
       if (suspended) continue;
@@ -107,15 +116,35 @@ void Director::on_result(CheckId id, const CheckResult& result) {
 }
 
 void Director::set_maintenance(std::vector<Endpoint> servers) {
-  if (servers == maintenance_) return;
-  maintenance_ = std::move(servers);
+  if (servers == circumstances_.maintenance) return;
+  circumstances_.maintenance = std::move(servers);
   for (const auto& entry : services_) dirty_.insert(entry.first);
 }
 
-void Director::set_local_addresses(std::set<Address> addresses) {
-  if (addresses == local_addresses_) return;
-  local_addresses_ = std::move(addresses);
-  assign_checks();
+void Director::set_addresses(HostAddresses addresses) {
+  if (addresses == circumstances_.addresses) return;
+  circumstances_.addresses = std::move(addresses);
+  bool suspends = false;
+  for (const auto& [id, managed] : services_) {
+    dirty_.insert(id);
+    suspends |= managed.pool.service().needs_address;
+  }
+  if (suspends) assign_checks();
+}
+
+bool Director::must_expire_templates() {
+  for (const auto& [id, managed] : services_) {
+    if (!managed.written || managed.written->options.persistence == 0) continue;
+    if (managed.pool.role() == Role::kServing)
+      return true;  // The active director may send a template at any time.
+    const std::vector<Endpoint> unfit = managed.pool.unfit_for_clients(*managed.written);
+    if (unfit.empty()) continue;
+    auto traffic = table_.traffic(id);
+    if (!traffic ||
+        std::ranges::any_of(unfit, [&](const Endpoint& server) { return (*traffic)[server].persistent > 0; }))
+      return true;
+  }
+  return false;
 }
 
 void Director::flush() {
@@ -131,7 +160,15 @@ void Director::flush() {
 void Director::decide(Managed& managed, unsigned phase) {
   Pool& pool = managed.pool;
   const bool was_in_panic = pool.in_panic();
-  for (const Pool::Change& change : pool.update(drained_, maintenance_)) announce_server(pool, change, phase);
+  const bool was_serving = pool.role() == Role::kServing;
+  for (const Pool::Change& change : pool.update(circumstances_)) announce_server(pool, change, phase);
+  if (const bool serving = pool.role() == Role::kServing; serving != was_serving) {
+    log_.notice("This host {} {}",
+                serving
+                    ? "is a real server without the virtual address, so it delivers locally what arrives for"
+                    : "balances",
+                service_label(pool.service()));
+  }
   if (pool.in_panic() && !was_in_panic) {
     log_.warning(
         "Fewer than {}% of the servers of {} are healthy; using the failed ones too (panic threshold)",
@@ -143,46 +180,71 @@ void Director::decide(Managed& managed, unsigned phase) {
   announce_quorum(managed, phase);
 }
 
+void Director::note_repair(const Managed& managed, std::string_view fault) const {
+  log_.warning("Repaired {} in the IPVS table: {}", to_string(managed.pool.service().id), fault);
+}
+
+// No step in between may refuse a client: the options that pass over servers of weight 0 come before the
+// first such server, and go after the last.
 Result<void> Director::write(Managed& managed, bool repairing) {
-  const ServiceId& id = managed.pool.service().id;
   const TableService wanted = managed.pool.wanted(managed.written.value_or(TableService()));
-  const auto repaired = [&](std::string_view fault) {
-    if (repairing) log_.warning("Repaired {} in the IPVS table: {}", to_string(id), fault);
-  };
   if (!managed.written) {
-    if (auto added = table_.add_service(id, wanted.options); !added) return added;
+    if (auto added = table_.add_service(managed.pool.service().id, wanted.options); !added) return added;
     managed.written = {wanted.options, {}};
-    repaired("the service was missing");
-    repairing = false;
-  } else if (managed.written->options != wanted.options) {
-    if (auto edited = table_.edit_service(id, wanted.options); !edited) return edited;
-    managed.written->options = wanted.options;
-    repaired("its scheduler or persistence had been changed");
+    if (std::exchange(repairing, false)) note_repair(managed, "the service was missing");
   }
+  const bool options_first = wanted.options != managed.pool.service().options;
+  const auto early = options_first ? write_options(managed, wanted.options, repairing) : Result<void>();
+  if (!early) return early;
+  const auto servers = write_servers(managed, wanted, repairing);
+  return write_options(managed, wanted.options, repairing).and_then([&] { return servers; });
+}
+
+Result<void> Director::write_options(Managed& managed, const ServiceOptions& options, bool repairing) {
+  if (managed.written->options == options) return {};
+  return table_.edit_service(managed.pool.service().id, options).map([&] {
+    managed.written->options = options;
+    if (repairing) note_repair(managed, "its scheduler or persistence had been changed");
+  });
+}
+
+// Servers get their weight before others lose theirs.
+Result<void> Director::write_servers(Managed& managed, const TableService& wanted, bool repairing) {
+  const ServiceId& id = managed.pool.service().id;
   auto& present = managed.written->destinations;
   Result<void> outcome;
-  for (const auto& [endpoint, destination] : wanted.destinations) {
-    const auto entry = present.find(endpoint);
-    const bool missing = entry == present.end();
-    if (!missing && entry->second == destination) continue;
-    if (auto done =
-            missing ? table_.add_destination(id, destination) : table_.edit_destination(id, destination);
-        !done) {
-      outcome = done;
-      continue;
+  const auto succeeded = [&](const Result<void>& done, const Endpoint& server, std::string_view fault) {
+    if (!done) outcome = done;
+    if (done && repairing) note_repair(managed, fmt::format("real server {} {}", to_string(server), fault));
+    return done.has_value();
+  };
+  for (const bool working : {true, false}) {
+    for (const auto& [endpoint, destination] : wanted.destinations) {
+      const auto entry = present.find(endpoint);
+      if ((destination.weight > 0) != working || (entry != present.end() && entry->second == destination))
+        continue;
+      if (entry == present.end()
+              ? succeeded(table_.add_destination(id, destination), endpoint, "was missing")
+              : succeeded(table_.edit_destination(id, destination), endpoint, "had been changed"))
+        present[endpoint] = destination;
     }
-    present[endpoint] = destination;
-    repaired(
-        fmt::format("real server {} {}", to_string(endpoint), missing ? "was missing" : "had been changed"));
   }
   std::erase_if(present, [&](const auto& entry) {
-    if (wanted.destinations.contains(entry.first)) return false;
-    const auto removed = table_.remove_destination(id, entry.first);
-    if (!removed) outcome = removed;
-    if (removed) repaired(fmt::format("real server {} did not belong there", to_string(entry.first)));
-    return removed.has_value();
+    return !wanted.destinations.contains(entry.first) &&
+           succeeded(table_.remove_destination(id, entry.first), entry.first, "did not belong there");
   });
   return outcome;
+}
+
+void Director::retire_servers(Managed& managed) {
+  if (managed.pool.leaving().empty()) return;
+  const VirtualService& service = managed.pool.service();
+  const auto traffic = table_.traffic(service.id);
+  if (!traffic) return;
+  for (const Endpoint& server : managed.pool.retire(*traffic, effects_.now())) {
+    log_.notice("Real server {} has left {}", to_string(server), service_label(service));
+    dirty_.insert(service.id);
+  }
 }
 
 void Director::repair() {
@@ -200,6 +262,7 @@ void Director::repair() {
 }
 
 void Director::inspect() {
+  for (auto& [id, managed] : services_) retire_servers(managed);
   flush();
   repair();
   for (auto& [id, managed] : services_) {
@@ -235,6 +298,7 @@ void Director::announce_quorum(Managed& managed, unsigned phase) {
   const VirtualService& service = pool.service();
   const bool quorum = pool.has_quorum();
   const bool is_first = !managed.announced_quorum;
+  if (pool.is_bridging()) return;
   if (managed.announced_quorum == quorum || (is_first && !quorum && !pool.all_known())) return;
   managed.announced_quorum = quorum;
   run(quorum ? service.quorum_up : service.quorum_down);

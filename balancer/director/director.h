@@ -33,15 +33,25 @@ class Director {
   // Only takes note. flush() acts on it.
   void on_result(CheckId id, const CheckResult& result);
   void set_maintenance(std::vector<Endpoint> servers);
-  void set_local_addresses(std::set<Address> addresses);
+  void set_addresses(HostAddresses addresses);
   bool needs_flush() const { return !dirty_.empty(); }
   void flush();
-  // Undoes what others did to its services, and repeats alerts that are due.
+  // Undoes what others did to its services, drops removed servers that are idle, and repeats alerts that are
+  // due.
   void inspect();
+  // Whether persistent clients would return to a server that must not have them. The kernel can only send the
+  // clients of all servers of weight 0 elsewhere, so it is asked to do that no longer than necessary.
+  bool must_expire_templates();
   // Sends the notifications of a shutdown.
   void announce_stop();
+  struct Process {
+    std::string name;
+    int pid = 0;
+    std::string revision;  // The parameter, as of the last reload.
+    std::string refused;   // Why that reload was refused, if it was.
+  };
   // JSON, described in docs/reference/ldirectord.md.
-  std::string status(const std::string& name, int pid);
+  std::string status(const Process& process);
 
  private:
   struct Managed {
@@ -57,6 +67,11 @@ class Director {
   void assign_checks();
   void decide(Managed& managed, unsigned phase);
   Result<void> write(Managed& managed, bool repairing);
+  Result<void> write_options(Managed& managed, const ServiceOptions& options, bool repairing);
+  Result<void> write_servers(Managed& managed, const TableService& wanted, bool repairing);
+  void note_repair(const Managed& managed, std::string_view fault) const;
+  void retire_servers(Managed& managed);
+  void announce_drains(const Config& config);
   void repair();
   void announce_server(Pool& pool, const Pool::Change& change, unsigned phase);
   void announce_quorum(Managed& managed, unsigned phase);
@@ -72,9 +87,7 @@ class Director {
   std::map<ServiceId, Managed> services_;
   std::unordered_map<CheckId, Watched> checks_;
   std::set<ServiceId> dirty_;
-  std::vector<Endpoint> drained_;
-  std::vector<Endpoint> maintenance_;
-  std::set<Address> local_addresses_;
+  Circumstances circumstances_;
   bool configured_ = false;
   bool notify_at_start_ = false;
   std::string last_error_;

@@ -14,7 +14,40 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr const char* kWeb = "virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 2\n\treal=10.0.0.2 gate 5\n";
+constexpr const char* kWeb =
+    "quiescent=yes\nvirtual=10.0.0.100:80\n\treal=10.0.0.1 gate 2\n\treal=10.0.0.2 gate 5\n";
+
+Endpoint server(int host) { return *parse_endpoint(fmt::format("10.0.0.{}:80", host)); }
+
+// Counts the changes after which the kernel would refuse a client.
+class WatchedTable : public FakeTable {
+ public:
+  int refusing = 0;
+
+  Result<void> edit_service(const ServiceId& id, const ServiceOptions& options) override {
+    return watched(id, FakeTable::edit_service(id, options));
+  }
+  Result<void> edit_destination(const ServiceId& id, const Destination& destination) override {
+    return watched(id, FakeTable::edit_destination(id, destination));
+  }
+  Result<void> remove_destination(const ServiceId& id, const Endpoint& endpoint) override {
+    return watched(id, FakeTable::remove_destination(id, endpoint));
+  }
+
+ private:
+  Result<void> watched(const ServiceId& id, Result<void> done) {
+    if (!done) return done;
+    const auto& [options, destinations] = contents.at(id);
+    const auto is_idle = [](const auto& entry) { return entry.second.weight == 0; };
+    const bool hashes =
+        options.scheduler == "dh" || (options.scheduler.ends_with('h') && options.scheduler_flags == 0);
+    refusing +=
+        std::ranges::all_of(destinations, is_idle) || (hashes && std::ranges::any_of(destinations, is_idle))
+            ? 1
+            : 0;
+    return done;
+  }
+};
 
 class DirectorTest : public testing::Test, public Checker, public Effects {
  protected:
@@ -36,11 +69,11 @@ class DirectorTest : public testing::Test, public Checker, public Effects {
   }
   void record(const std::string&, const std::string&) override {}
 
-  void configure(const std::string& text, const std::string& drain = "") {
+  void configure(const std::string& text, const std::string& drain = "", const std::string& evict = "") {
     MemorySystem system;
     system.files["/lb"] = text;
     ASSERT_TRUE(director->configure(
-        load_parameters({{"configfile", "/lb"}, {"drain", drain}}, system).value().config));
+        load_parameters({{"configfile", "/lb"}, {"drain", drain}, {"evict", evict}}, system).value().config));
   }
   void report(int host, bool healthy, std::optional<int> weight = {}) {
     for (const auto& [check, id] : ids) {
@@ -67,7 +100,7 @@ class DirectorTest : public testing::Test, public Checker, public Effects {
   std::vector<std::string> commands, subjects;
   std::string log;
   Logger logger{[this](Level, std::string_view, std::string_view line) { log.append(line) += '\n'; }, ""};
-  FakeTable table;
+  WatchedTable table;
   std::optional<Director> director{std::in_place, table, *this, *this, logger};
 };
 
@@ -86,10 +119,10 @@ TEST_F(DirectorTest, FailedServersAreQuiescedAndTheFallbackServes) {
 }
 
 TEST_F(DirectorTest, HealthSurvivesAReloadAndARestart) {
-  start_healthy(std::string("quiescent=no\n") + kWeb);
+  start_healthy(std::string(kWeb) + "quiescent=no\n");
   report(1, false);
   const int changes = table.changes;
-  const std::string changed = std::string("quiescent=no\ncheckinterval=3\n") + kWeb;
+  const std::string changed = std::string(kWeb) + "quiescent=no\ncheckinterval=3\n";
   configure(changed);
   director.emplace(table, *this, *this, logger);
   configure(changed);
@@ -119,11 +152,11 @@ TEST_F(DirectorTest, RepairsOnlyItsOwnServices) {
 }
 
 TEST_F(DirectorTest, DrainAndMaintenance) {
-  const std::string text = std::string("quiescent=no\n") + kWeb;
+  const std::string text = std::string(kWeb) + "quiescent=no\n";
   start_healthy(text);
   configure(text, "10.0.0.2");
   EXPECT_EQ(weights(), "1=2 2=0");
-  EXPECT_THAT(director->status("web", 1), HasSubstr(R"("state":"drained")"));
+  EXPECT_THAT(director->status({}), HasSubstr(R"("state":"drained")"));
   configure(text);
   director->set_maintenance({*parse_endpoint("10.0.0.1:80")});
   report(1, true);
@@ -131,6 +164,88 @@ TEST_F(DirectorTest, DrainAndMaintenance) {
   director->set_maintenance({});
   director->flush();
   EXPECT_EQ(weights(), "1=2 2=5");
+}
+
+TEST_F(DirectorTest, NoStepOfADrainRefusesAClient) {
+  for (const char* scheduler : {"wrr", "sh", "mh", "dh"}) {
+    const std::string text = fmt::format("{}\tscheduler={}\n", kWeb, scheduler);
+    start_healthy(text);
+    const TableContents whole = table.contents;
+    table.refusing = 0;
+    for (const char* drained : {"10.0.0.1", "10.0.0.2", "10.0.0.1", ""}) configure(text, drained);
+    report(1, false);
+    report(1, true);
+    EXPECT_EQ(table.refusing, 0) << scheduler;
+    EXPECT_EQ(table.contents, whole) << scheduler;
+  }
+}
+
+TEST_F(DirectorTest, ARemovedServerServesUntilItsSuccessorIsCheckedAndStaysUntilItIsIdle) {
+  start_healthy(std::string(kWeb) + "\tfallback=127.0.0.9\n");
+  report(1, false);
+  table.busy[server(2)].active = 1;
+  configure("virtual=10.0.0.100:80\n\treal=10.0.0.3 gate\n\tfallback=127.0.0.9\n\tfallbackcommand=\"/f\"\n");
+  director->inspect();
+  EXPECT_EQ(weights(), "2=5");
+  report(3, true);
+  for (int i = 0; i < 3; ++i) director->inspect();
+  EXPECT_EQ(weights(), "2=0 3=1");
+  table.busy.clear();
+  director->inspect();
+  EXPECT_EQ(weights(), "2=0 3=1");
+  director->inspect();
+  EXPECT_EQ(weights(), "3=1");
+  EXPECT_THAT(commands, ElementsAre());
+  EXPECT_THAT(log, Not(HasSubstr("Repaired")));
+}
+
+TEST_F(DirectorTest, ARemovedServerThatStaysBusyLeavesInTheEnd) {
+  start_healthy(kWeb);
+  table.busy[server(2)].active = 1;
+  configure("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate\n");
+  director->inspect();
+  clock += Pool::kLongestLeave;
+  director->inspect();
+  EXPECT_EQ(weights(), "1=1");
+}
+
+TEST_F(DirectorTest, TemplatesExpireOnlyWhileAFailedOrEvictedServerHasSome) {
+  const std::string text = std::string(kWeb) + "\tpersistent=600\n";
+  start_healthy(text);
+  table.busy[server(1)].persistent = 2;
+  configure(text, "10.0.0.1");
+  report(2, false);
+  EXPECT_FALSE(director->must_expire_templates());
+  report(1, false);
+  EXPECT_TRUE(director->must_expire_templates());
+  report(1, true);
+  EXPECT_FALSE(director->must_expire_templates());
+  configure(text, "", "10.0.0.1");
+  EXPECT_TRUE(director->must_expire_templates());
+  table.busy.clear();
+  EXPECT_FALSE(director->must_expire_templates());
+}
+
+TEST_F(DirectorTest, AStandbyThatIsARealServerDeliversLocally) {
+  const Address own = server(1).address, shared = server(100).address;
+  const auto weights_with = [&](HostAddresses addresses) {
+    director->set_addresses(std::move(addresses));
+    director->flush();
+    return weights();
+  };
+  for (const char* head : {"10.0.0.100:80", "7"}) {
+    table.contents.clear();
+    start_healthy(fmt::format(
+        "virtual={}\n\treal=10.0.0.1:80 gate 2\n\treal=10.0.0.2:80 gate 5\n\tservice=http\n", head));
+    EXPECT_EQ(weights_with({{own}, {}}), "1=2 2=5");
+    EXPECT_EQ(weights_with({{}, {shared}}), "1=2 2=5");
+    EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=0");
+    EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":false)"));
+    report(1, false);  // The active director decides that.
+    EXPECT_EQ(weights(), "1=2 2=0");
+    EXPECT_EQ(weights_with({{own, shared}, {shared}}), "2=5");
+    EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":true)"));
+  }
 }
 
 TEST_F(DirectorTest, PanicKeepsTheTable) {

@@ -2,8 +2,6 @@
 
 #include <fcntl.h>
 #include <fmt/chrono.h>
-#include <ifaddrs.h>
-#include <netinet/in.h>
 #include <sys/stat.h>
 #include <syslog.h>
 
@@ -127,24 +125,6 @@ std::string fingerprint(const std::vector<std::string>& files) {
                         facts.st_mtim.tv_nsec);
   }
   return text;
-}
-
-std::set<Address> local_addresses() {
-  std::set<Address> addresses;
-  ifaddrs* list = nullptr;
-  if (getifaddrs(&list) != 0) return addresses;
-  for (const ifaddrs* entry = list; entry != nullptr; entry = entry->ifa_next) {
-    const int family = entry->ifa_addr != nullptr ? entry->ifa_addr->sa_family : AF_UNSPEC;
-    if (family != AF_INET && family != AF_INET6) continue;
-    Address address{family == AF_INET ? Family::kIpv4 : Family::kIpv6};
-    const std::size_t offset =
-        family == AF_INET ? offsetof(sockaddr_in, sin_addr) : offsetof(sockaddr_in6, sin6_addr);
-    std::memcpy(address.bytes.data(), reinterpret_cast<const char*>(entry->ifa_addr) + offset,
-                address.size());
-    addresses.insert(address);
-  }
-  freeifaddrs(list);
-  return addresses;
 }
 
 Result<void> write_initial_file(const InitialFile& file) {

@@ -50,7 +50,6 @@ class MaintenanceDirectory {
 
 // Changes when one of the files does.
 std::string fingerprint(const std::vector<std::string>& files);
-std::set<Address> local_addresses();
 Result<void> write_initial_file(const InitialFile& file);
 
 }  // namespace systole::balancer

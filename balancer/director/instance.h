@@ -7,7 +7,7 @@
 #include <string>
 
 #include "balancer/config/load.h"
-#include "base/os/fd.h"
+#include "base/os/local_socket.h"
 
 namespace systole::balancer {
 
@@ -35,15 +35,8 @@ struct Instance {
 // "FILE:LINE: why" for each check that can never pass.
 std::vector<std::string> impossible_checks(const Config& config);
 
-// Only the owner may connect. Does not block.
-Result<Fd> listen_at(const std::string& path);
 // Lets the group haclient connect too, if there is one and this process may give it the socket.
 void open_to_cluster_group(const std::string& path);
-Result<Fd> connect_to(const std::string& path, Seconds timeout);
-void set_socket_timeout(int socket, Seconds timeout);
-void send_all(int socket, std::string_view data);
-// Up to the end, or nothing if the timeout passes.
-std::optional<std::string> receive_all(int socket);
 
 // The outcome of a start or of a request, as it is sent from the director to the command that waits.
 std::string encode_outcome(const Result<std::string>& outcome);

@@ -39,7 +39,7 @@ int refuse_usage(std::string_view problem) {
 }
 
 void choose_file(Instance& instance, const std::vector<std::string>& operands) {
-  const std::filesystem::path given = operands.empty() ? "/etc/ha.d/ldirectord.cf" : operands[0];
+  const std::filesystem::path given = operands.empty() ? kDefaultConfigFile : operands[0];
   instance.name = "ldirectord." + (operands.empty() ? "ldirectord" : given.filename().string());
   std::filesystem::path file = given;
   std::error_code ignored;

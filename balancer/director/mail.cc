@@ -43,7 +43,8 @@ Result<void> send_by_smtp(const Alerts& alerts, std::string_view message) {
   for (const std::string& recipient : alerts.recipients) {
     recipients = curl_slist_append(recipients, envelope_address(recipient).c_str());
   }
-  const std::string helo = alerts.helo_name.empty() ? real_system().host_name() : alerts.helo_name;
+  const std::string helo =
+      alerts.helo_name.empty() ? full_host_name(real_system().host_name()) : alerts.helo_name;
   curl_easy_setopt(curl.get(), CURLOPT_URL, fmt::format("smtp://{}/{}", alerts.smtp_server, helo).c_str());
   curl_easy_setopt(curl.get(), CURLOPT_PROXY, "");
   curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);

@@ -28,7 +28,7 @@ void judge_checks(const RealServer& server, ServerState& state) {
   for (const CheckHistory* check : state.checks) {
     if (check->failures >= server.failure_count) {
       state.up = false;
-      state.known = true;
+      state.known = state.failing = true;
       state.reason = check->last->reason;
       return;
     }
@@ -36,6 +36,7 @@ void judge_checks(const RealServer& server, ServerState& state) {
   }
   if (!all_pass) return;
   state.up = state.known = true;
+  state.failing = false;
   state.weight = dynamic_weight(server, state);
   state.reason = state.checks.empty() ? "not checked" : state.checks[0]->last->reason;
 }
@@ -46,13 +47,18 @@ Destination as_in_kernel(Destination destination, std::int32_t weight) {
   return destination;
 }
 
-}  // namespace
-
-bool is_among(const Endpoint& endpoint, std::span<const Endpoint> list) {
-  return std::any_of(list.begin(), list.end(), [&](const Endpoint& entry) {
-    return entry.address == endpoint.address && (entry.port == 0 || entry.port == endpoint.port);
+// Whether one of `addresses` is the service's. A mark that is set elsewhere may be for any.
+bool has_virtual_address(const VirtualService& service, const std::set<Address>& addresses) {
+  if (service.id.protocol != Protocol::kMark) return addresses.contains(service.id.endpoint.address);
+  return std::ranges::any_of(addresses, [&](const Address& address) {
+    return service.mark_rules.empty() ? address.family == service.id.family()
+                                      : std::ranges::any_of(service.mark_rules, [&](const MarkRule& rule) {
+                                          return contains(rule.destination, address);
+                                        });
   });
 }
+
+}  // namespace
 
 Pool::Pool(VirtualService service, const Pool* previous, const TableService* found)
     : service_(std::move(service)) {
@@ -60,6 +66,7 @@ Pool::Pool(VirtualService service, const Pool* previous, const TableService* fou
   if (previous != nullptr) {
     for (std::size_t i = 0; i < previous->states_.size(); ++i)
       before[previous->service_.servers[i].destination.endpoint] = i;
+    role_ = previous->role_;
     panic_ = previous->panic_;
     quorum_ = previous->quorum_;
   }
@@ -75,21 +82,84 @@ Pool::Pool(VirtualService service, const Pool* previous, const TableService* fou
     }
     states_.push_back(std::move(state));
   }
+  if (previous != nullptr && found != nullptr) keep_removed_servers(*previous, *found);
+}
+
+void Pool::keep_removed_servers(const Pool& previous, const TableService& found) {
+  leaving_ = previous.leaving_;
+  for (std::size_t i = 0; i < previous.states_.size(); ++i) {
+    const ServerState& state = previous.states_[i];
+    if (state.failing && !previous.panic_) continue;
+    leaving_.push_back({previous.service_.servers[i].destination});
+    leaving_.back().destination.weight = previous.serves(state) && !state.drained ? state.weight : 0;
+  }
+  std::set<Endpoint> kept;
+  for (const RealServer& server : service_.servers) kept.insert(server.destination.endpoint);
+  std::erase_if(leaving_, [&](const LeavingServer& server) {
+    return kept.contains(server.destination.endpoint) ||
+           !found.destinations.contains(server.destination.endpoint);
+  });
+}
+
+std::vector<Endpoint> Pool::retire(const std::map<Endpoint, Traffic>& traffic, Time now) {
+  std::vector<Endpoint> gone;
+  for (LeavingServer& server : leaving_) {
+    if (is_bridging()) break;
+    const auto counts = traffic.find(server.destination.endpoint);
+    // A connection that is opening or closing is not counted as active, so once is not enough.
+    const bool idle = counts == traffic.end() || counts->second.active == 0;
+    server.destination.weight = 0;
+    if (!server.deadline) server.deadline = now + kLongestLeave;
+    if ((std::exchange(server.was_idle, idle) && idle) || now >= *server.deadline)
+      gone.push_back(server.destination.endpoint);
+  }
+  std::erase_if(leaving_, [&](const LeavingServer& server) {
+    return std::ranges::count(gone, server.destination.endpoint) > 0;
+  });
+  return gone;
+}
+
+bool Pool::is_bridging() const {
+  return !quorum_ && !all_known() && std::ranges::any_of(leaving_, [](const LeavingServer& server) {
+    return server.destination.weight > 0;
+  });
+}
+
+void Pool::update_role(const HostAddresses& addresses) {
+  const bool accepts = has_virtual_address(service_, addresses.accepted);
+  std::set<Address> held = addresses.held;
+  if (service_.id.protocol == Protocol::kMark && service_.mark_rules.empty()) {
+    if (role_ = Role::kUnknown; !accepts) return;
+    std::erase_if(held, [&](const Address& address) { return !addresses.accepted.contains(address); });
+  }
+  role_ = has_virtual_address(service_, held) ? Role::kActive : Role::kStandby;
+  if (role_ == Role::kActive || !accepts) return;
+  const auto consider = [&](const Destination& destination) {
+    const Method method = destination.forwarding.method;
+    if ((method != Method::kDirect && method != Method::kTunnel) ||
+        !addresses.held.contains(destination.endpoint.address))
+      return;
+    role_ = Role::kServing;
+    own_ = {destination.endpoint, destination.forwarding, std::max(destination.weight, 1)};
+  };
+  for (const LeavingServer& server : leaving_) consider(server.destination);
+  if (service_.fallback) consider(service_.fallback->destination);
+  for (const RealServer& server : service_.servers) consider(server.destination);
 }
 
 bool Pool::all_known() const {
   return std::all_of(states_.begin(), states_.end(), [](const ServerState& state) { return state.known; });
 }
 
-std::vector<Pool::Change> Pool::update(std::span<const Endpoint> drained,
-                                       std::span<const Endpoint> maintenance) {
+std::vector<Pool::Change> Pool::update(const Circumstances& circumstances) {
   std::vector<Change> changes;
   for (std::size_t i = 0; i < states_.size(); ++i) {
     const RealServer& server = service_.servers[i];
     ServerState& state = states_[i];
     const Change before{i, state.up, state.known, state.weight};
-    state.drained = is_among(server.destination.endpoint, drained);
-    state.in_maintenance = is_among(server.destination.endpoint, maintenance);
+    state.evicted = is_among(server.destination.endpoint, circumstances.evicted);
+    state.drained = state.evicted || is_among(server.destination.endpoint, circumstances.drained);
+    state.in_maintenance = is_among(server.destination.endpoint, circumstances.maintenance);
     judge_checks(server, state);
     if (state.in_maintenance) {
       state.up = false;
@@ -102,6 +172,7 @@ std::vector<Pool::Change> Pool::update(std::span<const Endpoint> drained,
   }
   update_panic();
   update_quorum();
+  update_role(circumstances.addresses);
   return changes;
 }
 
@@ -125,9 +196,10 @@ void Pool::update_quorum() {
   quorum_ = total >= std::max<std::int64_t>(needed, 1);
 }
 
-TableService Pool::wanted(const TableService& current) const {
-  TableService table{service_.options, {}};
-  const bool falls_back = service_.fallback && !quorum_;
+void Pool::add_servers(const TableService& current, TableService& table) const {
+  const bool bridging = is_bridging(), falls_back = service_.fallback && !quorum_ && !bridging;
+  for (const auto& [destination, deadline, was_idle] : leaving_)
+    table.destinations[destination.endpoint] = as_in_kernel(destination, bridging ? destination.weight : 0);
   for (std::size_t i = 0; i < states_.size(); ++i) {
     const RealServer& server = service_.servers[i];
     const ServerState& state = states_[i];
@@ -139,14 +211,37 @@ TableService Pool::wanted(const TableService& current) const {
       table.destinations[endpoint] = as_in_kernel(server.destination, 0);
     }
   }
-  if (!service_.fallback) return table;
+  if (!service_.fallback) return;
   const Destination& fallback = service_.fallback->destination;
   if (falls_back) {
     table.destinations[fallback.endpoint] = as_in_kernel(fallback, fallback.weight);
   } else if (service_.fallback->quiescent && current.destinations.contains(fallback.endpoint)) {
     table.destinations.try_emplace(fallback.endpoint, as_in_kernel(fallback, 0));
   }
+}
+
+TableService Pool::wanted(const TableService& current) const {
+  TableService table{service_.options, {}};
+  add_servers(current, table);
+  if (role_ == Role::kServing) {
+    // The others stay, so that the connections and persistent clients that are synchronised to this host find
+    // them.
+    for (auto& entry : table.destinations) entry.second.weight = 0;
+    table.destinations[own_.endpoint] = own_;
+  }
+  pass_over_idle_servers(table);
   return table;
+}
+
+std::vector<Endpoint> Pool::unfit_for_clients(const TableService& current) const {
+  std::set<Endpoint> unfit;
+  for (const auto& [endpoint, destination] : current.destinations) {
+    if (destination.weight == 0) unfit.insert(endpoint);
+  }
+  for (std::size_t i = 0; i < states_.size() && role_ != Role::kServing; ++i) {
+    if (!states_[i].failing && !states_[i].evicted) unfit.erase(service_.servers[i].destination.endpoint);
+  }
+  return {unfit.begin(), unfit.end()};
 }
 
 }  // namespace systole::balancer

@@ -8,6 +8,8 @@
 
 #include "balancer/checks/checker.h"
 #include "balancer/config/model.h"
+#include "balancer/ipvs/host_addresses.h"
+#include "balancer/ipvs/table.h"
 
 namespace systole::balancer {
 
@@ -21,7 +23,9 @@ struct CheckHistory {
 struct ServerState {
   bool up = false;
   bool known = false;  // If not, `up` is an assumption.
+  bool failing = false;  // Its checks have taken it out.
   bool drained = false;
+  bool evicted = false;  // Drained, and its persistent clients are to go elsewhere.
   bool in_maintenance = false;
   std::int32_t weight = 0;  // While it serves.
   std::string reason;
@@ -29,11 +33,33 @@ struct ServerState {
   std::vector<const CheckHistory*> checks;  // Empty while its checks are suspended.
 };
 
-// Whether `endpoint` is in `list`, where port 0 stands for every port.
-bool is_among(const Endpoint& endpoint, std::span<const Endpoint> list);
+// What concerns all of a director's services.
+struct Circumstances {
+  std::vector<Endpoint> drained, evicted, maintenance;  // Port 0 stands for every port.
+  HostAddresses addresses;
+};
+
+// What this host is to a virtual service.
+enum class Role {
+  kUnknown,  // Nothing tells which addresses get the service's mark.
+  kActive,   // It has the virtual address.
+  kStandby,
+  // A standby that is also a real server. What reaches it has been balanced by the active director. Balanced
+  // again, it would travel between the two for ever.
+  kServing,
+};
+
+// A server that a reload has removed. It has weight 0 until its connections have ended.
+struct LeavingServer {
+  Destination destination;
+  std::optional<Time> deadline;
+  bool was_idle = false;
+};
 
 class Pool {
  public:
+  static constexpr Seconds kLongestLeave{300};
+
   // Servers keep the state that they had in `previous`. In a new pool, `found` in the table gives the first
   // state.
   Pool(VirtualService service, const Pool* previous, const TableService* found);
@@ -41,9 +67,13 @@ class Pool {
   const VirtualService& service() const { return service_; }
   std::vector<ServerState>& states() { return states_; }
   const std::vector<ServerState>& states() const { return states_; }
+  const std::vector<LeavingServer>& leaving() const { return leaving_; }
+  Role role() const { return role_; }
   bool in_panic() const { return panic_; }
   bool has_quorum() const { return quorum_; }
   bool all_known() const;
+  // While the servers that replace them have not been checked yet, the leaving ones serve on.
+  bool is_bridging() const;
 
   struct Change {
     std::size_t server;
@@ -52,17 +82,28 @@ class Pool {
     std::int32_t old_weight;
   };
   // Draws the conclusions from the checks' histories.
-  std::vector<Change> update(std::span<const Endpoint> drained, std::span<const Endpoint> maintenance);
+  std::vector<Change> update(const Circumstances& circumstances);
+  // Forgets the leaving servers that had no connection now and at the last call, or whose time is up. Returns
+  // them.
+  std::vector<Endpoint> retire(const std::map<Endpoint, Traffic>& traffic, Time now);
   // What the table should hold, given what it holds. Full NAT appears as NAT, as in the kernel.
   TableService wanted(const TableService& current) const;
+  // The servers of weight 0 in `current` that persistent clients must not return to.
+  std::vector<Endpoint> unfit_for_clients(const TableService& current) const;
 
  private:
+  void keep_removed_servers(const Pool& previous, const TableService& found);
+  void update_role(const HostAddresses& addresses);
+  void add_servers(const TableService& current, TableService& table) const;
   bool serves(const ServerState& state) const;
   void update_panic();
   void update_quorum();
 
   VirtualService service_;
   std::vector<ServerState> states_;  // In the order of service_.servers.
+  std::vector<LeavingServer> leaving_;
+  Role role_ = Role::kUnknown;
+  Destination own_;  // With Role::kServing: this host as a real server.
   bool panic_ = false;
   bool quorum_ = true;
 };

@@ -19,6 +19,7 @@ Json destination_status(const Destination& destination, const std::optional<Tabl
           {"weight", present ? written->destinations.at(endpoint).weight : 0},
           {"active_connections", traffic[endpoint].active},
           {"inactive_connections", traffic[endpoint].inactive},
+          {"persistent_clients", traffic[endpoint].persistent},
           {"state", "fallback"},
           {"healthy", nullptr},
           {"reason", ""},
@@ -47,7 +48,7 @@ void add_health(const ServerState& state, Json& server) {
 
 }  // namespace
 
-std::string Director::status(const std::string& name, int pid) {
+std::string Director::status(const Process& process) {
   flush();
   Json services = Json::array();
   for (const auto& [id, managed] : services_) {
@@ -60,12 +61,25 @@ std::string Director::status(const std::string& name, int pid) {
     }
     if (service.fallback)
       servers.push_back(destination_status(service.fallback->destination, managed.written, traffic));
+    for (const LeavingServer& server : managed.pool.leaving()) {
+      servers.push_back(destination_status(server.destination, managed.written, traffic));
+      servers.back()["state"] = "drained";
+      servers.back()["reason"] =
+          "it was removed from the configuration, and leaves when its connections have ended";
+    }
+    const Role role = managed.pool.role();
     services.push_back({{"service", to_string(id)},
+                        {"has_address", role == Role::kUnknown ? Json() : Json(role == Role::kActive)},
                         {"scheduler", service.options.scheduler},
                         {"panic", managed.pool.in_panic()},
                         {"servers", std::move(servers)}});
   }
-  const Json status{{"version", 1}, {"name", name}, {"pid", pid}, {"services", std::move(services)}};
+  const Json status{{"version", 1},
+                    {"name", process.name},
+                    {"pid", process.pid},
+                    {"revision", process.revision},
+                    {"refused", process.refused},
+                    {"services", std::move(services)}};
   return status.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
 }
 

@@ -10,14 +10,16 @@ class FakeTable : public Table {
   TableContents contents;
   Timeouts current_timeouts{900, 120, 300};
   std::map<SyncRole, ConnectionSync> daemons;
+  std::map<Endpoint, Traffic> busy;  // The other servers have no connections.
   int changes = 0;  // Successful ones.
 
   Result<TableContents> read() override { return contents; }
   Result<std::map<Endpoint, Traffic>> traffic(const ServiceId& id) override {
     if (!contents.contains(id)) return fail(Errc::kNotFound, "no such service");
-    std::map<Endpoint, Traffic> idle;
-    for (const auto& entry : contents[id].destinations) idle[entry.first] = {};
-    return idle;
+    std::map<Endpoint, Traffic> result;
+    for (const auto& entry : contents[id].destinations)
+      result[entry.first] = busy.contains(entry.first) ? busy[entry.first] : Traffic();
+    return result;
   }
   Result<void> add_service(const ServiceId& id, const ServiceOptions& options) override {
     return changed(contents.try_emplace(id, TableService{options, {}}).second, Errc::kExists);

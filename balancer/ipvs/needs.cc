@@ -95,14 +95,14 @@ std::map<std::string, std::string> needed_sysctls(const Config& config,
   std::map<std::string, std::string> sysctls;
   bool ipv4_nat = false;
   for (const VirtualService& service : config.services) {
-    // Without these, a client stays with a server that was removed or has weight 0 until its entry expires.
+    // Without this, a connection to a server that was removed hangs until its entry expires.
     sysctls["net/ipv4/vs/expire_nodest_conn"] = "1";
-    if (service.options.persistence != 0) sysctls["net/ipv4/vs/expire_quiescent_template"] = "1";
     const bool nat = uses_method(service, Method::kNat), full_nat = uses_method(service, Method::kFullNat);
     if (nat || full_nat) sysctls[forwarding_sysctl(service.id.family())] = "1";
     if (full_nat) sysctls["net/ipv4/vs/conntrack"] = "1";
     ipv4_nat = ipv4_nat || (nat && service.id.family() == Family::kIpv4);
   }
+  if (config.expires_templates) sysctls["net/ipv4/vs/expire_quiescent_template"] = "1";
   // A redirect would make a real server answer a client on its own network directly, untranslated.
   for (const std::string& interface : interfaces)
     if (ipv4_nat && interface != "default" && interface != "lo")

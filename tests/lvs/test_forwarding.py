@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """One director, driven through its agent: each forwarding method, schedulers, persistence, and the host's settings."""
+import collections
 import sys
 
 from balancer_lab import ROOT, VIP, VIP6, balancer_lab, equal, eventually, scenarios_in
@@ -133,6 +134,47 @@ def schedulers(suite, lab):
             expect(f"{REAL1}:80 100 10" in " ".join(director.output("ipvsadm -Ln --thresholds").split()), "no thresholds")
 
 
+def drains(suite, lab):
+    director, client = director_and_client(lab)
+    for scheduler in "rr wrr lc wlc lblc lblcr dh sh sed nq fo ovf mh".split():
+        with suite.step(f"{scheduler}: a drained server keeps its connection, and every client reaches the other"):
+            for service, servers in ((DIRECT, {"real1": REAL1, "real2": REAL2}), (NAT, {"nat1": NAT1, "nat2": NAT2})):
+                service = service | {"scheduler": scheduler}
+                with director.balancing(**service):
+                    table, connection = director.table(), client.connect()
+                    drained = connection.say().server
+                    director.lvs("reload-agent", **service, drain=servers[drained])
+                    equal({name for source in CLIENTS for name in client.ask(1, source=source)}, set(servers) - {drained})
+                    director.lvs("reload-agent", **service)
+                    equal((director.table(), connection.say().server), (table, drained))
+
+
+def limits(suite, lab):
+    director, client = director_and_client(lab)
+    with suite.step("one-packet scheduling spreads the datagrams of one flow"):
+        for one_packet, wanted in (("false", [6]), ("true", [3, 3])):
+            with director.balancing(**NAT | {"protocol": "udp", "port": UDP_PORT}, one_packet=one_packet):
+                flow = client.connect(port=UDP_PORT)
+                equal(list(collections.Counter(flow.say().server for _ in range(6)).values()), wanted)
+    with suite.step("a server at its upper threshold gets no connection until it is below the lower one"):
+        # The kernel counts a closed connection until its entry expires.
+        with director.balancing(**NAT | {"port": 90, "scheduler": "fo", "real_servers": f"{NAT1},weight=9,upper=4,lower=2 {NAT2}"},
+                                tcp_timeout=20):
+            held = [(connection, connection.say().server) for connection in (client.connect(port=90) for _ in range(6))]
+            equal([name for _, name in held], ["nat1"] * 4 + ["nat2"] * 2)
+
+            def after_expiry_of_all_but(count):
+                eventually(lambda: [connection.say() for connection, _ in held[:count]]
+                           and director.output(f"ipvsadm -Ln | awk '/{NAT1}/ {{print $5 + $6}}'"), str(count))
+                return client.ask(1, port=90)
+            equal((after_expiry_of_all_but(3), after_expiry_of_all_but(1)), ({"nat2": 1}, {"nat1": 1}))
+    with suite.step("with NAT, a fallback of 127.0.0.1 is the director's own server"):
+        lab.serve_in("director")
+        with director.balancing(**NAT | {"real_servers": "10.77.1.99", "check": "connect"}, fallback="127.0.0.1"):
+            equal(client.ask(2), {"director": 2})
+        director.shell("kill $(cat /run/web.pid)")
+
+
 def persistence(suite, lab):
     director, client = director_and_client(lab)
     telnet = DIRECT | {"port": 23, "check": "connect", "check_interval": "1s", "quiescent": "true"}
@@ -174,8 +216,9 @@ def host_settings(suite, lab):
             director.lvs("stop", "twin", **NAT)
             equal(director.table(), table)
         with suite.step("a reload with a bad parameter or a missing interface keeps the table and the sync daemons"):
-            director.lvs("reload-agent", code=6, **NAT | {"scheduler": "best"})
-            expect("eth9" in director.lvs("reload-agent", code=5, **NAT, sync_interface="eth9"), "the interface is not named")
+            director.lvs("reload-agent", code=190, **NAT | {"scheduler": "best"})
+            expect("best" in director.lvs("monitor", code=190), "monitor does not name the mistake")
+            expect("eth9" in director.lvs("reload-agent", code=190, **NAT, sync_interface="eth9"), "the interface is not named")
             equal((director.table(), director.output("ipvsadm -L --daemon | grep -c eth1")), (table, "2"))
         with suite.step("a service, sysctl and sync daemon that somebody changed are repaired"):
             director.shell(f"ipvsadm -D -t {VIP}:80; sysctl -qw net.ipv4.ip_forward=0; ipvsadm --stop-daemon backup")
@@ -198,7 +241,7 @@ def one_director(suite):
         lab.direct_servers()
         for name, number in (("nat1", 31), ("nat2", 32)):
             lab.real_server(name, number, 1).shell("ip route add default via 10.77.1.11; ip route add default via fd77:1::11")
-        scenarios_in(suite, lab, direct_routing, nat, tunnel, schedulers, persistence, host_settings)
+        scenarios_in(suite, lab, direct_routing, nat, tunnel, schedulers, drains, limits, persistence, host_settings)
 
 
 if __name__ == "__main__":

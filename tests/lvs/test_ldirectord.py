@@ -6,6 +6,7 @@ The real servers are addresses on the guest's loopback interface. Each is health
 import sys
 
 from balancer_lab import BUILD, ROOT, TESTBEDS, balancer_lab, equal, eventually, run, scenarios_in
+from debian_servers import exim_files
 
 sys.path.insert(0, str(ROOT / "tests" / "system"))
 
@@ -17,6 +18,7 @@ PID = "$(cat /var/run/ldirectord.web.cf.pid)"
 WEB = f"""logfile="/run/lvs.log"
 checkinterval=1
 checktimeout=30
+quiescent=yes
 maintenancedir=/run/maintenance
 virtual=10.77.0.100:80
 \treal={ONE} gate 2
@@ -29,19 +31,7 @@ printf '#!/bin/sh\\ntest -e /run/up/$3\\n' >/run/check
 printf '#!/bin/sh\\necho "$*" >>/run/notes\\n' >/run/note
 chmod +x /run/check /run/note
 """
-MAIL_SERVER = """import socket
-server = socket.create_server(("127.0.0.1", 2525))
-with open("/run/mail", "wb", 0) as mail:
-    while True:
-        client = server.accept()[0]
-        client.sendall(b"220 x\\r\\n")
-        lines = client.makefile("rb")
-        for line in lines:
-            if line == b"DATA\\r\\n":
-                client.sendall(b"354 x\\r\\n")
-                mail.write(b"".join(iter(lines.readline, b".\\r\\n")))
-            client.sendall(b"250 x\\r\\n")
-"""
+SYSLOG = 'module(load="imuxsock")\nlocal3.warning /run/syslog-local3\ndaemon.* /run/syslog-daemon\n'
 
 
 def prepared(lab, text):
@@ -64,7 +54,7 @@ def commands(suite, lab):
     with suite.step("a failed server stays out over a reload by SIGHUP, and a wrong file changes nothing"):
         node.shell(f"rm /run/up/{ONE}")
         eventually(node.weights, {ONE: 0, TWO: 5})
-        node.write(FILE, WEB + "\tscheduler=best\n")
+        node.write(FILE, WEB + "\tschedular=rr\n")
         equal((exit_code(node, "ldirectord web.cf reload"), exit_code(node, "ldirectord web.cf restart")), (2, 2))
         node.write(FILE, WEB.replace("gate 5", "gate 7"))
         node.shell(f"kill -HUP {PID}")
@@ -88,7 +78,7 @@ def commands(suite, lab):
 
 
 def automatic_reload(suite, lab):
-    text = 'autoreload=yes\ncallback="/run/note"\ncleanstop=no\nquiescent=no\n' + WEB
+    text = 'autoreload=yes\ncallback="/run/note"\ncleanstop=no\n' + WEB.replace("quiescent=yes\n", "")
     node = prepared(lab, text)
     with suite.step("an edit reloads by itself and runs the callback"):
         node.shell(f"rm /run/up/{ONE}; ldirectord web.cf start")
@@ -102,16 +92,31 @@ def automatic_reload(suite, lab):
         equal(node.table(), [])
 
 
-def fallback_and_mail(suite, lab):
-    node = prepared(lab, WEB + f'\tfallback={SORRY}\n\tfallbackcommand="/run/note"\n\tquiescent=no\n'
-                    '\temailalert="ops@example.org"\n\temailalertstatus=running\n\tsmtp=127.0.0.1:2525\n')
-    with suite.step("with all servers down the fallback serves, the command runs, and mail is sent"):
-        node.write("/run/smtp.py", MAIL_SERVER)
-        node.shell("setsid python3 /run/smtp.py >/dev/null 2>&1 & ldirectord web.cf start")
-        eventually(lambda: (node.weights(), exit_code(node, "test -e /run/mail")), ({ONE: 2, TWO: 5}, 0))
+def fallback_mail_and_syslog(suite, lab):
+    alerts = '\temailalert="ops@example.org, dba@example.org"\n\temailalertstatus=running\n'
+    text = WEB.replace('"/run/lvs.log"', '"local3"') + f'\tfallback={SORRY}\n\tfallbackcommand="/run/note"\n\tquiescent=no\n' + alerts
+    node = prepared(lab, text + "\tsmtp=127.0.0.1\n")
+
+    def mails(protocol, event):
+        return node.output(f"grep -lsx -e '-received_protocol {protocol}' /run/exim/spool/input/*-H | xargs -r grep -lx dba@example.org"
+                           f" | xargs -r grep -l 'Subject: Real server .* {event}' | wc -l")
+    with suite.step("with all servers down the fallback serves, the command runs, Exim gets mail, and rsyslog the warnings"):
+        node.shell("mkdir -m 777 /run/exim")
+        for name, content in exim_files("/run/exim", "127.0.0.1").items():
+            node.write(f"/run/exim/{name}", content)
+        node.write("/run/rsyslog.conf", SYSLOG)
+        node.shell("chmod +x /run/exim/exim; ln -sf /run/exim/exim /usr/sbin/sendmail; rsyslogd -f /run/rsyslog.conf\n"
+                   "/run/exim/exim -bd; ldirectord web.cf start")
+        eventually(lambda: (node.weights(), exit_code(node, "ss -Hltn | grep -q :25")), ({ONE: 2, TWO: 5}, 0))
         node.shell("rm /run/up/*")
         eventually(lambda: (node.weights(), node.output("cat /run/notes")), ({SORRY: 1}, "start 10.77.0.100:80 tcp"))
-        eventually(lambda: node.output("grep -c '^Subject: Real server .* is down' /run/mail || true"), "2")
+        eventually(lambda: mails("esmtp", "is down"), "2")
+        eventually(lambda: node.output("grep -c 'ldirectord\\[[0-9]*\\]: Real server' /run/syslog-local3 || true"), "2")
+    with suite.step("without smtp the mail goes to sendmail, and a reload changes the syslog facility"):
+        node.write(FILE, text.replace("local3", "daemon"))
+        node.shell(f"ldirectord web.cf reload; touch /run/up/{ONE}")
+        eventually(lambda: mails("local", "is up"), "1")
+        eventually(lambda: exit_code(node, f"grep -q '{ONE}.* is up' /run/syslog-daemon"), 0)
 
 
 def debian_agent(suite, lab):
@@ -128,9 +133,9 @@ def debian_agent(suite, lab):
 
 
 def program(suite):
-    run(TESTBEDS / "install-packages", "ipvsadm", "resource-agents")
+    run(TESTBEDS / "install-packages", "ipvsadm", "resource-agents", "rsyslog")
     with balancer_lab("dir1") as lab:
-        scenarios_in(suite, lab, commands, automatic_reload, fallback_and_mail, debian_agent)
+        scenarios_in(suite, lab, commands, automatic_reload, fallback_mail_and_syslog, debian_agent)
 
 
 if __name__ == "__main__":

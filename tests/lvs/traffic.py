@@ -7,10 +7,13 @@
 """
 import collections
 import contextlib
+import itertools
 import socket
+import struct
 import sys
 import threading
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Sequence
 
 PORTS = (22, 23, 80, 90, 443, 3306, 8080)
 UDP_PORT = 5300
@@ -24,6 +27,7 @@ class Server:
     def __init__(self, name: str, make_socket: SocketMaker = socket.socket) -> None:
         self.name, self.make_socket, self.page = name, make_socket, "GOOD"
         self.listeners: dict[int, socket.socket] = {}
+        self.connections: set[socket.socket] = set()
         self.start()
 
     def start(self) -> None:
@@ -41,6 +45,14 @@ class Server:
             with self.listeners.pop(port) as listener, contextlib.suppress(OSError):
                 listener.shutdown(socket.SHUT_RDWR)
 
+    def crash(self) -> None:
+        """Stops, and resets the open connections."""
+        self.stop()
+        for connection in list(self.connections):
+            with contextlib.suppress(OSError):
+                connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                connection.shutdown(socket.SHUT_RD)
+
     def accept(self, listener: socket.socket) -> None:
         with contextlib.suppress(OSError):
             while True:
@@ -55,7 +67,9 @@ class Server:
         return f"{self.name} {peer.removeprefix('::ffff:')} ".encode() + line
 
     def answer(self, connection: socket.socket, peer: tuple[str, int]) -> None:
-        with contextlib.suppress(OSError), connection, connection.makefile("rb") as lines:
+        self.connections.add(connection)
+        with contextlib.suppress(OSError), connection, connection.makefile("rb") as lines, contextlib.ExitStack() as end:
+            end.callback(self.connections.discard, connection)
             for line in lines:
                 if line.startswith(b"GET "):
                     while lines.readline().strip():
@@ -101,6 +115,37 @@ def spread(count: int, connect: Callable[[], Connection]) -> dict[str, int]:
         except OSError:
             names["nobody"] += 1
     return dict(sorted(names.items()))
+
+
+class Load:
+    """Clients that ask without pause, from each of `sources` in turn. One of them keeps each connection for half a second,
+    so that every operation meets a request in progress."""
+
+    def __init__(self, connect: Callable[[str], Connection], sources: Sequence[str]) -> None:
+        self.connect, self.sources, self.running = connect, sources, True
+        self.answers: collections.Counter[str] = collections.Counter()
+        self.failures: list[str] = []
+        self.threads = [threading.Thread(target=self.ask, args=[length]) for length in (0, 0.5)]
+
+    def __enter__(self) -> "Load":
+        for thread in self.threads:
+            thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.running = False
+        for thread in self.threads:
+            thread.join()
+
+    def ask(self, length: float) -> None:
+        for source in itertools.takewhile(lambda _: self.running, itertools.cycle(self.sources)):
+            try:
+                with contextlib.closing(self.connect(source)) as connection:
+                    connection.say()
+                    time.sleep(length)
+                    self.answers[connection.say().server] += 1
+            except OSError as error:
+                self.failures.append(f"{time.strftime('%T')} from {source}: {error}")
 
 
 def main(command: str, subject: str, count: str = "1") -> None:

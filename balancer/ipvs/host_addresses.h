@@ -1,0 +1,33 @@
+// This host's addresses, and which of them it has only as a real server.
+#pragma once
+
+#include <set>
+
+#include "balancer/config/address.h"
+#include "balancer/ipvs/ledger.h"
+
+namespace systole::balancer {
+
+struct HostAddresses {
+  std::set<Address> held;      // On some interface where LVSRealServer has not put them.
+  std::set<Address> accepted;  // Put on an interface by LVSRealServer. They may be held as well.
+
+  bool operator==(const HostAddresses&) const = default;
+};
+
+// The setting that LVSRealServer claims in the ledger.
+std::string address_key(const std::string& address, const std::string& device);
+
+Result<HostAddresses> read_host_addresses();
+
+class AddressWatch {
+ public:
+  Result<void> open();
+  int descriptor() const { return socket_.get(); }  // Readable once an address has come or gone.
+  void clear() const;
+
+ private:
+  Fd socket_;
+};
+
+}  // namespace systole::balancer
