@@ -10,6 +10,7 @@ NodeServices::NodeServices(Ports ports, Logger log, const Paths& paths, const st
       log_(std::move(log)),
       paths_(paths),
       archiver_(*ports.timers, *ports.files, log_.named("archive"), paths, node_name),
+      directors_(ports, paths),
       unprivileged_(*ports.processes, paths) {
   ports_.processes = &unprivileged_;
 }
@@ -41,7 +42,8 @@ controller::Service::Host NodeServices::for_api() {
       .cleaned =
           [this](const std::string& resource, const std::string& node, const std::string& author) {
             recorder_->note(controller::availability::cleanup_entry(resource, node, author));
-          }};
+          },
+      .directors = std::bind_front(&DirectorReader::read, &directors_)};
 }
 
 void NodeServices::started(controller::Node& node) {

@@ -10,6 +10,7 @@
 #include "daemon/alerts/unprivileged_processes.h"
 #include "daemon/archive/archiver.h"
 #include "daemon/archive/record_file.h"
+#include "daemon/director_reader.h"
 #include "ipc/peer.h"
 
 namespace systole::daemon {
@@ -31,6 +32,7 @@ class NodeServices {
   Logger log_;
   Paths paths_;
   Archiver archiver_;
+  DirectorReader directors_;
   UnprivilegedProcesses unprivileged_;
   std::optional<controller::Alerts> alerts_;
   std::optional<RecordFile> record_file_;

@@ -1,65 +1,75 @@
-// Drains a real server of the load balancer, or ends that.
+// Drains a real server of the load balancer or ends that, and reloads directors.
 #include <fmt/ranges.h>
 #include "admin/edit/attribute_sets.h"
 #include "admin/operations/operations.h"
 #include "admin/state/directors.h"
+#include "base/text.h"
 
 namespace systole::crm {
 namespace {
 
 using balancer::Endpoint;
 
-// Port 0 stands for all ports.
-bool covers_server(const Endpoint& pattern, const Endpoint& server) {
-  return pattern.address == server.address && (pattern.port == 0 || pattern.port == server.port);
-}
-
-bool has_real_server(const balancer::Config& config, const Endpoint& wanted) {
-  for (const auto& service : config.services)
-    for (const auto& server : service.servers)
-      if (covers_server(wanted, server.destination.endpoint)) return true;
-  return false;
-}
-
-bool is_drained(const DirectorResource& director, const Endpoint& server) {
-  return std::ranges::any_of(director.drained, [&](const std::string& item) {
-    const auto pattern = balancer::parse_endpoint(item);
-    return pattern && covers_server(*pattern, server);
-  });
+bool has_real_server(const balancer::VirtualService& service, const Endpoint& wanted) {
+  return std::ranges::any_of(service.servers,
+                             [&](const auto& server) { return covers(wanted, server.destination.endpoint); });
 }
 
 void store_drained(Configuration& configuration, const DirectorResource& director) {
-  if (director.drained.empty())
-    delete_attribute(director.primitive, "instance_attributes", "drain");
-  else
-    set_resource_attribute(configuration, director.primitive, "instance_attributes", "drain",
-                           fmt::format("{}", fmt::join(director.drained, " ")));
+  for (const auto& [name, items] :
+       {std::pair("drain", &director.drained), std::pair("evict", &director.evicted)}) {
+    if (items->empty())
+      delete_attribute(director.primitive, "instance_attributes", name);
+    else
+      set_resource_attribute(configuration, director.primitive, "instance_attributes", name,
+                             fmt::format("{}", fmt::join(*items, " ")));
+  }
 }
 
-std::string server_name(const Endpoint& server) {
-  return server.port == 0 ? to_string(server.address) : to_string(server);
+void warn_of_empty_services(const balancer::Config& config, const DirectorResource& director,
+                            const Endpoint& drained, Change& change) {
+  const auto serves = [&](const balancer::RealServer& server) {
+    return server.destination.weight > 0 && !director.drains(server.destination.endpoint);
+  };
+  for (const balancer::VirtualService& service : config.services) {
+    if (service.fallback || !has_real_server(service, drained) ||
+        std::ranges::any_of(service.servers, serves))
+      continue;
+    change.notes.push_back(
+        {Note::Severity::kWarning, Note::Kind::kConsequence, director.id,
+         fmt::format("{} has no other real server and no fallback, so it refuses new clients",
+                     to_string(service.id))});
+  }
 }
 
 // Each returns a line for the user, or nothing if the resource has no such server.
-Result<std::string> drain_in(DirectorResource& director, const Endpoint& server) {
+Result<std::string> drain_in(DirectorResource& director, const Endpoint& server, bool now, Change& change) {
   const auto config = director.config();
-  if (config && !has_real_server(*config, server)) return "";
-  const std::string name = server_name(server);
-  if (is_drained(director, server)) return fmt::format("{} is already drained in {}", name, director.id);
-  director.drained.push_back(name);
+  if (config && std::ranges::none_of(config->services,
+                                     [&](const auto& service) { return has_real_server(service, server); }))
+    return "";
+  const std::string name = pattern_text(server);
+  if (now ? director.evicts(server) : director.drains(server))
+    return fmt::format("{} is already drained in {}", name, director.id);
+  // An evicted server is in both lists, because a director of an earlier release reads only the first.
+  if (!director.drains(server)) director.drained.push_back(name);
+  if (now) director.evicted.push_back(name);
+  if (config) warn_of_empty_services(*config, director, server, change);
   return fmt::format("Draining {} in {}{}", name, director.id,
                      config ? "" : " (its list of servers cannot be read on this node)");
 }
 
 Result<std::string> undrain_in(DirectorResource& director, const Endpoint& server) {
-  const auto removed = std::erase_if(director.drained, [&](const std::string& item) {
+  const auto is_covered = [&](const std::string& item) {
     const auto drained = balancer::parse_endpoint(item);
-    return drained && covers_server(server, *drained);
-  });
-  if (is_drained(director, server))
+    return drained && covers(server, *drained);
+  };
+  const auto removed =
+      std::erase_if(director.drained, is_covered) + std::erase_if(director.evicted, is_covered);
+  if (director.drains(server))
     return fail(Errc::kInvalidArgument, "All ports of {0} are drained in {1}; use `crm lvs undrain {0}`",
                 to_string(server.address), director.id);
-  return removed == 0 ? "" : fmt::format("{} is no longer drained in {}", server_name(server), director.id);
+  return removed == 0 ? "" : fmt::format("{} is no longer drained in {}", pattern_text(server), director.id);
 }
 
 }  // namespace
@@ -74,7 +84,8 @@ Result<void> add(Workspace&, const Drain& request, Change& change) {
   if (!directors) return fail(directors.error());
   bool found = false;
   for (DirectorResource& director : *directors) {
-    const auto line = request.on ? drain_in(director, *server) : undrain_in(director, *server);
+    const auto line =
+        request.on ? drain_in(director, *server, request.now, change) : undrain_in(director, *server);
     if (!line) return fail(line.error());
     if (line->empty()) continue;
     store_drained(configuration, director);
@@ -86,6 +97,26 @@ Result<void> add(Workspace&, const Drain& request, Change& change) {
                 "No load balancer resource has the real server {}; `crm lvs status` lists them",
                 request.server);
   if (!found) change.tell(request.server + " is not drained");
+  return {};
+}
+
+Result<void> add(Workspace&, const ReloadDirectors& request, Change& change) {
+  Configuration configuration = change.configuration();
+  const auto directors = director_resources(configuration, request.directors);
+  if (!directors) return fail(directors.error());
+  bool found = false;
+  for (const DirectorResource& director : *directors) {
+    if (director.parameter("configfile").empty()) {
+      if (request.directors.empty()) continue;
+      return fail(Errc::kInvalidArgument,
+                  "{} has no configfile; a change of its parameters applies by itself", director.id);
+    }
+    const std::uint32_t revision = number_from<std::uint32_t>(director.parameter("revision")).value_or(0);
+    set_resource_attribute(configuration, director.primitive, "instance_attributes", "revision",
+                           std::to_string(revision + 1));
+    found = true;
+  }
+  if (!found) return fail(Errc::kNotFound, "No load balancer resource has a configfile");
   return {};
 }
 

@@ -43,6 +43,11 @@ struct Drain {
   std::string server;  // ADDRESS[:PORT]
   Words directors;     // Empty: all that have the server.
   bool on = true;
+  bool now = false;  // Its persistent clients go elsewhere too.
+};
+// Makes directors read their configuration file again.
+struct ReloadDirectors {
+  Words directors;  // Empty: all that have a file.
 };
 struct Delete {
   Words objects;
@@ -87,9 +92,10 @@ struct SetLevels {
   std::vector<Words> levels;  // The devices of each.
 };
 
-using Operation = std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
-                               ClusterMaintenance, Drain, Delete, PutObjects, Undo, StopFirst, ConfirmOff,
-                               StopWaiting, Dismiss, Reapply, SetMembers, SetAttributes, SetLevels>;
+using Operation =
+    std::variant<SetMeta, Move, Ban, ClearMoves, cli::Cleanup, Standby, NodeMaintenance, Fence,
+                 ClusterMaintenance, Drain, ReloadDirectors, Delete, PutObjects, Undo, StopFirst, ConfirmOff,
+                 StopWaiting, Dismiss, Reapply, SetMembers, SetAttributes, SetLevels>;
 
 // Each adds its part to a change. After an error, the change is not to be used.
 Result<void> add(Workspace& workspace, const SetMeta& request, Change& change);
@@ -102,6 +108,7 @@ Result<void> add(Workspace& workspace, const NodeMaintenance& request, Change& c
 Result<void> add(Workspace& workspace, const Fence& request, Change& change);
 Result<void> add(Workspace& workspace, const ClusterMaintenance& request, Change& change);
 Result<void> add(Workspace& workspace, const Drain& request, Change& change);
+Result<void> add(Workspace& workspace, const ReloadDirectors& request, Change& change);
 Result<void> add(Workspace& workspace, const Delete& request, Change& change);
 Result<void> add(Workspace& workspace, const PutObjects& request, Change& change);
 Result<void> add(Workspace& workspace, const Undo& request, Change& change);

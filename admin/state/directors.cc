@@ -1,14 +1,12 @@
 #include "admin/state/directors.h"
 
-#include <sys/socket.h>
-#include <sys/un.h>
-#include <cstring>
 #include <filesystem>
 #include "admin/edit/attribute_sets.h"
 #include "admin/language/xml.h"
 #include "admin/state/running.h"
 #include "balancer/config/load.h"
-#include "base/os/fd.h"
+#include "balancer/config/parameter_table.h"
+#include "base/local_time.h"
 #include "base/text.h"
 
 namespace systole::crm {
@@ -22,35 +20,29 @@ bool is_director(const Configuration& configuration, pugi::xml_node primitive) {
   return attr(primitive, "provider") == "systole" && (type == "LVS" || type == "ldirectord");
 }
 
-std::string director_socket(const cli::Context& context, const std::string& id) {
-  std::string directory = context.variable("SYSTOLE_LVS_DIR");
-  const std::string run = context.variable("SYSTOLE_RUN_DIR");
-  if (directory.empty()) directory = (run.empty() ? "/run/systole" : run) + "/lvs";
-  return directory + "/" + id + ".sock";
+bool lists_server(const Words& items, const balancer::Endpoint& server) {
+  return std::ranges::any_of(items, [&](const std::string& item) {
+    const auto pattern = balancer::parse_endpoint(item);
+    return pattern && covers(*pattern, server);
+  });
 }
 
-// kNotFound if no director listens there.
-Result<LvsJson> ask_director(const std::string& path, Seconds timeout) {
-  sockaddr_un address{.sun_family = AF_UNIX};
-  path.copy(address.sun_path, sizeof address.sun_path - 1);
-  const Fd fd(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
-  const timeval patience{.tv_sec = timeout.count()};
-  for (const int option : {SO_RCVTIMEO, SO_SNDTIMEO})
-    ::setsockopt(fd.get(), SOL_SOCKET, option, &patience, sizeof patience);
-  if (::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0)
-    return fail(errno == ENOENT || errno == ECONNREFUSED ? Errc::kNotFound : Errc::kIo,
-                "Could not ask the director at {}: {}", path, std::strerror(errno));
-  std::string text;
-  std::array<char, 16 << 10> buffer{};
-  for (ssize_t count = 0; (count = ::read(fd.get(), buffer.data(), buffer.size())) != 0;) {
-    if (count < 0)
-      return fail(Errc::kTimeout, "The director at {} did not answer within {} s", path, timeout.count());
-    text.append(buffer.data(), static_cast<std::size_t>(count));
+// Each service as its working director has it.
+LvsJson reported_services(const DirectorReports& reports) {
+  const bool all_answered =
+      std::ranges::all_of(reports, [](const DirectorReport& one) { return one.status.has_value(); });
+  LvsJson services = LvsJson::array();
+  for (const std::vector<ServiceReport>& directors : working_directors(reports)) {
+    LvsJson& service = services.emplace_back(*directors[0].service);
+    service["node"] = directors[0].director->node;
+    if (directors[0].has_address() || all_answered) continue;
+    // The director that has not answered may be the active one. A standby's counts would suggest idle
+    // servers.
+    for (LvsJson& server : service["servers"])
+      for (const char* key : {"active_connections", "inactive_connections", "persistent_clients"})
+        server[key] = nullptr;
   }
-  LvsJson status = LvsJson::parse(text, nullptr, false);
-  if (!status.is_object() || status["version"] != 1 || !status["services"].is_array())
-    return fail(Errc::kParse, "The director at {} sent a status that this version cannot read", path);
-  return status["services"];
+  return services;
 }
 
 // The director's own format, with null for what only the director knows.
@@ -60,21 +52,22 @@ LvsJson configured_services(const balancer::Config& config) {
     LvsJson servers = LvsJson::array();
     for (const auto& server : service.servers) {
       const balancer::Endpoint& endpoint = server.destination.endpoint;
-      const bool drained = std::ranges::any_of(config.drained, [&](const balancer::Endpoint& item) {
-        return item.address == endpoint.address && (item.port == 0 || item.port == endpoint.port);
-      });
+      const bool drained = is_among(endpoint, config.drained) || is_among(endpoint, config.evicted);
       LvsJson entry{{"address", to_string(endpoint.address)},
                     {"port", endpoint.port},
                     {"method", to_string(server.destination.forwarding.method)},
                     {"configured_weight", server.destination.weight},
                     {"state", drained ? "drained" : "unknown"},
                     {"reason", ""}};
-      for (const char* key : {"weight", "active_connections", "inactive_connections", "healthy", "checked"})
+      for (const char* key : {"weight", "active_connections", "inactive_connections", "persistent_clients",
+                              "healthy", "checked"})
         entry[key] = nullptr;
       servers.push_back(std::move(entry));
     }
     services.push_back({{"service", to_string(service.id)},
                         {"scheduler", service.options.scheduler},
+                        {"node", nullptr},
+                        {"has_address", nullptr},
                         {"panic", nullptr},
                         {"servers", std::move(servers)}});
   }
@@ -83,11 +76,27 @@ LvsJson configured_services(const balancer::Config& config) {
 
 }  // namespace
 
+std::string DirectorResource::parameter(const std::string& name) const {
+  const std::string value = read_attribute(primitive, "instance_attributes", name).value_or("");
+  const bool has_default_file = name == "configfile" && attr(primitive, "type") == "ldirectord";
+  return value.empty() && has_default_file ? balancer::kDefaultConfigFile : value;
+}
+
+bool DirectorResource::evicts(const balancer::Endpoint& server) const {
+  return lists_server(evicted, server);
+}
+
+bool DirectorResource::drains(const balancer::Endpoint& server) const {
+  return lists_server(drained, server) || evicts(server);
+}
+
 Result<balancer::Config> DirectorResource::config(const balancer::System& system) const {
   balancer::Parameters parameters;
   for (const pugi::xml_node set : primitive.children("instance_attributes"))
     for (const pugi::xml_node pair : set.children("nvpair"))
       parameters.emplace(attr(pair, "name"), attr(pair, "value"));
+  parameters.erase("ldirectord");  // The agent's own.
+  parameters["configfile"] = parameter("configfile");
   // Reading a pipe or a device might never end.
   std::error_code ignored;
   if (const auto file = parameters.find("configfile");
@@ -103,10 +112,12 @@ Result<std::vector<DirectorResource>> director_resources(const Configuration& co
   std::vector<DirectorResource> found;
   walk(configuration.section("resources"), [&](pugi::xml_node node) {
     const std::string id(attr(node, "id"));
-    if (name_of(node) == "primitive" && is_director(configuration, node) &&
-        (ids.empty() || std::ranges::count(ids, id) > 0))
-      found.push_back(
-          {node, id, split(read_attribute(node, "instance_attributes", "drain").value_or(""), ", \t\n")});
+    if (name_of(node) != "primitive" || !is_director(configuration, node) ||
+        (!ids.empty() && std::ranges::count(ids, id) == 0))
+      return;
+    DirectorResource& director = found.emplace_back(DirectorResource{node, id});
+    director.drained = split(director.parameter("drain"), ", \t\n");
+    director.evicted = split(director.parameter("evict"), ", \t\n");
   });
   for (const std::string& id : ids)
     if (std::ranges::count(found, id, &DirectorResource::id) == 0)
@@ -114,31 +125,61 @@ Result<std::vector<DirectorResource>> director_resources(const Configuration& co
   return found;
 }
 
-LvsJson director_status(const cli::Context& context, const DirectorResource& director,
-                        const pengine::ClusterStatus& cluster, const DirectorAccess& access) {
-  std::vector<std::string> nodes;
-  for (const Place& place : places_of(cluster, director.id)) nodes.push_back(place.node);
-  const auto live = ask_director(director_socket(context, director.id), access.timeout);
-  LvsJson status{{"resource", director.id},
-                 {"nodes", nodes},
-                 {"drained", director.drained},
-                 {"live", live.has_value()},
-                 {"note", ""}};
-  if (live) {
-    status["services"] = *live;
-    return status;
+DirectorSurvey survey_directors(const cli::Context& context, cli::Session* session,
+                                std::vector<DirectorResource> directors,
+                                const pengine::ClusterStatus& cluster, Seconds timeout) {
+  DirectorSurvey survey{std::move(directors)};
+  for (const DirectorResource& director : survey.directors) {
+    Words& nodes = survey.places[director.id];
+    for (const Place& place : places_of(cluster, director.id)) nodes.push_back(place.node);
   }
-  if (live.error().code != Errc::kNotFound)
-    status["note"] = live.error().message;
-  else if (nodes.empty())
-    status["note"] = "The director is not running, so there are no weights, connections or check results";
-  else
-    status["note"] = fmt::format(
-        "Its director does not run on this node. For weights, connections and check results, {} on {}",
-        access.remedy, nodes[0]);
-  const auto config = director.config(*access.system);
-  status["services"] = config ? configured_services(*config) : LvsJson::array();
-  return status;
+  survey.reports = ask_directors(context, session, survey.places, timeout);
+  return survey;
+}
+
+Result<DirectorSurvey> survey_directors(Workspace& workspace, const Words& ids) {
+  auto read = workspace.fresh_document();
+  if (!read) return fail(read.error());
+  auto document = std::make_unique<cib::Document>(std::move(*read));
+  auto directors = director_resources(Configuration(document->root()), ids);
+  if (!directors) return fail(directors.error());
+  const auto cluster = pengine::cluster_status(*document, local_time(workspace.context().now()));
+  DirectorSurvey survey = survey_directors(workspace.context(), *workspace.session(), std::move(*directors),
+                                           cluster, Seconds(10));
+  survey.document = std::move(document);
+  return survey;
+}
+
+LvsJson DirectorSurvey::status(const DirectorResource& director, const balancer::System& system) const {
+  const Words& nodes = places.at(director.id);
+  const DirectorReports& said = reports.at(director.id);
+  bool live = false;
+  Words notes, drained = director.drained;
+  for (const std::string& item : director.evicted)
+    if (std::ranges::count(drained, item) == 0) drained.push_back(item);
+  for (const auto& [node, report] : said) {
+    const std::string which = node.empty() ? "The director on this node" : "The director on " + node;
+    live |= report.has_value();
+    if (!report)
+      notes.push_back(fmt::format("{} could not be asked: {}", which, report.error().message));
+    else if (const LvsJson refused = report->value("refused", LvsJson());
+             refused.is_string() && refused != "")
+      notes.push_back(
+          fmt::format("{} keeps its previous configuration: {}", which, refused.get<std::string>()));
+  }
+  if (said.empty() && nodes.empty())
+    notes.emplace_back("The director is not running, so there are no weights, connections or check results");
+  else if (said.empty())
+    notes.push_back(fmt::format(
+        "Its director does not run on this node. Weights, connections and check results are on {}",
+        nodes[0]));
+  return {{"resource", director.id},
+          {"nodes", nodes},
+          {"drained", drained},
+          {"live", live},
+          {"note", fmt::format("{}", fmt::join(notes, ". "))},
+          {"services", live ? reported_services(said)
+                            : director.config(system).map(configured_services).value_or(LvsJson::array())}};
 }
 
 }  // namespace systole::crm

@@ -240,5 +240,13 @@ TEST_F(Access, AvailabilityLeavesOutUnreadableResourcesAndWhatMayQuoteThem) {
   EXPECT_EQ(ask("operator", request).error(), kDeniedCode);
 }
 
+TEST_F(Access, ADirectorsStatusNeedsReadAccessToItsResource) {
+  Request request;
+  request.mutable_director()->add_resources("fencing");
+  EXPECT_EQ(ask("stranger", request).error(), kDeniedCode);
+  EXPECT_EQ(ask("operator", request).error(), kDeniedCode);
+  EXPECT_EQ(ask("reader", request).error(), 0);
+}
+
 }  // namespace
 }  // namespace systole::controller

@@ -68,6 +68,8 @@ class RequestRules {
         return reads_past("read saved scheduler inputs");
       case ipc::Request::kAvailability:
         return availability(request.availability());
+      case ipc::Request::kDirector:
+        return directors(request.director());
       default:
         return unclassified();
     }
@@ -95,6 +97,16 @@ class RequestRules {
     for (const std::string& id : body.resources())
       if (!readable.contains(id)) return need(false, "see the availability of " + id, "read access to it");
     return need(rights_.of(document_.section("status")).read, "see the availability record",
+                "read access to the status section");
+  }
+
+  Result<void> directors(const ipc::DirectorRequest& body) const {
+    for (const std::string& id : body.resources()) {
+      const pugi::xml_node resource = configured_resource(document_, id);
+      if (!resource || !rights_.of(resource).read)
+        return need(false, "see the director of " + id, "read access to it");
+    }
+    return need(rights_.of(document_.section("status")).read, "see the directors",
                 "read access to the status section");
   }
 
@@ -265,6 +277,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kHistory:
     case ipc::Request::kInput:
     case ipc::Request::kAvailability:
+    case ipc::Request::kDirector:
       return true;
     default:
       return false;

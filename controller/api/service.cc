@@ -181,6 +181,8 @@ void Service::State::dispatch(Connection from, const Caller& caller, const Reque
       return inputs(request.input(), reply);
     case Request::kAvailability:
       return availability(request.availability(), reply);
+    case Request::kDirector:
+      return directors(request.director(), reply);
     case Request::BODY_NOT_SET:
       break;
   }

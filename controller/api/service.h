@@ -16,6 +16,7 @@ namespace systole::ipc {
 class Request;  // ipc/systole.pb.h
 class Response;
 class InputRequest;
+class DirectorRequest;
 class Availability;
 class AvailabilityRequest;
 }  // namespace systole::ipc
@@ -32,6 +33,7 @@ class Service {
     std::function<Result<ipc::Availability>(const ipc::AvailabilityRequest&)> availability;
     std::function<void(const std::string& resource, const std::string& node, const std::string& author)>
         cleaned;
+    std::function<void(const ipc::DirectorRequest&, std::function<void(const ipc::Response&)>)> directors;
   };
   // `send` may be called inside request() and later.
   Service(Ports ports, Logger log, Node& node, std::function<void(Connection, const ipc::Response&)> send,

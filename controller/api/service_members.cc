@@ -1,4 +1,5 @@
-// The local API's requests that every member takes part in: secrets, fencing checks and history cleanups.
+// The local API's requests that every member takes part in: secrets, fencing checks, history cleanups and
+// the directors' status.
 #include <algorithm>
 
 #include "controller/api/service_state.h"
@@ -60,6 +61,7 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     return handle_secret(*ports.processes, node.paths(), request.secret(), respond);
   if (request.has_input() && host.inputs && ipc::InputRequest::Kind_IsValid(request.input().kind()))
     return share_inputs(request.input(), respond);
+  if (request.has_director() && host.directors) return host.directors(request.director(), respond);
   if (body.kind() == ipc::FenceRequest::FENCE && body.test())
     return respond({});  // This daemon watches tests.
   if (body.kind() == ipc::FenceRequest::CHECK) return read_devices(node, *ports.clock, body, respond);
@@ -80,6 +82,21 @@ void Service::State::ask_members(const Request& request, const Reply& reply) {
              *response.mutable_fence_check() = assemble_check(node, request.fence().target(), *answers);
              reply(std::move(response));
            });
+}
+
+void Service::State::directors(const ipc::DirectorRequest& body, const Reply& reply) {
+  Request request;
+  *request.mutable_director() = body;
+  poll.ask(request, reply.timeout() * 9 / 10, [reply](const Result<MemberPoll::Answers>& answers) {
+    if (!answers) return reply(fail(answers.error()));
+    Response response;
+    for (const MemberPoll::Answer& answer : *answers) {
+      *response.add_answers() = answer.summary;
+      for (const ipc::DirectorStatus& status : answer.response.directors())
+        (*response.add_directors() = status).set_node(answer.summary.node());
+    }
+    reply(std::move(response));
+  });
 }
 
 void Service::State::secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply) {

@@ -132,6 +132,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void inputs(const ipc::InputRequest& body, const Reply& reply);
   void share_inputs(const ipc::InputRequest& body, const MemberPoll::Respond& respond);
   void availability(const ipc::AvailabilityRequest& body, const Reply& reply);
+  void directors(const ipc::DirectorRequest& body, const Reply& reply);
   void observe();
   void count_joins(const membership::View& view);
   template <typename Wanted, typename Fill>

@@ -64,10 +64,10 @@ class DirectorPair:
                    "cp corosync.conf /etc/corosync; install -m 400 authkey /etc/corosync\n"
                    f"cd /; SYSTOLE_AGENTS_DIR={BUILD}/resource.d setsid systoled >/run/systole.log 2>&1 &")
 
-    def configure(self, servers: str) -> None:
+    def configure(self, servers: str, more: str = "") -> None:
         fencing = "".join(FENCING.format(name=name, bmc=201 + index) for index, name in enumerate(self.NAMES))
         defaults = "property stonith-action=off\nrsc_defaults resource-stickiness=100\nop_defaults timeout=120s\n"
-        self.nodes[0].write("/run/cluster.crm", fencing + defaults + SERVICE.format(servers=servers))
+        self.nodes[0].write("/run/cluster.crm", fencing + defaults + SERVICE.format(servers=servers) + more)
         self.crm(self.nodes[0], "configure load update /run/cluster.crm")
 
     def crm(self, node: Node, command: str) -> str:

@@ -152,13 +152,12 @@ Json links_json(const cli::ClusterInfo& info) {
   return links;
 }
 
-Json directors_json(const cli::Context& context, const std::vector<crm::DirectorResource>& directors,
-                    const pengine::ClusterStatus& status, Mask& mask) {
+Json directors_json(const crm::DirectorSurvey& survey, Mask& mask) {
   const SystemWithoutDns system;
   Json list = Json::array();
-  for (const crm::DirectorResource& resource : directors) {
-    Json director =
-        crm::director_status(context, resource, status, {kDirectorTimeout, &system, "open the console"});
+  for (const crm::DirectorResource& resource : survey.directors) {
+    Json director = survey.status(resource, system);
+    director["note"] = mask.text(director["note"].get<std::string>());
     for (Json& service : director["services"])
       for (Json& server : service["servers"])
         if (server["reason"].is_string()) server["reason"] = mask.text(server["reason"].get<std::string>());
@@ -236,7 +235,7 @@ Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight) {
   return input;
 }
 
-Json overview(const cli::Context& context, const OverviewInput& input) {
+Json overview(const cli::Context& context, cli::Session* cluster, const OverviewInput& input) {
   const WallTime now = context.now();
   const Sight& sight = input.sight;
   pengine::ClusterStatus status = pengine::cluster_status(sight.whole(), local_time(now));
@@ -268,7 +267,9 @@ Json overview(const cli::Context& context, const OverviewInput& input) {
   json["failures"] = failures_json(sight.readable(), status, mask);
   json["fencing"] = fencing_json(input.fencing, mask);
   json["links"] = links_json(sight.info());
-  json["lvs"] = directors_json(context, all_directors(sight.readable()), status, mask);
+  json["lvs"] = directors_json(
+      crm::survey_directors(context, cluster, all_directors(sight.readable()), status, kDirectorTimeout),
+      mask);
   json["warnings"] = warnings_json(input, findings, status, mask);
   json["findings"] = console_findings(std::move(findings), mask);
   return json;
@@ -278,12 +279,14 @@ cli::Findings health(const cli::Context& context, cli::Session& cluster, const S
   return sight.shown(cli::gather_health(context, cluster, sight.unrestricted_info(), sight.whole(), false));
 }
 
-Json load_balancers(const cli::Context& context, const Sight& sight) {
+Json load_balancers(const cli::Context& context, cli::Session* cluster, const Sight& sight) {
   const auto directors = all_directors(sight.readable());
   if (directors.empty()) return {{"directors", Json::array()}};
   Mask mask(sight.whole());
   const auto status = sight.shown(pengine::cluster_status(sight.whole(), local_time(context.now())));
-  return {{"directors", directors_json(context, directors, status, mask)}};
+  return {
+      {"directors",
+       directors_json(crm::survey_directors(context, cluster, directors, status, kDirectorTimeout), mask)}};
 }
 
 }  // namespace systole::web

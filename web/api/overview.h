@@ -15,11 +15,12 @@ struct OverviewInput {
 };
 Result<OverviewInput> read_overview_input(cli::Session& cluster, Sight sight);
 
-// All members but `user`. Asks the load balancer's directors on this node, whose sockets `context` locates.
-Json overview(const cli::Context& context, const OverviewInput& input);
+// All members but `user`. Asks the load balancer's directors, as load_balancers() does.
+Json overview(const cli::Context& context, cli::Session* cluster, const OverviewInput& input);
 
 // With the slow checks.
 cli::Findings health(const cli::Context& context, cli::Session& cluster, const Sight& sight);
-Json load_balancers(const cli::Context& context, const Sight& sight);
+// Without `cluster`, only this node's directors are asked.
+Json load_balancers(const cli::Context& context, cli::Session* cluster, const Sight& sight);
 
 }  // namespace systole::web

@@ -50,7 +50,7 @@ class Api {
     auto seen = sight(request, cluster, true);
     if (!seen) return fail(seen.error());
     return read_overview_input(cluster, std::move(*seen)).map([&](const OverviewInput& input) {
-      Json json = overview(context_, input);
+      Json json = overview(context_, &cluster, input);
       json["user"] = {{"name", request.user}, {"read_only", input.sight.info().read_only}};
       json["tasks"] = tasks_.list(request.identity.user);
       return json;
@@ -69,7 +69,9 @@ class Api {
   }
 
   Result<Json> get_lvs(const Request& request, cli::Session& cluster) {
-    return sight(request, cluster).map([&](const Sight& seen) { return load_balancers(context_, seen); });
+    return sight(request, cluster).map([&](const Sight& seen) {
+      return load_balancers(context_, &cluster, seen);
+    });
   }
 
   Result<Json> get_settings(const Request&, cli::Session& cluster) {

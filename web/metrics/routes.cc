@@ -69,7 +69,7 @@ Response get_metrics(const cli::Context& context, const Connect& connect, const 
   });
   scrape.run("lvs", [&](Exposition& out) {
     return sight.map(
-        [&](const Sight& read) { collect_lvs(out, load_balancers(context, read)["directors"]); });
+        [&](const Sight& read) { collect_lvs(out, load_balancers(context, nullptr, read)["directors"]); });
   });
   return {.type = kExpositionType, .body = scrape.text()};
 }

@@ -1,36 +1,75 @@
 #include "cli/crm/lvs/lvs.h"
 
+#include "cib/document/values.h"
+
 namespace systole::crm {
 namespace {
 
-bool change_drained(Shell& shell, const Invocation& call, bool drain) {
+bool run_lvs_drain(Shell& shell, const Invocation& call) {
+  constexpr std::string_view kTimeout = "--timeout=";
+  Drain drain;
+  bool waits = false;
+  std::optional<Milliseconds> timeout;
+  for (const std::string& word : call.args) {
+    if (word == "--now" || word == "--wait") {
+      (word == "--now" ? drain.now : waits) = true;
+    } else if (word.starts_with(kTimeout)) {
+      timeout = cib::parse_duration(word.substr(kTimeout.size()));
+      if (!timeout)
+        return shell.error(fmt::format("Invalid time in {}; write it like --timeout=10min", word));
+    } else if (word.starts_with('-')) {
+      return shell.usage(call);
+    } else {
+      (drain.server.empty() ? drain.server : drain.directors.emplace_back()) = word;
+    }
+  }
+  if (drain.server.empty() || (timeout && !waits)) return shell.usage(call);
+  if (waits && !shell.live())
+    return shell.error("--wait needs the running cluster, not a file or a shadow configuration");
+  return shell.perform(drain) && (waits ? wait_until_drained(shell, drain, timeout) : shell.settle());
+}
+
+bool run_lvs_undrain(Shell& shell, const Invocation& call) {
   if (call.args.empty()) return shell.usage(call);
-  return shell.perform(Drain{call.args[0], Words(call.args.begin() + 1, call.args.end()), drain}) &&
+  return shell.perform(Drain{call.args[0], Words(call.args.begin() + 1, call.args.end()), false}) &&
          shell.settle();
+}
+
+bool run_lvs_reload(Shell& shell, const Invocation& call) {
+  return shell.perform(ReloadDirectors{call.args}) && confirm_reload(shell, call.args);
 }
 
 constexpr Command kLvsCommands[] = {
     {.name = "status",
      .usage = "[<resource> ...] [--output-as=text|json]",
      .brief = "each real server's weight, connections and last check",
-     .help = "Weights, connections and check results are known only on the node that runs the director.\n"
-             "Other nodes show where it runs, its servers, and which of them are drained.",
+     .help = "On every node it shows what the director with the virtual address reports.",
      .run = run_lvs_status,
      .args = {Arg::kResource}},
     {.name = "drain",
-     .usage = "<address>[:<port>] [<resource> ...]",
-     .brief = "send no new connections to a real server",
-     .help = "Sets its weight to 0 in the named resources, or in all that have it. Open connections go on.\n"
+     .usage = "[--now] [--wait [--timeout=<time>]] <address>[:<port>] [<resource> ...]",
+     .brief = "send no new clients to a real server",
+     .help = "Sets its weight to 0 in the named resources, or in all that have it. Open connections go on,\n"
+             "and persistent clients keep the server until their persistence ends.\n"
              "The setting is in the CIB, so it survives a reload and a failover.\n"
-             "  drain 10.0.0.2          on all ports\n  drain 10.0.0.2:80 web   in one service",
-     .run = [](Shell& shell, const Invocation& call) { return change_drained(shell, call, true); },
+             "  --now    the next connection of a persistent client goes to another server\n"
+             "  --wait   return when the server is idle, or fail after --timeout\n\n"
+             "  drain --wait 10.0.0.2   on all ports\n  drain 10.0.0.2:80 web   in one service",
+     .run = run_lvs_drain,
      .args = {Arg::kNone, Arg::kResource}},
     {.name = "undrain",
      .usage = "<address>[:<port>] [<resource> ...]",
      .brief = "give a drained server its weight back",
      .help = "The server gets connections again if its checks pass.",
-     .run = [](Shell& shell, const Invocation& call) { return change_drained(shell, call, false); },
+     .run = run_lvs_undrain,
      .args = {Arg::kNone, Arg::kResource}},
+    {.name = "reload",
+     .usage = "[<resource> ...]",
+     .brief = "make every director read its configuration file again",
+     .help =
+         "Copy the file to all directors first. One that refuses it runs on with its previous configuration.",
+     .run = run_lvs_reload,
+     .args = {Arg::kResource}},
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// `crm lvs status`: what the local directors report, completed from the CIB.
+// `crm lvs status`: what the directors report, completed from the CIB.
 #include "admin/state/directors.h"
 
 #include <algorithm>
@@ -6,9 +6,8 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
-#include "admin/state/running.h"
-#include "base/local_time.h"
 #include "cli/crm/lvs/lvs.h"
+#include "report/format/output.h"
 
 namespace systole::crm {
 namespace {
@@ -24,6 +23,13 @@ std::string service_text(LvsJson& service, std::int64_t now) {
   std::string text = fmt::format(
       "  {} ({}){}\n", cell_text(service["service"]), cell_text(service["scheduler"]),
       service["panic"] == true ? " PANIC: too many checks fail, so failed servers stay in use" : "");
+  if (service["node"].is_string() && service["node"] != "") {
+    const LvsJson& has_address = service["has_address"];
+    text += fmt::format("    As seen on {}{}\n", cell_text(service["node"]),
+                        has_address == true    ? ", which has the virtual address"
+                        : has_address == false ? ", which does not have the virtual address"
+                                               : "");
+  }
   text += fmt::format(kRow, "SERVER", "STATE", "WEIGHT", "ACTIVE", "INACTIVE", "LAST CHECK");
   for (LvsJson& server : service["servers"]) {
     const std::string address = cell_text(server["address"]);
@@ -31,6 +37,9 @@ std::string service_text(LvsJson& service, std::int64_t now) {
     if (server["checked"].is_number())
       check = fmt::format("{} {} s ago: {}", server["healthy"] == true ? "passed" : "failed",
                           std::max<std::int64_t>(0, now - server["checked"].get<std::int64_t>()), check);
+    if (const LvsJson& clients = server["persistent_clients"];
+        server["state"] == "drained" && clients.is_number() && clients != 0)
+      check += fmt::format(" (persistent clients: {})", cell_text(clients));
     text += fmt::format(kRow,
                         (address.find(':') == std::string::npos ? address : "[" + address + "]") + ":" +
                             cell_text(server["port"]),
@@ -49,7 +58,7 @@ std::string director_text(LvsJson& status, std::int64_t now) {
     text += status["live"] == true ? "running here, outside the cluster's control\n" : "stopped\n";
   else
     text += fmt::format("running on {}\n", fmt::join(nodes, ", "));
-  if (status["live"] == false) text += fmt::format("  {}.\n", cell_text(status["note"]));
+  if (status["note"] != "") text += fmt::format("  {}.\n", cli::printable(cell_text(status["note"])));
   if (!status["drained"].empty())
     text += fmt::format("  Drained: {}\n", fmt::join(status["drained"].get<Words>(), " "));
   for (LvsJson& service : status["services"]) text += service_text(service, now);
@@ -69,15 +78,11 @@ bool run_lvs_status(Shell& shell, const Invocation& call) {
     else if (word != "--output-as=text")
       return shell.usage(call);
   }
-  const auto document = shell.fresh_document();
-  if (!document) return shell.error(document.error());
-  const auto directors = director_resources(Configuration(document->root()), ids);
-  if (!directors) return shell.error(directors.error());
+  const auto survey = survey_directors(shell, ids);
+  if (!survey) return shell.error(survey.error());
   const WallTime now = shell.context().now();
-  const auto cluster = pengine::cluster_status(*document, local_time(now));
   LvsJson all = LvsJson::array();
-  for (const DirectorResource& director : *directors)
-    all.push_back(director_status(shell.context(), director, cluster));
+  for (const DirectorResource& director : survey->directors) all.push_back(survey->status(director));
   if (json)
     shell.out(LvsJson{{"directors", all}}.dump(2, ' ', false, LvsJson::error_handler_t::replace) + "\n");
   else if (all.empty())

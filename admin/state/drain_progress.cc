@@ -1,0 +1,47 @@
+#include "admin/state/drain_progress.h"
+
+#include <algorithm>
+
+namespace systole::crm {
+namespace {
+
+std::int64_t count_in(const nlohmann::json& server, const char* name) {
+  const auto found = server.find(name);
+  return found != server.end() && found->is_number() ? found->get<std::int64_t>() : 0;
+}
+
+bool is_named(const balancer::Endpoint& pattern, const nlohmann::json& server) {
+  const auto address = balancer::parse_address(server["address"].get<std::string>());
+  return address && covers(pattern, {*address, server["port"].get<std::uint16_t>()});
+}
+
+}  // namespace
+
+void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint& server, bool evicted) {
+  const auto services = working_directors(reports);
+  const bool all_located = !services.empty() && std::ranges::all_of(services, [](const auto& directors) {
+    return directors[0].has_address();
+  });
+  for (const DirectorReport& report : reports) {
+    if (!report.status && !all_located)
+      unknown.push_back(fmt::format("{}: {}", report.node, report.status.error().message));
+  }
+  for (const std::vector<ServiceReport>& directors : services) {
+    for (const auto& [director, service] : directors) {
+      // The kernel counts every UDP flow as inactive.
+      const bool is_udp = (*service)["service"].get<std::string>().starts_with("udp ");
+      for (const nlohmann::json& entry : (*service)["servers"]) {
+        if (!is_named(server, entry)) continue;
+        const nlohmann::json state = entry.value("state", nlohmann::json());
+        if (state != "drained" && state != "maintenance" && state != "fallback" &&
+            std::ranges::count(pending, director->node) == 0)
+          pending.push_back(director->node);
+        connections +=
+            count_in(entry, "active_connections") + (is_udp ? count_in(entry, "inactive_connections") : 0);
+        persistent_clients += evicted ? 0 : count_in(entry, "persistent_clients");
+      }
+    }
+  }
+}
+
+}  // namespace systole::crm

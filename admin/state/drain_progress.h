@@ -1,0 +1,24 @@
+// How far a real server's drain has come, by the directors' reports. Pure.
+#pragma once
+
+#include "admin/state/director_reports.h"
+#include "balancer/config/address.h"
+
+namespace systole::crm {
+
+struct DrainProgress {
+  std::vector<std::string> unknown =
+      {};  // "NODE: why", for each director that may have clients and gave no report.
+  std::vector<std::string> pending = {};  // The nodes whose director still gives the server new clients.
+  std::int64_t connections = 0;           // Established ones, and UDP flows.
+  std::int64_t persistent_clients = 0;
+
+  // With `evicted`, persistent clients do not count: their next connection goes elsewhere.
+  void add(const DirectorReports& reports, const balancer::Endpoint& server, bool evicted);
+  bool idle() const {
+    return unknown.empty() && pending.empty() && connections == 0 && persistent_clients == 0;
+  }
+  bool operator==(const DrainProgress&) const = default;
+};
+
+}  // namespace systole::crm
