@@ -83,7 +83,8 @@ def get(url, checker=""):
 
 KEEPALIVED_SCRIPTED = [
     *get("path /health"), *get("path /health; status_code 200 302 400-404"), *get("path /health; regex GOOD"),
-    *get("path /health; regex ^GOOD; regex_options multiline; regex_no_match"), *get("path /health; regex GOOD; regex_max_offset 50"),
+    *get("path /health; regex ^GOOD; regex_options multiline; regex_no_match"),
+    *get("path /health; regex GOOD; regex_max_offset 50"),
     *get(f"path /health; digest {hashlib.md5(BODY).hexdigest()}"), *get(f"path http://{ELSEWHERE}/health"),
     *get("path /health", "http_protocol 1.1; virtualhost www.test; "), Kind("HTTP_GET { connect_timeout 3 }", 80, PORT),
     Kind("HTTP_GET { url { path /health } }", 80, RESETS, differs="resets the connection"),
@@ -96,7 +97,8 @@ KEEPALIVED_SCRIPTED = [
       for code, dynamic in ((0, ""), (7, ""), (1, "misc_dynamic"), (2, "misc_dynamic"), (7, "misc_dynamic"))),
 ]
 KEEPALIVED_DEBIAN = [
-    *(Kind(f"DNS_CHECK {{ type {kind}; name {name} }}", 53) for kind, name in (("A", "www.test"), ("MX", "www.test"), ("A", "no.test"))),
+    *(Kind(f"DNS_CHECK {{ type {kind}; name {name} }}", 53)
+      for kind, name in (("A", "www.test"), ("MX", "www.test"), ("A", "no.test"))),
     Kind("SMTP_CHECK { connect_timeout 3 }", 25), Kind("HTTP_GET { url { path plain } }", 80),
     Kind("SSL_GET { enable_sni; virtualhost v.test; url { path /ok; regex sni=v.test } }", 443),
     Kind("SSL_GET { url { path /; regex client=CN=test } }", 444),
@@ -145,7 +147,8 @@ class Generator:
 
     def keepalived_section(self, kind):
         number, reals = self.service(kind)
-        text = f"virtual_server 10.79.0.{number} {kind.port} {{ delay_loop 3; delay_before_retry 0.2; connect_timeout 3; protocol TCP; "
+        text = f"virtual_server 10.79.0.{number} {kind.port} {{ protocol TCP; "
+        text += "delay_loop 3; delay_before_retry 0.2; connect_timeout 3; "
         text += "; ".join([self.random.choice(["lb_kind DR", "lb_kind NAT"]), *self.sometimes(
             "alpha", "inhibit_on_failure", f"sorry_server 10.78.254.1 {kind.port}", "lb_algo mh", "lb_algo loadbalance",
             self.random.choice(["quorum 0", "quorum 8"]))])

@@ -62,8 +62,8 @@ class ServerBed(contextlib.ExitStack):
         files = f"{self.dir}/{prefix}cert.pem", f"{self.dir}/{prefix}key.pem"
         if not os.path.exists(files[0]):
             self.run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj",
-                     f"/CN={name}", "-addext", ",IP:".join([f"subjectAltName=DNS:{name},DNS:www.{name}", *addresses]), "-out", files[0],
-                     "-keyout", files[1])
+                     f"/CN={name}", "-addext", ",IP:".join([f"subjectAltName=DNS:{name},DNS:www.{name}", *addresses]),
+                     "-out", files[0], "-keyout", files[1])
         return files
 
     def tcp(self, talk, tls=None):

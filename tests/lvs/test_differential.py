@@ -53,7 +53,8 @@ def differing(lab, services):
 def describe(lab, service, phase):
     ours, theirs = (weights(guest).get(service.name, {}) for guest in lab.guests.values())
     log = lab.guests["ours"].output(f"grep -hF -e ' {service.reals[0].address.removesuffix('.1')}' /run/lvs.log | tail -8")
-    return f"{service.text}behaviours: {[real.behaviours[:phase + 1] for real in service.reals]}\nours:   {ours}\ntheirs: {theirs}\n{log}\n"
+    behaviours = [real.behaviours[:phase + 1] for real in service.reals]
+    return f"{service.text}behaviours: {behaviours}\nours:   {ours}\ntheirs: {theirs}\n{log}\n"
 
 
 def next_round(last):

@@ -94,12 +94,13 @@ def automatic_reload(suite, lab):
 
 def fallback_mail_and_syslog(suite, lab):
     alerts = '\temailalert="ops@example.org, dba@example.org"\n\temailalertstatus=running\n'
-    text = WEB.replace('"/run/lvs.log"', '"local3"') + f'\tfallback={SORRY}\n\tfallbackcommand="/run/note"\n\tquiescent=no\n' + alerts
+    text = WEB.replace('"/run/lvs.log"', '"local3"') + alerts
+    text += f'\tfallback={SORRY}\n\tfallbackcommand="/run/note"\n\tquiescent=no\n'
     node = prepared(lab, text + "\tsmtp=127.0.0.1\n")
 
     def mails(protocol, event):
-        return node.output(f"grep -lsx -e '-received_protocol {protocol}' /run/exim/spool/input/*-H | xargs -r grep -lx dba@example.org"
-                           f" | xargs -r grep -l 'Subject: Real server .* {event}' | wc -l")
+        return node.output(f"grep -lsx -e '-received_protocol {protocol}' /run/exim/spool/input/*-H"
+                           f" | xargs -r grep -lx dba@example.org | xargs -r grep -l 'Subject: Real server .* {event}' | wc -l")
     with suite.step("with all servers down the fallback serves, the command runs, Exim gets mail, and rsyslog the warnings"):
         node.shell("mkdir -m 777 /run/exim")
         for name, content in exim_files("/run/exim", "127.0.0.1").items():

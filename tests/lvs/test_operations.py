@@ -155,6 +155,7 @@ def persistent_clients(suite, lab):
         connection.close()
     with suite.step("each client has its server after a failover, also the drained one"):
         eventually(lambda: standby.output("ipvsadm -Lnc | grep -cE 'ASSURED|NONE' || true"), "4")
+        eventually(lambda: knows_connection(standby), False)  # One whose end it missed would count until tcp_timeout.
         pair.cut_power(active)
         eventually(lambda: pair.holders(standby), [standby.name])
         equal([name for source in reversed(CLIENTS[:4]) for name in pair.client.ask(2, source=source)], pinned[::-1])
