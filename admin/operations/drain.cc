@@ -26,19 +26,38 @@ void store_drained(Configuration& configuration, const DirectorResource& directo
   }
 }
 
-void warn_of_empty_services(const balancer::Config& config, const DirectorResource& director,
-                            const Endpoint& drained, Change& change) {
+void warn_of_refusals(const balancer::Config& config, const DirectorResource& director,
+                      const Endpoint& drained, Change& change) {
   const auto serves = [&](const balancer::RealServer& server) {
     return server.destination.weight > 0 && !director.drains(server.destination.endpoint);
   };
   for (const balancer::VirtualService& service : config.services) {
-    if (service.fallback || !has_real_server(service, drained) ||
-        std::ranges::any_of(service.servers, serves))
-      continue;
+    if (!has_real_server(service, drained)) continue;
+    const auto warn = [&](std::string_view text) {
+      change.notes.push_back({Note::Severity::kWarning, Note::Kind::kConsequence, director.id,
+                              fmt::format("{} {}", to_string(service.id), text)});
+    };
+    if (!service.fallback && std::ranges::none_of(service.servers, serves))
+      warn("has no other real server and no fallback, so it refuses new clients");
+    if (service.options.scheduler == "dh")
+      warn(
+          "changes from dh to lblc and back, and refuses new connections for an instant each time; prefer "
+          "lblc");
+  }
+}
+
+// The agent of the previous release lacks the parameters evict and revision. A change of either restarts its
+// director.
+void refuse_older_directors(Workspace& workspace, const std::string& id, Change& change) {
+  if (!workspace.live()) return;
+  const auto survey = survey_directors(workspace, {id});
+  if (!survey) return;  // The resource is not in the cluster yet.
+  for (const auto& [node, status] : survey->reports.at(id)) {
+    if (status ? status->contains("revision") : status.error().code == Errc::kNotFound) continue;
     change.notes.push_back(
-        {Note::Severity::kWarning, Note::Kind::kConsequence, director.id,
-         fmt::format("{} has no other real server and no fallback, so it refuses new clients",
-                     to_string(service.id))});
+        {Note::Severity::kError, Note::Kind::kConsequence, id,
+         fmt::format("This would restart {} on {} if that runs the previous release, {}", id, node,
+                     status ? "as it does" : "and it could not be asked: " + status.error().message)});
   }
 }
 
@@ -54,7 +73,7 @@ Result<std::string> drain_in(DirectorResource& director, const Endpoint& server,
   // An evicted server is in both lists, because a director of an earlier release reads only the first.
   if (!director.drains(server)) director.drained.push_back(name);
   if (now) director.evicted.push_back(name);
-  if (config) warn_of_empty_services(*config, director, server, change);
+  if (config) warn_of_refusals(*config, director, server, change);
   return fmt::format("Draining {} in {}{}", name, director.id,
                      config ? "" : " (its list of servers cannot be read on this node)");
 }
@@ -74,7 +93,7 @@ Result<std::string> undrain_in(DirectorResource& director, const Endpoint& serve
 
 }  // namespace
 
-Result<void> add(Workspace&, const Drain& request, Change& change) {
+Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
   const auto server = balancer::parse_endpoint(request.server);
   if (!server)
     return fail(Errc::kParse, "Invalid server \"{}\"; write 10.0.0.2, 10.0.0.2:80 or [2001:db8::2]:80",
@@ -88,6 +107,7 @@ Result<void> add(Workspace&, const Drain& request, Change& change) {
         request.on ? drain_in(director, *server, request.now, change) : undrain_in(director, *server);
     if (!line) return fail(line.error());
     if (line->empty()) continue;
+    if (request.now) refuse_older_directors(workspace, director.id, change);
     store_drained(configuration, director);
     change.tell(*line);
     found = true;
@@ -100,7 +120,7 @@ Result<void> add(Workspace&, const Drain& request, Change& change) {
   return {};
 }
 
-Result<void> add(Workspace&, const ReloadDirectors& request, Change& change) {
+Result<void> add(Workspace& workspace, const ReloadDirectors& request, Change& change) {
   Configuration configuration = change.configuration();
   const auto directors = director_resources(configuration, request.directors);
   if (!directors) return fail(directors.error());
@@ -111,6 +131,7 @@ Result<void> add(Workspace&, const ReloadDirectors& request, Change& change) {
       return fail(Errc::kInvalidArgument,
                   "{} has no configfile; a change of its parameters applies by itself", director.id);
     }
+    refuse_older_directors(workspace, director.id, change);
     const std::uint32_t revision = number_from<std::uint32_t>(director.parameter("revision")).value_or(0);
     set_resource_attribute(configuration, director.primitive, "instance_attributes", "revision",
                            std::to_string(revision + 1));

@@ -74,6 +74,7 @@ std::map<std::string, DirectorReports> ask_directors(
       request.mutable_director()->add_resources(resource);
   }
   if (!request.has_director()) return reports;
+  request.mutable_director()->set_except_node(here);
   const auto response = session->ask_daemon(request, timeout);
   for (const std::string& resource : request.director().resources()) {
     for (const std::string& node : places.at(resource)) {

@@ -39,7 +39,8 @@ LvsJson reported_services(const DirectorReports& reports) {
     // The director that has not answered may be the active one. A standby's counts would suggest idle
     // servers.
     for (LvsJson& server : service["servers"])
-      for (const char* key : {"active_connections", "inactive_connections", "persistent_clients"})
+      for (const char* key :
+           {"active_connections", "inactive_connections", "open_connections", "persistent_clients"})
         server[key] = nullptr;
   }
   return services;

@@ -19,6 +19,7 @@ bool is_named(const balancer::Endpoint& pattern, const nlohmann::json& server) {
 
 void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint& server, bool evicted) {
   const auto services = working_directors(reports);
+  answered |= !services.empty();
   const bool all_located = !services.empty() && std::ranges::all_of(services, [](const auto& directors) {
     return directors[0].has_address();
   });
@@ -28,16 +29,15 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
   }
   for (const std::vector<ServiceReport>& directors : services) {
     for (const auto& [director, service] : directors) {
-      // The kernel counts every UDP flow as inactive.
-      const bool is_udp = (*service)["service"].get<std::string>().starts_with("udp ");
       for (const nlohmann::json& entry : (*service)["servers"]) {
         if (!is_named(server, entry)) continue;
         const nlohmann::json state = entry.value("state", nlohmann::json());
-        if (state != "drained" && state != "maintenance" && state != "fallback" &&
-            std::ranges::count(pending, director->node) == 0)
-          pending.push_back(director->node);
-        connections +=
-            count_in(entry, "active_connections") + (is_udp ? count_in(entry, "inactive_connections") : 0);
+        const bool applied = (state == "drained" || state == "maintenance" || state == "fallback") &&
+                             (!evicted || entry.value("evicted", nlohmann::json()) == true);
+        if (!applied && std::ranges::count(pending, director->node) == 0) pending.push_back(director->node);
+        found = true;
+        // A director of the previous release reports only the active ones.
+        connections += std::max(count_in(entry, "open_connections"), count_in(entry, "active_connections"));
         persistent_clients += evicted ? 0 : count_in(entry, "persistent_clients");
       }
     }

@@ -12,13 +12,13 @@ struct DrainProgress {
   std::vector<std::string> pending = {};  // The nodes whose director still gives the server new clients.
   std::int64_t connections = 0;           // Established ones, and UDP flows.
   std::int64_t persistent_clients = 0;
+  bool answered = false, found = false;  // Some director has reported; some director has the server.
 
   // With `evicted`, persistent clients do not count: their next connection goes elsewhere.
   void add(const DirectorReports& reports, const balancer::Endpoint& server, bool evicted);
   bool idle() const {
     return unknown.empty() && pending.empty() && connections == 0 && persistent_clients == 0;
   }
-  bool operator==(const DrainProgress&) const = default;
 };
 
 }  // namespace systole::crm

@@ -6,15 +6,13 @@ namespace systole::crm {
 namespace {
 
 DirectorReport director_report(std::string node, const nlohmann::json& has_address, const char* state,
-                               int active, const char* service = "tcp 10.0.0.100:80") {
-  const nlohmann::json server{{"address", "10.0.0.1"},
-                              {"port", 80},
-                              {"state", state},
-                              {"active_connections", active},
-                              {"inactive_connections", 7},
-                              {"persistent_clients", 2}};
-  const nlohmann::json entry{
-      {"service", service}, {"has_address", has_address}, {"servers", nlohmann::json::array({server})}};
+                               int open, bool evicted = true) {
+  const nlohmann::json server{
+      {"address", "10.0.0.1"},    {"port", 80},         {"state", state},         {"active_connections", 0},
+      {"open_connections", open}, {"evicted", evicted}, {"persistent_clients", 2}};
+  const nlohmann::json entry{{"service", "udp 10.0.0.100:80"},
+                             {"has_address", has_address},
+                             {"servers", nlohmann::json::array({server})}};
   return {std::move(node), nlohmann::json{{"services", nlohmann::json::array({entry})}}};
 }
 
@@ -29,14 +27,15 @@ TEST(DrainProgress, OnlyTheDirectorWithTheAddressCounts) {
   const DirectorReports reports{director_report("n1", false, "up", 9),
                                 director_report("n2", true, "drained", 0)};
   EXPECT_TRUE(progress_of(reports).idle());
-  EXPECT_EQ(progress_of(reports, false), (DrainProgress{.persistent_clients = 2}));
-  EXPECT_TRUE(progress_of(reports, false, "10.0.0.1:81").idle());
+  EXPECT_EQ(progress_of(reports, false).persistent_clients, 2);
+  EXPECT_FALSE(progress_of(reports, false, "10.0.0.1:81").found);
 }
 
 TEST(DrainProgress, WithoutAKnownAddressAllDirectorsCount) {
-  EXPECT_EQ(
-      progress_of({director_report("n1", nullptr, "up", 0), director_report("n2", nullptr, "drained", 3)}),
-      (DrainProgress{.pending = {"n1"}, .connections = 3}));
+  const auto progress =
+      progress_of({director_report("n1", nullptr, "up", 0), director_report("n2", nullptr, "drained", 3)});
+  EXPECT_THAT(progress.pending, testing::ElementsAre("n1"));
+  EXPECT_EQ(progress.connections, 3);
 }
 
 TEST(DrainProgress, ASilentDirectorMayBeTheActiveOne) {
@@ -46,8 +45,9 @@ TEST(DrainProgress, ASilentDirectorMayBeTheActiveOne) {
   EXPECT_TRUE(progress_of({director_report("n1", true, "drained", 0), silent}).idle());
 }
 
-TEST(DrainProgress, UdpFlowsAreConnections) {
-  EXPECT_EQ(progress_of({director_report("n1", true, "drained", 0, "udp 10.0.0.100:80")}).connections, 7);
+TEST(DrainProgress, AnEvictionIsPendingUntilTheDirectorReportsIt) {
+  EXPECT_THAT(progress_of({director_report("n1", true, "drained", 0, false)}).pending,
+              testing::ElementsAre("n1"));
 }
 
 }  // namespace

@@ -124,15 +124,15 @@ class KeepalivedReader {
     for (const Statement* statement : root_.all("global_defs")) read_globals(*statement);
     for (const Statement* statement : root_.all("SSL")) read_ssl(*statement);
     for (const Statement* statement : root_.all("track_file vrrp_track_file")) {
-      at(statement->place, [&] { read_track_file(*statement); });
+      in_statement(*statement, [&] { read_track_file(*statement); });
     }
     for (const Statement* statement : root_.all("virtual_server_group")) {
       auto& targets = groups_[text_in(statement)];
       for (const Statement& entry : statement->block)
-        at(entry.place, [&] { add_group_entry(entry, targets); });
+        in_statement(entry, [&] { add_group_entry(entry, targets); });
     }
     for (const Statement* statement : root_.all("virtual_server")) {
-      at(statement->place, [&] { read_virtual_server(*statement); });
+      in_statement(*statement, [&] { read_virtual_server(*statement); });
     }
     for (const Statement* statement :
          root_.all("vrrp_instance static_ipaddress static_routes static_rules")) {
@@ -245,7 +245,7 @@ class KeepalivedReader {
     server.notify_down = command_in(block.last("notify_down"));
     for (const Statement* found : block.all(kCheckerKeywords)) {
       Block checker(*found, &block);
-      for (Check& check : at(found->place, [&] {
+      for (Check& check : in_statement(*found, [&] {
              return read_checker(checker, destination.endpoint.address, context_, loaded_);
            }))
         server.checks.push_back(std::move(check));
@@ -286,7 +286,7 @@ class KeepalivedReader {
   VirtualService read_service(Block& block, const std::vector<const Statement*>& real_servers) {
     VirtualService service{.options = read_options(block)};
     for (const Statement* real : real_servers) {
-      at(real->place, [&] { add_server(service, read_real_server(*real, block)); });
+      in_statement(*real, [&] { add_server(service, read_real_server(*real, block)); });
     }
     const Forwarding usual =
         read_statement(block.last("lvs_method lb_kind"), Forwarding{Method::kNat}, forwarding_in);
@@ -339,11 +339,10 @@ class KeepalivedReader {
       warn(block.statement(), "a service for all ports must be persistent; using persistence_timeout 360");
       options.persistence = kDefaultPersistence;
     }
-    if (options.persistence > 0) {
+    if (const Statement* mask = block.last("persistence_granularity");
+        mask != nullptr && options.persistence > 0)
       options.netmask =
-          read_statement(block.last("persistence_granularity"), options.netmask,
-                         [&](const Statement& found) { return read_netmask(argument(found), id.family()); });
-    }
+          in_statement(*mask, [&] { return read_netmask(argument(*mask), id.family()); }, mask->words[0]);
     if (options.one_packet && id.protocol != Protocol::kUdp && id.protocol != Protocol::kMark) {
       warn(*block.last("ops"), "ops has no effect without protocol UDP");
       options.one_packet = false;
@@ -357,16 +356,20 @@ class KeepalivedReader {
     fit_to_service(destination, id);
   }
 
-  static void bind_servers(VirtualService& service) {
-    for (RealServer& server : service.servers) {
+  static void bind_servers(VirtualService& service, Block& block,
+                           const std::vector<const Statement*>& real_servers) {
+    for (std::size_t i = 0; i < service.servers.size(); ++i) {
+      RealServer& server = service.servers[i];
       const std::uint16_t written = server.destination.endpoint.port;
-      at(server.origin, [&] { bind_destination(server.destination, service.id); });
+      in_statement(*real_servers[i], [&] { bind_destination(server.destination, service.id); });
       for (Check& check : server.checks) {
         if (check.port != 0 || check.address.empty() || check.kind == CheckKind::kPing) continue;
         check.port = written != 0 ? written : server.destination.endpoint.port;
       }
     }
-    if (service.fallback) bind_destination(service.fallback->destination, service.id);
+    if (service.fallback)
+      in_statement(*block.last("sorry_server"),
+                   [&] { bind_destination(service.fallback->destination, service.id); });
   }
 
   void read_virtual_server(const Statement& statement) {
@@ -400,7 +403,7 @@ class KeepalivedReader {
         continue;
       }
       bind_options(service, block);
-      bind_servers(service);
+      bind_servers(service, block, real_servers);
       services_.add(std::move(service));
     }
   }
@@ -437,8 +440,8 @@ Loaded read_keepalived(const std::string& path, std::string_view text, const Sys
       const Pruner pruned(tree->root, refusal);
       if (pruned.places().empty()) throw;
       for (const std::string& place : pruned.places()) {
-        tolerated.tolerate({place, refusal.message.substr(refusal.place.size() + 2)},
-                           pruned.had_block() ? "the block is ignored" : "the line is ignored");
+        tolerated.tolerate({place, refusal.message.substr(pruned.found().place.size() + 2)},
+                           !pruned.found().block.empty() ? "the block is ignored" : "the line is ignored");
       }
     }
   }

@@ -31,20 +31,25 @@ class Block {
 
 const std::string& argument(const Statement& statement, std::size_t index = 1);
 
-// What `reader` makes of a statement, or `otherwise` if there is none.
+// As at() for its place, and a refusal remembers the statement.
+template <typename Read>
+decltype(auto) in_statement(const Statement& statement, Read&& read, std::string_view label = "",
+                            bool everywhere = false) {
+  try {
+    return read();
+  } catch (const Refusal& refusal) {
+    if (refusal.has_place) throw;
+    throw Refusal{
+        fmt::format("{}: {}{}{}", statement.place, label, label.empty() ? "" : ": ", refusal.message), true,
+        refusal.fatal, statement.serial, everywhere};
+  }
+}
+
+// What `reader` makes of a statement, or `otherwise` if there is none. The reader goes by its words alone.
 template <typename T, typename Read>
 T read_statement(const Statement* statement, T otherwise, Read reader) {
   if (statement == nullptr) return otherwise;
-  return at(statement->place, [&] {
-    try {
-      return T(reader(*statement));
-    } catch (Refusal& refusal) {
-      if (refusal.has_place) throw;
-      refusal.message.insert(0, statement->words[0] + ": ");
-      refusal.words = statement->words;
-      throw;
-    }
-  });
+  return in_statement(*statement, [&] { return T(reader(*statement)); }, statement->words[0], true);
 }
 template <typename T>
 T number_in(const Statement* statement, T otherwise, std::int64_t least, std::int64_t most) {

@@ -17,7 +17,7 @@ CheckUrl read_url(Block& url) {
   result.digest = lower_case(text_in(url.last("digest")));
   for (const Statement* codes : url.all("status_code")) {
     for (const std::string& range : arguments_of(codes)) {
-      result.status_codes.push_back(at(codes->place, [&] { return read_range(range, 100, 599); }));
+      result.status_codes.push_back(in_statement(*codes, [&] { return read_range(range, 100, 599); }));
     }
   }
   result.regex = text_in(url.last("regex"));
@@ -60,7 +60,7 @@ std::pair<std::string, std::string> read_hex(const Statement* statement) {
     for (std::size_t i = 0; i < word.size(); ++i) {
       const std::size_t digit = std::string_view("0123456789abcdefx").find(lower_case(word.substr(i, 1)));
       if (digit == std::string_view::npos) {
-        at(statement->place, [&] { refuse("invalid data {}; use hexadecimal digits", shown(word)); });
+        in_statement(*statement, [&] { refuse("invalid data {}; use hexadecimal digits", shown(word)); });
       }
       if (i % 2 == 0) bytes += '\0', mask += '\0';
       const unsigned shift = i % 2 == 0 ? 4 : 0;

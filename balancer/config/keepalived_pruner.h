@@ -15,7 +15,7 @@ class Pruner {
     if (find(root)) prune(root);
   }
   const std::vector<std::string>& places() const { return places_; }
-  bool had_block() const { return !found_.block.empty(); }
+  const Statement& found() const { return found_; }
 
  private:
   static std::string keyword(const Statement& statement) {
@@ -24,8 +24,7 @@ class Pruner {
 
   bool find(const Statement& parent) {
     return std::ranges::any_of(parent.block, [&](const Statement& child) {
-      if (child.place != refusal_.place || (!refusal_.words.empty() && child.words != refusal_.words))
-        return find(child);
+      if (child.serial != refusal_.statement) return find(child);
       found_ = child;
       parent_ = keyword(parent);
       return true;
@@ -34,8 +33,8 @@ class Pruner {
 
   void prune(Statement& parent) {
     std::erase_if(parent.block, [&](const Statement& child) {
-      const bool wrong = keyword(parent) == parent_ && child.words == found_.words &&
-                         (!refusal_.words.empty() || child.place == found_.place);
+      const bool wrong = child.serial == found_.serial ||
+                         (refusal_.everywhere && keyword(parent) == parent_ && child.words == found_.words);
       if (wrong) places_.push_back(child.place);
       return wrong;
     });

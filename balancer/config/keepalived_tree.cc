@@ -257,7 +257,7 @@ class TreeBuilder {
     bool in_statement = false;
     for (LineWord& word : words) {
       if (!word.is_brace) {
-        if (!in_statement) open_.back().block.push_back({.place = place});
+        if (!in_statement) open_.back().block.push_back({.place = place, .serial = ++statements_});
         open_.back().block.back().words.push_back(std::move(word.text));
       } else if (word.text == "{") {
         open_block();
@@ -291,6 +291,7 @@ class TreeBuilder {
   std::vector<Statement> open_;       // The root, then the blocks that are not closed yet.
   StatementTree tree_;
   bool strict_includes_ = false;
+  std::size_t statements_ = 0;
   std::size_t lines_ = 0;
   std::size_t bytes_ = 0;
 };

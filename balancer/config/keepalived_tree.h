@@ -15,6 +15,7 @@ struct Statement {
   std::vector<std::string> words;  // At least one, without quotes; the root has none.
   std::vector<Statement> block;
   std::string place;  // "FILE:LINE"
+  std::size_t serial = 0;  // From 1. Templates and loops give many statements one place.
 };
 
 struct StatementTree {

@@ -83,12 +83,15 @@ Directive read_directive(std::string_view statement, const std::string& place,
   }
   directive.value = part_read(directive.name, value);
   if (value.find('\0') != std::string::npos) refuse("the value has a NUL byte; remove it");
-  if (!surplus.empty())
-    mistakes.push_back(
-        {place, fmt::format("{}: {} follows the closing quote; remove it", directive.name, shown(surplus))});
-  else if (directive.value != value)
-    mistakes.push_back({place, fmt::format("{}: {} is read as {}; write only that", directive.name,
-                                           shown(value), shown(directive.value))});
+  // The text is not quoted here: it may be a part of a password.
+  if (!surplus.empty()) {
+    mistakes.push_back({place, directive.name + ": text follows the closing quote; remove it"});
+  } else if (directive.value != value) {
+    mistakes.push_back({place,
+                        fmt::format("{}: {} is read as {}; write only that", directive.name, shown(value),
+                                    shown(directive.value)),
+                        directive.name});
+  }
   return directive;
 }
 

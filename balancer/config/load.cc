@@ -42,9 +42,9 @@ void Loaded::tolerate(Mistake mistake, std::string_view consequence) {
 
 Result<void> without_new_mistakes(const Loaded& running, const Loaded& next) {
   std::set<std::string_view> known;
-  for (const Mistake& mistake : running.mistakes) known.insert(mistake.text);
+  for (const Mistake& mistake : running.mistakes) known.insert(mistake.kind);
   for (const Mistake& mistake : next.mistakes) {
-    if (!known.contains(mistake.text))
+    if (!known.contains(mistake.kind))
       return fail(Errc::kInvalidConfig, "{}: {}", mistake.place, mistake.text);
   }
   return {};

@@ -16,6 +16,7 @@ namespace systole::balancer {
 struct Mistake {
   std::string place;  // "FILE:LINE"
   std::string text;
+  std::string kind = text;  // Equal for the same habit with another value, such as a unit after a number.
 };
 
 struct Loaded {

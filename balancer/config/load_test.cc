@@ -112,6 +112,22 @@ TEST_F(Load, KeepalivedRunsWithoutAWrongStatement) {
                           HasSubstr(":1: vrrp_instance is ignored")));
 }
 
+TEST_F(Load, KeepalivedLosesNothingBesideAWrongStatement) {
+  EXPECT_EQ(
+      table("virtual_server 10.0.0.1 80 {\nsorry_server ::1 80\npersistence_granularity "
+            "64\npersistence_timeout 9\n"
+            "~LST(a, 10.0.0.2, 10.0.0.400, 10.0.0.5) real_server ${a} 80 { HTTP_GET { } }\n}\n"
+            "virtual_server 2001:db8::1 80 {\npersistence_granularity 64\nreal_server 2001:db8::2\n}\n"),
+      "-A -u 10.0.0.1:80 -s wlc -p 9\n-a -u 10.0.0.1:80 -r 10.0.0.2:80 -m -w 1\n-a -u 10.0.0.1:80 -r "
+      "10.0.0.5:80 -m -w 1\n"
+      "-A -u [2001:db8::1]:80 -s wlc -p 360 -M 64\n-a -u [2001:db8::1]:80 -r [2001:db8::2]:80 -m -w 1\n");
+}
+
+TEST_F(Load, AWarningQuotesNoPartOfAPassword) {
+  EXPECT_THAT(file("virtual=10.0.0.1:21\n\tpasswd=\"Sec\"ret")->warnings,
+              ElementsAre(testing::AllOf(HasSubstr(":2: passwd"), testing::Not(HasSubstr("ret")))));
+}
+
 TEST_F(Load, LdirectordPassesOverTextBesideAValue) {
   const auto loaded = file(
       "supervised\nchecktimeout=3s\nvirtual=10.0.0.1:80 web\n\treal=10.0.0.2 gate\n\tscheduler=sh x\n"
@@ -130,6 +146,7 @@ TEST_F(Load, AReloadMayKeepAMistakeButNotBringOne) {
   const auto with = [&](std::string_view lines) {
     return file(fmt::format("virtual_server 10.0.0.1 80 {{\n{}real_server 10.0.0.2\n}}", lines)).value();
   };
+  EXPECT_TRUE(without_new_mistakes(file("checktimeout=3s").value(), file("checktimeout=5s").value()));
   const Loaded running = with("quorum 0\n");
   EXPECT_TRUE(without_new_mistakes(running, with("lb_kind DR\nquorum 0\nfuture_keyword\n")));
   EXPECT_THAT(without_new_mistakes(running, with("lb_kind DRR\n")).error().message,

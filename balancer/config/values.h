@@ -21,9 +21,9 @@ inline constexpr std::int64_t kLongestSeconds = 31 * 24 * 3600;
 struct Refusal {
   std::string message;
   bool has_place = false;
-  bool fatal = false;              // Leaving the statement out would not give what the original program does.
-  std::string place;               // As given to at(); `message` begins with it.
-  std::vector<std::string> words;  // Of the statement, if its value is wrong.
+  bool fatal = false;         // Leaving the statement out would not give what the original program does.
+  std::size_t statement = 0;  // The serial number of the innermost keepalived statement that is wrong.
+  bool everywhere = false;    // The same words are wrong in every block of that kind.
 };
 
 template <typename... Args>
@@ -43,7 +43,7 @@ decltype(auto) at(const std::string& place, Read&& read) {
     return read();
   } catch (const Refusal& refusal) {
     if (refusal.has_place) throw;
-    throw Refusal{place + ": " + refusal.message, true, refusal.fatal, place, refusal.words};
+    throw Refusal{place + ": " + refusal.message, true, refusal.fatal};
   }
 }
 

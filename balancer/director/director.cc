@@ -242,7 +242,7 @@ void Director::retire_servers(Managed& managed) {
   const auto traffic = table_.traffic(service.id);
   if (!traffic) return;
   for (const Endpoint& server : managed.pool.retire(*traffic, effects_.now())) {
-    log_.notice("Real server {} has left {}", to_string(server), service_label(service));
+    log_.notice("Server {} has left {}", to_string(server), service_label(service));
     dirty_.insert(service.id);
   }
 }

@@ -22,9 +22,10 @@ Endpoint server(int host) { return *parse_endpoint(fmt::format("10.0.0.{}:80", h
 // Counts the changes after which the kernel would refuse a client.
 class WatchedTable : public FakeTable {
  public:
-  int refusing = 0;
+  int refusing = 0, scheduler_changes = 0;  // During the latter it refuses them too.
 
   Result<void> edit_service(const ServiceId& id, const ServiceOptions& options) override {
+    scheduler_changes += contents.at(id).options.scheduler != options.scheduler ? 1 : 0;
     return watched(id, FakeTable::edit_service(id, options));
   }
   Result<void> edit_destination(const ServiceId& id, const Destination& destination) override {
@@ -166,16 +167,17 @@ TEST_F(DirectorTest, DrainAndMaintenance) {
   EXPECT_EQ(weights(), "1=2 2=5");
 }
 
-TEST_F(DirectorTest, NoStepOfADrainRefusesAClient) {
+TEST_F(DirectorTest, NoStepOfADrainLeavesATableThatRefusesClients) {
   for (const char* scheduler : {"wrr", "sh", "mh", "dh"}) {
     const std::string text = fmt::format("{}\tscheduler={}\n", kWeb, scheduler);
     start_healthy(text);
     const TableContents whole = table.contents;
-    table.refusing = 0;
+    table.refusing = table.scheduler_changes = 0;
     for (const char* drained : {"10.0.0.1", "10.0.0.2", "10.0.0.1", ""}) configure(text, drained);
     report(1, false);
     report(1, true);
     EXPECT_EQ(table.refusing, 0) << scheduler;
+    EXPECT_EQ(table.scheduler_changes, scheduler == std::string("dh") ? 4 : 0);
     EXPECT_EQ(table.contents, whole) << scheduler;
   }
 }
@@ -183,6 +185,8 @@ TEST_F(DirectorTest, NoStepOfADrainRefusesAClient) {
 TEST_F(DirectorTest, ARemovedServerServesUntilItsSuccessorIsCheckedAndStaysUntilItIsIdle) {
   start_healthy(std::string(kWeb) + "\tfallback=127.0.0.9\n");
   report(1, false);
+  director->inspect();
+  director->inspect();
   table.busy[server(2)].active = 1;
   configure("virtual=10.0.0.100:80\n\treal=10.0.0.3 gate\n\tfallback=127.0.0.9\n\tfallbackcommand=\"/f\"\n");
   director->inspect();
@@ -197,6 +201,24 @@ TEST_F(DirectorTest, ARemovedServerServesUntilItsSuccessorIsCheckedAndStaysUntil
   EXPECT_EQ(weights(), "3=1");
   EXPECT_THAT(commands, ElementsAre());
   EXPECT_THAT(log, Not(HasSubstr("Repaired")));
+}
+
+TEST_F(DirectorTest, AServerThatReturnsAndAFallbackThatLeavesKeepTheirConnections) {
+  const std::string one = "virtual=10.0.0.100:80\n\tfallback=10.0.0.9\n\treal=10.0.0.1 gate\n",
+                    both = one + "\treal=10.0.0.2 gate\n";
+  start_healthy(both);
+  table.busy[server(2)].active = table.busy[server(9)].active = 1;
+  configure(one);
+  configure(both);
+  for (int i = 0; i < 3; ++i) director->inspect();
+  EXPECT_EQ(weights(), "1=1 2=0 9=0");
+  configure(both, "10.0.0.1");
+  EXPECT_EQ(weights(), "1=0 2=0 9=1");
+  configure(both);
+  table.busy.clear();
+  EXPECT_EQ(weights(), "1=1 2=0 9=0");
+  for (int i = 0; i < 2; ++i) director->inspect();
+  EXPECT_EQ(weights(), "1=1 2=0");
 }
 
 TEST_F(DirectorTest, ARemovedServerThatStaysBusyLeavesInTheEnd) {
@@ -233,19 +255,25 @@ TEST_F(DirectorTest, AStandbyThatIsARealServerDeliversLocally) {
     director->flush();
     return weights();
   };
-  for (const char* head : {"10.0.0.100:80", "7"}) {
-    table.contents.clear();
-    start_healthy(fmt::format(
-        "virtual={}\n\treal=10.0.0.1:80 gate 2\n\treal=10.0.0.2:80 gate 5\n\tservice=http\n", head));
-    EXPECT_EQ(weights_with({{own}, {}}), "1=2 2=5");
-    EXPECT_EQ(weights_with({{}, {shared}}), "1=2 2=5");
-    EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=0");
-    EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":false)"));
-    report(1, false);  // The active director decides that.
-    EXPECT_EQ(weights(), "1=2 2=0");
-    EXPECT_EQ(weights_with({{own, shared}, {shared}}), "2=5");
-    EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":true)"));
-  }
+  start_healthy("virtual=10.0.0.100:80
+	real=10.0.0.1 gate 2
+	real=10.0.0.2 gate 5
+");
+  EXPECT_EQ(weights_with({{own}, {server(200).address}}), "1=2 2=5");
+  EXPECT_EQ(weights_with({{}, {shared}}), "1=2 2=5");
+  EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=0");
+  EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":false)"));
+  report(1, false);  // The active director decides that.
+  EXPECT_EQ(weights(), "1=2 2=0");
+  EXPECT_EQ(weights_with({{own, shared}, {shared}}), "2=5");
+  EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":true)"));
+  table.contents.clear();
+  start_healthy("virtual=7
+	real=10.0.0.1:80 gate 2
+	real=10.0.0.2:80 gate 5
+	service=http
+");
+  EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=5");  // Nothing says that this address gets the mark.
 }
 
 TEST_F(DirectorTest, PanicKeepsTheTable) {

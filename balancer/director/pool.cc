@@ -47,18 +47,19 @@ Destination as_in_kernel(Destination destination, std::int32_t weight) {
   return destination;
 }
 
-// Whether one of `addresses` is the service's. A mark that is set elsewhere may be for any.
 bool has_virtual_address(const VirtualService& service, const std::set<Address>& addresses) {
   if (service.id.protocol != Protocol::kMark) return addresses.contains(service.id.endpoint.address);
-  return std::ranges::any_of(addresses, [&](const Address& address) {
-    return service.mark_rules.empty() ? address.family == service.id.family()
-                                      : std::ranges::any_of(service.mark_rules, [&](const MarkRule& rule) {
-                                          return contains(rule.destination, address);
-                                        });
+  return std::ranges::any_of(service.mark_rules, [&](const MarkRule& rule) {
+    return std::ranges::any_of(addresses,
+                               [&](const Address& address) { return contains(rule.destination, address); });
   });
 }
 
 }  // namespace
+
+std::uint32_t open_connections(const ServiceId& id, const Traffic& traffic) {
+  return traffic.active + (id.protocol == Protocol::kUdp ? traffic.inactive : 0);
+}
 
 Pool::Pool(VirtualService service, const Pool* previous, const TableService* found)
     : service_(std::move(service)) {
@@ -93,6 +94,11 @@ void Pool::keep_removed_servers(const Pool& previous, const TableService& found)
     leaving_.push_back({previous.service_.servers[i].destination});
     leaving_.back().destination.weight = previous.serves(state) && !state.drained ? state.weight : 0;
   }
+  const std::optional<Fallback>& fallback = previous.service_.fallback;
+  falls_back_ = previous.falls_back_ && service_.fallback &&
+                service_.fallback->destination.endpoint == fallback->destination.endpoint;
+  if (previous.falls_back_ && !falls_back_)
+    leaving_.push_back({as_in_kernel(fallback->destination, 0), true});
   std::set<Endpoint> kept;
   for (const RealServer& server : service_.servers) kept.insert(server.destination.endpoint);
   std::erase_if(leaving_, [&](const LeavingServer& server) {
@@ -107,7 +113,7 @@ std::vector<Endpoint> Pool::retire(const std::map<Endpoint, Traffic>& traffic, T
     if (is_bridging()) break;
     const auto counts = traffic.find(server.destination.endpoint);
     // A connection that is opening or closing is not counted as active, so once is not enough.
-    const bool idle = counts == traffic.end() || counts->second.active == 0;
+    const bool idle = counts == traffic.end() || open_connections(service_.id, counts->second) == 0;
     server.destination.weight = 0;
     if (!server.deadline) server.deadline = now + kLongestLeave;
     if ((std::exchange(server.was_idle, idle) && idle) || now >= *server.deadline)
@@ -125,15 +131,27 @@ bool Pool::is_bridging() const {
   });
 }
 
+void Pool::update_fallback() {
+  const bool fell_back = std::exchange(falls_back_, service_.fallback && !quorum_ && !is_bridging());
+  if (fell_back == falls_back_ || !service_.fallback) return;
+  const Destination& fallback = service_.fallback->destination;
+  std::erase_if(leaving_, [&](const LeavingServer& server) {
+    return server.destination.endpoint == fallback.endpoint;
+  });
+  const auto is_fallback = [&](const RealServer& server) {
+    return server.destination.endpoint == fallback.endpoint;
+  };
+  if (fell_back && std::ranges::none_of(service_.servers, is_fallback))
+    leaving_.push_back({as_in_kernel(fallback, 0), true});
+}
+
 void Pool::update_role(const HostAddresses& addresses) {
-  const bool accepts = has_virtual_address(service_, addresses.accepted);
-  std::set<Address> held = addresses.held;
   if (service_.id.protocol == Protocol::kMark && service_.mark_rules.empty()) {
-    if (role_ = Role::kUnknown; !accepts) return;
-    std::erase_if(held, [&](const Address& address) { return !addresses.accepted.contains(address); });
+    role_ = Role::kUnknown;
+    return;
   }
-  role_ = has_virtual_address(service_, held) ? Role::kActive : Role::kStandby;
-  if (role_ == Role::kActive || !accepts) return;
+  role_ = has_virtual_address(service_, addresses.held) ? Role::kActive : Role::kStandby;
+  if (role_ == Role::kActive || !has_virtual_address(service_, addresses.accepted)) return;
   const auto consider = [&](const Destination& destination) {
     const Method method = destination.forwarding.method;
     if ((method != Method::kDirect && method != Method::kTunnel) ||
@@ -142,8 +160,9 @@ void Pool::update_role(const HostAddresses& addresses) {
     role_ = Role::kServing;
     own_ = {destination.endpoint, destination.forwarding, std::max(destination.weight, 1)};
   };
-  for (const LeavingServer& server : leaving_) consider(server.destination);
-  if (service_.fallback) consider(service_.fallback->destination);
+  for (const LeavingServer& server : leaving_) {
+    if (!server.was_fallback) consider(server.destination);
+  }
   for (const RealServer& server : service_.servers) consider(server.destination);
 }
 
@@ -172,6 +191,7 @@ std::vector<Pool::Change> Pool::update(const Circumstances& circumstances) {
   }
   update_panic();
   update_quorum();
+  update_fallback();
   update_role(circumstances.addresses);
   return changes;
 }
@@ -197,17 +217,21 @@ void Pool::update_quorum() {
 }
 
 void Pool::add_servers(const TableService& current, TableService& table) const {
-  const bool bridging = is_bridging(), falls_back = service_.fallback && !quorum_ && !bridging;
-  for (const auto& [destination, deadline, was_idle] : leaving_)
-    table.destinations[destination.endpoint] = as_in_kernel(destination, bridging ? destination.weight : 0);
+  const bool bridging = is_bridging(), falls_back = falls_back_;
+  for (const LeavingServer& server : leaving_)
+    table.destinations[server.destination.endpoint] =
+        as_in_kernel(server.destination, bridging ? server.destination.weight : 0);
   for (std::size_t i = 0; i < states_.size(); ++i) {
     const RealServer& server = service_.servers[i];
     const ServerState& state = states_[i];
     const Endpoint& endpoint = server.destination.endpoint;
     const bool displaced = falls_back && !state.drained && state.weight > 0;
+    const bool is_present = current.destinations.contains(endpoint);
     if (serves(state) && !displaced) {
       table.destinations[endpoint] = as_in_kernel(server.destination, state.drained ? 0 : state.weight);
-    } else if (server.quiescent && (service_.readd_quiescent || current.destinations.contains(endpoint))) {
+    } else if (server.quiescent ? service_.readd_quiescent || is_present
+                                : is_present && !state.known && !state.up) {
+      // One that has not been checked yet may have connections.
       table.destinations[endpoint] = as_in_kernel(server.destination, 0);
     }
   }

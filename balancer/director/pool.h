@@ -49,9 +49,14 @@ enum class Role {
   kServing,
 };
 
-// A server that a reload has removed. It has weight 0 until its connections have ended.
+// Established connections and UDP flows. The kernel counts the latter as inactive.
+std::uint32_t open_connections(const ServiceId& id, const Traffic& traffic);
+
+// A server that a reload has removed, or a fallback that is no longer needed. It has weight 0 until its
+// connections have ended.
 struct LeavingServer {
   Destination destination;
+  bool was_fallback = false;
   std::optional<Time> deadline;
   bool was_idle = false;
 };
@@ -93,6 +98,7 @@ class Pool {
 
  private:
   void keep_removed_servers(const Pool& previous, const TableService& found);
+  void update_fallback();
   void update_role(const HostAddresses& addresses);
   void add_servers(const TableService& current, TableService& table) const;
   bool serves(const ServerState& state) const;
@@ -104,6 +110,7 @@ class Pool {
   std::vector<LeavingServer> leaving_;
   Role role_ = Role::kUnknown;
   Destination own_;  // With Role::kServing: this host as a real server.
+  bool falls_back_ = false;
   bool panic_ = false;
   bool quorum_ = true;
 };

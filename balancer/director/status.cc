@@ -8,8 +8,8 @@ namespace {
 
 using Json = nlohmann::json;
 
-Json destination_status(const Destination& destination, const std::optional<TableService>& written,
-                        std::map<Endpoint, Traffic>& traffic) {
+Json destination_status(const ServiceId& id, const Destination& destination,
+                        const std::optional<TableService>& written, std::map<Endpoint, Traffic>& traffic) {
   const Endpoint& endpoint = destination.endpoint;
   const bool present = written && written->destinations.contains(endpoint);
   return {{"address", to_string(endpoint.address)},
@@ -19,6 +19,8 @@ Json destination_status(const Destination& destination, const std::optional<Tabl
           {"weight", present ? written->destinations.at(endpoint).weight : 0},
           {"active_connections", traffic[endpoint].active},
           {"inactive_connections", traffic[endpoint].inactive},
+          {"open_connections", open_connections(id, traffic[endpoint])},
+          {"evicted", true},
           {"persistent_clients", traffic[endpoint].persistent},
           {"state", "fallback"},
           {"healthy", nullptr},
@@ -36,6 +38,7 @@ const char* state_name(const ServerState& state) {
 // A failed check is shown rather than a passed one.
 void add_health(const ServerState& state, Json& server) {
   server["state"] = state_name(state);
+  server["evicted"] = state.evicted;
   server["reason"] = state.reason;
   for (const CheckHistory* check : state.checks) {
     if (!check->last) continue;
@@ -56,13 +59,14 @@ std::string Director::status(const Process& process) {
     auto traffic = table_.traffic(id).value_or(std::map<Endpoint, Traffic>());
     Json servers = Json::array();
     for (std::size_t i = 0; i < service.servers.size(); ++i) {
-      servers.push_back(destination_status(service.servers[i].destination, managed.written, traffic));
+      servers.push_back(destination_status(id, service.servers[i].destination, managed.written, traffic));
       add_health(managed.pool.states()[i], servers.back());
     }
     if (service.fallback)
-      servers.push_back(destination_status(service.fallback->destination, managed.written, traffic));
+      servers.push_back(destination_status(id, service.fallback->destination, managed.written, traffic));
     for (const LeavingServer& server : managed.pool.leaving()) {
-      servers.push_back(destination_status(server.destination, managed.written, traffic));
+      if (service.fallback && service.fallback->destination.endpoint == server.destination.endpoint) continue;
+      servers.push_back(destination_status(id, server.destination, managed.written, traffic));
       servers.back()["state"] = "drained";
       servers.back()["reason"] =
           "it was removed from the configuration, and leaves when its connections have ended";

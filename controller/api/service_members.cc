@@ -61,7 +61,9 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
     return handle_secret(*ports.processes, node.paths(), request.secret(), respond);
   if (request.has_input() && host.inputs && ipc::InputRequest::Kind_IsValid(request.input().kind()))
     return share_inputs(request.input(), respond);
-  if (request.has_director() && host.directors) return host.directors(request.director(), respond);
+  if (request.has_director() && host.directors)
+    return request.director().except_node() == node.name() ? respond({})
+                                                           : host.directors(request.director(), respond);
   if (body.kind() == ipc::FenceRequest::FENCE && body.test())
     return respond({});  // This daemon watches tests.
   if (body.kind() == ipc::FenceRequest::CHECK) return read_devices(node, *ports.clock, body, respond);

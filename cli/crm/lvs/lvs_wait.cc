@@ -23,6 +23,10 @@ Result<DrainProgress> drain_progress(Shell& shell, const Drain& drain, const bal
     progress.add(survey->reports.at(director.id), server, director.evicts(server));
   }
   if (!drained) return fail(Errc::kConflict, "{} is no longer drained", drain.server);
+  if (progress.answered && !progress.found && progress.unknown.empty())
+    return fail(Errc::kNotFound,
+                "No running director has the real server {0}; `crm lvs undrain {0}` takes the drain back",
+                drain.server);
   return progress;
 }
 
