@@ -255,10 +255,7 @@ TEST_F(DirectorTest, AStandbyThatIsARealServerDeliversLocally) {
     director->flush();
     return weights();
   };
-  start_healthy("virtual=10.0.0.100:80
-	real=10.0.0.1 gate 2
-	real=10.0.0.2 gate 5
-");
+  start_healthy("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 2\n\treal=10.0.0.2 gate 5\n");
   EXPECT_EQ(weights_with({{own}, {server(200).address}}), "1=2 2=5");
   EXPECT_EQ(weights_with({{}, {shared}}), "1=2 2=5");
   EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=0");
@@ -268,11 +265,7 @@ TEST_F(DirectorTest, AStandbyThatIsARealServerDeliversLocally) {
   EXPECT_EQ(weights_with({{own, shared}, {shared}}), "2=5");
   EXPECT_THAT(director->status({}), HasSubstr(R"("has_address":true)"));
   table.contents.clear();
-  start_healthy("virtual=7
-	real=10.0.0.1:80 gate 2
-	real=10.0.0.2:80 gate 5
-	service=http
-");
+  start_healthy("virtual=7\n\treal=10.0.0.1:80 gate 2\n\treal=10.0.0.2:80 gate 5\n\tservice=http\n");
   EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=5");  // Nothing says that this address gets the mark.
 }
 
@@ -292,6 +285,7 @@ TEST_F(DirectorTest, QuorumFollowsDynamicWeightsWithHysteresis) {
       "sorry_server 10.0.0.9\nreal_server 10.0.0.1 {\nweight 6\nTCP_CHECK\n}\n}");
   for (const auto& [weight, expected] : {std::pair(4, "1=4"), {3, "9=1"}, {5, "9=1"}, {6, "1=6"}}) {
     report(1, true, weight);
+    for (int i = 0; i < 2; ++i) director->inspect();  // A fallback that is idle leaves.
     EXPECT_EQ(weights(), expected);
   }
   EXPECT_THAT(commands, ElementsAre("/up", "/down", "/up"));
