@@ -81,6 +81,18 @@ TEST_F(Import, ConditionalLinesAreReadForEachHost) {
   EXPECT_THAT(reports, HasSubstr("k:6: \"east\" is not among the nodes"));
 }
 
+TEST_F(Import, AnIpv6HostAddressIsDeprecatedUnlessTheFileSaysOtherwise) {
+  const auto imported = [&](const std::string& address) { return keepalived(instance("A", address, "")); };
+  for (const char* address : {"2001:db8::20", "2001:db8::20/128 dev eth1", "2001:db8::20/64 preferred_lft 0"})
+    EXPECT_THAT(imported(address), HasSubstr(" preferred_lft=0 ")) << address;
+  EXPECT_THAT(imported("2001:db8::20 preferred_lft forever"), HasSubstr(" preferred_lft=forever "));
+  EXPECT_THAT(imported("2001:db8::20/128 preferred_lft 30"), HasSubstr(" preferred_lft=30 "));
+  for (const char* address : {"2001:db8::20/64", "2001:db8::20/32", "192.0.2.9"})
+    EXPECT_THAT(imported(address), Not(HasSubstr("preferred_lft"))) << address;
+  EXPECT_THAT(keepalived(instance("A", "192.0.2.9", "virtual_ipaddress_excluded {\n2001:db8::20\n}")),
+              HasSubstr(" preferred_lft=0 "));
+}
+
 TEST_F(Import, NopreemptNeedsStateBackup) {
   EXPECT_THAT(keepalived(instance("A", "192.0.2.9", "state MASTER\nnopreempt")),
               HasSubstr("resource-stickiness=0"));
@@ -160,6 +172,15 @@ TEST_F(Import, HeartbeatsOwnScriptsNeedNoArguments) {
   EXPECT_THAT(heartbeat("", "a drbddisk drbdupper nfs"),
               AllOf(HasSubstr("drbddisk heartbeat:drbddisk "), HasSubstr("drbdupper heartbeat:drbdupper "),
                     HasSubstr("nfs service:nfs ")));
+}
+
+TEST_F(Import, OnlyHeartbeatsIPaddr2SupportsLvs) {
+  for (const char* word :
+       {"IPaddr2::192.0.2.9/24/eth0", "IPaddr2::192.0.2.9", "/etc/ha.d/resource.d/IPaddr2::192.0.2.9/24"})
+    EXPECT_THAT(heartbeat("", std::string("a ") + word), HasSubstr(" lvs_support=true ")) << word;
+  for (const char* word : {"192.0.2.9", "IPaddr::192.0.2.9", "IPv6addr::2001:db8::9", "IPaddr2::2001:db8::9"})
+    EXPECT_THAT(heartbeat("", std::string("a ") + word), Not(HasSubstr("lvs_support"))) << word;
+  EXPECT_THAT(reports, HasSubstr("haresources:1: 2001:db8::9 gets no lvs_support"));
 }
 
 TEST_F(Import, CmanQuorumSettingsThatAreLeftOutAreReported) {

@@ -38,11 +38,19 @@ struct Script {
   Arguments arguments;
 };
 
+// Whether one of Heartbeat's own scripts has this name, and becomes an agent.
+bool is_translated(std::string_view name) {
+  return is_one_of(name, "IPaddr IPaddr2 IPv6addr ldirectord LVSSyncDaemonSwap") ||
+         std::ranges::count(kWrappedAgents, name, [](const auto& row) { return row.first; }) > 0;
+}
+
 Script script_of(const std::string& word) {
   const auto address = balancer::parse_address(word.substr(0, word.find('/')));
   if (address) return {"IPaddr", {word}};
   const std::size_t first = word.find("::");
   Script script{word.substr(0, first)};
+  if (directory_of(script.name) == "/etc/ha.d/resource.d/" && is_translated(base_name(script.name)))
+    script.name = base_name(script.name);
   if (first == std::string::npos) return script;
   if (is_one_of(script.name, "IPaddr IPaddr2 IPv6addr")) return {script.name, {word.substr(first + 2)}};
   for (std::size_t start = first; start != std::string::npos;) {
@@ -117,10 +125,7 @@ class ResourceLine {
                         "one of the two",
                         shown(word));
     }
-    if (is_one_of(script.name, "IPaddr IPaddr2 IPv6addr")) {
-      const Pairs parameters = address_parameters(script.arguments);
-      return crm_.add_primitive("ip-" + parameters.get("ip"), {"ocf:heartbeat:IPaddr2", parameters});
-    }
+    if (is_one_of(script.name, "IPaddr IPaddr2 IPv6addr")) return add_address(script);
     if (script.name == "ldirectord") return add_director(script.arguments);
     if (script.name == "LVSSyncDaemonSwap") return add_connection_sync(script.arguments);
     if (script.name == "SendArp" && script.arguments.size() == 1) {
@@ -132,6 +137,18 @@ class ResourceLine {
         std::ranges::find(kWrappedAgents, script.name, [](const auto& row) { return row.first; });
     return wrapped == std::end(kWrappedAgents) ? add_script(script)
                                                : add_agent(script, split(wrapped->second));
+  }
+
+  // Of Heartbeat's scripts only IPaddr2 sets lvs_support. The agent refuses it for an IPv6 address.
+  std::string add_address(const Script& script) {
+    Pairs parameters = address_parameters(script.arguments);
+    const std::string ip = parameters.get("ip");
+    if (script.name == "IPaddr2" && ip.find(':') == std::string::npos) {
+      parameters.set("lvs_support", "true");
+    } else if (script.name == "IPaddr2") {
+      translation_.warn(line_.place, "{} gets no lvs_support, which the agent has only for IPv4", ip);
+    }
+    return crm_.add_primitive("ip-" + ip, {"ocf:heartbeat:IPaddr2", parameters});
   }
 
   std::string add_agent(const Script& script, const Arguments& names) {

@@ -35,6 +35,8 @@ std::optional<NamedPrimitive> address_resource(Translation& translation, const S
   }
   const std::string ip = to_string(network->address);
   Pairs parameters{{"ip", ip}, {"cidr_netmask", std::to_string(network->prefix)}, {"nic", interface}};
+  // keepalived deprecates such an address, so that the node's own stays the source of its connections.
+  if (network->prefix == balancer::host_prefix(balancer::Family::kIpv6)) parameters.set("preferred_lft", "0");
   std::string label;
   for (std::size_t i = 1; i < entry.words.size(); ++i) {
     const std::string& word = entry.words[i];
