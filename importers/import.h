@@ -32,6 +32,7 @@ struct Request {
 // Something in the files that the result does not express in the same way.
 struct Report {
   enum class Kind {
+    kError,    // The result would not work.
     kWarning,  // The behaviour differs, or the administrator has to act.
     kNote,     // Nothing to do: Systole does not need the setting.
   };

@@ -15,7 +15,7 @@ class Import : public testing::Test {
  protected:
   using File = std::pair<std::string, std::string>;
 
-  // The configuration with one line for each statement, or the error. Sets `reports` and `conf`.
+  // The configuration with one line for each statement, or the error. Sets the strings below.
   std::string run(Format format, const std::vector<File>& files, const std::string& nodes = "") {
     Request request{format, {}, nodes.empty() ? std::vector<Node>() : parse_nodes(nodes).value(), "/etc"};
     for (const auto& [name, content] : files) {
@@ -25,7 +25,9 @@ class Import : public testing::Test {
     const auto imported = import_files(request, system);
     if (!imported) return "error: " + imported.error().message;
     reports.clear();
-    for (const Report& report : imported->reports) reports += report.place + ": " + report.message + "\n";
+    errors.clear();
+    for (const Report& report : imported->reports)
+      (report.kind == Report::Kind::kError ? errors : reports) += report.place + ": " + report.message + "\n";
     conf = imported->corosync_conf;
     std::erase(conf, '\t');
     std::string text = imported->configuration;
@@ -51,7 +53,7 @@ class Import : public testing::Test {
   }
 
   balancer::MemorySystem system;
-  std::string reports, conf;
+  std::string reports, errors, conf;
 };
 
 TEST_F(Import, NodeListsAreChecked) {
@@ -205,6 +207,38 @@ TEST_F(Import, ErrorsNameFileAndLine) {
   EXPECT_THAT(heartbeat("deadtime soon", ""), HasSubstr("error: ha.cf:2: "));
   EXPECT_THAT(heartbeat("", "\na IPaddr::192.0.2.300"), HasSubstr("error: haresources:2: "));
   EXPECT_THAT(cman("\n<service>"), HasSubstr("error: c:3: this is not valid XML"));
+}
+
+TEST_F(Import, AMisspeltBlockGetsItsSuggestionWhenNothingIsLeftToImport) {
+  const std::string misspelt = "virtaul_server 192.0.2.9 80 {\n}\n";
+  EXPECT_THAT(keepalived(misspelt), AllOf(HasSubstr("error: k: there is no vrrp_instance"),
+                                          HasSubstr("k:1: "), HasSubstr("did you mean virtual_server?")));
+  EXPECT_THAT(keepalived("vrrp_instnace A {\n}\n"), HasSubstr("did you mean vrrp_instance?"));
+  keepalived(misspelt + instance("A", "192.0.2.9", ""));
+  EXPECT_THAT(reports, HasSubstr("did you mean virtual_server?"));
+}
+
+TEST_F(Import, ADirectorThatCannotStartIsAnError) {
+  const auto service = [&](const std::string& server) {
+    keepalived("virtual_server 192.0.2.9 80 {\nreal_server " + server + " 80 {\n}\n}\n" +
+               instance("A", "192.0.2.9", ""));
+    return errors;
+  };
+  EXPECT_EQ(service("192.0.2.1"), "");
+  EXPECT_THAT(service("192.0.2.300"), AllOf(HasSubstr("k:2: "), HasSubstr("The director cannot start")));
+
+  const auto director = [&](const std::string& server) {
+    system.files["shop.cf"] = "virtual=192.0.2.9:80\n\treal=" + server + ":80 gate\n";
+    heartbeat("", "a ldirectord::shop.cf 192.0.2.9");
+    return errors;
+  };
+  EXPECT_EQ(director("192.0.2.1"), "");
+  EXPECT_THAT(director("192.0.2.300"),
+              AllOf(HasSubstr("shop.cf:2: "), HasSubstr("The director cannot start")));
+  EXPECT_EQ(director("web1.example.org"), "");
+  EXPECT_THAT(reports, HasSubstr("shop.cf: the file is not checked"));
+  heartbeat("", "a ldirectord::/etc/absent.cf");
+  EXPECT_THAT(errors + reports, HasSubstr("\"/etc/absent.cf\" cannot be read here, so it is not checked"));
 }
 
 TEST_F(Import, HeartbeatScriptsKeepTheirArguments) {

@@ -46,10 +46,30 @@ void Translation::set_nodes(std::vector<Node> found) {
 
 void Translation::report(Report item) { reports_.insert(std::move(item)); }
 
-Imported Translation::finish() {
+void Translation::relay(Report::Kind kind, const std::string& message) {
+  const std::size_t end = message.find(": ");
+  report({kind, message.substr(0, end), end == std::string::npos ? "" : message.substr(end + 2)});
+}
+
+std::vector<Report> Translation::reports_by_line() const {
   std::vector<Report> reports(reports_.begin(), reports_.end());
   std::ranges::stable_sort(reports, {}, [](const Report& item) { return file_and_line(item.place); });
-  return {crm_.text(), nodes().empty() ? "" : corosync_conf(membership_), std::move(reports)};
+  return reports;
+}
+
+std::string Translation::first_warnings() const {
+  constexpr std::size_t kMost = 10;
+  std::string text;
+  std::size_t count = 0;
+  for (const Report& item : reports_by_line()) {
+    if (item.kind == Report::Kind::kWarning && ++count <= kMost)
+      text += fmt::format("\n  {}: {}", item.place, item.message);
+  }
+  return text;
+}
+
+Imported Translation::finish() {
+  return {crm_.text(), nodes().empty() ? "" : corosync_conf(membership_), reports_by_line()};
 }
 
 bool is_host_name(std::string_view text) {

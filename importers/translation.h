@@ -39,11 +39,16 @@ class Translation {
   void note(const std::string& place, fmt::format_string<Args...> format, Args&&... args) {
     report({Report::Kind::kNote, place, fmt::format(format, std::forward<Args>(args)...)});
   }
+  // Reports a message of balancer/config, which starts with its place.
+  void relay(Report::Kind kind, const std::string& message);
+  // For a refusal that they may explain. Each is on a new line.
+  std::string first_warnings() const;
 
   Imported finish();
 
  private:
   void report(Report item);
+  std::vector<Report> reports_by_line() const;
 
   const Request& request_;
   const balancer::System& system_;

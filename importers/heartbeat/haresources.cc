@@ -1,7 +1,9 @@
 #include "importers/heartbeat/haresources.h"
 
+#include "balancer/config/load.h"
 #include "base/text.h"
 #include "importers/filesystem_device.h"
+#include "importers/offline_system.h"
 
 namespace systole::importers {
 namespace {
@@ -205,12 +207,29 @@ class ResourceLine {
 
   std::string add_director(const Arguments& arguments) {
     std::string file = arguments.empty() ? "ldirectord.cf" : arguments[0];
-    if (!file.starts_with('/')) {
-      const std::string found = find_file({file, "conf/" + file});
-      file = found.empty() ? "/etc/ha.d/" + file : translation_.absolute(found);
-    }
+    const std::string found = file.starts_with('/') ? "" : find_file({file, "conf/" + file});
+    if (!file.starts_with('/')) file = found.empty() ? "/etc/ha.d/" + file : translation_.absolute(found);
+    check_director_file(found.empty() ? file : found);
     translation_.note(line_.place, "the director reads {}; keep that file on every node", shown(file));
     return crm_.add_primitive("director", {"ocf:systole:ldirectord", {{"configfile", file}}});
+  }
+
+  void check_director_file(const std::string& path) {
+    const OfflineSystem system(translation_.system());
+    if (!system.read_file(path))
+      return translation_.warn(line_.place, "{} cannot be read here, so it is not checked", shown(path));
+    const auto loaded = balancer::load_file(path, system);
+    if (loaded) {
+      for (const std::string& warning : loaded->warnings) translation_.relay(Report::Kind::kWarning, warning);
+    } else if (system.was_asked_for_host()) {
+      translation_.warn(path,
+                        "the file is not checked, because an import looks up no host name; check it with "
+                        "`ldirectord --print-table`");
+    } else {
+      translation_.relay(Report::Kind::kError, loaded.error().message +
+                                                   ". The director cannot start with this file, nor can what "
+                                                   "follows it in haresources");
+    }
   }
 
   // Every director sends and receives, so nothing has to be swapped at a failover.

@@ -3,32 +3,12 @@
 #include "balancer/config/front_ends.h"
 #include "base/directories.h"
 #include "importers/keepalived/routers.h"
+#include "importers/offline_system.h"
 
 namespace systole::importers {
 namespace {
 
 constexpr const char* kMailAgent = SYSTOLE_ALERTS_DIR "/alert_mail";
-
-// Reads files as they would be read on another host, which matters for @HOST and ${_INSTANCE}.
-class SystemOfHost final : public balancer::System {
- public:
-  SystemOfHost(const balancer::System& real, std::string host) : real_(real), host_(std::move(host)) {}
-
-  Result<std::string> read_file(const std::string& path) const override { return real_.read_file(path); }
-  std::vector<std::string> glob(const std::string& pattern) const override { return real_.glob(pattern); }
-  std::optional<balancer::Address> resolve_host(const std::string&, balancer::Family) const override {
-    return {};
-  }
-  std::optional<std::uint16_t> resolve_port(const std::string& name) const override {
-    return real_.resolve_port(name);
-  }
-  bool has_user(const std::string& name) const override { return real_.has_user(name); }
-  std::string host_name() const override { return host_.empty() ? real_.host_name() : host_; }
-
- private:
-  const balancer::System& real_;
-  std::string host_;
-};
 
 struct NodeFile {
   std::string path, host;
@@ -49,7 +29,7 @@ void check_pasted_blanks(Translation& translation, Statement& statement, bool re
 
 balancer::StatementTree tree_of(Translation& translation, const NodeFile& file) {
   auto tree = parse_keepalived_tree(file.path, translation.read(file.path),
-                                    SystemOfHost(translation.system(), file.host));
+                                    OfflineSystem(translation.system(), file.host));
   if (!tree) throw balancer::Refusal{tree.error().message, true};
   for (Statement& section : tree->root.block)
     check_pasted_blanks(translation, section, !section.words[0].starts_with("virtual_server"));
@@ -103,13 +83,17 @@ std::optional<balancer::TableContents> check_virtual_servers(Translation& transl
   }
   try {
     const auto loaded = read_keepalived(file.path, translation.read(file.path),
-                                        SystemOfHost(translation.system(), file.host));
+                                        OfflineSystem(translation.system(), file.host));
     for (const std::string& warning : loaded.warnings) {
-      if (!elsewhere.contains(warning.substr(0, warning.find(": ")))) report_warning(translation, warning);
+      if (!elsewhere.contains(warning.substr(0, warning.find(": "))))
+        translation.relay(Report::Kind::kWarning, warning);
     }
     return healthy_table(loaded.config);
   } catch (const balancer::Refusal& refusal) {
-    report_warning(translation, refusal.message + ". The director will not start with this file");
+    translation.relay(Report::Kind::kError,
+                      refusal.message +
+                          ". The director cannot start with this file, and no address starts "
+                          "without the director");
     return balancer::TableContents();
   }
 }
@@ -159,7 +143,7 @@ void translate_keepalived(Translation& translation) {
   std::size_t director_file = 0;
   for (const NodeFile& file : files) {
     const balancer::StatementTree tree = tree_of(translation, file);
-    for (const std::string& warning : tree.warnings) report_warning(translation, warning);
+    for (const std::string& warning : tree.warnings) translation.relay(Report::Kind::kWarning, warning);
     auto own_table = check_virtual_servers(translation, file, tree.root);
     if (!table) {
       table = std::move(own_table);
@@ -170,7 +154,8 @@ void translate_keepalived(Translation& translation) {
     configs.push_back(read_vrrp(translation, tree.root));
   }
   if (!table && std::ranges::all_of(configs, [](const VrrpConfig& config) { return config.routers.empty(); }))
-    refuse("{}: there is no vrrp_instance and no virtual_server; is this a keepalived.conf?", files[0].path);
+    refuse("{}: there is no vrrp_instance and no virtual_server; is this a keepalived.conf?{}", files[0].path,
+           translation.first_warnings());
   const bool each_node = files.size() > 1 && !nodes.empty();
   const bool unicast = std::ranges::count(configs, "", &VrrpConfig::source_address) == 0;
   for (std::size_t i = 0; each_node && unicast && i < nodes.size(); ++i)

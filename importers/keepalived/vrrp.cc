@@ -253,15 +253,10 @@ class VrrpReader {
 
 }  // namespace
 
-void report_warning(Translation& translation, const std::string& warning) {
-  const std::size_t end = warning.find(": ");
-  translation.warn(warning.substr(0, end), "{}", end == std::string::npos ? "" : warning.substr(end + 2));
-}
-
 void report_unknown(Translation& translation, const Block& block) {
   std::vector<std::string> warnings;
   block.warn_of_rest(warnings);
-  for (const std::string& warning : warnings) report_warning(translation, warning);
+  for (const std::string& warning : warnings) translation.relay(Report::Kind::kWarning, warning);
 }
 
 VrrpConfig read_vrrp(Translation& translation, const Statement& root) {

@@ -43,7 +43,5 @@ struct VrrpConfig {
 VrrpConfig read_vrrp(Translation& translation, const Statement& root);
 // Reports each keyword of the block that nobody asked for.
 void report_unknown(Translation& translation, const Block& block);
-// Reports a warning of balancer/config, which starts with its place.
-void report_warning(Translation& translation, const std::string& warning);
 
 }  // namespace systole::importers

@@ -71,11 +71,18 @@ Result<void> write_corosync_conf(const std::string& path, const std::string& tex
   return files->write_atomic(std::filesystem::absolute(path, ignored).string(), as_bytes(text), 0644);
 }
 
+const char* kind_name(Report::Kind kind) {
+  return kind == Report::Kind::kError ? "error" : kind == Report::Kind::kWarning ? "warning" : "note";
+}
+
+const char* kind_label(Report::Kind kind) {
+  return kind == Report::Kind::kError ? "ERROR" : kind == Report::Kind::kWarning ? "WARNING" : "INFO";
+}
+
 std::string import_json(const importers::Imported& imported) {
   const auto report_json = [](const Report& report) {
-    return cli::OrderedJson{{"kind", report.kind == Report::Kind::kWarning ? "warning" : "note"},
-                            {"place", report.place},
-                            {"message", report.message}};
+    return cli::OrderedJson{
+        {"kind", kind_name(report.kind)}, {"place", report.place}, {"message", report.message}};
   };
   return cli::json_line({{"configuration", imported.configuration},
                          {"corosync_conf", imported.corosync_conf},
@@ -85,9 +92,8 @@ std::string import_json(const importers::Imported& imported) {
 // Standard output is the configuration alone, so that it can be redirected.
 void print_import(Shell& shell, const importers::Imported& imported) {
   for (const Report& report : imported.reports) {
-    shell.context().console->err(fmt::format("{}: {}: {}\n",
-                                             report.kind == Report::Kind::kWarning ? "WARNING" : "INFO",
-                                             report.place, report.message));
+    shell.context().console->err(
+        fmt::format("{}: {}: {}\n", kind_label(report.kind), report.place, report.message));
   }
   shell.out(imported.configuration);
 }
@@ -106,7 +112,7 @@ bool run_import(Shell& shell, const Invocation& call) {
     if (!written) return shell.error(written.error());
   }
   options->json ? shell.out(import_json(*imported)) : print_import(shell, *imported);
-  return true;
+  return std::ranges::count(imported->reports, Report::Kind::kError, &Report::kind) == 0;
 }
 
 constexpr std::string_view kImportUsage =
