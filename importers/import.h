@@ -1,6 +1,9 @@
 // Translates another cluster manager's files into crm text and a corosync.conf. It only reads files.
 #pragma once
 
+#include <functional>
+#include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,6 +30,8 @@ struct Request {
   std::vector<std::string> files;
   std::vector<Node> nodes;  // Of --nodes.
   std::string directory;    // The working directory, for the paths that are written into resources.
+  // The parameters that a fence agent takes on this host. Nothing, or no function: they are not known.
+  std::function<std::optional<std::set<std::string>>(const std::string& agent)> fence_parameters = {};
 };
 
 // Something in the files that the result does not express in the same way.

@@ -22,6 +22,9 @@ class Import : public testing::Test {
       system.files[name] = content;
       request.files.push_back(name);
     }
+    request.fence_parameters = [&](const std::string& agent) {
+      return fence_agents.contains(agent) ? std::optional(fence_agents.at(agent)) : std::nullopt;
+    };
     const auto imported = import_files(request, system);
     if (!imported) return "error: " + imported.error().message;
     reports.clear();
@@ -47,12 +50,21 @@ class Import : public testing::Test {
                  "nodeid='1'/><clusternode name='c'/></clusternodes>\n<rm>" +
                      manager + "</rm></cluster>"}});
   }
+  // The node a has one device, with the attributes `own`.
+  std::string fenced(const std::string& agent, const std::string& shared, const std::string& own) {
+    return run(
+        Format::kCman,
+        {{"c", "<cluster name='x'><clusternodes><clusternode name='a'><fence><method><device name='d' " +
+                   own + "/></method></fence></clusternode></clusternodes>\n<fencedevices>" +
+                   "<fencedevice name='d' agent='" + agent + "' " + shared + "/></fencedevices></cluster>"}});
+  }
   static std::string instance(const std::string& name, const std::string& address, const std::string& more) {
     return "vrrp_instance " + name + " {\ninterface eth0\nvirtual_ipaddress {\n" + address + "\n}\n" + more +
            "\n}\n";
   }
 
   balancer::MemorySystem system;
+  std::map<std::string, std::set<std::string>> fence_agents;  // The parameters of those that are installed.
   std::string reports, errors, conf;
 };
 
@@ -281,6 +293,47 @@ TEST_F(Import, CmanFillsInWhatTodaysAgentsNeed) {
   EXPECT_THAT(
       text, AllOf(HasSubstr("additional_parameters=\"--bind-address=192.0.2.9\""),
                   testing::ContainsRegex("directory=/x fsid=[0-9]{6}"), HasSubstr("\"rw,fsid=5\" fsid=5 ")));
+}
+
+TEST_F(Import, CmanDevicesNameTheirMachineOnce) {
+  const std::string uuid = "42000000-0000-0000-0000-00000000aB01";
+  EXPECT_THAT(fenced("fence_vmware_soap", "", "port='vm 1' uuid='" + uuid + "'"),
+              HasSubstr("params pcmk_host_map=a:" + uuid + " op"));
+  EXPECT_THAT(reports, HasSubstr("c:1: port is left out"));
+  EXPECT_THAT(fenced("fence_vmware_soap", "", "uuid='42 00' port='vm1'"),
+              HasSubstr("params pcmk_host_map=a:vm1 op"));
+  EXPECT_THAT(reports, HasSubstr("c:1: uuid is left out"));
+  for (const char* own :
+       {"port='m' uuid=''", "uuid='m'", "partition='m'", "domain='m' port='m'", "vmname='m'"}) {
+    EXPECT_THAT(fenced("fence_x", "", own), HasSubstr("params pcmk_host_map=a:m op")) << own;
+    EXPECT_EQ(reports, "") << own;
+  }
+  EXPECT_THAT(fenced("fence_x", "port='all'", "port='my vm'"),
+              HasSubstr("params port=\"my vm\" pcmk_host_list=a op"));
+}
+
+TEST_F(Import, CmanNodeNamesOfDevices) {
+  for (const std::string name : {"node", "nodename"}) {
+    EXPECT_THAT(fenced("fence_scsi", "", name + "='a.example.org'"), HasSubstr("params pcmk_host_list=a op"));
+    EXPECT_THAT(reports, HasSubstr("c:1: " + name + " is left out"));
+  }
+  EXPECT_THAT(fenced("fence_kdump", "", "nodename='a'"), HasSubstr("params pcmk_host_list=a op"));
+  EXPECT_THAT(fenced("fence_kdump", "", "nodename='a-dump'"),
+              HasSubstr("params pcmk_host_argument=nodename pcmk_host_map=a:a-dump op"));
+}
+
+TEST_F(Import, CmanFenceAttributesThatTheInstalledAgentLacksAreLeftOut) {
+  const auto imported = [&] {
+    return fenced("fence_x", "hostname='h' udpport='9' power-wait='4' vmpasswd='sesame'", "slot='7'");
+  };
+  EXPECT_THAT(imported(),
+              HasSubstr("params ipaddr=h ipport=9 power-wait=4 vmpasswd=sesame slot=7 pcmk_host_list"));
+  fence_agents["fence_x"] = {"hostname", "ipport", "power_wait"};
+  EXPECT_THAT(imported(), HasSubstr("params hostname=h ipport=9 power_wait=4 pcmk_host_list=a op"));
+  EXPECT_THAT(reports,
+              AllOf(HasSubstr("c:2: vmpasswd is left out: the installed fence_x has no such parameter\n"),
+                    HasSubstr("c:1: slot is left out"), HasSubstr("If it named the machine of a,"),
+                    Not(HasSubstr("sesame"))));
 }
 
 TEST_F(Import, CmanDomainsRecoveryAndDependencies) {

@@ -1,11 +1,9 @@
 #include "importers/cman/fencing.h"
-#include "base/text.h"
+
+#include "importers/cman/fence_attributes.h"
 
 namespace systole::importers {
 namespace {
-
-constexpr std::string_view kManualAgent = "fence_manual";
-constexpr std::string_view kPlugAttributes = "port plug domain blade module_name modulename vm_name";
 
 // One resource. Nodes share it if they differ only in their plugs.
 struct FenceDevice {
@@ -26,15 +24,6 @@ struct DeviceUse {
 };
 
 using Level = std::vector<std::size_t>;  // Indexes of devices.
-
-// Parameters that today's agents know by another name.
-std::string current_name(std::string_view agent, const std::string& name) {
-  if (name == "udpport") return "ipport";
-  if (name == "hostname") return "ipaddr";
-  if (name == "timeout" && is_one_of(agent, "fence_ipmilan fence_ilo3 fence_ilo4 fence_idrac fence_imm"))
-    return "shell_timeout";
-  return name;
-}
 
 class FencingReader {
  public:
@@ -65,7 +54,7 @@ class FencingReader {
   }
 
  private:
-  std::vector<DeviceUse> read_uses(Element list) {
+  std::vector<DeviceUse> read_uses(const std::string& node, Element list) {
     std::vector<DeviceUse> uses;
     for (const Element element : file_.children(list, "device")) {
       const std::string name = file_.required(element, "name");
@@ -75,37 +64,17 @@ class FencingReader {
           refuse("there is no <fencedevice> named {}; add it", shown(name));
       });
       used_.insert(name);
-      DeviceUse use{{name, base_name(file_.required(definition->second, "agent")), file_.place(element)}};
-      read_parameters(definition->second, use);
-      read_parameters(element, use);
-      uses.push_back(std::move(use));
+      const std::string agent = base_name(file_.required(definition->second, "agent"));
+      const FenceAttributes read = read_fence_attributes(file_, agent, node, definition->second, element);
+      uses.push_back({{name, agent, file_.place(element), read.parameters}, read.plug, read.action});
     }
     return uses;
-  }
-
-  void read_parameters(Element element, DeviceUse& use) {
-    for (const pugi::xml_attribute attribute : element.attributes()) {
-      const std::string name = attribute.name(), value = file_.text(element, attribute.name());
-      if (is_one_of(name, "name agent nodename") || use.device.agent == kManualAgent || value.empty())
-        continue;
-      if (is_one_of(name, "action option")) {
-        use.action = value == "enable" ? "on" : value == "disable" ? "off" : lower_case(value);
-      } else if (is_one_of(name, kPlugAttributes) && value.find_first_of(" \t;:=\\") != std::string::npos) {
-        use.device.parameters.set("port", value);  // pcmk_host_map would split it.
-      } else if (is_one_of(name, kPlugAttributes)) {
-        use.plug = value;
-      } else if (name == "delay") {
-        if (value != "0") use.device.parameters.set("pcmk_delay_base", value + "s");
-      } else {
-        use.device.parameters.set(current_name(use.device.agent, name), value);
-      }
-    }
   }
 
   // The fencer switches all devices of a level off before it switches any on, so the "on" entries go.
   Level read_level(const std::string& node, Element method, const std::vector<DeviceUse>& unfencing) {
     file_.text(method, "name");
-    const std::vector<DeviceUse> uses = read_uses(method);
+    const std::vector<DeviceUse> uses = read_uses(node, method);
     Level level;
     for (DeviceUse use : uses) {
       const auto switches = [&](const DeviceUse& other, std::string_view action) {
@@ -130,7 +99,7 @@ class FencingReader {
 
   std::vector<Level> read_levels(Element node) {
     const std::string name = file_.text(node, "name");
-    const std::vector<DeviceUse> unfencing = read_uses(file_.child(node, "unfence"));
+    const std::vector<DeviceUse> unfencing = read_uses(name, file_.child(node, "unfence"));
     std::vector<Level> levels;
     for (const Element method : file_.listed(node, "fence", "method")) {
       if (Level level = read_level(name, method, unfencing); !level.empty())

@@ -98,12 +98,26 @@ void print_import(Shell& shell, const importers::Imported& imported) {
   shell.out(imported.configuration);
 }
 
+std::optional<std::set<std::string>> fence_parameters(Workspace& workspace, const std::string& type) {
+  const auto& agent = workspace.agent("stonith", "", type);
+  if (!agent) return std::nullopt;
+  std::set<std::string> names;
+  for (const AgentParameter& parameter : agent->parameters) names.insert(parameter.name);
+  return names;
+}
+
 template <importers::Format kFormat>
 bool run_import(Shell& shell, const Invocation& call) {
   auto options = read_import_options(call.args);
   if (!options) return shell.error(options.error());
   if (options->request.files.empty()) return shell.usage(call);
   options->request.format = kFormat;
+  cib::Document document = cib::Document::empty();
+  const auto session = cli::memory_session(document, shell.context().paths, "crm");
+  Workspace offline(shell.context(), session.get());
+  options->request.fence_parameters = [&](const std::string& type) {
+    return fence_parameters(offline, type);
+  };
   const auto imported = importers::import_files(options->request, balancer::real_system());
   if (!imported) return shell.error(imported.error());
   if (!options->corosync_conf.empty()) {
