@@ -336,6 +336,32 @@ TEST_F(Import, CmanFenceAttributesThatTheInstalledAgentLacksAreLeftOut) {
                     Not(HasSubstr("sesame"))));
 }
 
+TEST_F(Import, CmanExclusiveServicesTakeAllCapacityOfANode) {
+  const auto imported = [&](const std::string& web_domain) {
+    return cman(
+        "<failoverdomains><failoverdomain name='a'><failoverdomainnode name='a'/></failoverdomain>"
+        "<failoverdomain name='ab' restricted='1' ordered='1'><failoverdomainnode name='a' priority='1'/>"
+        "<failoverdomainnode name='b' priority='2'/></failoverdomain>"
+        "<failoverdomain name='c' restricted='1'><failoverdomainnode "
+        "name='c'/></failoverdomain></failoverdomains>"
+        "<vm name='web' domain='" +
+        web_domain +
+        "'/><service name='db' exclusive='1' domain='ab'>"
+        "<ip address='192.0.2.8'/></service>");
+  };
+  EXPECT_THAT(imported(""), AllOf(HasSubstr("node c utilization service-slots=1000\n"),
+                                  HasSubstr("ip=192.0.2.8 utilization service-slots=1000 "),
+                                  HasSubstr("resource-stickiness=100000 utilization service-slots=1 "),
+                                  HasSubstr("db ip-192.0.2.8 meta resource-stickiness=1\n"),
+                                  HasSubstr("placement-strategy=minimal"), Not(HasSubstr("colocation"))));
+  EXPECT_THAT(reports, Not(HasSubstr("fail back")));
+  EXPECT_THAT(imported("c"), Not(HasSubstr("service-slots=1 ")));
+  EXPECT_THAT(imported("a"), AllOf(HasSubstr("resource-stickiness=1 utilization service-slots=1 "),
+                                   HasSubstr("db ip-192.0.2.8 meta resource-stickiness=100000\n")));
+  EXPECT_THAT(reports, HasSubstr("does not fail back, because it could displace \"vm:web\""));
+  EXPECT_THAT(cman("<vm name='web' exclusive='0'/>"), Not(HasSubstr("service-slots")));
+}
+
 TEST_F(Import, CmanDomainsRecoveryAndDependencies) {
   const std::string text = cman(
       "<failoverdomains><failoverdomain name='d' ordered='1' restricted='1'><failoverdomainnode name='A' "
@@ -349,12 +375,11 @@ TEST_F(Import, CmanDomainsRecoveryAndDependencies) {
       "address='192.0.2.8'/></service>"
       "<vm name='guest' path='/vms'/>");
   EXPECT_THAT(
-      text,
-      AllOf(HasSubstr("service-1-x 100: a\n"), HasSubstr("service-1-x 200: b\n"),
-            HasSubstr("-inf: #uname ne a and #uname ne b\n"), HasSubstr("op monitor interval=5s"),
-            HasSubstr("migration-threshold=3 failure-timeout=60"), HasSubstr("Mandatory: m-clone y\n"),
-            HasSubstr("-inf: y guest\n"), HasSubstr("Mandatory: service-1-x y\n"),
-            HasSubstr("config=/vms/guest.xml"), HasSubstr("stonith:meatware params hostlist=\"a b c\"")));
+      text, AllOf(HasSubstr("service-1-x 100: a\n"), HasSubstr("service-1-x 200: b\n"),
+                  HasSubstr("-inf: #uname ne a and #uname ne b\n"), HasSubstr("op monitor interval=5s"),
+                  HasSubstr("migration-threshold=3 failure-timeout=60"), HasSubstr("Mandatory: m-clone y\n"),
+                  HasSubstr("Mandatory: service-1-x y\n"), HasSubstr("config=/vms/guest.xml"),
+                  HasSubstr("stonith:meatware params hostlist=\"a b c\"")));
   EXPECT_THAT(conf, AllOf(HasSubstr("nodeid: 2\nname: a\n"), HasSubstr("nodeid: 1\nname: b\n"),
                           HasSubstr("nodeid: 3\nname: c\n")));
 }

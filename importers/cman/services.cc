@@ -1,24 +1,12 @@
 #include "importers/cman/services.h"
 
-#include "importers/cman/resource_tree.h"
+#include "importers/cman/exclusive.h"
 
 namespace systole::importers {
 namespace {
 
 constexpr int kDomainStep = 100;
-constexpr int kNoFailbackStickiness = 100'000;
 constexpr unsigned kFailureMemory = 600;  // Seconds for which a node is avoided after a relocation.
-
-struct FailoverDomain {
-  std::map<std::string, std::int64_t> scores;  // By node.
-  bool restricted = false, fails_back = true;
-};
-
-struct Service {
-  Element element;
-  std::string key, id;  // The key is what `depend` names: "service:NAME".
-  FlatTree tree;
-};
 
 class ServiceWriter {
  public:
@@ -35,6 +23,7 @@ class ServiceWriter {
     for (const char* type : {"service", "resourcegroup", "vm"}) {
       for (const Element element : file_.children(manager_, type)) read_service(element);
     }
+    reserve_exclusive_nodes(file_, services_);
     for (Service& service : services_) at(file_.place(service.element), [&] { write(service); });
     for (const Service& service : services_) relate(service);
     trees_.report_unused();
@@ -71,19 +60,20 @@ class ServiceWriter {
     }
     if (!machine || service.tree.members.size() > 1) service.id = crm_.reserve_id(name, "service");
     for (const TreeMember& member : service.tree.members) ++uses_[member.definition];
+    at(file_.place(element), [&] { read_policies(service); });
     services_.push_back(std::move(service));
   }
 
-  const FailoverDomain* domain_of(const Service& service) {
+  FailoverDomain domain_of(const Service& service) {
     const std::string name = file_.text(service.element, "domain");
-    if (const auto found = domains_.find(name); found != domains_.end()) return &found->second;
+    if (const auto found = domains_.find(name); found != domains_.end()) return found->second;
     if (!name.empty())
       translation_.warn(file_.place(service.element), "there is no failover domain {}; any node will do",
                         shown(name));
-    return nullptr;
+    return {};
   }
 
-  void read_recovery(Service& service, Pairs& meta) {
+  void read_recovery(Service& service) {
     const std::string policy = file_.text(service.element, "recovery", "restart");
     if (!is_one_of(policy, "restart relocate disable restart-disable"))
       refuse("recovery is {}; use restart, relocate, disable or restart-disable", shown(policy));
@@ -92,78 +82,79 @@ class ServiceWriter {
     if (policy == "disable") {
       for (TreeMember& member : service.tree.members) member.primitive.monitor.set("on-fail", "stop");
     } else if (policy == "relocate" || restarts > 0) {
-      meta.set("migration-threshold", std::to_string(policy == "relocate" ? 1 : restarts + 1));
-      meta.set("failure-timeout", expiry == "0" ? fmt::format("{}s", kFailureMemory) : expiry);
+      service.meta.set("migration-threshold", std::to_string(policy == "relocate" ? 1 : restarts + 1));
+      service.meta.set("failure-timeout", expiry == "0" ? fmt::format("{}s", kFailureMemory) : expiry);
     }
     if (policy == "restart-disable")
       translation_.warn(file_.place(service.element),
                         "a service that cannot be restarted is relocated, not disabled");
   }
 
-  void write(Service& service) {
-    const FailoverDomain* domain = domain_of(service);
+  void read_policies(Service& service) {
+    service.domain = domain_of(service);
+    for (const Node& node : translation_.nodes()) {
+      if (!service.domain.restricted || service.domain.scores.contains(node.name))
+        service.nodes.insert(node.name);
+    }
     // Among equal nodes a service stays where it is.
-    Pairs meta{{"resource-stickiness",
-                std::to_string(domain != nullptr && !domain->fails_back ? kNoFailbackStickiness : 1)}};
+    service.meta.set("resource-stickiness",
+                     std::to_string(service.domain.fails_back ? 1 : kNoFailbackStickiness));
     if (!file_.flag(service.element, "autostart", true) || !service.tree.complete)
-      meta.set("target-role", "Stopped");
-    read_recovery(service, meta);
+      service.meta.set("target-role", "Stopped");
+    read_recovery(service);
+    service.needs = file_.text(service.element, "depend");
+    if (!service.needs.empty() && service.needs.find(':') == std::string::npos)
+      service.needs.insert(0, "service:");
+  }
+
+  void write(Service& service) {
     if (service.id.empty()) {
       TreeMember& machine = service.tree.members[0];
-      for (const auto& [name, value] : meta.all()) machine.primitive.meta.set(name, value);
+      for (const auto& [name, value] : service.meta.all()) machine.primitive.meta.set(name, value);
+      machine.primitive.utilization = service.utilization;
       service.id = crm_.add_primitive(machine.name, machine.primitive);
     } else {
-      write_group(service, meta);
+      write_group(service);
     }
-    if (domain != nullptr) place(service.id, *domain);
+    for (const auto& [node, score] : service.domain.scores) crm_.prefer(service.id, node, score);
+    if (service.domain.restricted) crm_.add_rule(service.id, "restricted", ban_outside(service.nodes));
   }
 
   // A mount that several services share becomes a clone: a copy in each group would be active twice.
-  void write_group(const Service& service, const Pairs& meta) {
-    std::vector<std::string> members;
+  void write_group(const Service& service) {
+    std::vector<TreeMember> own;
     for (const TreeMember& member : service.tree.members) {
-      const auto add = [&] {
-        return at(file_.place(member.definition),
-                  [&] { return crm_.add_primitive(member.name, member.primitive); });
-      };
       if (uses_[member.definition] == 1 || !is_one_of(member.definition.name(), "clusterfs netfs")) {
-        members.push_back(add());
+        own.push_back(member);
         continue;
       }
       std::string& clone = shared_mounts_[member.definition];
-      if (clone.empty()) clone = crm_.add_clone(add(), {{"interleave", "true"}});
+      if (clone.empty()) clone = crm_.add_clone(add(member), {{"interleave", "true"}});
       crm_.colocate("inf", service.id, clone);
       crm_.order("Mandatory", clone, service.id);
     }
-    if (members.empty())
-      members.push_back(crm_.add_primitive(service.id + "-holder", {"ocf:pacemaker:Dummy", {}}));
-    crm_.add_group(service.id, members, meta);
+    if (own.empty()) own.push_back({service.element, service.id + "-holder", {"ocf:pacemaker:Dummy", {}}});
+    own[0].primitive.utilization = service.utilization;
+    std::vector<std::string> ids;
+    ids.reserve(own.size());
+    for (const TreeMember& member : own) ids.push_back(add(member));
+    crm_.add_group(service.id, ids, service.meta);
   }
 
-  void place(const std::string& id, const FailoverDomain& domain) {
-    std::vector<std::string> outside;
-    for (const auto& [node, score] : domain.scores) {
-      crm_.prefer(id, node, score);
-      outside.push_back("#uname ne " + node);
-    }
-    if (!domain.restricted) return;
-    if (outside.empty()) outside.emplace_back("defined #uname");
-    crm_.add_rule(id, "restricted", fmt::format("-inf: {}", fmt::join(outside, " and ")));
+  std::string add(const TreeMember& member) {
+    return at(file_.place(member.definition),
+              [&] { return crm_.add_primitive(member.name, member.primitive); });
+  }
+
+  static std::string ban_outside(const std::set<std::string>& nodes) {
+    if (nodes.empty()) return "-inf: defined #uname";
+    return fmt::format("-inf: #uname ne {}", fmt::join(nodes, " and #uname ne "));
   }
 
   void relate(const Service& service) {
-    const auto is_exclusive = [&](const Service& one) { return file_.flag(one.element, "exclusive"); };
-    if (is_exclusive(service)) {
-      for (const Service& other : services_) {
-        if (&other != &service && (&other < &service || !is_exclusive(other)))
-          crm_.colocate("-inf", service.id, other.id);
-      }
-    }
-    const std::string needed = file_.text(service.element, "depend");
     const bool soft = file_.text(service.element, "depend_mode") == "soft";
-    if (needed.empty()) return;
-    const auto first = std::ranges::find(
-        services_, needed.find(':') == std::string::npos ? "service:" + needed : needed, &Service::key);
+    if (service.needs.empty()) return;
+    const auto first = std::ranges::find(services_, service.needs, &Service::key);
     if (first == services_.end() || &*first == &service)
       return translation_.warn(file_.place(service.element),
                                "depend names no other service and is not imported");

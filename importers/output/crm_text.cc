@@ -117,7 +117,7 @@ CrmText::CrmText()
 
 void CrmText::add_node(const std::string& name) {
   ids_.insert(name);
-  nodes_ += fmt::format("node {}\n", name);
+  nodes_.push_back(name);
 }
 
 std::string CrmText::reserve_id(std::string_view name, std::string_view prefix) {
@@ -140,11 +140,11 @@ std::string CrmText::reserve_id(std::string_view name, std::string_view prefix) 
 
 std::string CrmText::add_primitive(std::string_view name, const Primitive& primitive) {
   std::string id = new_id(name);
-  resources_ +=
-      fmt::format("primitive {} {}{}{}{}{}{}{}\n", id, crm_word(primitive.agent),
-                  clause("params", primitive.params), clause("meta", primitive.meta),
-                  clause("op start", primitive.start), clause("op stop", primitive.stop, " "),
-                  clause("op monitor", primitive.monitor), clause("op monitor", primitive.promoted_monitor));
+  resources_ += fmt::format("primitive {} {}{}{}{}{}{}{}{}\n", id, crm_word(primitive.agent),
+                            clause("params", primitive.params), clause("meta", primitive.meta),
+                            clause("utilization", primitive.utilization), clause("op start", primitive.start),
+                            clause("op stop", primitive.stop, " "), clause("op monitor", primitive.monitor),
+                            clause("op monitor", primitive.promoted_monitor));
   return id;
 }
 
@@ -197,7 +197,10 @@ void CrmText::add_alert(std::string_view name, const std::string& path, const Pa
 }
 
 std::string CrmText::text() const {
-  std::string all = nodes_ + resources_ + constraints_;
+  std::string all;
+  for (const std::string& node : nodes_)
+    all += fmt::format("node {}{}\n", node, clause("utilization", capacity_));
+  all += resources_ + constraints_;
   if (!topology_.empty()) all += fmt::format("fencing_topology{}\n", topology_);
   all += alerts_;
   if (!properties_.all().empty()) all += clause("property", properties_, "") + '\n';

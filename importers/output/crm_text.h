@@ -30,7 +30,7 @@ struct Primitive {
   Primitive(std::string_view agent_name, Pairs parameters);
 
   std::string agent;  // "ocf:heartbeat:Filesystem"
-  Pairs params, meta;
+  Pairs params, meta, utilization;
   Pairs start, stop, monitor, promoted_monitor;  // Operations' attributes. Empty: no such operation.
 };
 
@@ -41,6 +41,7 @@ class CrmText {
   CrmText();
 
   void add_node(const std::string& name);
+  void set_node_capacity(const std::string& name, const std::string& value) { capacity_.set(name, value); }
   std::string add_primitive(std::string_view name, const Primitive& primitive);
   // So that a group keeps the name that its administrator knows, whatever its members are called.
   std::string reserve_id(std::string_view name, std::string_view prefix);
@@ -67,8 +68,9 @@ class CrmText {
 
   std::set<std::string> ids_;
   std::map<std::string, unsigned> last_suffixes_;
-  std::string nodes_, resources_, constraints_, topology_, alerts_;
-  Pairs properties_;
+  std::vector<std::string> nodes_;
+  std::string resources_, constraints_, topology_, alerts_;
+  Pairs capacity_, properties_;
 };
 
 bool is_id_character(char letter);

@@ -1,0 +1,15 @@
+// An exclusive service has its node to itself, and whichever service is running keeps its node.
+//
+// A colocation cannot say that, because its primary always wins. So an exclusive service takes all the
+// capacity of a node. The scheduler hands out capacity in the order of the scores that services have where
+// they run, and so serves last those that have lost their node.
+#pragma once
+
+#include "importers/cman/service.h"
+
+namespace systole::importers {
+
+// Sets utilization and stickiness. Exclusive services are moved to the front, to choose first among equals.
+void reserve_exclusive_nodes(ClusterFile& file, std::vector<Service>& services);
+
+}  // namespace systole::importers
