@@ -50,6 +50,20 @@ class Import : public testing::Test {
                  "nodeid='1'/><clusternode name='c'/></clusternodes>\n<rm>" +
                      manager + "</rm></cluster>"}});
   }
+  // The services s1 on node a and s2 on node b. `second` begins with more attributes of s2.
+  std::string on_each_node(const std::string& first, const std::string& second,
+                           const std::string& more = "") {
+    return cman(
+        "<failoverdomains><failoverdomain name='a' restricted='1'><failoverdomainnode "
+        "name='a'/></failoverdomain>"
+        "<failoverdomain name='b' restricted='1'><failoverdomainnode "
+        "name='b'/></failoverdomain></failoverdomains>"
+        "<resources><script name='drbd' file='/etc/init.d/drbd'/><script name='lvm' "
+        "file='/etc/init.d/clvmd'/>"
+        "<clusterfs name='gfs' device='/dev/x' mountpoint='/x'/></resources>"
+        "<service name='s1' domain='a'" +
+        first + "</service><service name='s2' domain='b'" + second + "</service>" + more);
+  }
   // The node a has one device, with the attributes `own`.
   std::string fenced(const std::string& agent, const std::string& shared, const std::string& own) {
     return run(
@@ -360,6 +374,47 @@ TEST_F(Import, CmanExclusiveServicesTakeAllCapacityOfANode) {
                                    HasSubstr("db ip-192.0.2.8 meta resource-stickiness=100000\n")));
   EXPECT_THAT(reports, HasSubstr("does not fail back, because it could displace \"vm:web\""));
   EXPECT_THAT(cman("<vm name='web' exclusive='0'/>"), Not(HasSubstr("service-slots")));
+}
+
+TEST_F(Import, CmanScriptsOnEachNodeBecomeClonesInTheirOrder) {
+  const std::string stack = "><script ref='drbd'><script ref='lvm'><clusterfs ref='gfs'/></script></script>";
+  EXPECT_THAT(on_each_node(stack, stack),
+              AllOf(HasSubstr("clone drbd-clone drbd meta interleave=true\n"),
+                    HasSubstr("drbd-clone rule -inf: #uname ne a and #uname ne b\n"),
+                    HasSubstr("gfs-clone rule -inf: #uname ne a and #uname ne b\n"),
+                    HasSubstr("Mandatory: drbd-clone lvm-clone\n"), HasSubstr("inf: lvm-clone drbd-clone\n"),
+                    HasSubstr("Mandatory: lvm-clone gfs-clone\n"), Not(HasSubstr("group"))));
+  EXPECT_THAT(reports, Not(HasSubstr("active twice")));
+  EXPECT_THAT(on_each_node(stack, stack, "<service name='any'><clusterfs ref='gfs'/></service>"),
+              AllOf(HasSubstr("Optional: lvm-clone gfs-clone\n"), Not(HasSubstr("gfs-clone rule"))));
+  EXPECT_THAT(on_each_node(stack, stack, "<vm name='guest' depend='service:s1'/>"),
+              AllOf(HasSubstr("Mandatory: gfs-clone s1\n"), HasSubstr("Mandatory: s1 guest\n"),
+                    Not(HasSubstr("group s2"))));
+  EXPECT_THAT(
+      on_each_node(
+          " autostart='0'><script name='x' file='/etc/init.d/drbd'><ip address='192.0.2.1'/></script>",
+          " autostart='0'><script name='y' file='/etc/rc.d/init.d/drbd'/>"),
+      AllOf(HasSubstr("clone x-clone x meta interleave=true target-role=Stopped\n"),
+            HasSubstr("group s1 ip-192.0.2.1 "), HasSubstr("Mandatory: x-clone s1\n"),
+            Not(HasSubstr("primitive y"))));
+}
+
+TEST_F(Import, CmanScriptsThatNoCloneCanStandForAreProbedOnTheirOwnNodes) {
+  const std::string script = "><script ref='drbd'/>";
+  for (const std::string& second :
+       {" autostart='0'" + script, " depend='s1'" + script, " exclusive='1'" + script,
+        script + "<fs name='f' device='/dev/f' mountpoint='/f'/>"}) {
+    EXPECT_THAT(
+        on_each_node(script, second),
+        AllOf(HasSubstr(" resource-discovery=never rule -inf: #uname ne a\n"),
+              HasSubstr(" resource-discovery=never rule -inf: #uname ne b\n"), Not(HasSubstr("clone"))))
+        << second;
+    EXPECT_THAT(reports, Not(HasSubstr("active twice")));
+  }
+  EXPECT_THAT(on_each_node(script, script,
+                           "\n<service name='any'><script name='z' file='/etc/init.d/drbd'/></service>"),
+              Not(HasSubstr("clone")));
+  EXPECT_THAT(reports, HasSubstr("c:3: this <script> is in use already"));
 }
 
 TEST_F(Import, CmanDomainsRecoveryAndDependencies) {

@@ -67,18 +67,11 @@ void ResourceTrees::add(Element element, Inherited inherited, FlatTree& tree) {
     translation.warn(file_.place(element),
                      "this <{}> can run only once and is in use already; it is left out here", type);
   } else if (const std::string name = name_of(definition); translated.primitive) {
-    if (again && !is_one_of(type, "nfsclient clusterfs netfs")) {
-      translation.warn(
-          file_.place(element),
-          "this <{}> is in use already; the cluster will find it active twice and restart it, so "
-          "give each service its own",
-          type);
-    }
     read_actions(definition, *translated.primitive);
     read_actions(element, *translated.primitive);
     const std::string id = type == "ip" ? "ip-" + translated.primitive->params.get("ip") : name;
     tree.members.push_back(
-        {definition, id.empty() ? std::string(type) : id, std::move(*translated.primitive)});
+        {element, definition, id.empty() ? std::string(type) : id, std::move(*translated.primitive)});
   }
   add_children(element, inherited, tree);
 }

@@ -6,7 +6,7 @@
 namespace systole::importers {
 
 struct TreeMember {
-  Element definition;
+  Element element, definition;  // They differ if the element has a `ref`.
   std::string name;
   Primitive primitive;
 };

@@ -1,6 +1,7 @@
 #include "importers/cman/services.h"
 
 #include "importers/cman/exclusive.h"
+#include "importers/cman/shared_resources.h"
 
 namespace systole::importers {
 namespace {
@@ -24,7 +25,8 @@ class ServiceWriter {
       for (const Element element : file_.children(manager_, type)) read_service(element);
     }
     reserve_exclusive_nodes(file_, services_);
-    for (Service& service : services_) at(file_.place(service.element), [&] { write(service); });
+    SharedResources shared(file_, services_);
+    for (Service& service : services_) at(file_.place(service.element), [&] { write(service, shared); });
     for (const Service& service : services_) relate(service);
     trees_.report_unused();
   }
@@ -59,7 +61,6 @@ class ServiceWriter {
       return file_.skip(element);
     }
     if (!machine || service.tree.members.size() > 1) service.id = crm_.reserve_id(name, "service");
-    for (const TreeMember& member : service.tree.members) ++uses_[member.definition];
     at(file_.place(element), [&] { read_policies(service); });
     services_.push_back(std::move(service));
   }
@@ -107,48 +108,41 @@ class ServiceWriter {
       service.needs.insert(0, "service:");
   }
 
-  void write(Service& service) {
-    if (service.id.empty()) {
-      TreeMember& machine = service.tree.members[0];
-      for (const auto& [name, value] : service.meta.all()) machine.primitive.meta.set(name, value);
-      machine.primitive.utilization = service.utilization;
-      service.id = crm_.add_primitive(machine.name, machine.primitive);
-    } else {
-      write_group(service);
-    }
+  void write(Service& service, SharedResources& shared) {
+    const std::vector<std::string> clones = shared.add_clones(service);
+    // A clone runs as long as any instance does, so `depend` needs a resource that stands for this node's.
+    if (shared.replace(service) && std::ranges::count(services_, service.key, &Service::needs) == 0) return;
+    service.id.empty() ? write_machine(service, shared) : write_group(service, clones, shared);
     for (const auto& [node, score] : service.domain.scores) crm_.prefer(service.id, node, score);
-    if (service.domain.restricted) crm_.add_rule(service.id, "restricted", ban_outside(service.nodes));
+    if (service.domain.restricted) crm_.restrict_to(service.id, service.nodes);
   }
 
-  // A mount that several services share becomes a clone: a copy in each group would be active twice.
-  void write_group(const Service& service) {
-    std::vector<TreeMember> own;
+  void write_machine(Service& service, SharedResources& shared) {
+    const TreeMember& machine = service.tree.members[0];
+    Primitive primitive = machine.primitive;
+    for (const auto& [name, value] : service.meta.all()) primitive.meta.set(name, value);
+    primitive.utilization = service.utilization;
+    service.id = crm_.add_primitive(machine.name, primitive);
+    shared.keep_apart(service, machine, service.id);
+  }
+
+  void write_group(const Service& service, const std::vector<std::string>& clones, SharedResources& shared) {
+    std::vector<std::string> ids;
+    const auto add = [&](const std::string& name, Primitive primitive) {
+      if (ids.empty()) primitive.utilization = service.utilization;
+      ids.push_back(crm_.add_primitive(name, primitive));
+    };
     for (const TreeMember& member : service.tree.members) {
-      if (uses_[member.definition] == 1 || !is_one_of(member.definition.name(), "clusterfs netfs")) {
-        own.push_back(member);
-        continue;
-      }
-      std::string& clone = shared_mounts_[member.definition];
-      if (clone.empty()) clone = crm_.add_clone(add(member), {{"interleave", "true"}});
+      if (shared.is_cloned(member)) continue;
+      at(file_.place(member.definition), [&] { add(member.name, member.primitive); });
+      shared.keep_apart(service, member, ids.back());
+    }
+    if (ids.empty()) add(service.id + "-holder", {"ocf:pacemaker:Dummy", {}});
+    crm_.add_group(service.id, ids, service.meta);
+    for (const std::string& clone : clones) {
       crm_.colocate("inf", service.id, clone);
       crm_.order("Mandatory", clone, service.id);
     }
-    if (own.empty()) own.push_back({service.element, service.id + "-holder", {"ocf:pacemaker:Dummy", {}}});
-    own[0].primitive.utilization = service.utilization;
-    std::vector<std::string> ids;
-    ids.reserve(own.size());
-    for (const TreeMember& member : own) ids.push_back(add(member));
-    crm_.add_group(service.id, ids, service.meta);
-  }
-
-  std::string add(const TreeMember& member) {
-    return at(file_.place(member.definition),
-              [&] { return crm_.add_primitive(member.name, member.primitive); });
-  }
-
-  static std::string ban_outside(const std::set<std::string>& nodes) {
-    if (nodes.empty()) return "-inf: defined #uname";
-    return fmt::format("-inf: #uname ne {}", fmt::join(nodes, " and #uname ne "));
   }
 
   void relate(const Service& service) {
@@ -168,8 +162,6 @@ class ServiceWriter {
   ResourceTrees trees_;
   std::map<std::string, FailoverDomain> domains_;
   std::vector<Service> services_;
-  std::map<Element, unsigned> uses_;
-  std::map<Element, std::string> shared_mounts_;
 };
 
 }  // namespace

@@ -61,6 +61,11 @@ std::string clause(std::string_view keyword, const Pairs& pairs, std::string_vie
   return text;
 }
 
+std::string ban_outside(const std::set<std::string>& nodes) {
+  if (nodes.empty()) return "-inf: defined #uname";
+  return fmt::format("-inf: #uname ne {}", fmt::join(nodes, " and #uname ne "));
+}
+
 std::string_view without_suffix(std::string_view operand) { return operand.substr(0, operand.find(':')); }
 
 }  // namespace
@@ -167,6 +172,15 @@ void CrmText::prefer(const std::string& resource, const std::string& node, std::
 void CrmText::add_rule(const std::string& resource, std::string_view name, std::string_view rule) {
   constraints_ +=
       fmt::format("location {} {} rule {}\n", new_id(fmt::format("{}-{}", resource, name)), resource, rule);
+}
+
+void CrmText::restrict_to(const std::string& resource, const std::set<std::string>& nodes) {
+  add_rule(resource, "restricted", ban_outside(nodes));
+}
+
+void CrmText::probe_only_on(const std::string& resource, const std::set<std::string>& nodes) {
+  constraints_ += fmt::format("location {} {} resource-discovery=never rule {}\n",
+                              new_id(resource + "-probes"), resource, ban_outside(nodes));
 }
 
 void CrmText::colocate(std::string_view score, const std::string& dependent, const std::string& with) {

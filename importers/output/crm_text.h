@@ -32,6 +32,8 @@ struct Primitive {
   std::string agent;  // "ocf:heartbeat:Filesystem"
   Pairs params, meta, utilization;
   Pairs start, stop, monitor, promoted_monitor;  // Operations' attributes. Empty: no such operation.
+
+  bool operator==(const Primitive&) const = default;
 };
 
 // `name` is a wish: each function returns the id that the object got. A value with a control character
@@ -51,6 +53,9 @@ class CrmText {
   void prefer(const std::string& resource, const std::string& node, std::int64_t score);
   // `rule` is made of ids and node names: "-inf: not_defined pingd".
   void add_rule(const std::string& resource, std::string_view name, std::string_view rule);
+  void restrict_to(const std::string& resource, const std::set<std::string>& nodes);
+  // It is neither started nor looked for on other nodes.
+  void probe_only_on(const std::string& resource, const std::set<std::string>& nodes);
   // The operands may have a role or an action: "db:Promoted".
   void colocate(std::string_view score, const std::string& dependent, const std::string& with);
   void order(std::string_view kind, const std::string& first, const std::string& then,
