@@ -1,7 +1,9 @@
 // Translates another cluster manager's files into crm text and a corosync.conf. It only reads files.
 #pragma once
 
+#include <algorithm>
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -48,10 +50,22 @@ struct Report {
   auto operator<=>(const Report&) const = default;
 };
 
+// The votes that corosync.conf gives.
+struct Quorum {
+  std::vector<Node> nodes;
+  unsigned expected_votes = 0, device_votes = 0;
+  bool two_node = false;
+};
+
 struct Imported {
   std::string configuration;  // For `crm configure load update`.
   std::string corosync_conf;  // Empty if no nodes are known.
   std::vector<Report> reports;
+  Quorum quorum;
+  // The attributes that trackers set on a node where all is well, and that location rules ask for.
+  std::map<std::string, std::string> healthy_attributes;
+
+  bool has_errors() const { return std::ranges::count(reports, Report::Kind::kError, &Report::kind) > 0; }
 };
 
 // Error: kInvalidConfig with file and line, for a file that cannot be read or has a syntax error.

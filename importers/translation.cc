@@ -69,7 +69,8 @@ std::string Translation::first_warnings() const {
 }
 
 Imported Translation::finish() {
-  return {crm_.text(), nodes().empty() ? "" : corosync_conf(membership_), reports_by_line()};
+  return {crm_.text(), nodes().empty() ? "" : corosync_conf(membership_), reports_by_line(),
+          membership_.quorum(), healthy_attributes_};
 }
 
 bool is_host_name(std::string_view text) {

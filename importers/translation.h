@@ -31,6 +31,10 @@ class Translation {
   // Sets the nodes that the files name. --nodes gives them addresses, or adds others.
   void set_nodes(std::vector<Node> found);
 
+  void set_healthy_value(const std::string& attribute, const std::string& value) {
+    healthy_attributes_[attribute] = value;
+  }
+
   template <typename... Args>
   void warn(const std::string& place, fmt::format_string<Args...> format, Args&&... args) {
     report({Report::Kind::kWarning, place, fmt::format(format, std::forward<Args>(args)...)});
@@ -55,6 +59,7 @@ class Translation {
   CrmText crm_;
   Membership membership_;
   std::set<Report> reports_;
+  std::map<std::string, std::string> healthy_attributes_;
 };
 
 bool is_host_name(std::string_view text);

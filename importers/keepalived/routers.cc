@@ -4,6 +4,8 @@ namespace systole::importers {
 namespace {
 
 constexpr int kNoPreemptStickiness = 10000;  // Above any priority with its weights.
+constexpr const char* kNeutralFileScore =
+    "254";  // What vrrp-track publishes for a weighted file that holds 0.
 
 // One router as each file has it. Null: that file lacks it.
 using Views = std::vector<const Router*>;
@@ -158,6 +160,7 @@ class RouterWriter {
       }
       if (tracker.weight != 0 && !scales) continue;
       faults.insert(attribute);
+      translation_.set_healthy_value(attribute, scales ? kNeutralFileScore : "1");
       add_rule("needs", tracker.passes_at_first
                             ? fmt::format("-inf: {} eq 0", attribute)
                             : fmt::format("-inf: not_defined {0} or {0} eq 0", attribute));

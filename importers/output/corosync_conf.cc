@@ -125,6 +125,11 @@ unsigned Membership::votes() const {
   return sum;
 }
 
+Quorum Membership::quorum() const {
+  return {nodes, uses_two_node() ? votes() : std::max(expected_votes, votes()), disk ? disk->votes : 0,
+          uses_two_node()};
+}
+
 std::string corosync_conf(const Membership& membership) {
   ConfWriter conf;
   write_totem(conf, membership);

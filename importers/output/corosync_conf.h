@@ -34,6 +34,7 @@ struct Membership {
   std::optional<QuorumDisk> disk;
 
   unsigned votes() const;  // Of the nodes and the disk.
+  Quorum quorum() const;
   bool uses_two_node() const { return two_node && nodes.size() == 2 && votes() == 2 && !disk; }
 };
 

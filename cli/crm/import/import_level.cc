@@ -3,21 +3,19 @@
 #include <filesystem>
 
 #include "base/os/asio_runtime.h"
+#include "cli/crm/import/import_output.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/takeover/takeover.h"
 #include "cli/tool/output.h"
 #include "importers/import.h"
-#include "report/format/json_line.h"
 
 namespace systole::crm {
 namespace {
 
-using importers::Report;
-
 struct ImportOptions {
   importers::Request request;
   std::string corosync_conf;
-  bool json = false;
+  bool json = false, check = true;
 };
 
 Result<void> set_import_option(ImportOptions& options, const std::string& name, const std::string& value) {
@@ -42,11 +40,16 @@ Result<ImportOptions> read_import_options(const Words& words) {
       options.request.files.push_back(words[i]);
       continue;
     }
+    if (words[i] == "--no-check") {
+      options.check = false;
+      continue;
+    }
     const std::size_t equals = words[i].find('=');
     const std::string name = words[i].substr(0, equals);
     if (name != "--nodes" && name != "--corosync-conf" && name != "--output-as")
-      return fail(Errc::kInvalidArgument, "Unknown option {}; use --nodes, --corosync-conf or --output-as",
-                  name);
+      return fail(Errc::kInvalidArgument,
+                  "Unknown option {}; use --nodes, --corosync-conf, --output-as or --no-check",
+                  name == "--no-check" ? words[i] : name);
     const std::string value = equals != std::string::npos ? words[i].substr(equals + 1)
                               : i + 1 < words.size()      ? words[++i]
                                                           : "";
@@ -71,53 +74,14 @@ Result<void> write_corosync_conf(const std::string& path, const std::string& tex
   return files->write_atomic(std::filesystem::absolute(path, ignored).string(), as_bytes(text), 0644);
 }
 
-const char* kind_name(Report::Kind kind) {
-  return kind == Report::Kind::kError ? "error" : kind == Report::Kind::kWarning ? "warning" : "note";
-}
-
-const char* kind_label(Report::Kind kind) {
-  return kind == Report::Kind::kError ? "ERROR" : kind == Report::Kind::kWarning ? "WARNING" : "INFO";
-}
-
-std::string import_json(const importers::Imported& imported) {
-  const auto report_json = [](const Report& report) {
-    return cli::OrderedJson{
-        {"kind", kind_name(report.kind)}, {"place", report.place}, {"message", report.message}};
-  };
-  return cli::json_line({{"configuration", imported.configuration},
-                         {"corosync_conf", imported.corosync_conf},
-                         {"reports", cli::json_array(imported.reports, report_json)}});
-}
-
-// Standard output is the configuration alone, so that it can be redirected.
-void print_import(Shell& shell, const importers::Imported& imported) {
-  for (const Report& report : imported.reports) {
-    shell.context().console->err(
-        fmt::format("{}: {}: {}\n", kind_label(report.kind), report.place, report.message));
-  }
-  shell.out(imported.configuration);
-}
-
-std::optional<std::set<std::string>> fence_parameters(Workspace& workspace, const std::string& type) {
-  const auto& agent = workspace.agent("stonith", "", type);
-  if (!agent) return std::nullopt;
-  std::set<std::string> names;
-  for (const AgentParameter& parameter : agent->parameters) names.insert(parameter.name);
-  return names;
-}
-
 template <importers::Format kFormat>
 bool run_import(Shell& shell, const Invocation& call) {
   auto options = read_import_options(call.args);
   if (!options) return shell.error(options.error());
   if (options->request.files.empty()) return shell.usage(call);
+  ImportCheck check(shell.context());
   options->request.format = kFormat;
-  cib::Document document = cib::Document::empty();
-  const auto session = cli::memory_session(document, shell.context().paths, "crm");
-  Workspace offline(shell.context(), session.get());
-  options->request.fence_parameters = [&](const std::string& type) {
-    return fence_parameters(offline, type);
-  };
+  options->request.fence_parameters = [&](const std::string& type) { return check.fence_parameters(type); };
   const auto imported = importers::import_files(options->request, balancer::real_system());
   if (!imported) return shell.error(imported.error());
   if (!options->corosync_conf.empty()) {
@@ -125,12 +89,18 @@ bool run_import(Shell& shell, const Invocation& call) {
         write_corosync_conf(options->corosync_conf, imported->corosync_conf, shell.options().force);
     if (!written) return shell.error(written.error());
   }
-  options->json ? shell.out(import_json(*imported)) : print_import(shell, *imported);
-  return std::ranges::count(imported->reports, Report::Kind::kError, &Report::kind) == 0;
+  const std::optional<CheckedImport> checked =
+      options->check ? std::optional(check.run(*imported)) : std::nullopt;
+  // Standard output is the configuration alone, so that it can be redirected, and corrected if it is refused.
+  shell.out(options->json ? import_json(*imported, checked) : imported->configuration);
+  shell.context().console->flush();
+  if (!options->json) shell.context().console->err(import_messages(*imported, checked));
+  return !imported->has_errors() && (!checked || checked->load() != CheckedImport::Load::kRefused);
 }
 
 constexpr std::string_view kImportUsage =
-    "<file>... [--nodes <name>[=<address>[+<address>]],...] [--corosync-conf <file>] [--output-as=text|json]";
+    "<file>... [--nodes <name>[=<address>[+<address>]],...] [--corosync-conf <file>] [--output-as=text|json] "
+    "[--no-check]";
 
 constexpr Command kImportCommands[] = {
     {.name = "pacemaker",
@@ -171,7 +141,9 @@ const Level& import_level() {
       "import", "the configuration of another cluster manager",
       "keepalived, heartbeat and cman only read files and need no cluster. They print text for\n"
       "`crm configure load update`, and report by file and line what they do not translate.\n"
-      "--corosync-conf writes the membership and quorum settings to a file.",
+      "--corosync-conf writes the membership and quorum settings to a file.\n"
+      "Unless --no-check is given, the text is checked as the load would check it, and the loss of each\n"
+      "node is simulated. Nothing is started.",
       kImportCommands};
   return kImportLevel;
 }
