@@ -1,5 +1,8 @@
 #include "importers/cman/exclusive.h"
 
+#include "cib/document/fail_counts.h"
+#include "cib/document/values.h"
+
 namespace systole::importers {
 namespace {
 
@@ -47,6 +50,17 @@ void reserve_exclusive_nodes(ClusterFile& file, std::vector<Service>& services) 
         "back with `crm resource move`",
         shown(seeker->key));
   }
+}
+
+void leave_node_with(CrmText& crm, const Service& service, const std::string& id, const Primitive& member) {
+  if (service.utilization.all().empty()) return;
+  std::string rule = fmt::format("-inf: {}{}#start_0 number:gte 1", cib::kFailCount, id);
+  const auto interval = cib::parse_duration(member.monitor.get("interval"));
+  if (interval && service.failure_limit > 0) {
+    rule += fmt::format(" or {}{}#monitor_{} number:gte {}", cib::kFailCount, id, interval->count(),
+                        service.failure_limit);
+  }
+  crm.add_rule(service.id, "leaves-with-" + id, rule);
 }
 
 }  // namespace systole::importers

@@ -12,4 +12,9 @@ namespace systole::importers {
 // Sets utilization and stickiness. Exclusive services are moved to the front, to choose first among equals.
 void reserve_exclusive_nodes(ClusterFile& file, std::vector<Service>& services);
 
+// For a member of the service's group other than the first. The first holds the capacity, and would stay on a
+// node that only this member has to leave. The scheduler would then move other services to complete the
+// group.
+void leave_node_with(CrmText& crm, const Service& service, const std::string& id, const Primitive& member);
+
 }  // namespace systole::importers

@@ -19,8 +19,9 @@ struct Service {
   FailoverDomain domain = {};        // Without scores if it has none.
   std::set<std::string> nodes = {};  // On which it may run.
   Pairs meta = {};
-  Pairs utilization = {};  // Of its first resource.
-  std::string needs = {};  // The key of another service.
+  unsigned failure_limit = 0;  // At which it leaves a node. 0: it is restarted there every time.
+  Pairs utilization = {};      // Of its first resource.
+  std::string needs = {};      // The key of another service.
 
   bool may_meet(const Service& other) const {
     return std::ranges::find_first_of(nodes, other.nodes) != nodes.end();

@@ -83,7 +83,8 @@ class ServiceWriter {
     if (policy == "disable") {
       for (TreeMember& member : service.tree.members) member.primitive.monitor.set("on-fail", "stop");
     } else if (policy == "relocate" || restarts > 0) {
-      service.meta.set("migration-threshold", std::to_string(policy == "relocate" ? 1 : restarts + 1));
+      service.failure_limit = policy == "relocate" ? 1 : restarts + 1;
+      service.meta.set("migration-threshold", std::to_string(service.failure_limit));
       service.meta.set("failure-timeout", expiry == "0" ? fmt::format("{}s", kFailureMemory) : expiry);
     }
     if (policy == "restart-disable")
@@ -131,6 +132,7 @@ class ServiceWriter {
     const auto add = [&](const std::string& name, Primitive primitive) {
       if (ids.empty()) primitive.utilization = service.utilization;
       ids.push_back(crm_.add_primitive(name, primitive));
+      if (ids.size() > 1) leave_node_with(crm_, service, ids.back(), primitive);
     };
     for (const TreeMember& member : service.tree.members) {
       if (shared.is_cloned(member)) continue;
