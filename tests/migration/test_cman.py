@@ -68,6 +68,24 @@ def web_service(suite):
             expect(cluster.holders(ADDRESS) == [], cluster.text("n3"))
 
 
+def exclusive_service(suite):
+    services = f"""<rm><service name="db" exclusive="1"><ip address="{ADDRESS}/24"/></service>
+      <service name="web"><ip address="10.77.0.101/24"/></service>
+      <service name="archive" exclusive="1"><ip address="10.77.0.102/24"/></service></rm></cluster>"""
+    with suite.laboratory(3, start=False) as lab:
+        with suite.step("two exclusive services and another one get a node each"):
+            lab.write("n1", "/srv/cluster.conf", CLUSTER_CONF[:CLUSTER_CONF.index("<rm>")] + services)
+            cluster = import_and_start(lab, "cman", "/srv/cluster.conf")
+            wait_holder(cluster, "n1")
+            cluster.idle("n1")
+            expect((cluster.holders("10.77.0.102"), cluster.holders("10.77.0.101")) == (["n2"], ["n3"]), cluster.text("n1"))
+        with suite.step("the other service's node goes into standby: it stays down, and the exclusive ones keep their nodes"):
+            cluster.crm("n1", "node", "standby", "n3")
+            cluster.idle("n1")
+            holders = [cluster.holders(address) for address in (ADDRESS, "10.77.0.102", "10.77.0.101")]
+            expect(holders == [["n1"], ["n2"], []], cluster.text("n1"))
+
+
 if __name__ == "__main__":
     subprocess.run([TESTS / "testbeds" / "install-packages", "nginx-light", "curl"], check=True)
-    main("cman", web_service)
+    main("cman", web_service, exclusive_service)

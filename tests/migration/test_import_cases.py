@@ -3,17 +3,14 @@
 
 In a case's file `expect`, "+ REGEX" must match the text and "- REGEX" must not, after quotes and continuations are removed.
 """
-import os
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 
-TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path.insert(0, str(TESTS / "system"))
+from offline import TESTS, load, tool
 
-from harness import binaries, expect, main  # noqa: E402
+from harness import expect, main
 
 CASES = TESTS / "migration" / "cases"
 INPUTS = ("keepalived.conf", "ha.cf", "haresources", "authkeys", "cluster.conf")
@@ -25,13 +22,6 @@ PLACES = {"active-active": {"postfix": "east", "named": "west"}, "drbd-continued
           "director-old-words": {"ip-192.0.2.110": "a"}, "gateway-sync-group": {"ip-203.0.113.2": "a", "ip-198.51.100.1": "a"}}
 
 
-def tool(*words, **variables):
-    done = subprocess.run([f"{binaries()}/{words[0]}", *map(str, words[1:])], env=os.environ | variables, text=True,
-                          capture_output=True, stdin=subprocess.DEVNULL, timeout=120)
-    expect(done.returncode == 0, f"{words} exited with {done.returncode}:\n{done.stderr}")
-    return done
-
-
 def check_rules(case, text):
     plain = re.sub(r"""["']""", "", re.sub(r" \\\n +", " ", text))
     for rule in (case / "expect").read_text().splitlines():
@@ -39,19 +29,10 @@ def check_rules(case, text):
             expect(bool(re.search(rule[2:], plain, re.MULTILINE)) == rule.startswith("+"), f"{rule}\n{plain}")
 
 
-def load(text, directory):
-    """Into an empty CIB, with stand-ins for the scripts that the case names."""
-    cib, scripts = directory / "cib.xml", directory / "init.d"
-    scripts.mkdir()
-    for name in re.findall(r"^primitive \S+ service:(\S+)", text, re.MULTILINE):
-        (scripts / name).write_text("#!/bin/sh\nexit 3\n")
-        (scripts / name).chmod(0o755)
-    cib.write_text(tool("cibadmin", "--empty").stdout)
-    (directory / "text").write_text(text)
-    said = tool("crm", "--force", "configure", "load", "update", directory / "text",
-                CIB_file=str(cib), SYSTOLE_LSB_DIR=str(scripts), SYSTOLE_AGENTS_DIR=f"{binaries()}/../resource.d")
+def load_without_problems(text, directory):
+    cib, said = load(text, directory, "--force")
     harmless = "unclean|heartbeat:drbddisk is not installed|alert_mail|--force"
-    problems = [line for line in said.stderr.splitlines() if not re.search(harmless, line)]
+    problems = [line for line in said.splitlines() if not re.search(harmless, line)]
     expect(not problems, "\n".join(problems))
     return cib
 
@@ -63,7 +44,7 @@ def every_case(suite):
             check_rules(case, tool(*command).stdout)
             nodes = ["--nodes", "a,b"] if case.parent.name == "keepalived" else []
             text = tool(*command, *nodes, "--corosync-conf", f"{directory}/corosync.conf").stdout
-            cib = load(text, pathlib.Path(directory))
+            cib = load_without_problems(text, pathlib.Path(directory))
             names = re.findall(r"^node (\S+)", text, re.MULTILINE)
             expect(re.findall(r"\tname: (\S+)", pathlib.Path(directory, "corosync.conf").read_text()) == names, "other nodes")
             plan = tool("crm_simulate", "-x", cib, "-R", "-q", "true", *(f"--node-up={name}" for name in names)).stdout
