@@ -434,6 +434,7 @@ TEST_F(Import, CmanDomainsRecoveryAndDependencies) {
                   HasSubstr("-inf: #uname ne a and #uname ne b\n"), HasSubstr("op monitor interval=5s"),
                   HasSubstr("migration-threshold=3 failure-timeout=60"), HasSubstr("Mandatory: m-clone y\n"),
                   HasSubstr("Mandatory: service-1-x y\n"), HasSubstr("config=/vms/guest.xml"),
+                  HasSubstr("op migrate_to timeout=120s op migrate_from timeout=120s\n"),
                   HasSubstr("stonith:meatware params hostlist=\"a b c\"")));
   EXPECT_THAT(conf, AllOf(HasSubstr("nodeid: 2\nname: a\n"), HasSubstr("nodeid: 1\nname: b\n"),
                           HasSubstr("nodeid: 3\nname: c\n")));

@@ -217,6 +217,7 @@ class ResourceReader {
     }
     if (text("migrate", "live") != "live") warn("the machine is migrated live, not paused");
     primitive.meta.set("allow-migrate", "true");
+    primitive.migration = primitive.start;
     return primitive;
   }
 

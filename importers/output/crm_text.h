@@ -32,6 +32,7 @@ struct Primitive {
   std::string agent;  // "ocf:heartbeat:Filesystem"
   Pairs params, meta, utilization;
   Pairs start, stop, monitor, promoted_monitor;  // Operations' attributes. Empty: no such operation.
+  Pairs migration;                               // Of migrate_to and migrate_from.
 
   bool operator==(const Primitive&) const = default;
 };
