@@ -245,13 +245,13 @@ TEST_F(Import, AMisspeltBlockGetsItsSuggestionWhenNothingIsLeftToImport) {
 }
 
 TEST_F(Import, ADirectorThatCannotStartIsAnError) {
-  const auto service = [&](const std::string& server) {
-    keepalived("virtual_server 192.0.2.9 80 {\nreal_server " + server + " 80 {\n}\n}\n" +
+  const auto service = [&](const std::string& check) {
+    keepalived("virtual_server 192.0.2.9 80 {\nreal_server 192.0.2.1 80 {\n" + check + " {\n}\n}\n}\n" +
                instance("A", "192.0.2.9", ""));
     return errors;
   };
-  EXPECT_EQ(service("192.0.2.1"), "");
-  EXPECT_THAT(service("192.0.2.300"), AllOf(HasSubstr("k:2: "), HasSubstr("The director cannot start")));
+  EXPECT_EQ(service("TCP_CHECK"), "");
+  EXPECT_THAT(service("BFD_CHECK"), AllOf(HasSubstr("k:3: "), HasSubstr("The director cannot start")));
 
   const auto director = [&](const std::string& server) {
     system.files["shop.cf"] = "virtual=192.0.2.9:80\n\treal=" + server + ":80 gate\n";

@@ -372,6 +372,10 @@ class SectionReader {
       if (check.kind != CheckKind::kOn) server.checks.push_back(std::move(check));
       server.failure_count = settings_.number("failurecount", 1, 1);
       server.quiescent = settings_.boolean("quiescent", false);
+      if (server.quiescent && last.port != server.destination.endpoint.port && last.port == 0)
+        note_difference(
+            "gives a quiescent real server without a port its weight; with gate or ipip the original never "
+            "does");
       add_server(service_, std::move(server));
     }
   }
@@ -382,7 +386,7 @@ class SectionReader {
     service_.fallback = settings_.read(name, std::optional<Fallback>(), [&](std::string_view value) {
       const std::vector<std::string> words = split(value);
       if (words.empty() || words.size() > 3) refuse("write ADDRESS[:PORT] [gate|masq|ipip]");
-      Fallback fallback{{.endpoint = read_endpoint(words[0])}, settings_.boolean("quiescent", false)};
+      Fallback fallback{{.endpoint = read_endpoint(words[0])}};
       if (words.size() > 1) fallback.destination.forwarding.method = read_ldirectord_method(words[1]);
       if (words.size() > 2) fallback.destination.weight = read_number<std::int32_t>(words[2], 1, kLargestInt);
       fit_to_service(fallback.destination, service_.id);

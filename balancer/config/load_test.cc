@@ -169,6 +169,11 @@ TEST_F(Load, LdirectordChecksAServerWithoutAPortOnTheUsualOne) {
               ElementsAre(Pair(HasSubstr("any certificate"), "/etc/lb:1")));
 }
 
+TEST_F(Load, LdirectordWarnsOfAServerThatTheOriginalLeavesQuiescent) {
+  EXPECT_THAT(file("quiescent=yes\nvirtual=10.0.0.1:80\n\treal=10.0.0.2 gate")->differences,
+              ElementsAre(Pair(HasSubstr("never does"), "/etc/lb:2")));
+}
+
 TEST_F(Load, ALoopbackFallbackIsDeliveredDirectly) {
   Parameters nat{{"ip", "10.0.0.1"},
                  {"port", "80"},

@@ -107,11 +107,12 @@ class DirectorTest : public testing::Test, public Checker, public Effects {
 
 TEST_F(DirectorTest, FailedServersAreQuiescedAndTheFallbackServes) {
   start_healthy(std::string(kWeb) + "\tfallback=127.0.0.9\n\tfallbackcommand=\"/f\"\n\tfailurecount=2\n");
-  EXPECT_EQ(weights(), "1=2 2=5 9=0");
+  for (int i = 0; i < 2; ++i) director->inspect();
+  EXPECT_EQ(weights(), "1=2 2=5");
   report(1, false);
   report(1, true);
   report(1, false);
-  EXPECT_EQ(weights(), "1=2 2=5 9=0");
+  EXPECT_EQ(weights(), "1=2 2=5");
   for (const int host : {1, 2, 2}) report(host, false);
   EXPECT_EQ(weights(), "1=0 2=0 9=1");
   report(2, true);

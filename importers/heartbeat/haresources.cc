@@ -221,6 +221,8 @@ class ResourceLine {
     const auto loaded = balancer::load_file(path, system);
     if (loaded) {
       for (const std::string& warning : loaded->warnings) translation_.relay(Report::Kind::kWarning, warning);
+      for (const auto& [difference, place] : loaded->differences)
+        translation_.relay(Report::Kind::kNote, fmt::format("{}: {}", place, difference));
     } else if (system.was_asked_for_host()) {
       translation_.warn(path,
                         "the file is not checked, because an import looks up no host name; check it with "

@@ -88,6 +88,8 @@ std::optional<balancer::TableContents> check_virtual_servers(Translation& transl
       if (!elsewhere.contains(warning.substr(0, warning.find(": "))))
         translation.relay(Report::Kind::kWarning, warning);
     }
+    for (const auto& [difference, place] : loaded.differences)
+      translation.relay(Report::Kind::kNote, fmt::format("{}: {}", place, difference));
     return healthy_table(loaded.config);
   } catch (const balancer::Refusal& refusal) {
     translation.relay(Report::Kind::kError,

@@ -140,9 +140,12 @@ class Generator:
         if self.random.random() < (0.5 if "dns" in kind.settings else 0 if udp else 0.2):
             name, settings = str(number), [line for line in settings if line != "protocol=udp"] + ["protocol=fwm"]
         method = self.random.choice(["gate", "masq"])
+        options = self.sometimes("quiescent=yes", "fallback=10.78.254.1 gate", "scheduler=sh", "persistent=60s")
+        if not port and "quiescent=yes" in options:  # With gate the original never gives it a weight, as the reference says.
+            method = "masq"
         lines = [f"real={real.address}{port} {method} {self.random.randint(0 if kind.behaviours is PORT else 1, 4)}"
                  + kind.on_real_line.format(real.address) for real in reals]
-        lines += settings + self.sometimes("quiescent=yes", "fallback=10.78.254.1 gate", "scheduler=sh", "persistent=60s")
+        lines += settings + options
         return Service(name, kind, reals, f"virtual={name}\n" + "".join(f"\t{line}\n" for line in lines))
 
     def keepalived_section(self, kind):

@@ -83,9 +83,9 @@ def ldirectord_file(suite, lab):
     lab.serve_in("director")
     with from_file(director, LDIRECTORD_CF):
         with suite.step("ldirectord.cf: a page without the expected word gives weight 0"):
-            eventually(director.weights, {REAL1: 100, REAL2: 300, LOCAL: 0})
+            eventually(director.weights, {REAL1: 100, REAL2: 300})
             lab.servers["real2"].page = "BAD"
-            eventually(director.weights, {REAL1: 100, REAL2: 0, LOCAL: 0})
+            eventually(director.weights, {REAL1: 100, REAL2: 0})
             equal(client.ask(3), {"real1": 3})
         with suite.step("with all servers dead, the director's own server answers"):
             lab.servers["real1"].page = "BAD"
@@ -94,7 +94,7 @@ def ldirectord_file(suite, lab):
         with suite.step("the servers return, and an edit is loaded by itself"):
             lab.servers["real1"].page = lab.servers["real2"].page = "GOOD"
             director.shell("sed -i 's/gate 300/gate 50/' /run/balancer.conf")
-            eventually(director.weights, {REAL1: 100, REAL2: 50, LOCAL: 0})
+            eventually(director.weights, {REAL1: 100, REAL2: 50})
     with suite.step("stop leaves an empty table"):
         equal(director.table(), [])
 

@@ -72,7 +72,7 @@ def verdicts(suite):
             expect(result["check"]["load"] == verdict, result)
             expect("WARNING: check: not checked: switch: " in said and said.splitlines()[-1].startswith("WARNING: "), said)
     with suite.step("a director that cannot start is an error, with and without the check"):
-        conf = INSTANCE.format("") + "virtual_server 192.0.2.10 80 {\nreal_server 192.0.2.300 80 {\n}\n}\n"
+        conf = INSTANCE.format("") + "virtual_server 192.0.2.10 80 {\nreal_server 192.0.2.30 80 {\nBFD_CHECK {\n}\n}\n}\n"
         for options in ((), ("--no-check",)):
             _, said, result = run("keepalived", conf, "--nodes", "a,b", *options, code=1)
             expect("The director cannot start" in said and "runs again" not in said, said)

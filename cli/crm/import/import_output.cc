@@ -21,6 +21,12 @@ const char* untried_reason(CheckedImport::Untried untried) {
                                                     : "no node is known; name them with --nodes";
 }
 
+bool all_services_start(const CheckedImport& checked) {
+  const auto* failovers = std::get_if<Failovers>(&checked.failovers);
+  return failovers != nullptr && failovers->never_start.empty() &&
+         std::ranges::all_of(failovers->losses, &NodeLoss::settles);
+}
+
 class ImportMessages {
  public:
   void add(ReportKind kind, std::string_view place, std::string_view message) {
@@ -55,8 +61,15 @@ class ImportMessages {
           "them on every node and import again there, before you stop the old cluster");
     } else if (!checked.unchecked_agents.empty()) {
       warn("the text would load on this host, but not all agents could be asked");
+    } else if (!all_services_start(checked)) {
+      warn("the text would load on this host, but the simulation has not shown that every service starts");
     } else {
-      tell(ReportKind::kNote, "the text would load on this host");
+      const auto lost =
+          std::ranges::count_if(std::get<Failovers>(checked.failovers).losses,
+                                [](const NodeLoss& loss) { return !loss.not_recovered.empty(); });
+      tell(ReportKind::kNote,
+           lost == 0 ? "the text would load on this host"
+                     : "the text would load on this host; see above for what the loss of a node would cost");
     }
   }
 
