@@ -54,10 +54,13 @@ void refuse_older_directors(Workspace& workspace, const std::string& id, Change&
   if (!survey) return;  // The resource is not in the cluster yet.
   for (const auto& [node, status] : survey->reports.at(id)) {
     if (status ? status->contains("revision") : status.error().code == Errc::kNotFound) continue;
-    change.notes.push_back(
-        {Note::Severity::kError, Note::Kind::kConsequence, id,
-         fmt::format("This would restart {} on {} if that runs the previous release, {}", id, node,
-                     status ? "as it does" : "and it could not be asked: " + status.error().message)});
+    change.notes.push_back({Note::Severity::kError, Note::Kind::kConsequence, id,
+                            status ? fmt::format("{} on {} runs the previous release, and this change would "
+                                                 "restart it; upgrade that node first",
+                                                 id, node)
+                                   : fmt::format("{} on {} could not be asked for its release ({}). This "
+                                                 "change would restart a director of the previous release",
+                                                 id, node, status.error().message)});
   }
 }
 

@@ -60,8 +60,8 @@ LvsJson configured_services(const balancer::Config& config) {
                     {"configured_weight", server.destination.weight},
                     {"state", drained ? "drained" : "unknown"},
                     {"reason", ""}};
-      for (const char* key : {"weight", "active_connections", "inactive_connections", "persistent_clients",
-                              "healthy", "checked"})
+      for (const char* key : {"weight", "active_connections", "inactive_connections", "open_connections",
+                              "persistent_clients", "evicted", "healthy", "checked"})
         entry[key] = nullptr;
       servers.push_back(std::move(entry));
     }
@@ -93,11 +93,9 @@ bool DirectorResource::drains(const balancer::Endpoint& server) const {
 
 Result<balancer::Config> DirectorResource::config(const balancer::System& system) const {
   balancer::Parameters parameters;
-  for (const pugi::xml_node set : primitive.children("instance_attributes"))
-    for (const pugi::xml_node pair : set.children("nvpair"))
-      parameters.emplace(attr(pair, "name"), attr(pair, "value"));
-  parameters.erase("ldirectord");  // The agent's own.
-  parameters["configfile"] = parameter("configfile");
+  // The director gets only these, so a name that it does not know changes nothing.
+  for (const balancer::Parameter& known : balancer::parameter_table())
+    parameters.emplace(known.name, parameter(std::string(known.name)));
   // Reading a pipe or a device might never end.
   std::error_code ignored;
   if (const auto file = parameters.find("configfile");

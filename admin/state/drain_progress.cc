@@ -32,8 +32,10 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
       for (const nlohmann::json& entry : (*service)["servers"]) {
         if (!is_named(server, entry)) continue;
         const nlohmann::json state = entry.value("state", nlohmann::json());
-        const bool applied = (state == "drained" || state == "maintenance" || state == "fallback") &&
-                             (!evicted || entry.value("evicted", nlohmann::json()) == true);
+        // A drain does not act on a fallback, which may be the same host.
+        const bool takes_clients = state == "fallback" ? count_in(entry, "weight") > 0
+                                                       : state != "drained" && state != "maintenance";
+        const bool applied = !takes_clients && (!evicted || entry.value("evicted", nlohmann::json()) == true);
         if (!applied && std::ranges::count(pending, director->node) == 0) pending.push_back(director->node);
         found = true;
         // A director of the previous release reports only the active ones.

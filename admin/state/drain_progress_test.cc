@@ -45,6 +45,13 @@ TEST(DrainProgress, ASilentDirectorMayBeTheActiveOne) {
   EXPECT_TRUE(progress_of({director_report("n1", true, "drained", 0), silent}).idle());
 }
 
+TEST(DrainProgress, AFallbackThatServesIsNotIdle) {
+  DirectorReport report = director_report("n1", true, "fallback", 0);
+  EXPECT_TRUE(progress_of({report}).idle());
+  (*report.status)["services"][0]["servers"][0]["weight"] = 1;
+  EXPECT_FALSE(progress_of({report}).idle());
+}
+
 TEST(DrainProgress, AnEvictionIsPendingUntilTheDirectorReportsIt) {
   EXPECT_THAT(progress_of({director_report("n1", true, "drained", 0, false)}).pending,
               testing::ElementsAre("n1"));

@@ -1,5 +1,7 @@
 #include "balancer/config/load.h"
 
+#include <algorithm>
+
 #include "balancer/config/front_ends.h"
 #include "balancer/config/values.h"
 #include "base/text.h"
@@ -70,6 +72,16 @@ void ServiceList::add(VirtualService service) {
   }
   service.servers = std::move(unique);
   deliver_fallback_locally(service, loaded_.warnings);
+  const auto by_nat = [](const RealServer& server) {
+    return server.destination.forwarding.method == Method::kNat;
+  };
+  if (const auto nat = std::ranges::find_if(service.servers, by_nat);
+      service.options.one_packet && nat != service.servers.end()) {
+    loaded_.warnings.push_back(
+        fmt::format("{}: with one-packet scheduling, NAT does not translate replies, so clients drop them; "
+                    "use direct routing if {} is to answer",
+                    nat->origin, to_string(service.id)));
+  }
   require_server_limit(servers_ += std::max<std::size_t>(service.servers.size(), 1));
   loaded_.config.services.push_back(std::move(service));
 }

@@ -144,7 +144,7 @@ struct VirtualService {
   std::optional<Fallback> fallback;
 
   // With a quorum, the healthy servers' weights must add up to it, give or take the hysteresis. With none,
-  // one healthy server is enough.
+  // one healthy server is enough, even of weight 0.
   std::optional<std::int64_t> quorum;
   std::int64_t hysteresis = 0;
   Command quorum_up;

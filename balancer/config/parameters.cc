@@ -342,6 +342,7 @@ class ParameterReader {
       }
     }
     read_options();
+    service_.quorum = 1;
     if (given("fullnat_source")) service_.full_nat_source = read("fullnat_source", read_address);
     if (!given("fallback")) return;
     service_.fallback = read("fallback", [&](std::string_view value) {

@@ -184,7 +184,8 @@ class Daemon {
   void read_addresses() {
     auto addresses = read_host_addresses();
     if (addresses) director_->set_addresses(std::move(*addresses));
-    if (!addresses && !addresses_unread_) log_.error("Will retry: {}", addresses.error().message);
+    if (!addresses && !addresses_unread_)
+      log_.error("Could not tell which addresses this host has, will retry: {}", addresses.error().message);
     addresses_unread_ = !addresses;
   }
 

@@ -194,9 +194,9 @@ Result<void> Director::write(Managed& managed, bool repairing) {
     if (std::exchange(repairing, false)) note_repair(managed, "the service was missing");
   }
   const bool options_first = wanted.options != managed.pool.service().options;
-  const auto early = options_first ? write_options(managed, wanted.options, repairing) : Result<void>();
+  auto early = options_first ? write_options(managed, wanted.options, repairing) : Result<void>();
   if (!early) return early;
-  const auto servers = write_servers(managed, wanted, repairing);
+  auto servers = write_servers(managed, wanted, repairing);
   return write_options(managed, wanted.options, repairing).and_then([&] { return servers; });
 }
 

@@ -270,6 +270,15 @@ TEST_F(DirectorTest, AStandbyThatIsARealServerDeliversLocally) {
   EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=5");  // Nothing says that this address gets the mark.
 }
 
+// As ldirectord 4.12 does.
+TEST_F(DirectorTest, AHealthyServerOfWeightZeroKeepsTheFallbackOff) {
+  start_healthy("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 0\n\tfallback=10.0.0.9\n");
+  for (int i = 0; i < 2; ++i) director->inspect();
+  EXPECT_EQ(weights(), "1=0");
+  report(1, false);
+  EXPECT_EQ(weights(), "9=1");
+}
+
 TEST_F(DirectorTest, PanicKeepsTheTable) {
   start_healthy(std::string(kWeb) + "\tpanicthreshold=50\n");
   report(1, false);

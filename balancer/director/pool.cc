@@ -210,14 +210,16 @@ void Pool::update_panic() {
 
 void Pool::update_quorum() {
   std::int64_t total = 0;
-  for (const ServerState& state : states_) total += serves(state) && !state.drained ? state.weight : 0;
+  for (const ServerState& state : states_) {
+    if (serves(state) && !state.drained) total += service_.quorum ? state.weight : 1;
+  }
   const std::int64_t needed =
       service_.quorum.value_or(1) + (quorum_ ? -service_.hysteresis : service_.hysteresis);
   quorum_ = total >= std::max<std::int64_t>(needed, 1);
 }
 
 void Pool::add_servers(const TableService& current, TableService& table) const {
-  const bool bridging = is_bridging(), falls_back = falls_back_;
+  const bool bridging = is_bridging();
   for (const LeavingServer& server : leaving_)
     table.destinations[server.destination.endpoint] =
         as_in_kernel(server.destination, bridging ? server.destination.weight : 0);
@@ -225,7 +227,7 @@ void Pool::add_servers(const TableService& current, TableService& table) const {
     const RealServer& server = service_.servers[i];
     const ServerState& state = states_[i];
     const Endpoint& endpoint = server.destination.endpoint;
-    const bool displaced = falls_back && !state.drained && state.weight > 0;
+    const bool displaced = falls_back_ && !state.drained && state.weight > 0;
     const bool is_present = current.destinations.contains(endpoint);
     if (serves(state) && !displaced) {
       table.destinations[endpoint] = as_in_kernel(server.destination, state.drained ? 0 : state.weight);
@@ -237,7 +239,7 @@ void Pool::add_servers(const TableService& current, TableService& table) const {
   }
   if (!service_.fallback) return;
   const Destination& fallback = service_.fallback->destination;
-  if (falls_back) {
+  if (falls_back_) {
     table.destinations[fallback.endpoint] = as_in_kernel(fallback, fallback.weight);
   } else if (service_.fallback->quiescent && current.destinations.contains(fallback.endpoint)) {
     table.destinations.try_emplace(fallback.endpoint, as_in_kernel(fallback, 0));

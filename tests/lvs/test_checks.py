@@ -285,6 +285,7 @@ def schedule_and_crm(suite):
         bed.env["CIB_file"] = bed.write("cib.xml", f"""<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0">
             <configuration><crm_config/><nodes/><resources><primitive id="ldirectord.test.cf" class="ocf" provider="systole"
             type="ldirectord"><instance_attributes id="a"><nvpair id="b" name="configfile" value="{bed.dir}/test.cf"/>
+            <nvpair id="c" name="mistyped" value="1"/>
             </instance_attributes></primitive></resources><constraints/></configuration><status/></cib>""")
 
         def lvs(*words):

@@ -1,10 +1,11 @@
 #!/usr/bin/env python3
 """One director, driven through its agent: each forwarding method, schedulers, persistence, and the host's settings."""
 import collections
+import socket
 import sys
 
 from balancer_lab import ROOT, VIP, VIP6, balancer_lab, equal, eventually, scenarios_in
-from traffic import UDP_PORT
+from traffic import TIMEOUT, UDP_PORT
 
 sys.path.insert(0, str(ROOT / "tests" / "system"))
 
@@ -151,11 +152,16 @@ def drains(suite, lab):
 
 def limits(suite, lab):
     director, client = director_and_client(lab)
-    with suite.step("one-packet scheduling spreads the datagrams of one flow"):
-        for one_packet, wanted in (("false", [6]), ("true", [3, 3])):
-            with director.balancing(**NAT | {"protocol": "udp", "port": UDP_PORT}, one_packet=one_packet):
-                flow = client.connect(port=UDP_PORT)
-                equal(list(collections.Counter(flow.say().server for _ in range(6)).values()), wanted)
+    udp = NAT | {"protocol": "udp", "port": UDP_PORT}
+    with suite.step("one-packet scheduling spreads the datagrams of one flow; NAT then leaves replies as they are, and says so"):
+        client.shell("sysctl -qw net.ipv4.conf.{all,eth0}.rp_filter=0")
+        for one_packet, counts, sources in (("false", [6], {VIP}), ("true", [3, 3], {NAT1, NAT2})):
+            with director.balancing(**udp, one_packet=one_packet), client.make_socket(socket.AF_INET, socket.SOCK_DGRAM) as flow:
+                flow.settimeout(TIMEOUT)
+                replies = [flow.sendto(b"hello", (VIP, UDP_PORT)) and flow.recvfrom(100) for _ in range(6)]
+            equal(list(collections.Counter(text.split()[0] for text, _ in replies).values()), counts)
+            equal({source for _, (source, _) in replies}, sources)
+            equal("does not translate replies" in director.lvs("validate-all", **udp, one_packet=one_packet), one_packet == "true")
     with suite.step("a server at its upper threshold gets no connection until it is below the lower one"):
         # The kernel counts a closed connection until its entry expires.
         with director.balancing(**NAT | {"port": 90, "scheduler": "fo", "real_servers": f"{NAT1},weight=9,upper=4,lower=2 {NAT2}"},

@@ -53,7 +53,7 @@ def dry_run(suite):
         with suite.step("an oracle check is refused by name"):
             file.write_text(good + "\tservice=oracle\n")
             text = ldirectord(2, "--dry-run", "start")
-            expect(f"{file}:4: " in text and "oracle" in text.lower(), text)
+            expect(f"{file}:5: " in text and "oracle" in text.lower(), text)
             file.write_text(good)
         try:
             if os.geteuid() == 0 and not os.path.exists("/proc/net/ip_vs") and not os.path.exists("/proc/modules"):
@@ -73,7 +73,7 @@ def dry_run(suite):
             with suite.step("a reload names the wrong line and keeps the table; a good one applies at once"):
                 file.write_text(good + "\tschedular=rr\n")
                 text = ldirectord(2, "reload")
-                expect(f"{file}:7: " in text and "did you mean scheduler?" in text and weight() == 3, text)
+                expect(f"{file}:8: " in text and "did you mean scheduler?" in text and weight() == 3, text)
                 file.write_text(good.replace("masq 3", "masq 8"))
                 ldirectord(0, "reload")
                 expect(weight() == 8, "the weight is not 8")

@@ -23,7 +23,8 @@ bool run_lvs_drain(Shell& shell, const Invocation& call) {
       (drain.server.empty() ? drain.server : drain.directors.emplace_back()) = word;
     }
   }
-  if (drain.server.empty() || (timeout && !waits)) return shell.usage(call);
+  if (drain.server.empty()) return shell.usage(call);
+  if (timeout && !waits) return shell.error("--timeout limits --wait; add --wait, or leave it out");
   if (waits && !shell.live())
     return shell.error("--wait needs the running cluster, not a file or a shadow configuration");
   return shell.perform(drain) && (waits ? wait_until_drained(shell, drain, timeout) : shell.settle());
