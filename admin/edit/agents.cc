@@ -124,8 +124,13 @@ std::string unknown_parameter(string_view id, string_view name, const Agent& age
   Words names;
   for (const auto& parameter : agent.parameters)
     if (!parameter.deprecated) names.push_back(parameter.name);
+  constexpr std::size_t kLongestList = 30;  // A longer one would hide the suggestion.
+  const std::string suggestion = cib::did_you_mean(name, names);
+  if (names.size() > kLongestList)
+    return fmt::format("{}: parameter {} does not exist (`crm ra info {}` lists them){}", id, name,
+                       agent.name(), suggestion);
   return fmt::format("{}: parameter {} does not exist ({} has: {}){}", id, name, agent.name(),
-                     names.empty() ? std::string("none") : join(names, ", "), cib::did_you_mean(name, names));
+                     names.empty() ? std::string("none") : join(names, ", "), suggestion);
 }
 
 // A resource has the parameters of its group and clone too.

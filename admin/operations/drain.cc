@@ -10,11 +10,6 @@ namespace {
 
 using balancer::Endpoint;
 
-bool has_real_server(const balancer::VirtualService& service, const Endpoint& wanted) {
-  return std::ranges::any_of(service.servers,
-                             [&](const auto& server) { return covers(wanted, server.destination.endpoint); });
-}
-
 void store_drained(Configuration& configuration, const DirectorResource& director) {
   for (const auto& [name, items] :
        {std::pair("drain", &director.drained), std::pair("evict", &director.evicted)}) {
@@ -66,10 +61,8 @@ void refuse_older_directors(Workspace& workspace, const std::string& id, Change&
 
 // Each returns a line for the user, or nothing if the resource has no such server.
 Result<std::string> drain_in(DirectorResource& director, const Endpoint& server, bool now, Change& change) {
+  if (!director.may_have(server)) return "";
   const auto config = director.config();
-  if (config && std::ranges::none_of(config->services,
-                                     [&](const auto& service) { return has_real_server(service, server); }))
-    return "";
   const std::string name = pattern_text(server);
   if (now ? director.evicts(server) : director.drains(server))
     return fmt::format("{} is already drained in {}", name, director.id);
@@ -94,6 +87,21 @@ Result<std::string> undrain_in(DirectorResource& director, const Endpoint& serve
   return removed == 0 ? "" : fmt::format("{} is no longer drained in {}", pattern_text(server), director.id);
 }
 
+// A server that was removed is drained already, and nothing has to be stored.
+bool tell_of_leaving(Workspace& workspace, const Words& ids, const Endpoint& server, Change& change) {
+  if (!workspace.live()) return false;
+  const auto survey = survey_directors(workspace, ids);
+  if (!survey) return false;
+  bool leaving = false;
+  for (const DirectorResource& director : survey->directors) {
+    if (!survey->is_leaving(director, server)) continue;
+    change.tell(fmt::format("{} was removed from {}, and leaves when its connections have ended",
+                            pattern_text(server), director.id));
+    leaving = true;
+  }
+  return leaving;
+}
+
 }  // namespace
 
 Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
@@ -115,11 +123,11 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
     change.tell(*line);
     found = true;
   }
-  if (!found && request.on)
+  if (!found && request.on && !tell_of_leaving(workspace, request.directors, *server, change))
     return fail(Errc::kNotFound,
                 "No load balancer resource has the real server {}; `crm lvs status` lists them",
                 request.server);
-  if (!found) change.tell(request.server + " is not drained");
+  if (!found && !request.on) change.tell(request.server + " is not drained");
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include <filesystem>
 #include "admin/edit/attribute_sets.h"
 #include "admin/language/xml.h"
+#include "admin/state/drain_progress.h"
 #include "admin/state/running.h"
 #include "balancer/config/load.h"
 #include "balancer/config/parameter_table.h"
@@ -91,6 +92,17 @@ bool DirectorResource::drains(const balancer::Endpoint& server) const {
   return lists_server(drained, server) || evicts(server);
 }
 
+bool has_real_server(const balancer::VirtualService& service, const balancer::Endpoint& server) {
+  return std::ranges::any_of(service.servers,
+                             [&](const auto& real) { return covers(server, real.destination.endpoint); });
+}
+
+bool DirectorResource::may_have(const balancer::Endpoint& server) const {
+  const auto read = config();
+  return !read || std::ranges::any_of(read->services,
+                                      [&](const auto& service) { return has_real_server(service, server); });
+}
+
 Result<balancer::Config> DirectorResource::config(const balancer::System& system) const {
   balancer::Parameters parameters;
   // The director gets only these, so a name that it does not know changes nothing.
@@ -109,18 +121,24 @@ Result<balancer::Config> DirectorResource::config(const balancer::System& system
 Result<std::vector<DirectorResource>> director_resources(const Configuration& configuration,
                                                          const Words& ids) {
   std::vector<DirectorResource> found;
+  std::set<std::string> unmatched(ids.begin(), ids.end());
   walk(configuration.section("resources"), [&](pugi::xml_node node) {
+    if (name_of(node) != "primitive" || !is_director(configuration, node)) return;
+    bool is_named = ids.empty();
+    for (auto owner = node; name_of(owner) != "resources"; owner = owner.parent()) {
+      const std::string id(attr(owner, "id"));
+      is_named |= std::ranges::count(ids, id) > 0;
+      unmatched.erase(id);
+    }
+    if (!is_named) return;
     const std::string id(attr(node, "id"));
-    if (name_of(node) != "primitive" || !is_director(configuration, node) ||
-        (!ids.empty() && std::ranges::count(ids, id) == 0))
-      return;
     DirectorResource& director = found.emplace_back(DirectorResource{node, id});
     director.drained = split(director.parameter("drain"), ", \t\n");
     director.evicted = split(director.parameter("evict"), ", \t\n");
   });
-  for (const std::string& id : ids)
-    if (std::ranges::count(found, id, &DirectorResource::id) == 0)
-      return fail(Errc::kNotFound, "{} is not a resource of ocf:systole:LVS or ocf:systole:ldirectord", id);
+  if (!unmatched.empty())
+    return fail(Errc::kNotFound, "{} is not a resource of ocf:systole:LVS or ocf:systole:ldirectord",
+                *unmatched.begin());
   return found;
 }
 
@@ -147,6 +165,12 @@ Result<DirectorSurvey> survey_directors(Workspace& workspace, const Words& ids) 
                                            cluster, Seconds(10));
   survey.document = std::move(document);
   return survey;
+}
+
+bool DirectorSurvey::is_leaving(const DirectorResource& director, const balancer::Endpoint& server) const {
+  ReturnProgress progress;
+  progress.add(reports.at(director.id), server);
+  return progress.found && !director.may_have(server);
 }
 
 LvsJson DirectorSurvey::status(const DirectorResource& director, const balancer::System& system) const {

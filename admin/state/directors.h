@@ -20,11 +20,15 @@ struct DirectorResource {
   std::string parameter(const std::string& name) const;
   bool evicts(const balancer::Endpoint& server) const;
   bool drains(const balancer::Endpoint& server) const;  // Or evicts.
+  // Also true if the configuration cannot be read here.
+  bool may_have(const balancer::Endpoint& server) const;
   // Fails if, for example, its file is only on other nodes.
   Result<balancer::Config> config(const balancer::System& system = balancer::real_system()) const;
 };
 
-// Those with the given ids, or all of them.
+bool has_real_server(const balancer::VirtualService& service, const balancer::Endpoint& server);
+
+// Those with the given ids or inside the given groups and clones, or all of them.
 Result<std::vector<DirectorResource>> director_resources(const Configuration& configuration,
                                                          const Words& ids);
 
@@ -34,6 +38,8 @@ struct DirectorSurvey {
   std::map<std::string, DirectorReports> reports;
   std::unique_ptr<cib::Document> document;  // Holds the directors' primitives, unless the caller does.
 
+  // Whether the director still has the server after it was removed from the configuration.
+  bool is_leaving(const DirectorResource& director, const balancer::Endpoint& server) const;
   // As `crm lvs status` prints it in JSON. `system` reads the configuration of a director that has not
   // reported.
   nlohmann::json status(const DirectorResource& director,

@@ -15,26 +15,63 @@ bool is_named(const balancer::Endpoint& pattern, const nlohmann::json& server) {
   return address && covers(pattern, {*address, server["port"].get<std::uint16_t>()});
 }
 
+// "NODE: why", for each director that gave no report and may be the active one.
+std::vector<std::string> silent_directors(const DirectorReports& reports) {
+  const auto services = working_directors(reports);
+  const bool all_located = !services.empty() && std::ranges::all_of(services, [](const auto& directors) {
+    return directors[0].has_address();
+  });
+  std::vector<std::string> silent;
+  for (const DirectorReport& report : reports) {
+    if (!report.status && !all_located)
+      silent.push_back(fmt::format("{}: {}", report.node, report.status.error().message));
+  }
+  return silent;
+}
+
+// Empty if the server gets clients.
+std::string obstacle_of(const nlohmann::json& server) {
+  const nlohmann::json state = server.value("state", nlohmann::json());
+  if (state == "up")
+    return count_in(server, "weight") > 0 || count_in(server, "configured_weight") == 0 ? "" : "has weight 0";
+  if (state == "drained") return "is still drained";
+  if (state == "unknown") return "has not been checked yet";
+  const nlohmann::json reason = server.value("reason", nlohmann::json());
+  return fmt::format("is down ({})", reason.is_string() ? reason.get<std::string>() : "no reason is known");
+}
+
 }  // namespace
+
+void ReturnProgress::add(const DirectorReports& reports, const balancer::Endpoint& server) {
+  std::ranges::copy(silent_directors(reports), std::back_inserter(obstacles));
+  for (const std::vector<ServiceReport>& directors : working_directors(reports)) {
+    for (const auto& [director, service] : directors) {
+      for (const nlohmann::json& entry : (*service)["servers"]) {
+        if (!is_named(server, entry) || entry.value("state", nlohmann::json()) == "fallback") continue;
+        found = true;
+        if (const std::string obstacle = obstacle_of(entry); !obstacle.empty())
+          obstacles.push_back(fmt::format("in {} on {} it {}", service->value("service", std::string()),
+                                          director->node, obstacle));
+      }
+    }
+  }
+}
 
 void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint& server, bool evicted) {
   const auto services = working_directors(reports);
   answered |= !services.empty();
-  const bool all_located = !services.empty() && std::ranges::all_of(services, [](const auto& directors) {
-    return directors[0].has_address();
-  });
-  for (const DirectorReport& report : reports) {
-    if (!report.status && !all_located)
-      unknown.push_back(fmt::format("{}: {}", report.node, report.status.error().message));
-  }
+  std::ranges::copy(silent_directors(reports), std::back_inserter(unknown));
   for (const std::vector<ServiceReport>& directors : services) {
     for (const auto& [director, service] : directors) {
       for (const nlohmann::json& entry : (*service)["servers"]) {
         if (!is_named(server, entry)) continue;
         const nlohmann::json state = entry.value("state", nlohmann::json());
         // A drain does not act on a fallback, which may be the same host.
-        const bool takes_clients = state == "fallback" ? count_in(entry, "weight") > 0
-                                                       : state != "drained" && state != "maintenance";
+        // A removed server keeps its weight until those that replace it have been checked.
+        const bool by_weight =
+            state == "fallback" || (state == "drained" && ServiceReport{director, service}.has_address());
+        const bool takes_clients =
+            by_weight ? count_in(entry, "weight") > 0 : state != "drained" && state != "maintenance";
         const bool applied = !takes_clients && (!evicted || entry.value("evicted", nlohmann::json()) == true);
         if (!applied && std::ranges::count(pending, director->node) == 0) pending.push_back(director->node);
         found = true;

@@ -1,4 +1,4 @@
-// How far a real server's drain has come, by the directors' reports. Pure.
+// How far a real server's drain or its return has come, by the directors' reports. Pure.
 #pragma once
 
 #include "admin/state/director_reports.h"
@@ -19,6 +19,14 @@ struct DrainProgress {
   bool idle() const {
     return unknown.empty() && pending.empty() && connections == 0 && persistent_clients == 0;
   }
+};
+
+struct ReturnProgress {
+  std::vector<std::string> obstacles =
+      {};  // Each names a node or a service in which the server gets no clients yet.
+  bool found = false;
+
+  void add(const DirectorReports& reports, const balancer::Endpoint& server);
 };
 
 }  // namespace systole::crm

@@ -57,5 +57,28 @@ TEST(DrainProgress, AnEvictionIsPendingUntilTheDirectorReportsIt) {
               testing::ElementsAre("n1"));
 }
 
+TEST(DrainProgress, ARemovedServerThatStillHasItsWeightIsNotIdle) {
+  DirectorReport report = director_report("n1", true, "drained", 0);
+  (*report.status)["services"][0]["servers"][0]["weight"] = 1;
+  EXPECT_THAT(progress_of({report}).pending, testing::ElementsAre("n1"));
+}
+
+TEST(ReturnProgress, TheActiveDirectorMustHaveTheServerUp) {
+  const auto obstacles = [](const DirectorReports& reports) {
+    ReturnProgress progress;
+    progress.add(reports, *balancer::parse_endpoint("10.0.0.1"));
+    EXPECT_TRUE(progress.found);
+    return progress.obstacles;
+  };
+  const DirectorReport standby = director_report("n1", false, "up", 0);
+  EXPECT_THAT(obstacles({director_report("n1", false, "down", 0), director_report("n2", true, "up", 0)}),
+              testing::IsEmpty());
+  for (const char* state : {"drained", "down", "unknown", "maintenance"})
+    EXPECT_THAT(obstacles({standby, director_report("n2", true, state, 0)}),
+                testing::ElementsAre(testing::HasSubstr("on n2")));
+  EXPECT_THAT(obstacles({standby, {"n2", fail(Errc::kTimeout, "no answer")}}),
+              testing::ElementsAre("n2: no answer"));
+}
+
 }  // namespace
 }  // namespace systole::crm

@@ -79,7 +79,7 @@ Result<Pattern> compile_pattern(const std::string& text, const std::vector<std::
   if (code != nullptr) return Pattern(code, pcre2_code_free);
   std::array<PCRE2_UCHAR, 256> message{};
   pcre2_get_error_message(error, message.data(), message.size());
-  return fail(Errc::kInvalidConfig,
+  return fail(Errc::kParse,
               "Invalid regular expression \"{}\": {} at offset {}; escape special characters with \\", text,
               reinterpret_cast<const char*>(message.data()), offset);
 }

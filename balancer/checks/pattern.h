@@ -15,7 +15,7 @@ namespace systole::balancer::checks {
 
 using Pattern = std::shared_ptr<pcre2_real_code_8>;
 
-// `options` are the words of keepalived's regex_options.
+// `options` are the words of keepalived's regex_options. kParse: the text is not a regular expression.
 Result<Pattern> compile_pattern(const std::string& text, const std::vector<std::string>& options = {});
 
 // One search in a text that arrives in pieces. Only the part that can still match is kept.

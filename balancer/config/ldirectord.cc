@@ -159,6 +159,10 @@ class SectionReader {
     read_check_type();
     for (const Directive& real : section_.repeated) at(real.place, [&] { read_real(real); });
     if (check_type_ != "off") read_fallback();
+    if (service_.servers.empty() && !service_.fallback)
+      loaded_.warnings.push_back(
+          fmt::format("{}: {} has no real server and no fallback, so it refuses every client; add real=",
+                      section_.head.place, to_string(service_.id)));
     service_.fallback_command = settings_.command("fallbackcommand");
     service_.panic_threshold = settings_.number("panicthreshold", 0, 0, 100);
     service_.readd_quiescent = settings_.boolean("readdquiescent", true);
@@ -361,6 +365,7 @@ class SectionReader {
                                                        : service_.id.endpoint.port;
     for (const Address& address : address_range(first, last.address)) {
       RealServer server{.destination = options.destination, .origin = real.place};
+      if (options.exchange.empty()) server.pattern_origin = place_of("receive");
       server.destination.endpoint = {address, last.port};
       fit_to_service(server.destination, service_.id);
       // Port 0 stays in the table, where it means the port that the client asked for.

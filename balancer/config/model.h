@@ -99,6 +99,7 @@ struct RealServer {
   Command notify_up;
   Command notify_down;
   std::string origin;  // "FILE:LINE", for messages.
+  std::string pattern_origin;  // Of what its check expects, if that is written elsewhere.
 
   bool operator==(const RealServer&) const = default;
 };
@@ -208,8 +209,6 @@ struct Config {
   std::map<std::string, std::string> sysctls;  // Asked for by the user: "net.ipv4.vs.sloppy_tcp" to "1".
   std::vector<Endpoint> drained;               // These get weight 0. Port 0 means every port.
   std::vector<Endpoint> evicted;               // Likewise, and their persistent clients go elsewhere.
-  // Persistent clients leave every server of weight 0 on this host. The director sets it while it has to.
-  bool expires_templates = false;
 
   std::string log;  // A file if it starts with "/", else a syslog facility. Empty: the program's default.
   bool supervised = false;

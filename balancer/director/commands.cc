@@ -1,6 +1,7 @@
 #include "balancer/director/commands.h"
 
 #include <fcntl.h>
+#include <net/if.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -179,6 +180,12 @@ int validate_configuration(const Instance& instance) {
   print_warnings(loaded->warnings);
   for (const auto& [difference, place] : loaded->differences)
     print_warnings({fmt::format("{}: {}", place, difference)});
+  const std::optional<ConnectionSync>& sync = loaded->config.sync;
+  if (!sync || if_nametoindex(sync->interface.c_str()) != 0) return 0;
+  const Error missing{Errc::kUnsupported,
+                      fmt::format("this host has no interface {} for connection sync", sync->interface)};
+  if (instance.is_resource) return report_error(instance, missing);
+  print_warnings({missing.message});  // The file may be meant for another host.
   return 0;
 }
 

@@ -98,7 +98,7 @@ class Daemon {
       }
       if (director_->needs_flush() && now >= next_flush) {
         director_->flush();
-        follow_templates();
+        follow_needs();
         next_flush = effects_.now() + kFlushSpacing;
       }
       if (now >= next_inspection) {
@@ -167,17 +167,17 @@ class Daemon {
     return director_->configure(config);
   }
 
-  Result<void> apply_to_host(Config config) {
-    config.expires_templates = expires_templates_;
-    return host_ ? host_->apply(config) : Result<void>();
+  Result<void> apply_to_host(const Config& config) {
+    return host_ ? host_->apply(config, needs_) : Result<void>();
   }
 
-  void follow_templates() {
-    const bool needed = director_->must_expire_templates();
-    if (std::exchange(expires_templates_, needed) == needed) return;
+  void follow_needs() {
+    const PresentNeeds before =
+        std::exchange(needs_, {director_->must_expire_templates(), director_->must_send_connections()});
+    if (needs_ == before) return;
     if (const auto applied = apply_to_host(loaded_.config); !applied) {
-      log_.error("Could not change what becomes of persistent clients: {}", applied.error().message);
-      expires_templates_ = !needed;
+      log_.error("Could not change the host's settings, will retry: {}", applied.error().message);
+      needs_ = before;
     }
   }
 
@@ -201,7 +201,7 @@ class Daemon {
     }
     loaded_ = std::move(loaded);
     handled_files_ = seen_files_ = fingerprint(loaded_.files);
-    follow_templates();
+    follow_needs();
   }
 
   void command_other(const std::string& configuration, const char* action) {
@@ -234,7 +234,7 @@ class Daemon {
     auto drained = with_drains(loaded_.config, instance_.parameters);
     if (!drained || *drained == loaded_.config || !switch_to(*drained)) return;
     loaded_.config = std::move(*drained);
-    follow_templates();
+    follow_needs();
   }
 
   Result<void> switch_to(const Config& config) {
@@ -268,7 +268,7 @@ class Daemon {
     addresses_.clear();
     read_addresses();
     director_->flush();
-    follow_templates();
+    follow_needs();
   }
 
   void handle_signal() {
@@ -317,7 +317,7 @@ class Daemon {
 
   void inspect() {
     director_->inspect();
-    follow_templates();
+    follow_needs();
     const auto repaired = host_ ? host_->repair() : Result<void>();
     const std::string error = repaired ? "" : repaired.error().message;
     if (std::exchange(host_error_, error) != error && !repaired)
@@ -340,7 +340,7 @@ class Daemon {
   Loaded loaded_;
   std::string seen_files_, handled_files_, host_error_;
   std::string refused_;  // Why the last reload was refused, if it was.
-  bool expires_templates_ = false;
+  PresentNeeds needs_;   // As the host has them.
   bool addresses_unread_ = false;
   bool to_standard_output_ = false;
   bool stopping_ = false;

@@ -5,6 +5,9 @@
 namespace systole::balancer {
 namespace {
 
+// The kernel holds sync messages back for about 2 s, and drops them when its daemon stops.
+constexpr Seconds kSyncFlushTime{5};
+
 std::string service_label(const VirtualService& service) {
   return service.name.empty() ? to_string(service.id)
                               : fmt::format("{} ({})", to_string(service.id), service.name);
@@ -147,6 +150,31 @@ bool Director::must_expire_templates() {
   return false;
 }
 
+// The sync daemons belong to the whole host, so the services of other directors count too.
+bool Director::only_serves() const {
+  bool serves = false;
+  for (const auto& [id, managed] : services_) {
+    const Role role = managed.pool.role();
+    if (role == Role::kActive || role == Role::kUnknown) return false;
+    serves |= role == Role::kServing;
+  }
+  const HostAddresses& addresses = circumstances_.addresses;
+  for (const ServiceId& id : foreign_) {
+    if (id.protocol == Protocol::kMark || addresses.held.contains(id.endpoint.address)) return false;
+    serves |= addresses.accepted.contains(id.endpoint.address);
+  }
+  return serves;
+}
+
+bool Director::must_send_connections() {
+  if (!only_serves()) {
+    only_serves_since_.reset();
+    return true;
+  }
+  if (!only_serves_since_) only_serves_since_ = effects_.now();
+  return effects_.now() - *only_serves_since_ < kSyncFlushTime;
+}
+
 void Director::flush() {
   bool refused = false;
   for (const ServiceId& id : std::exchange(dirty_, {})) {
@@ -255,6 +283,10 @@ void Director::repair() {
     auto entry = found->extract(id);
     managed.written = entry ? std::optional(std::move(entry.mapped())) : std::nullopt;
     if (const auto written = write(managed, true); !written) error = written.error().message;
+  }
+  if (found) {
+    foreign_.clear();
+    for (const auto& entry : *found) foreign_.push_back(entry.first);
   }
   if (!error.empty() && error != last_error_)
     log_.error("Could not update the IPVS table, will retry: {}", error);

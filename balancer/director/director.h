@@ -42,6 +42,9 @@ class Director {
   // Whether persistent clients would return to a server that must not have them. The kernel can only send the
   // clients of all servers of weight 0 elsewhere, so it is asked to do that no longer than necessary.
   bool must_expire_templates();
+  // False on a host that only serves. It sees the connections of the active director too, and what it told of
+  // them would arrive late, and make closed ones count as established there.
+  bool must_send_connections();
   // Sends the notifications of a shutdown.
   void announce_stop();
   struct Process {
@@ -73,6 +76,7 @@ class Director {
   void retire_servers(Managed& managed);
   void announce_drains(const Config& config);
   void repair();
+  bool only_serves() const;
   void announce_server(Pool& pool, const Pool::Change& change, unsigned phase);
   void announce_quorum(Managed& managed, unsigned phase);
   void alert_server(Pool& pool, std::size_t index, const char* event, unsigned phase);
@@ -87,6 +91,8 @@ class Director {
   std::map<ServiceId, Managed> services_;
   std::unordered_map<CheckId, Watched> checks_;
   std::set<ServiceId> dirty_;
+  std::vector<ServiceId> foreign_;  // The table's other services, as of the last inspection.
+  std::optional<Time> only_serves_since_;
   Circumstances circumstances_;
   bool configured_ = false;
   bool notify_at_start_ = false;

@@ -270,6 +270,25 @@ TEST_F(DirectorTest, AStandbyThatIsARealServerDeliversLocally) {
   EXPECT_EQ(weights_with({{own}, {shared}}), "1=2 2=5");  // Nothing says that this address gets the mark.
 }
 
+TEST_F(DirectorTest, AHostThatOnlyServesSendsNoConnections) {
+  const Address own = server(1).address, shared = server(100).address, other = server(101).address;
+  const auto sends_with = [&](HostAddresses addresses) {
+    director->set_addresses(std::move(addresses));
+    director->inspect();
+    EXPECT_TRUE(director->must_send_connections());  // What the kernel has queued is still sent.
+    clock += Seconds(5);
+    return director->must_send_connections();
+  };
+  start_healthy("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 2\n\treal=10.0.0.2 gate 5\n");
+  EXPECT_TRUE(sends_with({{own}, {}}));
+  EXPECT_FALSE(sends_with({{own}, {shared}}));
+  EXPECT_TRUE(sends_with({{own, shared}, {shared}}));
+  table.contents[{Protocol::kTcp, {other, 80}}] = {};  // Another director's.
+  EXPECT_TRUE(sends_with({{own, other}, {shared}}));
+  configure("# Only connection sync.\n");
+  EXPECT_FALSE(sends_with({{own}, {shared}}));
+}
+
 // As ldirectord 4.12 does.
 TEST_F(DirectorTest, AHealthyServerOfWeightZeroKeepsTheFallbackOff) {
   start_healthy("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 0\n\tfallback=10.0.0.9\n");

@@ -40,8 +40,11 @@ std::vector<std::string> impossible_checks(const Config& config) {
   for (const VirtualService& service : config.services) {
     for (const RealServer& server : service.servers) {
       for (const Check& check : server.checks) {
-        if (const auto valid = validate_check(check); !valid)
-          problems.push_back(server.origin + ": " + valid.error().message);
+        const auto valid = validate_check(check);
+        if (valid) continue;
+        const bool in_pattern = valid.error().code == Errc::kParse && !server.pattern_origin.empty();
+        problems.push_back((in_pattern ? server.pattern_origin : server.origin) + ": " +
+                           valid.error().message);
       }
     }
   }

@@ -4,8 +4,6 @@
 #include <cstdlib>
 #include <sstream>
 
-#include "balancer/ipvs/needs.h"
-
 namespace systole::balancer {
 namespace {
 
@@ -71,17 +69,18 @@ std::string service_key(const ServiceId& id) {
                      id.endpoint.port, id.mark);
 }
 
-std::vector<Setting> DirectorSettings::needed(const std::string& owner, const Config& config) {
+std::vector<Setting> DirectorSettings::needed(const std::string& owner, const Config& config,
+                                              PresentNeeds present) {
   std::vector<Setting> settings;
-  for (const auto& [name, value] : needed_sysctls(config, machine_.list_sysctls("net/ipv4/conf")))
+  for (const auto& [name, value] : needed_sysctls(config, present, machine_.list_sysctls("net/ipv4/conf")))
     settings.push_back({"sysctl " + name, squeeze_blanks(value)});
   Timeouts timeouts = config.timeouts;
   for (const std::string name : {"tcp", "tcpfin", "udp"})
     if (const std::uint32_t seconds = timeout_named(timeouts, name); seconds != 0)
       settings.push_back({"timeout " + name, std::to_string(seconds)});
-  // Both daemons run everywhere, so nothing has to change when a director becomes the active one.
-  for (const char* key : {"sync-daemon backup", "sync-daemon master"})
-    if (config.sync) settings.push_back({key, sync_text(*config.sync)});
+  if (config.sync) settings.push_back({"sync-daemon backup", sync_text(*config.sync)});
+  if (config.sync && present.sends_connections)
+    settings.push_back({"sync-daemon master", sync_text(*config.sync)});
   if (const std::string chains = needed_chains(config); !chains.empty())
     settings.push_back({"nftables-table systole-lvs-" + safe_name(owner), chains});
   for (const VirtualService& service : config.services) settings.push_back({service_key(service.id), kOwned});

@@ -4,6 +4,7 @@
 
 #include "balancer/ipvs/ledger.h"
 #include "balancer/ipvs/machine.h"
+#include "balancer/ipvs/needs.h"
 #include "balancer/ipvs/table.h"
 
 namespace systole::balancer {
@@ -15,7 +16,7 @@ class DirectorSettings : public Settings {
   DirectorSettings(Table& table, Machine& machine) : table_(table), machine_(machine) {}
 
   // In the order in which they are set.
-  std::vector<Setting> needed(const std::string& owner, const Config& config);
+  std::vector<Setting> needed(const std::string& owner, const Config& config, PresentNeeds present);
 
   Result<std::string> read(const std::string& key) override;
   Result<void> write(const Setting& setting) override;

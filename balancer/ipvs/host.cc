@@ -15,7 +15,7 @@ class Host::Implementation {
         directory_(std::move(directory)),
         settings_(table, machine) {}
 
-  Result<void> apply(const Config& config) {
+  Result<void> apply(const Config& config, PresentNeeds present) {
     auto ledger = Ledger::open(directory_);
     if (!ledger) return fail(ledger.error());
     for (const VirtualService& service : config.services)
@@ -24,7 +24,7 @@ class Host::Implementation {
       running_ = open_lock(owner_, O_CREAT);
       ::flock(running_.get(), LOCK_SH | LOCK_NB);
     }
-    return ledger->claim(owner_, settings_.needed(owner_, config), settings_, log_);
+    return ledger->claim(owner_, settings_.needed(owner_, config, present), settings_, log_);
   }
 
   Result<void> repair() {
@@ -91,7 +91,9 @@ Host::Host(std::string owner, Table& table, Logger log, Machine& machine, std::s
 
 Host::~Host() = default;
 
-Result<void> Host::apply(const Config& config) { return implementation_->apply(config); }
+Result<void> Host::apply(const Config& config, PresentNeeds present) {
+  return implementation_->apply(config, present);
+}
 Result<void> Host::repair() { return implementation_->repair(); }
 Result<void> Host::undo() { return implementation_->undo(); }
 

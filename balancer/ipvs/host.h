@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "balancer/ipvs/needs.h"
 #include "balancer/ipvs/table.h"
 #include "base/log.h"
 
@@ -26,7 +27,7 @@ class Host {
   // that the owner had and `config` lacks. After an error the previous configuration's settings hold.
   // kConflict: a service belongs to another running director. kUnsupported: nftables, an interface or a
   // sysctl is missing.
-  Result<void> apply(const Config& config);
+  Result<void> apply(const Config& config, PresentNeeds present = {});
   // Restores what somebody changed since apply(), and logs it. Runs nft if the configuration has rules.
   Result<void> repair();
   // Removes the owner's services and restores the settings. Succeeds if there is nothing to undo.

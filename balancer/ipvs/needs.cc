@@ -90,7 +90,7 @@ std::string nft_chain(const char* name, const char* hook, const std::string& rul
 
 }  // namespace
 
-std::map<std::string, std::string> needed_sysctls(const Config& config,
+std::map<std::string, std::string> needed_sysctls(const Config& config, PresentNeeds present,
                                                   const std::vector<std::string>& interfaces) {
   std::map<std::string, std::string> sysctls;
   bool ipv4_nat = false;
@@ -102,7 +102,7 @@ std::map<std::string, std::string> needed_sysctls(const Config& config,
     if (full_nat) sysctls["net/ipv4/vs/conntrack"] = "1";
     ipv4_nat = ipv4_nat || (nat && service.id.family() == Family::kIpv4);
   }
-  if (config.expires_templates) sysctls["net/ipv4/vs/expire_quiescent_template"] = "1";
+  if (present.expires_templates) sysctls["net/ipv4/vs/expire_quiescent_template"] = "1";
   // A redirect would make a real server answer a client on its own network directly, untranslated.
   for (const std::string& interface : interfaces)
     if (ipv4_nat && interface != "default" && interface != "lo")

@@ -9,8 +9,16 @@
 
 namespace systole::balancer {
 
+// The needs that change while a configuration runs.
+struct PresentNeeds {
+  bool expires_templates = false;  // Persistent clients leave every server of weight 0 on this host.
+  bool sends_connections = true;   // With connection sync, the master daemon runs.
+
+  bool operator==(const PresentNeeds&) const = default;
+};
+
 // By path below /proc/sys. `interfaces` are the entries of net/ipv4/conf.
-std::map<std::string, std::string> needed_sysctls(const Config& config,
+std::map<std::string, std::string> needed_sysctls(const Config& config, PresentNeeds present,
                                                   const std::vector<std::string>& interfaces);
 
 // The chains of an nftables table of the family inet. Empty if the configuration needs no rule.

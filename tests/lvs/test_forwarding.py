@@ -224,6 +224,7 @@ def host_settings(suite, lab):
         with suite.step("a reload with a bad parameter or a missing interface keeps the table and the sync daemons"):
             director.lvs("reload-agent", code=190, **NAT | {"scheduler": "best"})
             expect("best" in director.lvs("monitor", code=190), "monitor does not name the mistake")
+            expect("eth9" in director.lvs("validate-all", code=5, **NAT, sync_interface="eth9"), "the interface is not named")
             expect("eth9" in director.lvs("reload-agent", code=190, **NAT, sync_interface="eth9"), "the interface is not named")
             equal((director.table(), director.output("ipvsadm -L --daemon | grep -c eth1")), (table, "2"))
         with suite.step("a service, sysctl and sync daemon that somebody changed are repaired"):

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """Daily operations on two clustered directors, under clients that ask without pause: no request may fail."""
+import concurrent.futures
+import contextlib
 import json
 import sys
 
@@ -60,7 +62,8 @@ def maintain_each(pair, load, servers):
         pair.lab.servers[name].crash()
         eventually(lambda: address in active.weights(), False)
         pair.lab.servers[name].start()
-        pair.crm(node, f"lvs undrain {address}")
+        pair.crm(node, f"lvs undrain --wait {address}")
+        equal(active.weights()[address], 1)
         reached(load, name)
 
 
@@ -93,6 +96,26 @@ def changed_servers(suite, lab):
                 eventually(active.weights, dict.fromkeys(servers, 1))
             reached(load, "real1")
         expect_no_failure(load)
+    with suite.step("drain --wait also waits for a server that was removed"):
+        connections = {connection.say().server: connection for connection in (pair.client.connect() for _ in range(2))}
+        pair.change(real_servers=two)
+        said = pair.refusal(active, f"lvs drain --wait --timeout=2 {one} directors")
+        expect("was removed from web" in said and "it has 1 connection" in said, said)
+        with concurrent.futures.ThreadPoolExecutor(1) as thread:
+            waiting = thread.submit(pair.crm, active, f"lvs drain --wait {one} >/run/drain.log 2>&1")
+            eventually(lambda: "Waiting" in active.output("cat /run/drain.log || true"), True)
+            for connection in connections.values():
+                connection.close()
+            waiting.result()
+        pair.change(real_servers=f"{one} {two}")
+    with suite.step("undrain --wait says why a server is not back"):
+        pair.crm(active, f"lvs drain --wait {one}")
+        lab.servers["real1"].crash()
+        eventually(lambda: one in active.weights(), False)
+        said = pair.refusal(active, f"lvs undrain --wait --timeout=20 {one}")
+        expect("is not back in service after 20 s" in said and "it is down" in said, said)
+        lab.servers["real1"].start()
+        pair.crm(active, f"lvs undrain --wait {one}")
     with suite.step("a mistake that is forced past crm leaves both directors running, is reported, and lets a drain pass"):
         with pair.load() as load:
             pair.crm(active, "-F -w resource param web set scheduler best")
@@ -181,6 +204,14 @@ def directors_that_serve(suite, lab):
         active, standby = pair.active_and_standby()
         eventually(active.weights, {"10.77.0.11": 1, "10.77.0.12": 1})
         equal(pair.client.ask(16), {"dir1": 8, "dir2": 8})
+    with suite.step("connections that end slowly leave nothing that counts as established"):
+        def linger(_):
+            with contextlib.closing(pair.client.connect()) as connection:
+                connection.say("linger")
+        eventually(lambda: "master" in standby.output("ipvsadm -L --daemon"), False)
+        with concurrent.futures.ThreadPoolExecutor(2) as threads:
+            list(threads.map(linger, range(600)))
+        eventually(lambda: [knows_connection(node) for node in pair.nodes], [False, False])
     with suite.step("each is drained and returned, also with persistence"):
         for persistence in ("0", "1h"):
             pair.change(persistence=persistence)
@@ -188,7 +219,7 @@ def directors_that_serve(suite, lab):
                 for name, address in (("dir1", "10.77.0.11"), ("dir2", "10.77.0.12"))[:2 if persistence == "0" else 1]:
                     reached(load, name)
                     pair.crm(standby, f"lvs drain --now --wait {address}")
-                    pair.crm(standby, f"-w lvs undrain {address}")
+                    pair.crm(standby, f"lvs undrain --wait {address}")
             expect_no_failure(load)
         pair.change(persistence="0")
     with suite.step("the address moves, and both answer as before"):

@@ -78,6 +78,8 @@ class Server:
                     connection.sendall(f"HTTP/1.0 200 OK\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
                     return
                 connection.sendall(self.reply(peer[0], line))
+                if line == b"linger\n":  # The connection ends as slowly as one of a distant client.
+                    end.callback(time.sleep, 0.1)
 
 
 Answer = collections.namedtuple("Answer", "server peer text")

@@ -54,6 +54,11 @@ def dry_run(suite):
             file.write_text(good + "\tservice=oracle\n")
             text = ldirectord(2, "--dry-run", "start")
             expect(f"{file}:5: " in text and "oracle" in text.lower(), text)
+        with suite.step("validate names the line of a wrong expression, and a service without servers"):
+            file.write_text(good.replace("GOOD", "(GOOD"))
+            expect(f"{file}:7: Invalid regular expression" in ldirectord(2, "validate"), "another line is named")
+            file.write_text(good + "virtual=192.0.2.1:443\n")
+            expect(f"{file}:8: tcp 192.0.2.1:443 has no real server" in ldirectord(0, "validate"), "there is no warning")
             file.write_text(good)
         try:
             if os.geteuid() == 0 and not os.path.exists("/proc/net/ip_vs") and not os.path.exists("/proc/modules"):

@@ -5,13 +5,13 @@
 namespace systole::crm {
 namespace {
 
-bool run_lvs_drain(Shell& shell, const Invocation& call) {
+bool set_drained(Shell& shell, const Invocation& call, bool on) {
   constexpr std::string_view kTimeout = "--timeout=";
-  Drain drain;
+  Drain drain{.on = on};
   bool waits = false;
   std::optional<Milliseconds> timeout;
   for (const std::string& word : call.args) {
-    if (word == "--now" || word == "--wait") {
+    if ((word == "--now" && on) || word == "--wait") {
       (word == "--now" ? drain.now : waits) = true;
     } else if (word.starts_with(kTimeout)) {
       timeout = cib::parse_duration(word.substr(kTimeout.size()));
@@ -27,14 +27,13 @@ bool run_lvs_drain(Shell& shell, const Invocation& call) {
   if (timeout && !waits) return shell.error("--timeout limits --wait; add --wait, or leave it out");
   if (waits && !shell.live())
     return shell.error("--wait needs the running cluster, not a file or a shadow configuration");
-  return shell.perform(drain) && (waits ? wait_until_drained(shell, drain, timeout) : shell.settle());
+  if (!shell.perform(drain)) return false;
+  if (!waits) return shell.settle();
+  return on ? wait_until_drained(shell, drain, timeout) : wait_until_serving(shell, drain, timeout);
 }
 
-bool run_lvs_undrain(Shell& shell, const Invocation& call) {
-  if (call.args.empty()) return shell.usage(call);
-  return shell.perform(Drain{call.args[0], Words(call.args.begin() + 1, call.args.end()), false}) &&
-         shell.settle();
-}
+bool run_lvs_drain(Shell& shell, const Invocation& call) { return set_drained(shell, call, true); }
+bool run_lvs_undrain(Shell& shell, const Invocation& call) { return set_drained(shell, call, false); }
 
 bool run_lvs_reload(Shell& shell, const Invocation& call) {
   return shell.perform(ReloadDirectors{call.args}) && confirm_reload(shell, call.args);
@@ -59,9 +58,10 @@ constexpr Command kLvsCommands[] = {
      .run = run_lvs_drain,
      .args = {Arg::kNone, Arg::kResource}},
     {.name = "undrain",
-     .usage = "<address>[:<port>] [<resource> ...]",
+     .usage = "[--wait [--timeout=<time>]] <address>[:<port>] [<resource> ...]",
      .brief = "give a drained server its weight back",
-     .help = "The server gets connections again if its checks pass.",
+     .help = "The server gets connections again if its checks pass.\n"
+             "  --wait   return when it does, or fail after --timeout",
      .run = run_lvs_undrain,
      .args = {Arg::kNone, Arg::kResource}},
     {.name = "reload",

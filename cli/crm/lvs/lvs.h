@@ -8,8 +8,9 @@ namespace systole::crm {
 const Level& lvs_level();
 
 bool run_lvs_status(Shell& shell, const Invocation& call);
-// Shows the progress. Without a timeout, it waits for as long as it takes.
+// These show the progress. Without a timeout, they wait for as long as it takes.
 bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout);
+bool wait_until_serving(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout);
 // Waits for the cluster, and says what became of the reload on each node.
 bool confirm_reload(Shell& shell, const Words& ids);
 

@@ -1,4 +1,6 @@
-// What `crm lvs` waits for: that a drained server is idle, and that the directors have read their file.
+// What `crm lvs` waits for: that a server is idle or serves again, and that the directors have read their
+// file.
+#include <functional>
 #include <thread>
 
 #include "admin/state/directors.h"
@@ -12,21 +14,40 @@ namespace {
 constexpr Seconds kDrainPoll{1};
 constexpr Seconds kProgressInterval{10};
 
-Result<DrainProgress> drain_progress(Shell& shell, const Drain& drain, const balancer::Endpoint& server) {
+// A server that was removed disappears when it is idle. `leaving` collects the resources that have had it so.
+Result<DrainProgress> drain_progress(Shell& shell, const Drain& drain, std::set<std::string>& leaving) {
+  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
   const auto survey = survey_directors(shell, drain.directors);
   if (!survey) return fail(survey.error());
   DrainProgress progress;
   bool drained = false;
   for (const DirectorResource& director : survey->directors) {
-    if (!director.drains(server)) continue;
+    const bool drains = director.drains(server);
+    if (!drains && survey->is_leaving(director, server)) leaving.insert(director.id);
+    if (!drains && (!leaving.contains(director.id) || director.may_have(server))) continue;
     drained = true;
-    progress.add(survey->reports.at(director.id), server, director.evicts(server));
+    progress.add(survey->reports.at(director.id), server, !drains || director.evicts(server));
   }
   if (!drained) return fail(Errc::kConflict, "{} is no longer drained", drain.server);
-  if (progress.answered && !progress.found && progress.unknown.empty())
+  if (progress.answered && !progress.found && progress.unknown.empty() && leaving.empty())
     return fail(Errc::kNotFound,
                 "No running director has the real server {0}; `crm lvs undrain {0}` takes the drain back",
                 drain.server);
+  return progress;
+}
+
+Result<ReturnProgress> return_progress(Shell& shell, const Drain& drain) {
+  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
+  const auto survey = survey_directors(shell, drain.directors);
+  if (!survey) return fail(survey.error());
+  ReturnProgress progress;
+  for (const DirectorResource& director : survey->directors) {
+    if (!director.may_have(server)) continue;
+    if (director.drains(server)) return fail(Errc::kConflict, "{} was drained again", drain.server);
+    progress.add(survey->reports.at(director.id), server);
+  }
+  if (!progress.found && progress.obstacles.empty())
+    return fail(Errc::kNotFound, "No running director has the real server {}", drain.server);
   return progress;
 }
 
@@ -40,31 +61,60 @@ std::string progress_text(const DrainProgress& progress) {
                      progress.persistent_clients == 1 ? "" : "s");
 }
 
-}  // namespace
-
-bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
-  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
+// Asks `obstacle` until it has had none twice in a row: a connection that is opening or closing is not
+// counted. Returns the last obstacle if the time runs out.
+Result<std::string> wait_for_server(Shell& shell, const std::string& server,
+                                    std::optional<Milliseconds> timeout,
+                                    const std::function<Result<std::string>()>& obstacle) {
   const Time began = std::chrono::steady_clock::now();
   Time next_line = began + 2 * kDrainPoll;
-  // A connection that is opening or closing is not counted, so the server must be idle twice in a row.
-  for (bool was_idle = false;; std::this_thread::sleep_for(kDrainPoll)) {
-    const auto progress = drain_progress(shell, drain, server);
-    if (!progress) return shell.error(progress.error());
-    if (std::exchange(was_idle, progress->idle()) && was_idle) break;
-    if (was_idle) continue;
+  for (bool was_clear = false;; std::this_thread::sleep_for(kDrainPoll)) {
+    auto found = obstacle();
+    if (!found || (std::exchange(was_clear, found->empty()) && was_clear)) return found;
+    if (was_clear) continue;
     const Time now = std::chrono::steady_clock::now();
-    if (timeout && now - began >= *timeout) {
-      return shell.error(
-          fmt::format("{} is not idle after {} s, and stays drained: {}{}", drain.server,
-                      *timeout / Seconds(1), progress_text(*progress),
-                      progress->persistent_clients > 0 ? "; --now sends persistent clients elsewhere" : ""));
-    }
+    if (timeout && now - began >= *timeout) return found;
     if (now < next_line) continue;
-    shell.info(fmt::format("Waiting for {}: {}", drain.server, progress_text(*progress)));
+    shell.info(fmt::format("Waiting for {}: {}", server, *found));
     shell.context().console->flush();
     next_line = now + kProgressInterval;
   }
+}
+
+}  // namespace
+
+bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
+  std::set<std::string> leaving;
+  bool has_persistent_clients = false;
+  const auto left = wait_for_server(shell, drain.server, timeout, [&] {
+    return drain_progress(shell, drain, leaving).map([&](const DrainProgress& progress) {
+      has_persistent_clients = progress.persistent_clients > 0;
+      return progress.idle() ? "" : progress_text(progress);
+    });
+  });
+  if (!left) return shell.error(left.error());
+  if (!left->empty()) {
+    return shell.error(
+        fmt::format("{} is not idle after {} s, and stays drained: {}{}", drain.server,
+                    timeout.value_or(Seconds(0)) / Seconds(1), *left,
+                    has_persistent_clients ? "; --now sends persistent clients elsewhere" : ""));
+  }
   shell.info(drain.server + " is idle");
+  return true;
+}
+
+bool wait_until_serving(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
+  const auto left = wait_for_server(shell, drain.server, timeout, [&] {
+    return return_progress(shell, drain).map([](const ReturnProgress& progress) {
+      return cli::printable(fmt::format("{}", fmt::join(progress.obstacles, "; ")));
+    });
+  });
+  if (!left) return shell.error(left.error());
+  if (!left->empty()) {
+    return shell.error(fmt::format("{} is not back in service after {} s: {}", drain.server,
+                                   timeout.value_or(Seconds(0)) / Seconds(1), *left));
+  }
+  shell.info(drain.server + " is back in service");
   return true;
 }
 
