@@ -3,6 +3,7 @@
 #include "admin/edit/attribute_sets.h"
 #include "admin/operations/operations.h"
 #include "admin/state/directors.h"
+#include "admin/state/drain_progress.h"
 #include "base/text.h"
 
 namespace systole::crm {
@@ -59,9 +60,17 @@ void refuse_older_directors(Workspace& workspace, const std::string& id, Change&
   }
 }
 
-// Each returns a line for the user, or nothing if the resource has no such server.
+// A director keeps a server that is no longer configured until it has reloaded, and the connections have
+// ended.
+bool has_server(Workspace& workspace, const DirectorResource& director, const Endpoint& server) {
+  if (director.may_have(server)) return true;
+  if (!workspace.live()) return false;
+  const auto survey = survey_directors(workspace, {director.id});
+  return survey && reports_server(survey->reports.at(director.id), server);
+}
+
+// Each returns a line for the user, or nothing if it has nothing to do with the resource.
 Result<std::string> drain_in(DirectorResource& director, const Endpoint& server, bool now, Change& change) {
-  if (!director.may_have(server)) return "";
   const auto config = director.config();
   const std::string name = pattern_text(server);
   if (now ? director.evicts(server) : director.drains(server))
@@ -87,21 +96,6 @@ Result<std::string> undrain_in(DirectorResource& director, const Endpoint& serve
   return removed == 0 ? "" : fmt::format("{} is no longer drained in {}", pattern_text(server), director.id);
 }
 
-// A server that was removed is drained already, and nothing has to be stored.
-bool tell_of_leaving(Workspace& workspace, const Words& ids, const Endpoint& server, Change& change) {
-  if (!workspace.live()) return false;
-  const auto survey = survey_directors(workspace, ids);
-  if (!survey) return false;
-  bool leaving = false;
-  for (const DirectorResource& director : survey->directors) {
-    if (!survey->is_leaving(director, server)) continue;
-    change.tell(fmt::format("{} was removed from {}, and leaves when its connections have ended",
-                            pattern_text(server), director.id));
-    leaving = true;
-  }
-  return leaving;
-}
-
 }  // namespace
 
 Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
@@ -114,6 +108,7 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
   if (!directors) return fail(directors.error());
   bool found = false;
   for (DirectorResource& director : *directors) {
+    if (request.on && !has_server(workspace, director, *server)) continue;
     const auto line =
         request.on ? drain_in(director, *server, request.now, change) : undrain_in(director, *server);
     if (!line) return fail(line.error());
@@ -123,11 +118,11 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
     change.tell(*line);
     found = true;
   }
-  if (!found && request.on && !tell_of_leaving(workspace, request.directors, *server, change))
+  if (!found && request.on)
     return fail(Errc::kNotFound,
                 "No load balancer resource has the real server {}; `crm lvs status` lists them",
                 request.server);
-  if (!found && !request.on) change.tell(request.server + " is not drained");
+  if (!found) change.tell(request.server + " is not drained");
   return {};
 }
 

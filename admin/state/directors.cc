@@ -3,7 +3,6 @@
 #include <filesystem>
 #include "admin/edit/attribute_sets.h"
 #include "admin/language/xml.h"
-#include "admin/state/drain_progress.h"
 #include "admin/state/running.h"
 #include "balancer/config/load.h"
 #include "balancer/config/parameter_table.h"
@@ -165,12 +164,6 @@ Result<DirectorSurvey> survey_directors(Workspace& workspace, const Words& ids) 
                                            cluster, Seconds(10));
   survey.document = std::move(document);
   return survey;
-}
-
-bool DirectorSurvey::is_leaving(const DirectorResource& director, const balancer::Endpoint& server) const {
-  ReturnProgress progress;
-  progress.add(reports.at(director.id), server);
-  return progress.found && !director.may_have(server);
 }
 
 LvsJson DirectorSurvey::status(const DirectorResource& director, const balancer::System& system) const {

@@ -38,8 +38,6 @@ struct DirectorSurvey {
   std::map<std::string, DirectorReports> reports;
   std::unique_ptr<cib::Document> document;  // Holds the directors' primitives, unless the caller does.
 
-  // Whether the director still has the server after it was removed from the configuration.
-  bool is_leaving(const DirectorResource& director, const balancer::Endpoint& server) const;
   // As `crm lvs status` prints it in JSON. `system` reads the configuration of a director that has not
   // reported.
   nlohmann::json status(const DirectorResource& director,

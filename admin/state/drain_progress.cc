@@ -29,32 +29,51 @@ std::vector<std::string> silent_directors(const DirectorReports& reports) {
   return silent;
 }
 
-// Empty if the server gets clients.
-std::string obstacle_of(const nlohmann::json& server) {
-  const nlohmann::json state = server.value("state", nlohmann::json());
-  if (state == "up")
-    return count_in(server, "weight") > 0 || count_in(server, "configured_weight") == 0 ? "" : "has weight 0";
+bool is_real_server(const balancer::Endpoint& pattern, const nlohmann::json& server) {
+  return is_named(pattern, server) && server.value("state", nlohmann::json()) != "fallback";
+}
+
+// Empty if there is none.
+std::string obstacle_of(const nlohmann::json& server, bool checked_again) {
+  const auto field = [&](const char* name) { return server.value(name, nlohmann::json()); };
+  const nlohmann::json state = field("state"), reason = field("reason");
   if (state == "drained") return "is still drained";
   if (state == "unknown") return "has not been checked yet";
-  const nlohmann::json reason = server.value("reason", nlohmann::json());
-  return fmt::format("is down ({})", reason.is_string() ? reason.get<std::string>() : "no reason is known");
+  if (state != "up" || field("healthy") == false)
+    return fmt::format("is down ({})", reason.is_string() ? reason.get<std::string>() : "no reason is known");
+  if (!field("checked").is_null() && !checked_again) return "awaits its next check";
+  return count_in(server, "weight") == 0 && count_in(server, "configured_weight") > 0 ? "has weight 0" : "";
 }
 
 }  // namespace
 
-void ReturnProgress::add(const DirectorReports& reports, const balancer::Endpoint& server) {
-  std::ranges::copy(silent_directors(reports), std::back_inserter(obstacles));
+bool reports_server(const DirectorReports& reports, const balancer::Endpoint& server) {
+  for (const std::vector<ServiceReport>& directors : working_directors(reports)) {
+    for (const ServiceReport& report : directors) {
+      if (std::ranges::any_of((*report.service)["servers"],
+                              [&](const nlohmann::json& entry) { return is_real_server(server, entry); }))
+        return true;
+    }
+  }
+  return false;
+}
+
+std::vector<std::string> ReturnWatch::obstacles(const DirectorReports& reports) {
+  std::vector<std::string> found = silent_directors(reports);
   for (const std::vector<ServiceReport>& directors : working_directors(reports)) {
     for (const auto& [director, service] : directors) {
       for (const nlohmann::json& entry : (*service)["servers"]) {
-        if (!is_named(server, entry) || entry.value("state", nlohmann::json()) == "fallback") continue;
-        found = true;
-        if (const std::string obstacle = obstacle_of(entry); !obstacle.empty())
-          obstacles.push_back(fmt::format("in {} on {} it {}", service->value("service", std::string()),
-                                          director->node, obstacle));
+        if (!is_real_server(server_, entry)) continue;
+        const std::string place =
+            fmt::format("in {} on {}", service->value("service", std::string()), director->node);
+        const nlohmann::json checked = entry.value("checked", nlohmann::json());
+        const auto first = first_checks_.try_emplace(place + " " + entry["port"].dump(), checked).first;
+        if (const std::string obstacle = obstacle_of(entry, first->second != checked); !obstacle.empty())
+          found.push_back(fmt::format("{} it {}", place, obstacle));
       }
     }
   }
+  return found;
 }
 
 void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint& server, bool evicted) {
@@ -69,7 +88,8 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
         // A drain does not act on a fallback, which may be the same host.
         // A removed server keeps its weight until those that replace it have been checked.
         const bool by_weight =
-            state == "fallback" || (state == "drained" && ServiceReport{director, service}.has_address());
+            state == "fallback" ||
+            (state == "drained" && service->value("has_address", nlohmann::json()) != false);
         const bool takes_clients =
             by_weight ? count_in(entry, "weight") > 0 : state != "drained" && state != "maintenance";
         const bool applied = !takes_clients && (!evicted || entry.value("evicted", nlohmann::json()) == true);

@@ -21,12 +21,20 @@ struct DrainProgress {
   }
 };
 
-struct ReturnProgress {
-  std::vector<std::string> obstacles =
-      {};  // Each names a node or a service in which the server gets no clients yet.
-  bool found = false;
+// Whether a director has the server, other than as a fallback.
+bool reports_server(const DirectorReports& reports, const balancer::Endpoint& server);
 
-  void add(const DirectorReports& reports, const balancer::Endpoint& server);
+// A verdict may be older than the server's restart, so only a check that ended after the first look counts.
+class ReturnWatch {
+ public:
+  explicit ReturnWatch(const balancer::Endpoint& server) : server_(server) {}
+
+  // Each names a node or a service in which the server is not back yet.
+  std::vector<std::string> obstacles(const DirectorReports& reports);
+
+ private:
+  balancer::Endpoint server_;
+  std::map<std::string, nlohmann::json> first_checks_;  // By node, service and port.
 };
 
 }  // namespace systole::crm

@@ -63,12 +63,9 @@ TEST(DrainProgress, ARemovedServerThatStillHasItsWeightIsNotIdle) {
   EXPECT_THAT(progress_of({report}).pending, testing::ElementsAre("n1"));
 }
 
-TEST(ReturnProgress, TheActiveDirectorMustHaveTheServerUp) {
+TEST(ReturnWatch, TheActiveDirectorMustHaveTheServerUp) {
   const auto obstacles = [](const DirectorReports& reports) {
-    ReturnProgress progress;
-    progress.add(reports, *balancer::parse_endpoint("10.0.0.1"));
-    EXPECT_TRUE(progress.found);
-    return progress.obstacles;
+    return ReturnWatch(*balancer::parse_endpoint("10.0.0.1")).obstacles(reports);
   };
   const DirectorReport standby = director_report("n1", false, "up", 0);
   EXPECT_THAT(obstacles({director_report("n1", false, "down", 0), director_report("n2", true, "up", 0)}),
@@ -78,6 +75,19 @@ TEST(ReturnProgress, TheActiveDirectorMustHaveTheServerUp) {
                 testing::ElementsAre(testing::HasSubstr("on n2")));
   EXPECT_THAT(obstacles({standby, {"n2", fail(Errc::kTimeout, "no answer")}}),
               testing::ElementsAre("n2: no answer"));
+}
+
+TEST(ReturnWatch, OnlyANewCheckThatPassesCounts) {
+  ReturnWatch watch(*balancer::parse_endpoint("10.0.0.1"));
+  const auto is_back = [&](int checked, bool healthy) {
+    DirectorReport report = director_report("n1", true, "up", 0);
+    (*report.status)["services"][0]["servers"][0].update({{"checked", checked}, {"healthy", healthy}});
+    return watch.obstacles({report}).empty();
+  };
+  EXPECT_FALSE(is_back(100, true));
+  EXPECT_FALSE(is_back(100, true));
+  EXPECT_FALSE(is_back(105, false));
+  EXPECT_TRUE(is_back(110, true));
 }
 
 }  // namespace

@@ -339,8 +339,8 @@ class Daemon {
   Fd signals_, status_, control_;
   Loaded loaded_;
   std::string seen_files_, handled_files_, host_error_;
-  std::string refused_;  // Why the last reload was refused, if it was.
-  PresentNeeds needs_;   // As the host has them.
+  std::string refused_;                             // Why the last reload was refused, if it was.
+  PresentNeeds needs_{.sends_connections = false};  // As the host has them.
   bool addresses_unread_ = false;
   bool to_standard_output_ = false;
   bool stopping_ = false;

@@ -39,6 +39,7 @@ Result<void> Director::configure(const Config& config) {
                                      previous != nullptr ? previous->announced_quorum : std::nullopt});
   }
   services_ = std::move(next);
+  note_foreign_services(*found);
   announce_drains(config);
   circumstances_.drained = config.drained;
   circumstances_.evicted = config.evicted;
@@ -167,12 +168,18 @@ bool Director::only_serves() const {
 }
 
 bool Director::must_send_connections() {
-  if (!only_serves()) {
-    only_serves_since_.reset();
-    return true;
+  if (!only_serves())
+    sends_until_ = Time::max();
+  else
+    sends_until_ = std::min(sends_until_, effects_.now() + kSyncFlushTime);
+  return effects_.now() < sends_until_;
+}
+
+void Director::note_foreign_services(const TableContents& table) {
+  foreign_.clear();
+  for (const auto& [id, service] : table) {
+    if (!services_.contains(id)) foreign_.push_back(id);
   }
-  if (!only_serves_since_) only_serves_since_ = effects_.now();
-  return effects_.now() - *only_serves_since_ < kSyncFlushTime;
 }
 
 void Director::flush() {
@@ -284,10 +291,7 @@ void Director::repair() {
     managed.written = entry ? std::optional(std::move(entry.mapped())) : std::nullopt;
     if (const auto written = write(managed, true); !written) error = written.error().message;
   }
-  if (found) {
-    foreign_.clear();
-    for (const auto& entry : *found) foreign_.push_back(entry.first);
-  }
+  if (found) note_foreign_services(*found);
   if (!error.empty() && error != last_error_)
     log_.error("Could not update the IPVS table, will retry: {}", error);
   last_error_ = error;

@@ -76,6 +76,7 @@ class Director {
   void retire_servers(Managed& managed);
   void announce_drains(const Config& config);
   void repair();
+  void note_foreign_services(const TableContents& table);
   bool only_serves() const;
   void announce_server(Pool& pool, const Pool::Change& change, unsigned phase);
   void announce_quorum(Managed& managed, unsigned phase);
@@ -92,7 +93,7 @@ class Director {
   std::unordered_map<CheckId, Watched> checks_;
   std::set<ServiceId> dirty_;
   std::vector<ServiceId> foreign_;  // The table's other services, as of the last inspection.
-  std::optional<Time> only_serves_since_;
+  Time sends_until_ = Time::min();
   Circumstances circumstances_;
   bool configured_ = false;
   bool notify_at_start_ = false;

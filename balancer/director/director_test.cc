@@ -280,6 +280,9 @@ TEST_F(DirectorTest, AHostThatOnlyServesSendsNoConnections) {
     return director->must_send_connections();
   };
   start_healthy("virtual=10.0.0.100:80\n\treal=10.0.0.1 gate 2\n\treal=10.0.0.2 gate 5\n");
+  director->set_addresses({{own}, {shared}});
+  director->flush();
+  EXPECT_FALSE(director->must_send_connections());
   EXPECT_TRUE(sends_with({{own}, {}}));
   EXPECT_FALSE(sends_with({{own}, {shared}}));
   EXPECT_TRUE(sends_with({{own, shared}, {shared}}));

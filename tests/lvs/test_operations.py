@@ -100,7 +100,7 @@ def changed_servers(suite, lab):
         connections = {connection.say().server: connection for connection in (pair.client.connect() for _ in range(2))}
         pair.change(real_servers=two)
         said = pair.refusal(active, f"lvs drain --wait --timeout=2 {one} directors")
-        expect("was removed from web" in said and "it has 1 connection" in said, said)
+        expect("it has 1 connection" in said, said)
         with concurrent.futures.ThreadPoolExecutor(1) as thread:
             waiting = thread.submit(pair.crm, active, f"lvs drain --wait {one} >/run/drain.log 2>&1")
             eventually(lambda: "Waiting" in active.output("cat /run/drain.log || true"), True)
@@ -108,10 +108,9 @@ def changed_servers(suite, lab):
                 connection.close()
             waiting.result()
         pair.change(real_servers=f"{one} {two}")
+        eventually(active.weights, {one: 0, two: 1})
     with suite.step("undrain --wait says why a server is not back"):
-        pair.crm(active, f"lvs drain --wait {one}")
         lab.servers["real1"].crash()
-        eventually(lambda: one in active.weights(), False)
         said = pair.refusal(active, f"lvs undrain --wait --timeout=20 {one}")
         expect("is not back in service after 20 s" in said and "it is down" in said, said)
         lab.servers["real1"].start()
@@ -227,6 +226,7 @@ def directors_that_serve(suite, lab):
         pair.crm(active, "-w resource clear vip")
         active, standby = standby, active
         equal((pair.holders(active), pair.client.ask(16)), ([active.name], {"dir1": 8, "dir2": 8}))
+        eventually(lambda: ["master" in node.output("ipvsadm -L --daemon") for node in (active, standby)], [True, False])
     with suite.step("the active one loses power; the other keeps its connection, and answers everything"):
         connections = {connection.say().server: connection for connection in (pair.client.connect(timeout=120) for _ in range(2))}
         eventually(lambda: knows_connection(standby), True)

@@ -14,41 +14,41 @@ namespace {
 constexpr Seconds kDrainPoll{1};
 constexpr Seconds kProgressInterval{10};
 
-// A server that was removed disappears when it is idle. `leaving` collects the resources that have had it so.
-Result<DrainProgress> drain_progress(Shell& shell, const Drain& drain, std::set<std::string>& leaving) {
-  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
+Result<DrainProgress> drain_progress(Shell& shell, const Drain& drain, const balancer::Endpoint& server) {
   const auto survey = survey_directors(shell, drain.directors);
   if (!survey) return fail(survey.error());
   DrainProgress progress;
-  bool drained = false;
+  bool drained = false, configured = false;  // A server that was removed disappears when it is idle.
   for (const DirectorResource& director : survey->directors) {
-    const bool drains = director.drains(server);
-    if (!drains && survey->is_leaving(director, server)) leaving.insert(director.id);
-    if (!drains && (!leaving.contains(director.id) || director.may_have(server))) continue;
+    if (!director.drains(server)) continue;
     drained = true;
-    progress.add(survey->reports.at(director.id), server, !drains || director.evicts(server));
+    configured |= director.may_have(server);
+    progress.add(survey->reports.at(director.id), server, director.evicts(server));
   }
   if (!drained) return fail(Errc::kConflict, "{} is no longer drained", drain.server);
-  if (progress.answered && !progress.found && progress.unknown.empty() && leaving.empty())
+  if (configured && progress.answered && !progress.found && progress.unknown.empty())
     return fail(Errc::kNotFound,
                 "No running director has the real server {0}; `crm lvs undrain {0}` takes the drain back",
                 drain.server);
   return progress;
 }
 
-Result<ReturnProgress> return_progress(Shell& shell, const Drain& drain) {
-  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
+Result<std::string> return_obstacles(Shell& shell, const Drain& drain, const balancer::Endpoint& server,
+                                     ReturnWatch& watch) {
   const auto survey = survey_directors(shell, drain.directors);
   if (!survey) return fail(survey.error());
-  ReturnProgress progress;
+  Words obstacles;
+  bool found = false;
   for (const DirectorResource& director : survey->directors) {
     if (!director.may_have(server)) continue;
     if (director.drains(server)) return fail(Errc::kConflict, "{} was drained again", drain.server);
-    progress.add(survey->reports.at(director.id), server);
+    const DirectorReports& reports = survey->reports.at(director.id);
+    found |= reports_server(reports, server);
+    std::ranges::copy(watch.obstacles(reports), std::back_inserter(obstacles));
   }
-  if (!progress.found && progress.obstacles.empty())
+  if (!found && obstacles.empty())
     return fail(Errc::kNotFound, "No running director has the real server {}", drain.server);
-  return progress;
+  return cli::printable(fmt::format("{}", fmt::join(obstacles, "; ")));
 }
 
 std::string progress_text(const DrainProgress& progress) {
@@ -84,10 +84,10 @@ Result<std::string> wait_for_server(Shell& shell, const std::string& server,
 }  // namespace
 
 bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
-  std::set<std::string> leaving;
+  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
   bool has_persistent_clients = false;
   const auto left = wait_for_server(shell, drain.server, timeout, [&] {
-    return drain_progress(shell, drain, leaving).map([&](const DrainProgress& progress) {
+    return drain_progress(shell, drain, server).map([&](const DrainProgress& progress) {
       has_persistent_clients = progress.persistent_clients > 0;
       return progress.idle() ? "" : progress_text(progress);
     });
@@ -104,11 +104,10 @@ bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Millisec
 }
 
 bool wait_until_serving(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
-  const auto left = wait_for_server(shell, drain.server, timeout, [&] {
-    return return_progress(shell, drain).map([](const ReturnProgress& progress) {
-      return cli::printable(fmt::format("{}", fmt::join(progress.obstacles, "; ")));
-    });
-  });
+  const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
+  ReturnWatch watch(server);
+  const auto left = wait_for_server(shell, drain.server, timeout,
+                                    [&] { return return_obstacles(shell, drain, server, watch); });
   if (!left) return shell.error(left.error());
   if (!left->empty()) {
     return shell.error(fmt::format("{} is not back in service after {} s: {}", drain.server,
