@@ -124,7 +124,7 @@ TEST_F(Load, KeepalivedLosesNothingBesideAWrongStatement) {
 }
 
 TEST_F(Load, AWarningQuotesNoPartOfAPassword) {
-  EXPECT_THAT(file("virtual=10.0.0.1:21\n\tpasswd=\"Sec\"ret")->warnings,
+  EXPECT_THAT(file("virtual=10.0.0.1:21\n\tpasswd=\"Sec\"ret\n\treal=10.0.0.2:21 gate")->warnings,
               ElementsAre(testing::AllOf(HasSubstr(":2: passwd"), testing::Not(HasSubstr("ret")))));
 }
 
