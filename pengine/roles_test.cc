@@ -77,5 +77,16 @@ TEST(Roles, WhatIsBeingStoppedIsNotDemotedAgain) {
             (Steps{"db_stop_0", "db_start_0", "db_promote_0", "db_monitor_3000"}));
 }
 
+TEST(Roles, OrdersApplyToTheDemotionInACloneThatIsNoLongerPromotable) {
+  const std::string resources = R"(<clone id="cl">)" + dummy("db") + "</clone>" + dummy("a");
+  const std::string constraints =
+      R"(<rsc_order id="o" first="cl" first-action="promote" then="a" then-action="start"/>)"
+      R"(<rsc_location id="l" rsc="a" node="n1" score="-INFINITY"/>)";
+  const Plan plan = plan_of(cib(nv("stonith-enabled", "false"), resources, constraints,
+                                online("1", started("a") + watched(started("db"), kPromotedMs)) +
+                                    online("2", stopped("a") + started("db"))));
+  EXPECT_TRUE(waits(plan, "db_demote_0", "a_stop_0", "n1"));
+}
+
 }  // namespace
 }  // namespace systole::pengine

@@ -165,7 +165,8 @@ class InstancePlanner {
   Lifecycles& out_;
 };
 
-void add_milestones(const Configuration& config, ResourceId id, Lifecycles& out) {
+void add_milestones(const Cluster& cluster, ResourceId id, Lifecycles& out) {
+  const Configuration& config = cluster.config;
   const auto add = [&](Task task) {
     const StepId begin = out.add({.verb = Verb::kBegin, .task = task, .resource = id}, {});
     out.add({.verb = Verb::kEnd, .task = task, .resource = id}, {});
@@ -177,9 +178,14 @@ void add_milestones(const Configuration& config, ResourceId id, Lifecycles& out)
   const Resource& resource = config[id];
   const bool holds_promotable = resource.kind == Resource::Kind::kBundle && !resource.children.empty() &&
                                 config.arrangement(resource.children.front()).promotable;
-  if (!config.arrangement(id).promotable && !config.promotable(id) && !holds_promotable) return;
-  steps.demotes = {add(Task::kDemote)};
-  steps.promote = add(Task::kPromote);
+  const bool has_roles = config.arrangement(id).promotable || config.promotable(id) || holds_promotable;
+  // A clone that is no longer promotable may still have a promoted instance. Orders apply to its demotion.
+  const auto is_promoted = [&](ResourceId member) {
+    return cluster.observed[member].role == Role::kPromoted;
+  };
+  if (has_roles || std::ranges::any_of(config.primitives(id), is_promoted))
+    steps.demotes = {add(Task::kDemote)};
+  if (has_roles) steps.promote = add(Task::kPromote);
 }
 
 }  // namespace
@@ -189,7 +195,7 @@ void add_role_steps(const Cluster& cluster, const Placement& placement, Lifecycl
     if (cluster.config[id].is_primitive())
       InstancePlanner(cluster, placement, id, out).plan();
     else
-      add_milestones(cluster.config, id, out);
+      add_milestones(cluster, id, out);
   }
 }
 
