@@ -5,6 +5,7 @@
 #include "admin/language/xml.h"
 #include "admin/session/agent_call.h"
 #include "admin/state/running.h"
+#include "balancer/config/load.h"
 #include "base/ocf.h"
 #include "base/secrets.h"
 #include "base/text.h"
@@ -79,7 +80,7 @@ class Validation {
     // Many agents fail where the resource's files are not mounted, whatever the parameters are. Ours make the
     // same checks in validate-all as in a start.
     const bool exact = runs_here && call->provider == "systole" && cli::user_name() == "root";
-    if (!exact && !accepts_present(id, node))
+    if ((!exact || only_drains(primitive, node)) && !accepts_present(id, node))
       return unchecked(fmt::format("{} refuses the present ones here too ({})", call->name(), reason));
     return Note{
         Note::Severity::kError, Note::Kind::kValidation, id,
@@ -91,6 +92,17 @@ class Validation {
   }
 
  private:
+  // A director applies a drain whatever else is wrong with its configuration.
+  bool only_drains(pugi::xml_node primitive, const std::string& node) {
+    const auto parameters = [&](cib::rules::Resolver& resolver, pugi::xml_node of) {
+      balancer::Parameters all;
+      for (const auto& [name, value] : resolver.parameters(of, node)) all.emplace(name, value);
+      return all;
+    };
+    return balancer::only_drains_differ(parameters(before_, old_ids_.resource(attr(primitive, "id"))),
+                                        parameters(after_, primitive));
+  }
+
   bool accepts_present(const std::string& id, const std::string& node) {
     const auto end = cli::AgentCall::of(before_, old_ids_.resource(id), node, workspace_.context().paths)
                          .and_then([&](const cli::AgentCall& call) {

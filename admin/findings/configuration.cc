@@ -155,9 +155,37 @@ Findings missing_colocation_findings(const cib::Document& document) {
   return findings;
 }
 
+Findings lone_real_server_findings(const cib::Document& document) {
+  Findings findings;
+  const pugi::xpath_node_set ordered =
+      document.section("constraints").select_nodes("rsc_order/@first | rsc_order/*/resource_ref/@id");
+  for (const pugi::xpath_node& found :
+       document.section("resources").select_nodes(".//primitive[@type='LVSRealServer']")) {
+    const pugi::xml_node primitive = found.node();
+    const auto is_named = [&](const pugi::xpath_node& first) {
+      for (pugi::xml_node owner = primitive; owner.attribute("id"); owner = owner.parent())
+        if (std::string_view(first.attribute().value()) == owner.attribute("id").value()) return true;
+      return false;
+    };
+    const bool is_followed =
+        std::string_view(primitive.parent().name()) == "group" && primitive.next_sibling("primitive");
+    if (is_followed || std::ranges::any_of(ordered, is_named)) continue;
+    const std::string id = primitive.attribute("id").value();
+    findings.push_back(
+        {Finding::Grade::kNote, "config",
+         printable(fmt::format("{}: no service stops with it, so a node in standby would pass the director's "
+                               "checks and drop its clients' packets",
+                               id)),
+         "put the service after it in a group, or start LVSRealServer at boot instead of from the cluster",
+         Finding::Kind::kLoneRealServer, id});
+  }
+  return findings;
+}
+
 Findings configuration_findings(const cib::Document& document, LocalTime now) {
   Findings findings = unfenceable_node_findings(document, now);
   append(findings, missing_colocation_findings(document));
+  append(findings, lone_real_server_findings(document));
   append(findings, idle_constraint_findings(document));
   return findings;
 }

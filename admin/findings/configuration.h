@@ -12,7 +12,9 @@ namespace systole::cli {
 Findings unfenceable_node_findings(const cib::Document& document, LocalTime now);
 // Resources that start after a promotion, and are not colocated with what is promoted.
 Findings missing_colocation_findings(const cib::Document& document);
-// Both, and idle_constraint_findings().
+// Resources of LVSRealServer whose stop does not stop a service, so that the director's checks go on passing.
+Findings lone_real_server_findings(const cib::Document& document);
+// Those three, and idle_constraint_findings().
 Findings configuration_findings(const cib::Document& document, LocalTime now);
 // Those of `after` that `before` does not have.
 Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now);

@@ -52,7 +52,8 @@ struct Finding {
     kUnsupported,
     kHidden,
     kUnclean,
-    kIdleConstraint
+    kIdleConstraint,
+    kLoneRealServer
   };
 
   Grade grade = Grade::kGood;
@@ -72,7 +73,7 @@ struct Finding {
         "other",     "unfenceable",   "not-running",     "no-primary",         "blocked",
         "degraded",  "missing-agent", "missing-secret",  "dropped-change",     "not-survived",
         "unmanaged", "standby",       "move-constraint", "missing-colocation", "unsupported",
-        "hidden",    "unclean",       "idle-constraint"};
+        "hidden",    "unclean",       "idle-constraint", "lone-real-server"};
     return kNames[static_cast<std::size_t>(kind)];
   }
 };

@@ -476,6 +476,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
   append(findings_, holdup_findings(document));
   append(findings_, option_findings(document));
   append(findings_, missing_colocation_findings(document));
+  append(findings_, lone_real_server_findings(document));
   append(findings_, idle_constraint_findings(document));
 }
 

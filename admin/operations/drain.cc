@@ -118,11 +118,13 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
     change.tell(*line);
     found = true;
   }
-  if (!found && request.on)
-    return fail(Errc::kNotFound,
-                "No load balancer resource has the real server {}; `crm lvs status` lists them",
-                request.server);
-  if (!found) change.tell(request.server + " is not drained");
+  if (found) return {};
+  const std::string unknown = fmt::format(
+      "No load balancer resource has the real server {}; `crm lvs status` lists them", request.server);
+  if (request.on) return fail(Errc::kNotFound, "{}", unknown);
+  change.tell(request.server + " is not drained");
+  if (std::ranges::none_of(*directors, [&](const DirectorResource& each) { return each.may_have(*server); }))
+    change.notes.push_back({Note::Severity::kWarning, Note::Kind::kConsequence, "", unknown});
   return {};
 }
 

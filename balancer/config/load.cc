@@ -125,6 +125,15 @@ Result<Config> with_drains(Config config, const Parameters& parameters) {
   return config;
 }
 
+bool only_drains_differ(Parameters before, Parameters after) {
+  if (before == after) return false;
+  for (const char* name : {"drain", "evict"}) {
+    before.erase(name);
+    after.erase(name);
+  }
+  return before == after;
+}
+
 Result<Loaded> load_parameters(const Parameters& parameters, const System& system) {
   const auto file = parameters.find("configfile");
   Result<Loaded> loaded =

@@ -220,7 +220,7 @@ class Daemon {
     refused_ = applied ? "" : applied.error().message;
     if (!applied) {
       log_.error("Could not reload, keeping the running configuration: {}", refused_);
-      apply_drains();
+      apply_drains(instance_.parameters);  // Somebody may be about to stop a server that they have drained.
       return fail(applied.error());
     }
     adopt(std::move(*loaded));
@@ -228,13 +228,21 @@ class Daemon {
     return fmt::format("{}", fmt::join(loaded_.warnings, "\n"));
   }
 
-  // Somebody may be about to stop a server that they have drained, so a mistake elsewhere does not hold that
-  // up.
-  void apply_drains() {
-    auto drained = with_drains(loaded_.config, instance_.parameters);
-    if (!drained || *drained == loaded_.config || !switch_to(*drained)) return;
+  // A drain does not read the file, which somebody may be editing.
+  Result<std::string> change_parameters(Parameters parameters) {
+    if (!refused_.empty() || !only_drains_differ(instance_.parameters, parameters) ||
+        !apply_drains(parameters))
+      return reload(std::move(parameters));
+    instance_.parameters = std::move(parameters);
+    return "";
+  }
+
+  bool apply_drains(const Parameters& parameters) {
+    auto drained = with_drains(loaded_.config, parameters);
+    if (!drained || (*drained != loaded_.config && !switch_to(*drained))) return false;
     loaded_.config = std::move(*drained);
     follow_needs();
+    return true;
   }
 
   Result<void> switch_to(const Config& config) {
@@ -297,9 +305,9 @@ class Daemon {
     set_socket_timeout(client.get(), Seconds(2));
     const std::optional<std::string> request = receive_all(client.get());
     if (!request) return;
-    send_all(
-        client.get(),
-        encode_outcome(request->starts_with(kReloadRequest) ? reload(parameters_in(*request)) : refused_));
+    send_all(client.get(),
+             encode_outcome(request->starts_with(kReloadRequest) ? change_parameters(parameters_in(*request))
+                                                                 : refused_));
   }
 
   // A change counts once the files have been the same for two looks, so that a half-written one is not read.

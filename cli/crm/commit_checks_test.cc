@@ -40,6 +40,21 @@ TEST_F(CommitChecks, DatesThatNeverMatchAreErrors) {
               testing::HasSubstr("WARNING: m: date spec hours=18-24 is partly out of range"));
 }
 
+TEST_F(CommitChecks, ARealServersAddressMustTakeItsServiceDownWithIt) {
+  const auto warns = testing::HasSubstr("accept: no service stops with it");
+  EXPECT_THAT(run_ok("-F configure primitive accept ocf:systole:LVSRealServer params ip=192.0.2.100"), warns);
+  run_ok("configure order o Mandatory: accept a");
+  EXPECT_THAT(run_ok("configure delete o"), warns);
+  run_ok("configure group g accept a");
+  EXPECT_THAT(run_ok("configure modgroup g remove a"), warns);
+}
+
+TEST_F(CommitChecks, UndrainWarnsOfAnUnknownServer) {
+  run_ok("-F configure primitive web ocf:systole:LVS params ip=192.0.2.100 port=80 real_servers=192.0.2.21");
+  EXPECT_EQ(run_ok("lvs undrain 192.0.2.21"), "INFO: 192.0.2.21 is not drained\n");
+  EXPECT_THAT(run_ok("lvs undrain 192.0.2.99"), testing::HasSubstr("WARNING: No load balancer resource has"));
+}
+
 TEST_F(CommitChecks, AStoredFaultHoldsUpNoOtherChange) {
   run_ok("-F configure location l a rule -inf: date spec hours=25");
   run_ok("-F configure fencing_topology a");

@@ -120,7 +120,7 @@ def changed_servers(suite, lab):
             pair.crm(active, "-F -w resource param web set scheduler best")
             expect(pair.crm(active, "lvs status").count("keeps its previous configuration") == 2, pair.crm(active, "lvs status"))
             eventually(lambda: "web is degraded" in pair.crm(active, "cluster health || true"), True)
-            pair.crm(active, f"-F lvs drain --wait {one}")
+            pair.crm(active, f"lvs drain --wait {one}")
             equal(active.weights(), {one: 0, two: 1})
             pair.change(scheduler="wrr")
             pair.crm(active, f"lvs undrain {one}")
@@ -152,6 +152,12 @@ def changed_file(suite, lab):
             pair.crm(first, "lvs reload")
             equal([weight(node) for node in pair.nodes], ["4", "4"])
         expect_no_failure(load)
+    with suite.step("a drain and its end neither apply an edit of the file nor fail on a mistake in it"):
+        first.write("/run/web.cf", FILE.format(vip=VIP, weight="nine"))
+        second.write("/run/web.cf", FILE.format(vip=VIP, weight=9))
+        for command, expected in (("drain", "0"), ("undrain", "4")):
+            pair.crm(first, f"-w lvs {command} 10.77.0.21:443")
+            equal([weight(node) for node in pair.nodes], [expected, expected])
         pair.crm(first, "-w resource stop filed-all")
         pair.crm(first, "configure delete filed-all filed")
 
@@ -197,8 +203,7 @@ def directors_that_serve(suite, lab):
     with suite.step("both directors are real servers too, and each answers its share"):
         for node in pair.nodes:
             lab.serve_in(node.name)
-        pair.crm(pair.nodes[0], f"-w configure primitive accept ocf:systole:LVSRealServer params ip={VIP} op monitor interval=10s")
-        pair.crm(pair.nodes[0], "-w configure clone accept-all accept")
+            node.agent("LVSRealServer", "start", ip=VIP)
         pair.change(real_servers="10.77.0.11 10.77.0.12")
         active, standby = pair.active_and_standby()
         eventually(active.weights, {"10.77.0.11": 1, "10.77.0.12": 1})
@@ -221,6 +226,21 @@ def directors_that_serve(suite, lab):
                     pair.crm(standby, f"lvs undrain --wait {address}")
             expect_no_failure(load)
         pair.change(persistence="0")
+    with suite.step("the one with the address is drained, put in standby and returned, as the guide says"):
+        address = {"dir1": "10.77.0.11", "dir2": "10.77.0.12"}[active.name]
+        with pair.load() as load:
+            for command in (f"lvs drain --wait {address}", f"-w node standby {active.name}", f"-w node online {active.name}",
+                            f"lvs undrain --wait {address}"):
+                pair.crm(standby, command)
+            reached(load, active.name)
+        expect_no_failure(load)
+        active, standby = pair.active_and_standby()
+    with suite.step("a node in standby goes on answering its share"):
+        pair.crm(active, f"-w node standby {standby.name}")
+        equal(pair.client.ask(16), {"dir1": 8, "dir2": 8})
+        pair.crm(active, f"-w node online {standby.name}")
+        active, standby = pair.active_and_standby()
+        eventually(lambda: len(standby.weights()), 2)
     with suite.step("the address moves, and both answer as before"):
         pair.crm(active, f"-w resource move vip {standby.name}")
         pair.crm(active, "-w resource clear vip")

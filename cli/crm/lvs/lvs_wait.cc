@@ -85,19 +85,20 @@ Result<std::string> wait_for_server(Shell& shell, const std::string& server,
 
 bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Milliseconds> timeout) {
   const balancer::Endpoint server = *balancer::parse_endpoint(drain.server);
-  bool has_persistent_clients = false;
+  const char* advice = "";
   const auto left = wait_for_server(shell, drain.server, timeout, [&] {
     return drain_progress(shell, drain, server).map([&](const DrainProgress& progress) {
-      has_persistent_clients = progress.persistent_clients > 0;
+      advice = progress.persistent_clients > 0 ? "; --now sends persistent clients elsewhere"
+               : progress.connections > 0      ? "; the director also counts broken connections until "
+                                            "tcp_timeout, so compare `ss -tn` on the server"
+                                          : "";
       return progress.idle() ? "" : progress_text(progress);
     });
   });
   if (!left) return shell.error(left.error());
   if (!left->empty()) {
-    return shell.error(
-        fmt::format("{} is not idle after {} s, and stays drained: {}{}", drain.server,
-                    timeout.value_or(Seconds(0)) / Seconds(1), *left,
-                    has_persistent_clients ? "; --now sends persistent clients elsewhere" : ""));
+    return shell.error(fmt::format("{} is not idle after {} s, and stays drained: {}{}", drain.server,
+                                   timeout.value_or(Seconds(0)) / Seconds(1), *left, advice));
   }
   shell.info(drain.server + " is idle");
   return true;
