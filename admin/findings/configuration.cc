@@ -157,26 +157,33 @@ Findings missing_colocation_findings(const cib::Document& document) {
 
 Findings lone_real_server_findings(const cib::Document& document) {
   Findings findings;
+  const pugi::xml_node resources = document.section("resources");
+  if (!resources.select_node(".//*[@type='LVSRealServer']")) return findings;
+  cib::ConfigurationIndex index(document.section("configuration"));
+  // What a mandatory order starts before something else.
   const pugi::xpath_node_set ordered =
-      document.section("constraints").select_nodes("rsc_order/@first | rsc_order/*/resource_ref/@id");
-  for (const pugi::xpath_node& found :
-       document.section("resources").select_nodes(".//primitive[@type='LVSRealServer']")) {
-    const pugi::xml_node primitive = found.node();
+      document.section("constraints")
+          .select_nodes(
+              "rsc_order[not(@kind!='Mandatory' or @score=0)]/@first | rsc_order[not(@kind!='Mandatory' or "
+              "@score=0)]"
+              "/*/resource_ref[following-sibling::* or ../following-sibling::*]/@id");
+  for (const pugi::xml_node primitive : primitives_in(resources)) {
+    if (index.agent_part(primitive, "type") != std::string_view("LVSRealServer")) continue;
     const auto is_named = [&](const pugi::xpath_node& first) {
       for (pugi::xml_node owner = primitive; owner.attribute("id"); owner = owner.parent())
         if (std::string_view(first.attribute().value()) == owner.attribute("id").value()) return true;
       return false;
     };
-    const bool is_followed =
-        std::string_view(primitive.parent().name()) == "group" && primitive.next_sibling("primitive");
-    if (is_followed || std::ranges::any_of(ordered, is_named)) continue;
+    const bool is_grouped = std::string_view(primitive.parent().name()) == "group" &&
+                            (primitive.next_sibling("primitive") || primitive.previous_sibling("primitive"));
+    if (is_grouped || std::ranges::any_of(ordered, is_named)) continue;
     const std::string id = primitive.attribute("id").value();
     findings.push_back(
         {Finding::Grade::kNote, "config",
          printable(fmt::format("{}: no service stops with it, so a node in standby would pass the director's "
                                "checks and drop its clients' packets",
                                id)),
-         "put the service after it in a group, or start LVSRealServer at boot instead of from the cluster",
+         "put the service after it in a group, or delete it and then start LVSRealServer from a systemd unit",
          Finding::Kind::kLoneRealServer, id});
   }
   return findings;

@@ -43,7 +43,7 @@ void warn_of_refusals(const balancer::Config& config, const DirectorResource& di
 }
 
 // The agent of the previous release lacks the parameters evict and revision. A change of either restarts its
-// director.
+// director, and so does any change while its configuration is wrong.
 void refuse_older_directors(Workspace& workspace, const std::string& id, Change& change) {
   if (!workspace.live()) return;
   const auto survey = survey_directors(workspace, {id});
@@ -113,7 +113,10 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
         request.on ? drain_in(director, *server, request.now, change) : undrain_in(director, *server);
     if (!line) return fail(line.error());
     if (line->empty()) continue;
-    if (request.now) refuse_older_directors(workspace, director.id, change);
+    const auto config = director.config();
+    if (request.now ||
+        (!config && config.error().code != Errc::kNotFound && config.error().code != Errc::kIo))
+      refuse_older_directors(workspace, director.id, change);
     store_drained(configuration, director);
     change.tell(*line);
     found = true;

@@ -126,7 +126,7 @@ Result<Config> with_drains(Config config, const Parameters& parameters) {
 }
 
 bool only_drains_differ(Parameters before, Parameters after) {
-  if (before == after) return false;
+  if (before == after || !with_drains({}, before) || !with_drains({}, after)) return false;
   for (const char* name : {"drain", "evict"}) {
     before.erase(name);
     after.erase(name);

@@ -44,7 +44,7 @@ using Parameters = std::map<std::string, std::string>;
 Result<Loaded> load_parameters(const Parameters& parameters, const System& system);
 // `config` with the drained servers that `parameters` name, whatever else is wrong with them.
 Result<Config> with_drains(Config config, const Parameters& parameters);
-// Whether they differ, and in nothing but `drain` and `evict`.
+// Whether they differ in nothing but `drain` and `evict`, whose lists are valid in both.
 bool only_drains_differ(Parameters before, Parameters after);
 
 }  // namespace systole::balancer

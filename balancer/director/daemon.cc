@@ -228,13 +228,13 @@ class Daemon {
     return fmt::format("{}", fmt::join(loaded_.warnings, "\n"));
   }
 
-  // A drain does not read the file, which somebody may be editing.
+  // A drain does not read the file, which somebody may be editing. The correction of a refused list does.
   Result<std::string> change_parameters(Parameters parameters) {
-    if (!refused_.empty() || !only_drains_differ(instance_.parameters, parameters) ||
-        !apply_drains(parameters))
+    if (!only_drains_differ(instance_.parameters, parameters) || !apply_drains(parameters))
       return reload(std::move(parameters));
     instance_.parameters = std::move(parameters);
-    return "";
+    if (refused_.empty()) return "";
+    return fail(Errc::kInvalidConfig, "{}", refused_);
   }
 
   bool apply_drains(const Parameters& parameters) {

@@ -47,6 +47,10 @@ TEST_F(CommitChecks, ARealServersAddressMustTakeItsServiceDownWithIt) {
   EXPECT_THAT(run_ok("configure delete o"), warns);
   run_ok("configure group g accept a");
   EXPECT_THAT(run_ok("configure modgroup g remove a"), warns);
+  for (const std::string order : {"Optional: g a", "Mandatory: a g", "Mandatory: [ a ] [ g ]"}) {
+    run_ok("configure order weak " + order);
+    EXPECT_THAT(run_ok("configure delete weak"), testing::Not(warns)) << order;  // It was never absent.
+  }
 }
 
 TEST_F(CommitChecks, UndrainWarnsOfAnUnknownServer) {

@@ -149,6 +149,9 @@ def changed_file(suite, lab):
             expect("dir1 has reloaded" in said and "dir2 keeps its previous configuration: /run/web.cf:4:" in said, said)
             equal([weight(node) for node in pair.nodes], ["4", "1"])
             second.write("/run/web.cf", FILE.format(vip=VIP, weight=4))
+            for command in ("drain", "undrain"):
+                pair.crm(first, f"-w lvs {command} 10.77.0.21:443")
+            equal([weight(node) for node in pair.nodes], ["4", "1"])
             pair.crm(first, "lvs reload")
             equal([weight(node) for node in pair.nodes], ["4", "4"])
         expect_no_failure(load)
@@ -158,6 +161,7 @@ def changed_file(suite, lab):
         for command, expected in (("drain", "0"), ("undrain", "4")):
             pair.crm(first, f"-w lvs {command} 10.77.0.21:443")
             equal([weight(node) for node in pair.nodes], [expected, expected])
+        pair.refusal(first, "resource param filed set drain 10.0.0.999")
         pair.crm(first, "-w resource stop filed-all")
         pair.crm(first, "configure delete filed-all filed")
 

@@ -40,9 +40,9 @@ Result<std::string> return_obstacles(Shell& shell, const Drain& drain, const bal
   Words obstacles;
   bool found = false;
   for (const DirectorResource& director : survey->directors) {
-    if (!director.may_have(server)) continue;
-    if (director.drains(server)) return fail(Errc::kConflict, "{} was drained again", drain.server);
     const DirectorReports& reports = survey->reports.at(director.id);
+    if (!reports_server(reports, server) && !director.may_have(server)) continue;
+    if (director.drains(server)) return fail(Errc::kConflict, "{} was drained again", drain.server);
     found |= reports_server(reports, server);
     std::ranges::copy(watch.obstacles(reports), std::back_inserter(obstacles));
   }
@@ -90,8 +90,8 @@ bool wait_until_drained(Shell& shell, const Drain& drain, std::optional<Millisec
     return drain_progress(shell, drain, server).map([&](const DrainProgress& progress) {
       advice = progress.persistent_clients > 0 ? "; --now sends persistent clients elsewhere"
                : progress.connections > 0      ? "; the director also counts broken connections until "
-                                            "tcp_timeout, so compare `ss -tn` on the server"
-                                          : "";
+                                                 "tcp_timeout, so compare `ss -tn` on the server"
+                                               : "";
       return progress.idle() ? "" : progress_text(progress);
     });
   });
