@@ -57,6 +57,9 @@ std::string Director::status(const Process& process) {
   for (const auto& [id, managed] : services_) {
     const VirtualService& service = managed.pool.service();
     auto traffic = table_.traffic(id).value_or(std::map<Endpoint, Traffic>());
+    // The kernel keeps its templates after persistence is switched off, but follows them no longer.
+    if (service.options.persistence == 0)
+      for (auto& [server, counts] : traffic) counts.persistent = 0;
     Json servers = Json::array();
     for (std::size_t i = 0; i < service.servers.size(); ++i) {
       servers.push_back(destination_status(id, service.servers[i].destination, managed.written, traffic));

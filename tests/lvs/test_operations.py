@@ -232,10 +232,12 @@ def directors_that_serve(suite, lab):
         pair.change(persistence="0")
     with suite.step("the one with the address is drained, put in standby and returned, as the guide says"):
         address = {"dir1": "10.77.0.11", "dir2": "10.77.0.12"}[active.name]
+        pair.crm(standby, f"lvs drain --wait --timeout=90 {address}")  # The clients that were persistent do not hold it up.
+        pair.crm(standby, f"-w node standby {active.name}")  # Without load: the guide says what a move of the address can cost.
         with pair.load() as load:
-            for command in (f"lvs drain --wait {address}", f"-w node standby {active.name}", f"-w node online {active.name}",
-                            f"lvs undrain --wait {address}"):
-                pair.crm(standby, command)
+            reached(load, standby.name)
+            pair.crm(standby, f"-w node online {active.name}")
+            pair.crm(standby, f"lvs undrain --wait {address}")
             reached(load, active.name)
         expect_no_failure(load)
         active, standby = pair.active_and_standby()
