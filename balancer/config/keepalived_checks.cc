@@ -32,13 +32,13 @@ CheckUrl read_url(Block& url) {
 void read_http(Block& checker, const CheckContext& context, Check& check, Loaded& loaded) {
   check.kind = CheckKind::kHttp;
   check.tls = checker.statement().words[0] == "SSL_GET";
-  if (check.tls) {
-    check.http = context.tls;
-  } else {
-    loaded.differences.try_emplace(
-        "unlike keepalived, HTTP_GET accepts a good reply after which the server resets the connection",
-        checker.statement().place);
-  }
+  if (check.tls) check.http = context.tls;
+  loaded.differences.try_emplace(
+      check.tls
+          ? "unlike keepalived, SSL_GET judges a long or endless reply without a Content-Length the same way "
+            "every time"
+          : "unlike keepalived, HTTP_GET accepts a good reply after which the server resets the connection",
+      checker.statement().place);
   check.http.sni = flag_in(checker.last("enable_sni"));
   check.http.version_1_0 = read_statement(checker.last("http_protocol"), true, [](const Statement& found) {
     return read_choice(argument(found), "1.0 1.0c 1.1") < 2;

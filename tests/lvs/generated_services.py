@@ -74,11 +74,13 @@ LDIRECTORD_DEBIAN = [
 
 RESETS = {name: WEB[name] for name in ("status script", "reset in the body", "reset after the body")}
 WEB_WITHOUT_RESETS = {name: talk for name, talk in WEB.items() if name not in RESETS}
+# keepalived's verdict on these two over TLS differs between identical servers, and from one check to the next.
+WEB_OVER_TLS = {name: talk for name, talk in WEB.items() if name not in ("long body", "trickle")}
 
 
 def get(url, checker=""):
     block = f"{{ {checker}url {{ {url} }} }}"
-    return [Kind(f"HTTP_GET {block}", 80, WEB_WITHOUT_RESETS), Kind(f"SSL_GET {block}", 443, WEB, tls=True)]
+    return [Kind(f"HTTP_GET {block}", 80, WEB_WITHOUT_RESETS), Kind(f"SSL_GET {block}", 443, WEB_OVER_TLS, tls=True)]
 
 
 KEEPALIVED_SCRIPTED = [

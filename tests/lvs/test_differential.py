@@ -52,7 +52,9 @@ def differing(lab, services):
 
 def describe(lab, service, phase):
     ours, theirs = (weights(guest).get(service.name, {}) for guest in lab.guests.values())
-    log = lab.guests["ours"].output(f"grep -hF -e ' {service.reals[0].address.removesuffix('.1')}' /run/lvs.log | tail -8")
+    network = service.reals[0].address.removesuffix("1")
+    log = "\n".join(f"log of {name}:\n" + guest.output(f"grep -hsF {network} /run/lvs.log | tail -20")
+                    for name, guest in lab.guests.items())
     behaviours = [real.behaviours[:phase + 1] for real in service.reals]
     return f"{service.text}behaviours: {behaviours}\nours:   {ours}\ntheirs: {theirs}\n{log}\n"
 
