@@ -25,6 +25,7 @@ constexpr ToolEntry kTools[] = {
     {"crm_ticket", run_crm_ticket, "tickets of multi-site clusters"},
     {"crm_verify", run_crm_verify, "check a configuration"},
     {"crmadmin", run_crmadmin, "controllers"},
+    {"dlm_stonith", run_dlm_stonith, "tell DLM that a failed node is down"},
     {"iso8601", run_iso8601, "dates and durations"},
     {"pacemaker-based", run_daemon_metadata, "cluster properties, for crmsh and pcs"},
     {"pacemaker-controld", run_daemon_metadata, "cluster properties, for crmsh and pcs"},

@@ -30,6 +30,7 @@ int run_crm_ticket(Context& context);
 int run_crm_verify(Context& context);
 int run_crmadmin(Context& context);
 int run_daemon_metadata(Context& context);
+int run_dlm_stonith(Context& context);
 int run_iso8601(Context& context);
 int run_pacemakerd(Context& context);
 int run_quorumtool(Context& context);

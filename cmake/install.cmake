@@ -107,6 +107,8 @@ foreach(tool ${tools})
   install_step(systole install_link ${private_dir}/${tool} ${private_dir}/systole)
   if(tool MATCHES "^systole-")
     install_command(systole ${tool} ${tool})
+  elseif(tool STREQUAL dlm_stonith)  # DLM's own package has that name in the public directory.
+    install_printed(systole ${man_dir}/systole-${tool}.8 ${tool} --man)
   else()
     install_compat_command(${tool})
     if(NOT tool STREQUAL crm)

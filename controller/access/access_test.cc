@@ -112,7 +112,7 @@ TEST_F(Access, AReaderCanChangeNothingByAnyRequest) {
       changes.emplace_back().mutable_control()->set_kind(static_cast<ipc::ControlRequest::Kind>(kind));
   for (int kind = 0; kind <= ipc::FenceRequest::Kind_MAX + 1; ++kind) {
     if (kind == ipc::FenceRequest::HISTORY || kind == ipc::FenceRequest::DEVICES ||
-        kind == ipc::FenceRequest::FORECAST)
+        kind == ipc::FenceRequest::FORECAST || kind == ipc::FenceRequest::HOST)
       continue;
     changes.emplace_back().mutable_fence()->set_kind(static_cast<ipc::FenceRequest::Kind>(kind));
     changes.back().mutable_fence()->set_target("n3");

@@ -163,6 +163,7 @@ class RequestRules {
       case ipc::FenceRequest::CLEAN_HISTORY:
         return need_control(body.target(), "erase the fencing history");
       case ipc::FenceRequest::HISTORY:
+      case ipc::FenceRequest::HOST:
         return need(rights_.of(document_.section("status")).read, "see the fencing history",
                     "read access to the status section");
       case ipc::FenceRequest::FORECAST:
@@ -268,6 +269,7 @@ bool only_reads(const ipc::Request& request) {
     case ipc::Request::kFence:
       return request.fence().kind() == ipc::FenceRequest::HISTORY ||
              request.fence().kind() == ipc::FenceRequest::FORECAST ||
+             request.fence().kind() == ipc::FenceRequest::HOST ||
              request.fence().kind() == ipc::FenceRequest::DEVICES;
     case ipc::Request::kDropped:
       return request.dropped().close().empty();

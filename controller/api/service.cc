@@ -33,7 +33,9 @@ Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection,
              do_members_part(request, respond);
            }),
       fence_history(log, node),
-      wiring(*ports.timers, log, node, fence_history) {}
+      wiring(*ports.timers, log, node, fence_history),
+      down_hosts(*ports.clock, *ports.timers,
+                 [&n](auto done) { n.membership().read_engine(std::move(done)); }) {}
 
 void add_outcome(Response& response, const stonith::Outcome& outcome) {
   *response.add_fencing() = to_event(outcome);
@@ -96,6 +98,7 @@ void Service::State::observe() {
     self->count_joins(view);
     self->poll.on_view();
     self->wiring.on_view();
+    self->down_hosts.on_view(view, self->node.quorum().quorate);
     self->fence_history.on_view();
     self->tell(&Subscriber::view, [&view](Response& event) {
       event.add_items("view");
@@ -109,6 +112,7 @@ void Service::State::observe() {
     const auto self = weak.lock();
     if (!self) return;
     self->fence_history.refresh();
+    self->note_fenced(outcome);
     self->tell(&Subscriber::fencing, [&outcome](Response& event) { add_outcome(event, outcome); });
   });
   node.screen_fencing([weak](const stonith::Outcome& outcome) {

@@ -61,6 +61,32 @@ void Service::State::query_device(const ipc::FenceRequest& body, const Reply& re
                       });
 }
 
+void Service::State::note_fenced(const stonith::Outcome& outcome) {
+  const auto* target = node.config().find(outcome.request.target);
+  if (node.config().provider == membership::Provider::kRing || target == nullptr) return;
+  if (outcome.succeeded && outcome.request.action != "on")
+    down_hosts.on_fenced(target->id, 2 * node.membership().status().patience);
+}
+
+void Service::State::host_state(const std::string& name, const Reply& reply) {
+  if (node.config().provider == membership::Provider::kRing)
+    return reply(
+        fail(Errc::kUnsupported, "DLM needs `provider: corosync` in the section systole of corosync.conf"));
+  const auto* target = node.config().find(name);
+  if (target == nullptr) return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", name));
+  reply.arm();
+  down_hosts.ask(target->id, [this, name, id = target->id, reply](bool down) {
+    const auto cuts_it = [&](const stonith::OpenRequest& open) {
+      return open.request.target == name && open.request.action != "on";
+    };
+    Response response;
+    response.mutable_host()->set_down(down);
+    response.mutable_host()->set_being_fenced(down_hosts.awaits_loss(id) ||
+                                              std::ranges::any_of(node.fencer().open_requests(), cuts_it));
+    reply(std::move(response));
+  });
+}
+
 void Service::State::ask_fencer(stonith::Request request, bool test, const Reply& reply) {
   const auto answer = [reply](const stonith::Outcome& outcome) {
     Response with;
@@ -112,9 +138,10 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       request.timeout = body.timeout_ms() > 0 ? Milliseconds(std::min(body.timeout_ms(), kTimeoutMostMs))
                                               : node.fencer().registry().timeout;
       request.delay = Milliseconds(std::clamp<std::int64_t>(body.delay_ms(), -1, kTimeoutMostMs));
-      // Scripts know the requests of all command-line tools as stonith_admin's.
-      request.origin = fmt::format("{} by {} on {}", client == "systole-web" ? client : "stonith_admin", user,
-                                   node.name());
+      // Scripts know the requests of the administrator's tools as stonith_admin's.
+      request.origin = fmt::format(
+          "{} by {} on {}", client == "systole-web" || client == "dlm_stonith" ? client : "stonith_admin",
+          user, node.name());
       request.by_administrator = body.by_person();
       reply.arm();
       if (body.test() && request.action != "on") return test_fencing(std::move(request), reply);
@@ -160,6 +187,8 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       *request.mutable_fence() = body;
       return ask_members(request, reply);
     }
+    case ipc::FenceRequest::HOST:
+      return host_state(body.target(), reply);
     case ipc::FenceRequest::QUERY:
       return query_device(body, reply);
     case ipc::FenceRequest::DEVICES:

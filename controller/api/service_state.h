@@ -10,6 +10,7 @@
 #include "controller/access/request_rights.h"
 #include "controller/api/service.h"
 #include "controller/api/startup_gate.h"
+#include "controller/fencing/down_hosts.h"
 #include "controller/fencing/wiring_watch.h"
 #include "ipc/systole.pb.h"
 
@@ -117,6 +118,8 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
              const Reply& reply);
   void ask_fencer(stonith::Request request, bool test, const Reply& reply);
   void test_fencing(stonith::Request request, const Reply& reply);
+  void note_fenced(const stonith::Outcome& outcome);
+  void host_state(const std::string& name, const Reply& reply);
   void query_device(const ipc::FenceRequest& body, const Reply& reply);
   void secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply);
   void ask_members(const Request& request, const Reply& reply);
@@ -147,6 +150,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   MemberPoll poll;
   HistoryKeeper fence_history;
   WiringWatch wiring;
+  DownHosts down_hosts;
   std::map<Connection, std::vector<Subscriber>> subscribers;
   std::vector<Reply> stopping;
   std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.

@@ -1,0 +1,110 @@
+// dlm_stonith: the program that dlm_controld runs to learn that a failed node is down.
+#include <unistd.h>
+
+#include <filesystem>
+#include <thread>
+
+#include "admin/session/fence_requests.h"
+#include "base/os/run_program.h"
+#include "base/text.h"
+#include "cli/tool/options.h"
+#include "cli/tool/output.h"
+#include "cli/tools.h"
+
+namespace systole::cli {
+namespace {
+
+constexpr const char* kPacemakersProgram = "/usr/sbin/dlm_stonith";
+constexpr Milliseconds kPoll{200};
+// The DC's own request has the delays that decide a race of two nodes, so it gets time to come first.
+constexpr Seconds kDcPatience{5};
+// If the node is a member, dlm_controld ends the matter itself: it expels the node, or sees it return clean.
+constexpr Seconds kMemberPatience{60};
+
+Manual dlm_stonith_manual() {
+  using T = Option::Takes;
+  return {"tell dlm_controld when a failed node is down, and have it fenced if the cluster does not do so",
+          "[options]",
+          {{"Options",
+            {{"node", 'n', T::kValue, "ID", "The node's id. By default, the line node=ID of standard input"},
+             {"fail-time", 't', T::kValue, "TIME",
+              "When it failed. Only passed on to dlm_controld's own program, if Systole is not running"}}}},
+          "  dlm_stonith -n 3\n",
+          "0: the node is confirmed down since Corosync last had it as a member. Otherwise it is not.",
+          false};
+}
+
+struct Failure {
+  std::string node, time;
+};
+
+Result<Failure> read_failure(Context& context, const Parsed& parsed) {
+  Failure failure{parsed.value("node"), parsed.value("fail-time")};
+  if (failure.node.empty() && !context.console->terminal()) {
+    for (const std::string& line : split(context.console->input().value_or(""), "\n")) {
+      if (line.starts_with("node=")) failure.node = line.substr(line.find('=') + 1);
+      if (line.starts_with("fail_time=")) failure.time = line.substr(line.find('=') + 1);
+    }
+  }
+  if (number_from<std::uint32_t>(failure.node).value_or(0) == 0 || !parsed.operands.empty())
+    return fail(Errc::kInvalidArgument, "name a node by its id, as in dlm_stonith -n 3");
+  return failure;
+}
+
+// A dlm_controld outlives the change back to Pacemaker, and goes on running this program.
+Result<void> ask_pacemaker(const Failure& failure, Error why) {
+  std::error_code error;
+  if (std::filesystem::equivalent(kPacemakersProgram, "/proc/self/exe", error) || error)
+    return fail(std::move(why));
+  ProgramCall call{.words = {kPacemakersProgram, "-n", failure.node}};
+  if (!failure.time.empty()) call.words.insert(call.words.end(), {"-t", failure.time});
+  const auto end = run_program(std::move(call));
+  if (end && end->code == 0) return {};
+  return fail(why.code, "{}; and Pacemaker has not fenced the node either", why.message);
+}
+
+Result<void> fence_as_configured(Session& session, const std::string& name) {
+  const auto document = session.document();
+  if (!document) return fail(document.error());
+  const bool reboots = property(*document, "stonith-action", "reboot") == "reboot";
+  return fence_node(session, name, reboots ? "reboot" : "off", {}, {}, FenceAsker::kProgram);
+}
+
+Result<void> await_down(Session& session, std::uint32_t id) {
+  Time quiet_since = std::chrono::steady_clock::now();  // Nobody has been fencing the node since.
+  for (bool was_member = false;; std::this_thread::sleep_for(kPoll)) {
+    const auto info = session.info();
+    if (!info) return fail(info.error());
+    const ClusterInfo::Node* node = info->find(id);
+    if (node == nullptr) return fail(Errc::kNotFound, "the cluster has no node with the id {}", id);
+    const auto state = host_state(session, node->name);
+    if (!state) return fail(state.error());
+    if (state->down()) return {};
+    const Time now = std::chrono::steady_clock::now();
+    const bool has_changed = std::exchange(was_member, node->member) != node->member;
+    if (state->being_fenced() || !info->quorate || has_changed) quiet_since = now;
+    if (now - quiet_since < (node->member ? kMemberPatience : kDcPatience)) continue;
+    if (auto fenced = fence_as_configured(session, node->name); !fenced) return fenced;
+    quiet_since = std::chrono::steady_clock::now();
+  }
+}
+
+}  // namespace
+
+int run_dlm_stonith(Context& context) {
+  Parsed parsed;
+  if (const auto done = begin(context, dlm_stonith_manual(), parsed)) return *done;
+  const auto down = read_failure(context, parsed).and_then([&](const Failure& failure) {
+    return context.cluster().and_then([&](const std::unique_ptr<Session>& session) {
+      const auto running = session->info();
+      if (!running && running.error().code == Errc::kUnavailable)
+        return ask_pacemaker(failure, running.error());
+      return await_down(*session, *number_from<std::uint32_t>(failure.node));
+    });
+  });
+  if (down) return 0;
+  context.console->err(fmt::format("dlm_stonith: {}\n", printable(down.error().message)));
+  return exit_code(down.error().code);
+}
+
+}  // namespace systole::cli
