@@ -33,6 +33,15 @@ std::vector<Fix> fixes_for(const cib::fencing::Obstacles& obstacles) {
   return fixes;
 }
 
+// In the primitive or its template. An empty value stands for any.
+bool has_pair(cib::ConfigurationIndex& index, pugi::xml_node primitive, const char* tag,
+              std::string_view name, std::string_view value = {}) {
+  for (const pugi::xml_node owner : {primitive, index.template_of(primitive)})
+    for (const auto& pair : index.pairs(owner, tag))
+      if (pair.name == name && (value.empty() || equal_ignoring_case(pair.value, value))) return true;
+  return false;
+}
+
 // The positive colocations, between outermost resources.
 class Colocations {
  public:
@@ -205,34 +214,38 @@ Findings new_configuration_findings(const cib::Document& before, const cib::Docu
   return findings;
 }
 
+std::vector<std::string> lock_manager_users(const cib::Document& document) {
+  constexpr std::string_view kLockManagers[] = {"controld", "dlm", "o2cb", "lvmlockd", "clvm", "clvmd"};
+  cib::ConfigurationIndex index(document.section("configuration"));
+  std::vector<std::string> ids;
+  for (const pugi::xml_node primitive : primitives_in(document.section("resources"))) {
+    const auto has = [&](std::string_view name, std::string_view value) {
+      return has_pair(index, primitive, "instance_attributes", name, value);
+    };
+    const std::string_view type = index.agent_part(primitive, "type");
+    if (std::ranges::count(kLockManagers, type.substr(0, type.find('.'))) > 0 || has("fstype", "gfs2") ||
+        has("fstype", "ocfs2") || has("vg_access_mode", "lvmlockd"))
+      ids.emplace_back(primitive.attribute("id").value());
+  }
+  return ids;
+}
+
 Findings unsupported_findings(const cib::Document& document) {
   cib::ConfigurationIndex index(document.section("configuration"));
   Findings findings;
   for (const pugi::xml_node primitive : primitives_in(document.section("resources"))) {
-    const auto has = [&](const char* tag, std::string_view name, std::string_view value = {}) {
-      for (const pugi::xml_node owner : {primitive, index.template_of(primitive)})
-        for (const auto& pair : index.pairs(owner, tag))
-          if (pair.name == name && (value.empty() || equal_ignoring_case(pair.value, value))) return true;
-      return false;
-    };
+    const bool is_remote = index.agent_part(primitive, "type") == std::string_view("remote") &&
+                           index.agent_part(primitive, "provider") == std::string_view("pacemaker");
+    if (!is_remote && !has_pair(index, primitive, "meta_attributes", "remote-node") &&
+        std::string_view(primitive.parent().name()) != "bundle")
+      continue;
     const std::string id = primitive.attribute("id").value();
-    const auto report = [&](const char* text) {
-      findings.push_back({Finding::Grade::kWrong, "config", printable(fmt::format("{} {}", id, text)),
-                          "keep this cluster on Pacemaker, or stop and delete that resource there first",
-                          Finding::Kind::kUnsupported, id});
-    };
-    std::string_view type = index.agent_part(primitive, "type");
-    type = type.substr(0, type.find('.'));
-    constexpr std::string_view kLockManagers[] = {"controld", "dlm", "o2cb", "lvmlockd", "clvm", "clvmd"};
-    if (std::ranges::count(kLockManagers, type) > 0 || has("instance_attributes", "fstype", "gfs2") ||
-        has("instance_attributes", "fstype", "ocfs2") ||
-        has("instance_attributes", "vg_access_mode", "lvmlockd"))
-      report("needs DLM, which is not supported: stopping Corosync below it gets its nodes fenced");
-    if ((type == "remote" && index.agent_part(primitive, "provider") == "pacemaker") ||
-        has("meta_attributes", "remote-node") || std::string_view(primitive.parent().name()) == "bundle")
-      report(
-          "needs a remote or guest node, which is not supported: what runs there would be unmanaged, and "
-          "might be started a second time");
+    findings.push_back(
+        {Finding::Grade::kWrong, "config",
+         printable(id + " needs a remote or guest node, which is not supported: what runs there would "
+                        "be unmanaged, and might be started a second time"),
+         "keep this cluster on Pacemaker, or stop and delete that resource there first",
+         Finding::Kind::kUnsupported, id});
   }
   return findings;
 }

@@ -19,7 +19,9 @@ Findings configuration_findings(const cib::Document& document, LocalTime now);
 // Those of `after` that `before` does not have.
 Findings new_configuration_findings(const cib::Document& before, const cib::Document& after, LocalTime now);
 
-// What works under Pacemaker and Corosync, and would come to harm here: DLM, and remote nodes.
+// The primitives that need DLM, and so Corosync.
+std::vector<std::string> lock_manager_users(const cib::Document& document);
+// What works under Pacemaker, and would come to harm here: remote nodes.
 Findings unsupported_findings(const cib::Document& document);
 
 }  // namespace systole::cli

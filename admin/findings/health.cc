@@ -11,6 +11,7 @@
 #include "admin/findings/fence_events.h"
 #include "admin/findings/holdups.h"
 #include "admin/findings/idle_constraints.h"
+#include "admin/findings/lock_manager.h"
 #include "admin/findings/missing_secrets.h"
 #include "admin/findings/options.h"
 #include "admin/findings/outage.h"
@@ -556,6 +557,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (!input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
   if (of_host) append(findings, secret_findings(session, document));
+  if (const auto locks = of_host ? read_lock_manager() : std::nullopt)
+    append(findings, lock_manager_findings(*locks, input.info));
   return findings;
 }
 

@@ -205,8 +205,10 @@ TEST_F(TrueAnswers, TheImportRefusesWhatItWouldDamage) {
          "127.0.0.1\n}\n"
          "node {\nname: node2\nnodeid: 2\nring0_addr: 127.0.0.2\n}\n}\nquorum {\nprovider: "
          "corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\nnet {\nhost: 127.0.0.3\n}\n}\n}\n";
-  EXPECT_THAT(dry_run("", 1), HasSubstr("Start systole-qnetd there"));
+  EXPECT_THAT(dry_run("", 1), HasSubstr("start systole-qnetd there"));
   crm("import pacemaker --dry-run --systole-qnetd " + path("old.xml"));
+  std::ofstream(paths_.conf, std::ios::app) << "systole {\nprovider: corosync\n}\n";
+  EXPECT_THAT(dry_run(primitive("controld"), 0), HasSubstr("stop only Pacemaker"));
 }
 
 }  // namespace

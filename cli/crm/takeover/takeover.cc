@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "admin/findings/configuration.h"
+#include "admin/findings/lock_manager.h"
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
 #include "admin/session/rest.h"
@@ -16,6 +18,8 @@ namespace takeover {
 namespace {
 
 constexpr Seconds kProbePatience{600};
+constexpr const char* kKeepCorosync =
+    "To keep Corosync, add a section `systole` with `provider: corosync` to corosync.conf on all nodes";
 
 using Members = std::vector<cli::ClusterInfo::Node>;
 
@@ -36,12 +40,16 @@ Result<cib::Document> read_cib(Shell& shell, const std::string& file) {
   return document;
 }
 
+Result<membership::ClusterConfig> read_conf(const Paths& paths) {
+  return cli::read_file(paths.conf).and_then([](const std::string& text) {
+    return membership::parse_corosync_conf(text);
+  });
+}
+
 // For a dry run beside Pacemaker. Empty if a node has no name there: the daemon finds such names at its
 // start. Warns of the options that the daemon would not use.
 Result<Members> members_from_file(Shell& shell) {
-  const auto config = cli::read_file(shell.context().paths.conf).and_then([](const std::string& text) {
-    return membership::parse_corosync_conf(text);
-  });
+  const auto config = read_conf(shell.context().paths);
   if (!config) return fail(config.error());
   for (const std::string& warning : config->warnings) shell.warn("corosync.conf " + cli::printable(warning));
   Members members;
@@ -56,18 +64,34 @@ Result<Members> members_from_file(Shell& shell) {
 
 // corosync.conf does not say which program the arbitrator is, and beside Pacemaker it is Corosync's.
 void check_arbitrator(const Paths& paths, Conversion& conversion) {
-  const auto config = cli::read_file(paths.conf).and_then([](const std::string& text) {
-    return membership::parse_corosync_conf(text);
-  });
+  const auto config = read_conf(paths);
   if (!config || config->provider != membership::Provider::kRing || !config->quorum.device_votes ||
       config->quorum.device.model != membership::DeviceOptions::Model::kNet)
     return;
+  conversion.errors.push_back(fmt::format(
+      "corosync.conf has the quorum device {}. Systole gets no vote from corosync-qnetd, so the "
+      "loss of one node could stop the others. {}. Or start systole-qnetd there (on another port, if "
+      "other clusters still use corosync-qnetd), and name that port in corosync.conf at the "
+      "switch. Once it runs, add --systole-qnetd to the dry run",
+      config->quorum.device.host, kKeepCorosync));
+}
+
+void check_lock_manager(const Paths& paths, Conversion& conversion) {
+  const auto config = read_conf(paths);
+  const auto running = cli::read_lock_manager();
+  if (config && config->provider == membership::Provider::kCorosync) {
+    conversion.notes.emplace_back(
+        "Systole runs over Corosync here: stop only Pacemaker, and leave Corosync running");
+    if (const auto foreign = running ? cli::foreign_stonith_finding(*running) : std::nullopt)
+      conversion.errors.push_back(foreign->sentence());
+    return;
+  }
+  Words users = cli::lock_manager_users(conversion.document);
+  if (users.empty() && running) users.emplace_back("This host");  // Its dlm_controld is not the cluster's.
+  if (users.empty()) return;
   conversion.errors.push_back(
-      fmt::format("corosync.conf has the quorum device {}. Systole gets no vote from corosync-qnetd, so the "
-                  "loss of one node could stop the others. Start systole-qnetd there (on another port, if "
-                  "other clusters still use corosync-qnetd), and name that port in corosync.conf at the "
-                  "switch. Once it runs, add --systole-qnetd to the dry run",
-                  config->quorum.device.host));
+      fmt::format("{} {} DLM, and stopping Corosync below that gets the nodes fenced. {}",
+                  fmt::join(users, ", "), users.size() == 1 ? "needs" : "need", kKeepCorosync));
 }
 
 std::size_t count_primitives(const cib::Document& document) {
@@ -99,6 +123,7 @@ bool dry_run(Shell& shell, cib::Document pacemaker, bool own_arbitrator) {
   else if (!members || members->empty())
     conversion->notes.push_back(fmt::format("Node names were not compared with {}", paths.conf));
   if (!own_arbitrator) check_arbitrator(paths, *conversion);
+  check_lock_manager(paths, *conversion);
   const bool fits = tell_findings(shell, *conversion);
   if (!shell.report(judge(shell, nullptr, conversion->document, true)) || !fits) return false;
   shell.out(fmt::format("The configuration can be imported (resources: {}). Nothing was changed.\n",
@@ -112,9 +137,10 @@ void check_cluster(const cib::Document& current, const Members& members, Convers
         "This cluster has resources already. The import would replace its whole configuration");
   for (const cli::ClusterInfo::Node& node : members) {
     if (!node.member)
-      conversion.errors.push_back(fmt::format(
-          "Node {} has not joined, and would be fenced. Stop Pacemaker and Corosync there, and start Systole",
-          node.name));
+      conversion.errors.push_back(
+          fmt::format("Node {} has not joined, and would be fenced. Stop Pacemaker there as on this node, "
+                      "and start Systole",
+                      node.name));
   }
 }
 
@@ -176,6 +202,7 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
   if (!conversion) return shell.error(conversion.error());
   check_cluster(*current, info->nodes, *conversion);
   if (info->device_votes > 0 && !info->device_casts) check_arbitrator(shell.context().paths, *conversion);
+  check_lock_manager(shell.context().paths, *conversion);
   if (!tell_findings(shell, *conversion))
     return shell.error("Nothing was imported; crm --force overrides this");
   WorkingCopy copy{std::move(*current), std::move(conversion->document)};

@@ -20,7 +20,9 @@ inline constexpr std::string_view kImportPacemakerHelp =
     "  systemctl disable --now pacemaker corosync      # on all nodes\n"
     "  systemctl enable --now systole                  # on all nodes\n"
     "  systole crm import pacemaker /root/pacemaker.xml\n"
-    "  systole crm configure property maintenance-mode=false";
+    "  systole crm configure property maintenance-mode=false\n\n"
+    "GFS2, OCFS2, shared LVM and corosync-qnetd need Corosync. The dry run says so, and how to keep it; then "
+    "disable only pacemaker.";
 
 bool run_import_pacemaker(Shell& shell, const Invocation& call);
 
