@@ -19,7 +19,7 @@ from lab import packages  # noqa: E402
 from tools.results import WARNING  # noqa: E402
 
 INSTALL = "tests/testbeds/install-packages"
-PACKAGES = ["systole", "systole-compat", "systole-qnetd"]
+PACKAGES = ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd"]
 # Feature -> the packages that only it needs.
 OPTIONAL = {"COROSYNC": "libcfg-dev libcmap-dev libcpg-dev libquorum-dev libvotequorum-dev", "LDAP": "libldap-dev",
             "MYSQL": "libmariadb-dev", "PGSQL": "libpq-dev", "SNMP": "libsnmp-dev", "WEB": "esbuild libpam0g-dev"}
@@ -68,7 +68,7 @@ def without_warnings(output):
 def first_commands(suite, system):
     with suite.step("./dev demo installs what it needs, builds, and shows a recovery"):
         without_warnings(system.run("./dev demo"))
-    with suite.step("./dev package writes three packages"):
+    with suite.step("./dev package writes four packages"):
         said = without_warnings(system.run("./dev package"))
         expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", said, re.M)) == PACKAGES, "other packages")
     with suite.step("./dev test passes, with the README's scenario from the packages"):
@@ -100,6 +100,7 @@ def source_package(suite):
             expect(not {"-O1", "-Werror"} & {*words}, words)
     with suite.step("the packages install and run, and lintian finds no error"):
         system.run(f"""{INSTALL} lintian; cd /packages; lintian --fail-on error ./*.changes
+            rm systole-pacemaker_*.deb  # It takes the place of systole-compat.
             DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ./*.deb >/dev/null
             readelf -d /usr/sbin/systoled | grep BIND_NOW; zgrep -c . /usr/share/man/man8/crm_mon.8.gz
             crm ra info ocf:systole:IPaddr2 | grep cidr_netmask""")

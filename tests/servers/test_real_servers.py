@@ -55,7 +55,8 @@ def build_packages():
                 run("bash", "-ec", command, cwd=clone, timeout=None)
         directory = clone / "build" / "packages"
     packages = {path.name.split("_")[0]: path for path in pathlib.Path(directory).resolve().glob("*.deb")}
-    expect(sorted(packages) == ["systole", "systole-compat", "systole-qnetd"], f"{directory} has {sorted(packages)}")
+    expect(sorted(packages) == ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd"],
+           f"{directory} has {sorted(packages)}")
     return packages
 
 
@@ -64,22 +65,34 @@ def files_of(package):
     return {line.split()[5][1:] for line in listing if not line.startswith("d")}
 
 
+def installed_with(*wanted):
+    """What apt would install on an empty system."""
+    plan = run("apt-get", "install", "--simulate", "--install-recommends", "-o", "Dir::State::status=/dev/null",
+               "-o", "Dir::Cache::pkgcache=", *wanted).stdout
+    return set(re.findall(r"^Inst (\S+)", plan, re.M))
+
+
 def packages(suite):
-    with suite.step("the README's build command writes three packages"):
+    with suite.step("the README's build command writes four packages"):
         built = build_packages()
     with suite.step("lintian finds no error"):
         run("lintian", "--fail-on", "error", *built.values(), timeout=None)
-    with suite.step("only systole-compat takes names that Pacemaker, Corosync or crmsh can have"):
+    with suite.step("only systole-compat and systole-pacemaker take names that Pacemaker, Corosync or crmsh can have"):
         foreign = [path for name in ("systole", "systole-qnetd") for path in files_of(built[name]) if "systole" not in path]
         expect(not foreign, f"not in Systole's own places: {foreign}")
         wanted = {f"/usr/sbin/{tool}" for tool in ("crm", "crm_mon", "cibadmin", "corosync-quorumtool", "corosync-keygen")}
         expect(wanted <= files_of(built["systole-compat"]), f"systole-compat lacks one of {wanted}")
+        commands = [{path for path in files_of(built[name]) if "/sbin/" in path} for name in ("systole-compat", "systole-pacemaker")]
+        expect(commands[1] == {path for path in commands[0] if "corosync" not in path}, f"systole-pacemaker has {commands[1]}")
     with suite.step("on an empty system, the packages and Debian's agents bring neither Pacemaker nor Corosync"):
-        plan = run("apt-get", "install", "--simulate", "--install-recommends", "-o", "Dir::State::status=/dev/null",
-                   "-o", "Dir::Cache::pkgcache=", built["systole"], "resource-agents", "fence-agents").stdout
-        installed = set(re.findall(r"^Inst (\S+)", plan, re.M))
-        expect({"systole", "resource-agents", "fence-agents"} <= installed, plan)
-        expect(not [name for name in installed if name.startswith(("pacemaker", "corosync", "crmsh"))], plan)
+        installed = installed_with(built["systole"], "resource-agents", "fence-agents")
+        expect({"systole", "resource-agents", "fence-agents"} <= installed, installed)
+        expect(not [name for name in installed if name.startswith(("pacemaker", "corosync", "crmsh"))], installed)
+    with suite.step("Pacemaker's names can be installed beside Corosync, DLM, a quorum device and booth"):
+        for name, others in (("systole-pacemaker", {"corosync", "corosync-qdevice", "dlm-controld", "booth-pacemaker"}),
+                             ("systole-compat", {"booth-pacemaker"})):
+            installed = installed_with(built["systole"], built[name], *others)
+            expect({name, *others} <= installed and "pacemaker" not in installed, installed)
     with suite.step("the copyright file names one licence"):
         root = scratch_directory()
         run("dpkg-deb", "--extract", built["systole"], root)
