@@ -286,6 +286,7 @@ void Node::State::fence_for_dc(stonith::Request request, std::function<void(cons
 }
 
 void Node::State::believe(const stonith::Outcome& outcome) {
+  for (const auto& observer : belief_observers) observer(outcome);
   engine.on_outcome(outcome);
   if (outcome.request.action != "on") {
     if (const auto held = held_fencings.extract(outcome.request.target))
@@ -492,6 +493,9 @@ void Node::on_silence(std::function<void(const membership::Silence&)> observer) 
 }
 void Node::on_fencing(std::function<void(const stonith::Outcome&)> observer) {
   state_->fencing_observers.push_back(std::move(observer));
+}
+void Node::on_believed_fencing(std::function<void(const stonith::Outcome&)> observer) {
+  state_->belief_observers.push_back(std::move(observer));
 }
 void Node::screen_fencing(std::function<bool(const stonith::Outcome&)> holds) {
   state_->holds_outcome = std::move(holds);

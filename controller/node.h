@@ -130,6 +130,8 @@ class Node {
   void on_view_end(std::function<void()> observer);  // The next view may still wait for a quorum device.
   void on_silence(std::function<void(const membership::Silence&)> observer);
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);
+  // As on_fencing(), but when this node acts on the outcome: see screen_fencing().
+  void on_believed_fencing(std::function<void(const stonith::Outcome&)> observer);
   // After the observers: if `holds` returns true, this node does not act on the outcome, as the DC or as its
   // target, unless it is passed to believe_fencing().
   void screen_fencing(std::function<bool(const stonith::Outcome&)> holds);

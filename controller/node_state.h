@@ -89,7 +89,7 @@ struct Node::State {
 
   std::vector<std::function<void(const cib::Change&)>> change_observers;
   std::vector<std::function<void(const membership::View&)>> view_observers;
-  std::vector<std::function<void(const stonith::Outcome&)>> fencing_observers;
+  std::vector<std::function<void(const stonith::Outcome&)>> fencing_observers, belief_observers;
   std::function<bool(const stonith::Outcome&)> holds_outcome;
   // Targets whose success is held back, with the DC's requests that it has ended.
   std::map<std::string, std::vector<std::function<void(const stonith::Outcome&)>>> held_fencings;

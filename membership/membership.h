@@ -184,6 +184,7 @@ struct EngineKeys {
     bool operator==(const Value&) const = default;
   };
   std::map<std::string, Value> settings, statistics;  // Its maps "icmap" and "stats".
+  std::uint64_t connection = 0;                       // Changes when it may have restarted.
 };
 
 class Membership {

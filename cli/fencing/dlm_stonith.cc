@@ -18,7 +18,7 @@ constexpr const char* kPacemakersProgram = "/usr/sbin/dlm_stonith";
 constexpr Milliseconds kPoll{200};
 // The DC's own request has the delays that decide a race of two nodes, so it gets time to come first.
 constexpr Seconds kDcPatience{5};
-// If the node is a member, dlm_controld ends the matter itself: it expels the node, or sees it return clean.
+// If Corosync has the node, dlm_controld ends the matter itself: it expels the node, or sees it return clean.
 constexpr Seconds kMemberPatience{60};
 
 Manual dlm_stonith_manual() {
@@ -72,18 +72,20 @@ Result<void> fence_as_configured(Session& session, const std::string& name) {
 
 Result<void> await_down(Session& session, std::uint32_t id) {
   Time quiet_since = std::chrono::steady_clock::now();  // Nobody has been fencing the node since.
-  for (bool was_member = false;; std::this_thread::sleep_for(kPoll)) {
+  std::optional<std::uint64_t> failed_stay;             // Not known until Corosync is seen without the node.
+  for (bool was_present = false;; std::this_thread::sleep_for(kPoll)) {
     const auto info = session.info();
     if (!info) return fail(info.error());
     const ClusterInfo::Node* node = info->find(id);
     if (node == nullptr) return fail(Errc::kNotFound, "the cluster has no node with the id {}", id);
     const auto state = host_state(session, node->name);
     if (!state) return fail(state.error());
-    if (state->down()) return {};
+    if (!state->present()) failed_stay = state->stay();
+    if (failed_stay && *failed_stay < state->confirmed_below()) return {};
     const Time now = std::chrono::steady_clock::now();
-    const bool has_changed = std::exchange(was_member, node->member) != node->member;
+    const bool has_changed = std::exchange(was_present, state->present()) != state->present();
     if (state->being_fenced() || !info->quorate || has_changed) quiet_since = now;
-    if (now - quiet_since < (node->member ? kMemberPatience : kDcPatience)) continue;
+    if (now - quiet_since < (state->present() ? kMemberPatience : kDcPatience)) continue;
     if (auto fenced = fence_as_configured(session, node->name); !fenced) return fenced;
     quiet_since = std::chrono::steady_clock::now();
   }

@@ -98,7 +98,7 @@ void Service::State::observe() {
     self->count_joins(view);
     self->poll.on_view();
     self->wiring.on_view();
-    self->down_hosts.on_view(view, self->node.quorum().quorate);
+    if (self->node.config().provider != membership::Provider::kRing) self->down_hosts.on_view(view);
     self->fence_history.on_view();
     self->tell(&Subscriber::view, [&view](Response& event) {
       event.add_items("view");
@@ -112,12 +112,14 @@ void Service::State::observe() {
     const auto self = weak.lock();
     if (!self) return;
     self->fence_history.refresh();
-    self->note_fenced(outcome);
     self->tell(&Subscriber::fencing, [&outcome](Response& event) { add_outcome(event, outcome); });
   });
   node.screen_fencing([weak](const stonith::Outcome& outcome) {
     const auto self = weak.lock();
     return self && self->wiring.on_outcome(outcome);
+  });
+  node.on_believed_fencing([weak](const stonith::Outcome& outcome) {
+    if (const auto self = weak.lock()) self->note_fenced(outcome);
   });
   node.on_shared([weak](NodeId sender, ByteView message) {
     const auto self = weak.lock();

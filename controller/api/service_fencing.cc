@@ -75,14 +75,17 @@ void Service::State::host_state(const std::string& name, const Reply& reply) {
   const auto* target = node.config().find(name);
   if (target == nullptr) return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", name));
   reply.arm();
-  down_hosts.ask(target->id, [this, name, id = target->id, reply](bool down) {
+  down_hosts.ask(target->id, [this, name, reply](const std::optional<DownHosts::State>& state) {
+    if (!state) return reply(fail(Errc::kUnavailable, "Corosync does not answer on this node"));
     const auto cuts_it = [&](const stonith::OpenRequest& open) {
       return open.request.target == name && open.request.action != "on";
     };
     Response response;
-    response.mutable_host()->set_down(down);
-    response.mutable_host()->set_being_fenced(down_hosts.awaits_loss(id) ||
-                                              std::ranges::any_of(node.fencer().open_requests(), cuts_it));
+    ipc::HostState& said = *response.mutable_host();
+    said.set_stay(state->stay);
+    said.set_present(state->present);
+    said.set_confirmed_below(state->confirmed_below);
+    said.set_being_fenced(state->awaits_loss || std::ranges::any_of(node.fencer().open_requests(), cuts_it));
     reply(std::move(response));
   });
 }

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/text.h"
+
 namespace systole::controller {
 namespace {
 
@@ -18,53 +20,64 @@ std::string member_key(const membership::EngineKeys& keys, NodeId host, const ch
 }  // namespace
 
 void DownHosts::on_fenced(NodeId host, Duration patience) {
-  fencings_[host] = {++count_, clock_.now() + patience};
-  look(host, count_);
+  read(host, [this, host, deadline = clock_.now() + patience](Host* known) {
+    if (known == nullptr) return;
+    State& state = known->state;
+    state.confirmed_below = state.present ? state.stay : state.stay + 1;
+    // A host that has joined again since its daemon left has booted before the device's word came.
+    if (!state.present || known->departure.value_or(state.stay) != state.stay) return;
+    known->deadline = deadline;
+    if (!std::exchange(state.awaits_loss, true)) watch(host);
+  });
 }
 
-// A Corosync that has restarted counts joins from the start again, and this node has no quorum meanwhile.
-void DownHosts::on_view(const membership::View& view, bool quorate) {
-  if (!quorate) fencings_.clear();
-  for (const NodeLife& member : view.members)
-    if (std::ranges::count(members_, member) == 0) fencings_.erase(member.node);
+void DownHosts::on_view(const membership::View& view) {
+  for (const NodeLife& life : members_) {
+    if (std::ranges::count(view.members, life) > 0) continue;
+    read(life.node, [](Host* known) {
+      if (known != nullptr) known->departure = known->state.stay;
+    });
+  }
+  for (const NodeLife& life : view.members) {
+    if (std::ranges::count(members_, life) > 0) continue;
+    read(life.node, [](Host* known) {
+      if (known == nullptr) return;
+      known->departure.reset();
+      known->state.awaits_loss = false;
+    });
+  }
   members_ = view.members;
 }
 
-void DownHosts::ask(NodeId host, std::function<void(bool)> done) {
-  read_keys_(
-      [this, guard = alive_.watch(), host, asked_after = count_, done = std::move(done)](const auto& keys) {
-        if (!guard) return;
-        // The keys may be older than a fencing that has ended since.
-        const auto found = fencings_.find(host);
-        done(found != fencings_.end() && found->second.number <= asked_after && judge(host, keys.get()));
-      });
+void DownHosts::ask(NodeId host, std::function<void(std::optional<State>)> done) {
+  read(host, [done = std::move(done)](const Host* known) {
+    done(known == nullptr ? std::nullopt : std::optional(known->state));
+  });
 }
 
-void DownHosts::look(NodeId host, std::uint64_t number) {
-  read_keys_([this, guard = alive_.watch(), host, number](const auto& keys) {
-    if (!guard || !fencings_.contains(host) || fencings_.at(host).number != number) return;
-    if (judge(host, keys.get()) || !fencings_.contains(host)) return;
-    timers_.after(kLookInterval, [this, guard, host, number] {
-      if (guard) look(host, number);
+void DownHosts::watch(NodeId host) {
+  timers_.after(kLookInterval, [this, guard = alive_.watch(), host] {
+    if (!guard) return;
+    read(host, [this, host](const Host* known) {
+      if (known != nullptr && known->state.awaits_loss) watch(host);
     });
   });
 }
 
-// Forgets a fencing that can no longer count.
-bool DownHosts::judge(NodeId host, const membership::EngineKeys* keys) {
-  Fencing& fencing = fencings_.at(host);
-  const bool in_time = fencing.has_left || clock_.now() <= fencing.deadline;
-  if (!in_time) fencings_.erase(host);
-  if (!in_time || keys == nullptr || keys->settings.empty()) return false;
-  const std::string joins = member_key(*keys, host, "join_count");
-  const bool is_member = member_key(*keys, host, "status") == "joined";
-  if (fencing.joins.value_or(joins) != joins || (fencing.has_left && is_member)) {
-    fencings_.erase(host);
-    return false;
-  }
-  fencing.joins = joins;
-  fencing.has_left = !is_member;
-  return fencing.has_left;
+void DownHosts::read(NodeId host, std::function<void(Host*)> then) {
+  read_keys_([this, guard = alive_.watch(), host, then = std::move(then)](const auto& keys) {
+    if (!guard) return;
+    if (keys == nullptr || keys->settings.empty()) return then(nullptr);
+    // A Corosync that has restarted counts from the start again.
+    if (std::exchange(connection_, keys->connection) != keys->connection) hosts_.clear();
+    Host& known = hosts_[host];
+    State& state = known.state;
+    const std::uint64_t stay = number_from<std::uint64_t>(member_key(*keys, host, "join_count")).value_or(0);
+    if (std::exchange(state.stay, stay) != stay || clock_.now() > known.deadline) state.awaits_loss = false;
+    state.present = member_key(*keys, host, "status") == "joined";
+    if (!state.present && std::exchange(state.awaits_loss, false)) state.confirmed_below = stay + 1;
+    then(&known);
+  });
 }
 
 }  // namespace systole::controller

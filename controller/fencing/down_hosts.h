@@ -1,9 +1,9 @@
-// DownHosts: which hosts are confirmed down since Corosync last had them as members. DLM asks this before it
-// gives away their locks.
+// DownHosts: which of a host's stays in Corosync's membership are confirmed to be over. DLM must know that
+// before it gives away the host's locks.
 //
 // The CIB cannot say it. A host may stay in Corosync, with its file systems mounted, after its daemon has
-// left in good order, and a fenced one may have come back to Corosync without a daemon. So a fencing counts
-// for one of Corosync's joins of the host, and only once Corosync has lost it. No two clocks are compared.
+// left in good order, and a fenced one may have come back to Corosync without a daemon. Stays are numbered by
+// Corosync's count of the host's joins, so no two clocks are compared.
 #pragma once
 
 #include <map>
@@ -17,34 +17,41 @@ namespace systole::controller {
 class DownHosts {
  public:
   using ReadKeys = std::function<void(std::function<void(std::shared_ptr<const membership::EngineKeys>)>)>;
+  struct State {
+    std::uint64_t stay = 0;  // The newest; 0: this Corosync has never seen the host.
+    bool present = false;
+    std::uint64_t confirmed_below = 0;  // The host was switched off since each stay of a lower number.
+    bool awaits_loss = false;           // The present stay is confirmed too if it ends soon.
+  };
 
   DownHosts(Clock& clock, Timers& timers, ReadKeys read_keys)
       : clock_(clock), timers_(timers), read_keys_(std::move(read_keys)) {}
 
-  // A device or a person has said that the host is off. That is forgotten unless Corosync loses the host
-  // within `patience`: the device may have switched another one.
+  // A device or a person has said that the host is off. For a stay that goes on, that counts only if Corosync
+  // loses the host within `patience`: the device may have switched another one.
   void on_fenced(NodeId host, Duration patience);
-  void on_view(const membership::View& view, bool quorate);
-  void ask(NodeId host, std::function<void(bool down)> done);
-  bool awaits_loss(NodeId host) const { return fencings_.contains(host) && !fencings_.at(host).has_left; }
+  void on_view(const membership::View& view);
+  // `done` gets nothing while Corosync does not answer.
+  void ask(NodeId host, std::function<void(std::optional<State>)> done);
 
  private:
-  struct Fencing {
-    std::uint64_t number = 0;  // Tells it from a later one.
-    Time deadline;
-    std::optional<std::string> joins = {};  // Corosync's count when it was first read.
-    bool has_left = false;
+  struct Host {
+    State state;
+    Time deadline = {};  // Of `awaits_loss`.
+    std::optional<std::uint64_t> departure =
+        {};  // The stay in which its daemon left, until a daemon is back.
   };
 
-  void look(NodeId host, std::uint64_t number);
-  bool judge(NodeId host, const membership::EngineKeys* keys);
+  // Brings the record up to date first. `then` gets null while Corosync does not answer.
+  void read(NodeId host, std::function<void(Host*)> then);
+  void watch(NodeId host);
 
   Clock& clock_;
   Timers& timers_;
   ReadKeys read_keys_;
-  std::map<NodeId, Fencing> fencings_;
+  std::map<NodeId, Host> hosts_;
+  std::uint64_t connection_ = 0;  // To the Corosync whose counts `hosts_` has.
   std::vector<NodeLife> members_;
-  std::uint64_t count_ = 0;
   Lifetime alive_;
 };
 

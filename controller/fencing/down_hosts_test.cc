@@ -22,13 +22,17 @@ class DownHostsTest : public testing::Test {
     hosts_.on_fenced(kHost, kPatience);
     loop_.run_for(Milliseconds(10));
   }
-  bool is_down() {
-    std::optional<bool> answer;
-    hosts_.ask(kHost, [&](bool down) { answer = down; });
+  void view(std::vector<NodeLife> members) {
+    hosts_.on_view({.members = std::move(members)});
     loop_.run_for(Milliseconds(10));
-    EXPECT_TRUE(answer);
-    return answer.value_or(false);
   }
+  std::optional<DownHosts::State> state() {
+    std::optional<DownHosts::State> answer;
+    hosts_.ask(kHost, [&](const auto& found) { answer = found; });
+    loop_.run_for(Milliseconds(10));
+    return answer;
+  }
+  bool is_over(std::uint64_t stay) { return stay < state().value().confirmed_below; }
 
   TestLoop loop_;
   membership::EngineKeys keys_;
@@ -38,44 +42,55 @@ class DownHostsTest : public testing::Test {
       }};
 };
 
-TEST_F(DownHostsTest, ALostHostIsDownFromItsFencingUntilItJoinsAgain) {
+TEST_F(DownHostsTest, AFencingConfirmsTheStaysBeforeIt) {
   corosync_says("left", 1);
-  EXPECT_FALSE(is_down());
+  EXPECT_FALSE(is_over(1));
   fenced();
   loop_.run_for(10 * kPatience);
-  EXPECT_TRUE(is_down());
   corosync_says("left", 2);  // It came back without a daemon, and was lost again while nobody looked.
-  EXPECT_FALSE(is_down());
+  EXPECT_TRUE(is_over(1));
+  EXPECT_FALSE(is_over(2));
   fenced();
-  EXPECT_TRUE(is_down());
+  EXPECT_TRUE(is_over(2));
 }
 
 TEST_F(DownHostsTest, AFencedMemberIsDownOnceCorosyncHasLostIt) {
   fenced();
-  EXPECT_FALSE(is_down());
-  EXPECT_TRUE(hosts_.awaits_loss(kHost));
+  EXPECT_FALSE(is_over(1));
+  EXPECT_TRUE(state().value().awaits_loss);
   loop_.run_for(kPatience / 2);
   corosync_says("left", 1);
   loop_.run_for(10 * kPatience);
-  EXPECT_TRUE(is_down());
+  EXPECT_TRUE(is_over(1));
 }
 
 TEST_F(DownHostsTest, AFencingThatTheHostHasSurvivedDoesNotCountForALaterLoss) {
   fenced();
   loop_.run_for(2 * kPatience);
-  EXPECT_FALSE(hosts_.awaits_loss(kHost));
+  EXPECT_FALSE(state().value().awaits_loss);
   corosync_says("left", 1);
-  EXPECT_FALSE(is_down());
+  EXPECT_FALSE(is_over(1));
 }
 
-TEST_F(DownHostsTest, NothingIsKnownWithoutCorosyncOrAfterALossOfQuorum) {
+TEST_F(DownHostsTest, AnOutcomeThatComesAfterTheRebootCountsOnlyForTheEarlierStay) {
+  view({{kHost, Incarnation{7}}});
+  corosync_says("left", 1);
+  view({});
+  corosync_says("joined", 2);
+  fenced();
+  corosync_says("left", 2);
+  EXPECT_TRUE(is_over(1));
+  EXPECT_FALSE(is_over(2));
+}
+
+TEST_F(DownHostsTest, NothingIsKnownWithoutCorosyncOrFromAnEarlierOne) {
   corosync_says("left", 1);
   fenced();
   keys_.settings.clear();
-  EXPECT_FALSE(is_down());
-  hosts_.on_view({}, false);
-  corosync_says("left", 1);  // A new Corosync has counted to one again.
-  EXPECT_FALSE(is_down());
+  EXPECT_FALSE(state());
+  ++keys_.connection;
+  corosync_says("left", 1);
+  EXPECT_FALSE(is_over(1));
 }
 
 }  // namespace

@@ -484,7 +484,9 @@ Result<void> CorosyncNode::cancel_wait_for_all() {
 }
 
 void CorosyncNode::read_engine(std::function<void(std::shared_ptr<const EngineKeys>)> done) {
-  done(std::make_shared<const EngineKeys>(state_->map.read()));
+  EngineKeys keys = state_->map.read();
+  keys.connection = state_->connections;
+  done(std::make_shared<const EngineKeys>(std::move(keys)));
 }
 
 Result<void> CorosyncNode::propose(RingChange::Kind kind, Bytes) {
