@@ -19,13 +19,13 @@ constexpr std::string_view kNul("\0", 1);
 
 // The value of an option that is given in dlm.conf, or on the command line, which wins.
 std::string dlm_option(const Words& arguments, const std::string& conf, const std::string& name,
-                       const std::string& letter, std::string value) {
+                       std::string value) {
   for (const std::string& line : split(conf, "\n"))
     if (const Words words = split(line, " \t="); words.size() > 1 && words[0] == name) value = words[1];
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     const std::string& word = arguments[i];
     if (word.starts_with("--" + name + "=")) value = word.substr(name.size() + 3);
-    if ((word == "--" + name || word == letter) && i + 1 < arguments.size()) value = arguments[i + 1];
+    if (word == "--" + name && i + 1 < arguments.size()) value = arguments[i + 1];
   }
   return value;
 }
@@ -67,10 +67,8 @@ Words awaited_nodes(const std::string& status, const ClusterInfo& info) {
 
 Words stonith_places(const std::string& arguments, const std::string& environment, const std::string& conf) {
   const Words words = split(arguments, kNul);
-  const std::string program = dlm_option(words, conf, "fence_all", "", kStonith);
-  if (dlm_option(words, conf, "enable_fencing", "-f", "1") == "0" ||
-      !dlm_option(words, conf, "device", "", "").empty() ||
-      std::filesystem::path(program).filename() != kStonith)
+  const std::string program = dlm_option(words, conf, "fence_all", kStonith);
+  if (!dlm_option(words, conf, "device", "").empty() || std::filesystem::path(program).filename() != kStonith)
     return {};
   if (program != kStonith) return {program};
   Words places{"/bin", "/usr/bin"};  // Without a PATH; see execvp(3).
@@ -86,7 +84,7 @@ std::optional<LockManager> read_lock_manager() {
   const std::string process = "/proc/" + pid[0];
   const auto environment = read_file(process + "/environ");
   if (!environment || read_file(process + "/comm").value_or("") != "dlm_controld\n") return {};
-  LockManager manager{ask_dlm_tool("ls"), ask_dlm_tool("status")};
+  LockManager manager{ask_dlm_tool("ls"), ask_dlm_tool("status"), ask_dlm_tool("dump_config")};
   const Words places = stonith_places(read_file(process + "/cmdline").value_or(""), *environment,
                                       read_file("/etc/dlm/dlm.conf").value_or(""));
   const auto found = std::ranges::find_if(places, is_executable);
@@ -98,25 +96,34 @@ std::optional<LockManager> read_lock_manager() {
   return manager;
 }
 
-std::optional<Finding> foreign_stonith_finding(const LockManager& manager) {
-  if (manager.foreign_stonith.empty()) return {};
+Findings lock_fencing_findings(const LockManager& manager) {
+  Findings findings;
+  for (const auto& [name, harm] :
+       {std::pair("enable_fencing", "it gives away a lost node's locks while that node may still write"),
+        std::pair("repeat_failed_fencing", "after one failed fencing, all locks would wait for ever")}) {
+    if (dlm_option({}, manager.settings.value_or(""), name, "1") != "0") continue;
+    findings.push_back({Finding::Grade::kWrong, "dlm",
+                        fmt::format("dlm_controld on this node has {}=0: {}", name, harm),
+                        "remove that from dlm.conf or from its arguments, and restart it"});
+  }
+  if (manager.foreign_stonith.empty()) return findings;
   std::error_code ignored;
   const auto ours = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename(kStonith);
-  return Finding{
-      Finding::Grade::kWrong, "dlm",
-      fmt::format("dlm_controld on this node would run {}, which is not Systole's: after the loss of a "
-                  "node, all locks would wait for ever",
-                  printable(manager.foreign_stonith)),
-      fmt::format("on all nodes: ln -s {} /usr/local/sbin/; and name no other path in dlm.conf",
-                  ours.string())};
+  findings.push_back(
+      {Finding::Grade::kWrong, "dlm",
+       fmt::format("dlm_controld on this node would run {}, which is not Systole's: after the loss of a "
+                   "node, all locks would wait for ever",
+                   printable(manager.foreign_stonith)),
+       fmt::format("on all nodes: ln -s {} /usr/local/sbin/; and name no other path in dlm.conf",
+                   ours.string())});
+  return findings;
 }
 
 Findings lock_manager_findings(const LockManager& manager, const ClusterInfo& info) {
-  Findings findings;
+  Findings findings = lock_fencing_findings(manager);
   const auto add = [&](Finding::Grade grade, std::string text, std::string remedy) {
     findings.push_back({grade, "dlm", std::move(text), std::move(remedy)});
   };
-  if (auto foreign = foreign_stonith_finding(manager)) findings.push_back(std::move(*foreign));
   if (!manager.lockspaces)
     add(Finding::Grade::kWrong,
         "dlm_controld does not answer: " + printable(manager.lockspaces.error().message),

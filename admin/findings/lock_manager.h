@@ -11,6 +11,7 @@ namespace systole::cli {
 
 struct LockManager {
   Result<std::string> lockspaces = "", status = "";  // What `dlm_tool ls` and `dlm_tool status` print.
+  Result<std::string> settings = "";                 // And `dlm_tool dump_config`.
   std::string foreign_stonith = {};  // The dlm_stonith that it would run, unless that is ours.
 };
 
@@ -22,7 +23,8 @@ std::optional<LockManager> read_lock_manager();
 std::vector<std::string> stonith_places(const std::string& arguments, const std::string& environment,
                                         const std::string& conf);
 
-std::optional<Finding> foreign_stonith_finding(const LockManager& manager);
+// What would keep the daemon from waiting for a fencing, or from hearing of it.
+Findings lock_fencing_findings(const LockManager& manager);
 Findings lock_manager_findings(const LockManager& manager, const ClusterInfo& info);
 
 }  // namespace systole::cli

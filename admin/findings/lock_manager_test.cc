@@ -17,8 +17,16 @@ TEST(LockManager, WhereTheDaemonLooksForItsFencingProgram) {
   EXPECT_THAT(stonith_places(plain, path, "fence_all /c/dlm_stonith\n"), ElementsAre("/c/dlm_stonith"));
   EXPECT_THAT(stonith_places(plain + "--fence_all\0/d/dlm_stonith\0"s, path, "fence_all other\n"),
               ElementsAre("/d/dlm_stonith"));
-  for (const char* conf : {"fence_all other\n", "device bmc fence_ipmilan\n", "enable_fencing=0\n"})
+  for (const char* conf : {"fence_all other\n", "device bmc fence_ipmilan\n"})
     EXPECT_THAT(stonith_places(plain, path, conf), IsEmpty()) << conf;
+}
+
+TEST(LockManager, ADaemonThatDoesNotWaitForFencingIsWrong) {
+  EXPECT_THAT(
+      lock_fencing_findings({.settings = "enable_fencing=1\nenable_startup_fencing=0 (cli option)\n"}),
+      IsEmpty());
+  EXPECT_THAT(lock_fencing_findings({.settings = "enable_fencing=0 (cli option)\n"}),
+              ElementsAre(Field(&Finding::text, HasSubstr("may still write"))));
 }
 
 // The text is that of dlm_tool 4.2.0.

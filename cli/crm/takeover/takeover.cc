@@ -82,8 +82,12 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
   if (config && config->provider == membership::Provider::kCorosync) {
     conversion.notes.emplace_back(
         "Systole runs over Corosync here: stop only Pacemaker, and leave Corosync running");
-    if (const auto foreign = running ? cli::foreign_stonith_finding(*running) : std::nullopt)
-      conversion.errors.push_back(foreign->sentence());
+    for (const cli::Finding& finding : running ? cli::lock_fencing_findings(*running) : cli::Findings())
+      conversion.errors.push_back(finding.sentence());
+    if (running || !cli::lock_manager_users(conversion.document).empty())
+      conversion.warnings.emplace_back(
+          "Only a dlm_controld that runs on this node was checked. As root on every other node, run this "
+          "with --dry-run before the switch, or crm cluster health after it");
     return;
   }
   Words users = cli::lock_manager_users(conversion.document);
