@@ -24,7 +24,7 @@ from tools.jobs import CORES, ROOT, Job, Runner, Stage
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "browser",
            "readme", "asan-core"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
-NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "web", "differential", "asan", "tsan", "deadlines",
+NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "web", "differential", "asan", "tsan", "deadlines",
          "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
@@ -136,7 +136,7 @@ def is_simulated(suite: str) -> bool:
 def plan_parts(parts: list[str]) -> Plan:
     plan = Plan()
     plan.sources(parts)
-    for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "web"):
+    for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "storage", "web"):
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
     if "conformance" in parts:

@@ -56,10 +56,19 @@ def _missing_on_host(names: list[str]) -> list[str]:
     return [line.split()[1] for line in plan.splitlines() if line.startswith("Inst ")]
 
 
+def _download(names: list[str], directory: str) -> list[str]:
+    _run("apt-get", "-o", "APT::Sandbox::User=root", "download", *names, cwd=directory)
+    return glob.glob(f"{directory}/*.deb")
+
+
+def downloaded(names: list[str], directory: str, alone: bool = False) -> list[str]:
+    """The files of these packages and, unless `alone`, of the dependencies that this host lacks."""
+    return _download(names if alone else sorted({*names, *_missing_on_host(names)}), directory)
+
+
 def _unpack(names: list[str], root: str) -> None:
     with tempfile.TemporaryDirectory(dir=os.path.dirname(root)) as work:
-        _run("apt-get", "-o", "APT::Sandbox::User=root", "download", *names, cwd=work)
-        for package in glob.glob(f"{work}/*.deb"):
+        for package in _download(names, work):
             _run("dpkg-deb", "--extract", package, root)
     for merged in ("bin", "sbin", "lib"):  # These are links into /usr on the host.
         if os.path.isdir(f"{root}/{merged}"):

@@ -82,8 +82,9 @@ def packages(suite):
         expect(not foreign, f"not in Systole's own places: {foreign}")
         wanted = {f"/usr/sbin/{tool}" for tool in ("crm", "crm_mon", "cibadmin", "corosync-quorumtool", "corosync-keygen")}
         expect(wanted <= files_of(built["systole-compat"]), f"systole-compat lacks one of {wanted}")
-        commands = [{path for path in files_of(built[name]) if "/sbin/" in path} for name in ("systole-compat", "systole-pacemaker")]
-        expect(commands[1] == {path for path in commands[0] if "corosync" not in path}, f"systole-pacemaker has {commands[1]}")
+        whole, part = ({path for path in files_of(built[name]) if "/sbin/" in path}
+                       for name in ("systole-compat", "systole-pacemaker"))
+        expect(part == {path for path in whole if "corosync" not in path}, f"systole-pacemaker has {part}")
     with suite.step("on an empty system, the packages and Debian's agents bring neither Pacemaker nor Corosync"):
         installed = installed_with(built["systole"], "resource-agents", "fence-agents")
         expect({"systole", "resource-agents", "fence-agents"} <= installed, installed)

@@ -12,7 +12,7 @@ GUIDES = sorted((pathlib.Path(__file__).resolve().parents[2] / "docs" / "guide")
 STATEMENT = re.compile(r"(primitive|group|clone|colocation|order|location|fencing_topology|property) ")
 LIVE = re.compile(r"(crm (status|cluster (health|status|reload)|ra list|fencing check *(#|$)|history log)|"
                   r"stonith_admin --history|corosync-(quorumtool|cfgtool -s|cmapctl)$|cibadmin --modify|systole agent test ocf:)")
-NOT_INSTALLED = re.compile(r"systemd:|ocf:local:|stonith:(external/|meatware|fence_sbd)|stonith-watchdog-timeout")
+NOT_INSTALLED = re.compile(r"systemd:|ocf:local:|booth-site|stonith:(external/|meatware|fence_sbd)|stonith-watchdog-timeout")
 
 
 def blocks_of(guide):

@@ -1,0 +1,72 @@
+#!/usr/bin/env python3
+"""docs/guide/virtual-machines.md with libvirt and QEMU, without KVM, on two nodes in namespaces."""
+from storage_lab import block_with
+
+from harness import Cluster, expect, main, wait_for
+from servers import PATIENCE, TESTBEDS, run
+
+GUIDE = "virtual-machines.md"
+# The guest is a boot sector. It notes the time of its boot at BOOTED, and counts timer ticks at TICKS:
+# xor ax,ax; mov ds,ax; mov eax,[0x46c]; mov [0x604],eax; sti; again: hlt; inc dword [0x600]; jmp again
+PROGRAM, TICKS, BOOTED = bytes.fromhex("31c0 8ed8 66a16c04 66a30406 fb f4 66ff060006 ebf8"), "0x600", "0x604"
+DOMAIN = """<domain type="qemu">
+<name>tiny</name>
+<memory unit="MiB">16</memory><os><type arch="x86_64" machine="pc">hvm</type></os>
+<devices><disk type="file"><driver type="raw" cache="none"/><source file="/run/lab/tiny.img"/><target dev="vda"/><readonly/></disk>
+<controller type="usb" model="none"/><memballoon model="none"/></devices></domain>
+"""
+# Without control groups and a mount namespace, and with plain TCP inside the lab.
+HYPERVISOR = f"""
+grep -q ^libvirt-qemu: /etc/passwd || echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd
+grep -q ^libvirt-qemu: /etc/group || echo libvirt-qemu:x:64055: >>/etc/group
+mkdir -p /etc/libvirt; cd /etc/libvirt; echo '{DOMAIN}' >vm.xml
+printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' 'cgroup_controllers=[]' 'namespaces=[]' \\
+  'stdio_handler="file"' dynamic_ownership=0 remember_owner=0 >qemu.conf
+printf '%s\\n' listen_tls=0 listen_tcp=1 'auth_tcp="none"' 'auth_unix_rw="none"' \\
+  "host_uuid=\\"$(cat /proc/sys/kernel/random/uuid)\\"" >libvirtd.conf
+setsid libvirtd --listen >/var/log/libvirtd.log 2>&1 &
+"""
+
+
+def a_guest_moves(suite):
+    run(TESTBEDS / "install-packages", "libvirt-daemon", "libvirt-daemon-driver-qemu", "libvirt-clients", "qemu-system-x86",
+        "libxml2-utils", "resource-agents", timeout=None)
+    with suite.laboratory(2, two_node=True, token=10000) as lab:
+        cluster = Cluster(lab)
+
+        def shell(node, script, check=True):
+            return lab.exec(node, "sh", "-ec", script, check=check, timeout=PATIENCE)
+
+        def peek(node, address):
+            words = shell(node, f"virsh qemu-monitor-command tiny --hmp xp /1wu {address}", False).stdout.split()
+            return int(words[1]) if len(words) == 2 else 0
+
+        def expect_moved(source, target):
+            ticks = peek(target, TICKS)
+            wait_for(lambda: peek(target, TICKS) > ticks, PATIENCE, f"the guest counting on {target}", 0.5)
+            expect(peek(target, BOOTED) == booted, "the guest has booted again")
+            expect(not shell(source, "virsh list --name").stdout.strip(), f"the guest is still on {source}")
+
+        with suite.step("the cluster starts the guest"):
+            image = (PROGRAM.ljust(510, b"\0") + b"\x55\xaa").hex()
+            shell("n1", f"python3 -c \"open('/run/lab/tiny.img', 'wb').write(bytes.fromhex('{image}').ljust(1 << 20, bytes(1)))\"")
+            for node in lab.names:
+                shell(node, HYPERVISOR)
+            for node in lab.names:
+                wait_for(lambda: shell(node, "virsh domcapabilities --virttype qemu", False).stdout.strip(), PATIENCE, "libvirt", 1)
+            cluster.wait_online(*lab.names)
+            # The guest would not shut down when it is asked to.
+            resource = block_with(GUIDE, "primitive vm").replace("=ssh", "=tcp force_stop=true")
+            cluster.load("n1", f"property stonith-enabled=false\nrsc_defaults resource-stickiness=100\n{resource}")
+            wait_for(lambda: peek("n1", TICKS) > 0, PATIENCE, "the guest counting on n1", 1)
+            booted = peek("n1", BOOTED)
+        with suite.step("a move keeps it running"):
+            shell("n1", block_with(GUIDE, "resource move"))
+            expect_moved("n1", "n2")
+        with suite.step("so does a standby"):
+            shell("n1", "crm -w node standby n2")
+            expect_moved("n2", "n1")
+
+
+if __name__ == "__main__":
+    main("live-migration", a_guest_moves)
