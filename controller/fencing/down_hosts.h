@@ -7,6 +7,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "base/lifetime.h"
 #include "base/ports.h"
