@@ -166,8 +166,7 @@ Result<void> Daemon::start_ring() {
                         std::move(parts),
                         [&](AsioRuntime& runtime) -> Result<std::unique_ptr<membership::Membership>> {
                           if constexpr (features::kCorosync.built)
-                            return std::make_unique<membership::CorosyncNode>(
-                                membership::CorosyncNode::Parts{&runtime, log, setup_.config, *state});
+                            return membership::CorosyncNode::create({&runtime, log, setup_.config, *state});
                           return features::left_out(features::kCorosync);
                         })
                   : membership::RingThread::create(std::move(parts));

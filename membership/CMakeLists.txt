@@ -8,13 +8,14 @@ component(membership
 if(TARGET membership_test)
   target_link_libraries(membership_test PRIVATE rapidcheck)
 endif()
-# Over a Corosync that runs already. Apart, so that only the daemon links Corosync's libraries.
+# Over a Corosync that runs already. It takes only the headers of Corosync's libraries, and loads them on demand.
 feature_libraries(COROSYNC libcpg libquorum libvotequorum libcfg libcmap)
 if(SYSTOLE_WITH_COROSYNC)
   component(membership_corosync
-    SOURCES corosync/corosync_access.cc corosync/corosync_map.cc corosync/corosync_node.cc
+    SOURCES corosync/corosync_access.cc corosync/corosync_libraries.cc corosync/corosync_map.cc corosync/corosync_node.cc
     USES membership base
     LINKS with_COROSYNC)
+  set_target_properties(with_COROSYNC PROPERTIES INTERFACE_LINK_LIBRARIES "${CMAKE_DL_LIBS}")
 endif()
 program(systole-keygen SOURCES crypto/keygen_main.cc USES membership base)
 other_names(systole-keygen corosync-keygen)

@@ -1,9 +1,9 @@
 #include "membership/corosync/corosync_access.h"
 
-#include <corosync/cmap.h>
-
 #include <filesystem>
 #include <thread>
+
+#include "membership/corosync/corosync_libraries.h"
 
 namespace systole::membership {
 namespace {
@@ -22,15 +22,16 @@ Result<void> write_file(Files& files, const std::string& conf, unsigned uid) {
 
 bool tell_running(unsigned uid) {
   cmap_handle_t handle = 0;
-  if (cmap_initialize(&handle) != CS_OK) return false;
-  const bool set = cmap_set_uint8(handle, fmt::format("uidgid.uid.{}", uid).c_str(), 1) == CS_OK;
-  cmap_finalize(handle);
+  if (corosync().cmap_initialize(&handle) != CS_OK) return false;
+  const bool set = corosync().cmap_set_uint8(handle, fmt::format("uidgid.uid.{}", uid).c_str(), 1) == CS_OK;
+  corosync().cmap_finalize(handle);
   return set;
 }
 
 }  // namespace
 
 Result<void> admit_to_corosync(Files& files, const std::string& conf, unsigned uid) {
+  if (auto loaded = load_corosync_libraries(); !loaded) return loaded;
   // The file first: a Corosync that has read its folder before answers soon.
   auto written = write_file(files, conf, uid);
   for (int attempt = 0; attempt < kAttempts; ++attempt) {

@@ -6,6 +6,8 @@
 #include <cstring>
 #include <utility>
 
+#include "membership/corosync/corosync_libraries.h"
+
 namespace systole::membership {
 namespace {
 
@@ -59,17 +61,18 @@ EngineKeys::Value value_of(cmap_value_types_t type, const std::string& bytes) {
 std::map<std::string, EngineKeys::Value> read_map(cmap_handle_t handle, const char* prefix) {
   std::map<std::string, EngineKeys::Value> keys;
   cmap_iter_handle_t at = 0;
-  if (handle == 0 || cmap_iter_init(handle, prefix, &at) != CS_OK) return keys;
+  if (handle == 0 || corosync().cmap_iter_init(handle, prefix, &at) != CS_OK) return keys;
   std::array<char, CMAP_KEYNAME_MAXLEN + 1> name{};
   std::size_t size = 0;
   cmap_value_types_t type{};
-  while (cmap_iter_next(handle, at, name.data(), &size, &type) == CS_OK) {
+  while (corosync().cmap_iter_next(handle, at, name.data(), &size, &type) == CS_OK) {
     std::string bytes(std::min(size, kLongest), '\0');
     size = bytes.size();
-    if (cmap_get(handle, name.data(), bytes.data(), &size, &type) != CS_OK) continue;  // Gone meanwhile.
+    if (corosync().cmap_get(handle, name.data(), bytes.data(), &size, &type) != CS_OK)
+      continue;  // Gone meanwhile.
     keys[name.data()] = value_of(type, bytes);
   }
-  cmap_iter_finalize(handle, at);
+  corosync().cmap_iter_finalize(handle, at);
   return keys;
 }
 
@@ -84,28 +87,29 @@ void CorosyncMap::on_change(cmap_handle_t, cmap_track_handle_t, int32_t, const c
 }
 
 bool CorosyncMap::open() {
-  if (cmap_initialize(&settings_) != CS_OK) settings_ = 0;
-  if (cmap_initialize_map(&statistics_, CMAP_MAP_STATS) != CS_OK) statistics_ = 0;
+  if (corosync().cmap_initialize(&settings_) != CS_OK) settings_ = 0;
+  if (corosync().cmap_initialize_map(&statistics_, CMAP_MAP_STATS) != CS_OK) statistics_ = 0;
   if (settings_ == 0) return false;
   constexpr std::int32_t kAll = CMAP_TRACK_ADD | CMAP_TRACK_MODIFY | CMAP_TRACK_DELETE;
   cmap_track_handle_t track = 0;
-  return cmap_track_add(settings_, kReload, kAll, on_change, this, &track) == CS_OK &&
-         cmap_track_add(settings_, kNodes, kAll | CMAP_TRACK_PREFIX, on_change, this, &track) == CS_OK;
+  return corosync().cmap_track_add(settings_, kReload, kAll, on_change, this, &track) == CS_OK &&
+         corosync().cmap_track_add(settings_, kNodes, kAll | CMAP_TRACK_PREFIX, on_change, this, &track) ==
+             CS_OK;
 }
 
 void CorosyncMap::close() {
-  if (settings_ != 0) cmap_finalize(std::exchange(settings_, 0));
-  if (statistics_ != 0) cmap_finalize(std::exchange(statistics_, 0));
+  if (settings_ != 0) corosync().cmap_finalize(std::exchange(settings_, 0));
+  if (statistics_ != 0) corosync().cmap_finalize(std::exchange(statistics_, 0));
   reloading_ = reloaded_ = false;
 }
 
 int CorosyncMap::descriptor() const {
   int fd = -1;
-  return settings_ != 0 && cmap_fd_get(settings_, &fd) == CS_OK ? fd : -1;
+  return settings_ != 0 && corosync().cmap_fd_get(settings_, &fd) == CS_OK ? fd : -1;
 }
 
 std::optional<bool> CorosyncMap::take_reload() {
-  if (settings_ == 0 || cmap_dispatch(settings_, CS_DISPATCH_ALL) != CS_OK) return {};
+  if (settings_ == 0 || corosync().cmap_dispatch(settings_, CS_DISPATCH_ALL) != CS_OK) return {};
   return std::exchange(reloaded_, false);
 }
 
@@ -122,17 +126,17 @@ std::set<NodeId> CorosyncMap::nodes() const {
 
 bool CorosyncMap::waiting_for_all() const {
   std::uint8_t waiting = 0;
-  return settings_ != 0 && cmap_get_uint8(settings_, kWaiting, &waiting) == CS_OK && waiting != 0;
+  return settings_ != 0 && corosync().cmap_get_uint8(settings_, kWaiting, &waiting) == CS_OK && waiting != 0;
 }
 
 bool CorosyncMap::cancel_wait_for_all() const {
-  return settings_ != 0 && cmap_set_uint8(settings_, kCancel, 1) == CS_OK;
+  return settings_ != 0 && corosync().cmap_set_uint8(settings_, kCancel, 1) == CS_OK;
 }
 
 Duration CorosyncMap::patience() const {
   std::uint32_t token = 3000, consensus = 3600;  // Corosync's defaults, unless it tells.
-  if (settings_ != 0) (void)cmap_get_uint32(settings_, kToken, &token);
-  if (settings_ != 0) (void)cmap_get_uint32(settings_, kConsensus, &consensus);
+  if (settings_ != 0) (void)corosync().cmap_get_uint32(settings_, kToken, &token);
+  if (settings_ != 0) (void)corosync().cmap_get_uint32(settings_, kConsensus, &consensus);
   return Milliseconds(token) + Milliseconds(consensus);
 }
 

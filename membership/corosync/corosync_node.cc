@@ -1,9 +1,5 @@
 #include "membership/corosync/corosync_node.h"
 
-#include <corosync/cfg.h>
-#include <corosync/cpg.h>
-#include <corosync/quorum.h>
-#include <corosync/votequorum.h>
 #include <unistd.h>
 
 #include <boost/asio/io_context.hpp>
@@ -12,6 +8,7 @@
 
 #include "base/lifetime.h"
 #include "membership/corosync/corosync_changes.h"
+#include "membership/corosync/corosync_libraries.h"
 #include "membership/corosync/corosync_map.h"
 #include "membership/corosync/cpg_group.h"
 
@@ -97,7 +94,7 @@ namespace {
 
 CorosyncNode::State& state_of(cpg_handle_t handle) {
   void* context = nullptr;
-  cpg_context_get(handle, &context);
+  corosync().cpg_context_get(handle, &context);
   return *static_cast<CorosyncNode::State*>(context);
 }
 
@@ -128,7 +125,7 @@ void on_ring(cpg_handle_t handle, cpg_ring_id ring, std::uint32_t, const std::ui
 void on_quorum(quorum_handle_t handle, std::uint32_t quorate, quorum_ring_id ring, std::uint32_t,
                const std::uint32_t*) {
   const void* context = nullptr;
-  quorum_context_get(handle, &context);
+  corosync().quorum_context_get(handle, &context);
   auto* const state = static_cast<CorosyncNode::State*>(const_cast<void*>(context));
   state->quorum_ring = {ring.seq, NodeId{ring.nodeid}};
   state->quorate = quorate != 0;
@@ -167,7 +164,8 @@ bool CorosyncNode::State::open() {
   model.cpg_confchg_fn = on_members;
   model.cpg_totem_confchg_fn = on_ring;
   model.flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF;
-  if (cpg_model_initialize(&cpg, CPG_MODEL_V1, reinterpret_cast<cpg_model_data_t*>(&model), this) != CS_OK) {
+  if (corosync().cpg_model_initialize(&cpg, CPG_MODEL_V1, reinterpret_cast<cpg_model_data_t*>(&model),
+                                      this) != CS_OK) {
     cpg = 0;
     return false;
   }
@@ -176,34 +174,37 @@ bool CorosyncNode::State::open() {
   quorum_model.quorum_notify_fn = on_quorum;
   quorum_model.nodelist_notify_fn = on_nodes;
   std::uint32_t type = 0;
-  if (quorum_model_initialize(&quorum_handle, QUORUM_MODEL_V1,
-                              reinterpret_cast<quorum_model_data_t*>(&quorum_model), &type, this) != CS_OK) {
+  if (corosync().quorum_model_initialize(&quorum_handle, QUORUM_MODEL_V1,
+                                         reinterpret_cast<quorum_model_data_t*>(&quorum_model), &type,
+                                         this) != CS_OK) {
     quorum_handle = 0;
     return false;
   }
   votequorum_callbacks_t none{};
-  if (votequorum_initialize(&votes, &none) != CS_OK)
+  if (corosync().votequorum_initialize(&votes, &none) != CS_OK)
     votes = 0;  // Another quorum provider: quorate or not is enough.
-  if (corosync_cfg_initialize(&cfg, nullptr) != CS_OK) cfg = 0;  // Links are not shown then.
+  if (corosync().corosync_cfg_initialize(&cfg, nullptr) != CS_OK) cfg = 0;  // Links are not shown then.
   if (map.open() && map.descriptor() >= 0) map_socket.assign(map.descriptor());
   int cpg_fd = -1, quorum_fd = -1;
-  if (cpg_fd_get(cpg, &cpg_fd) != CS_OK || quorum_fd_get(quorum_handle, &quorum_fd) != CS_OK) return false;
+  if (corosync().cpg_fd_get(cpg, &cpg_fd) != CS_OK ||
+      corosync().quorum_fd_get(quorum_handle, &quorum_fd) != CS_OK)
+    return false;
   cpg_socket.assign(cpg_fd);
   quorum_socket.assign(quorum_fd);
-  return own_id_fits() && quorum_trackstart(quorum_handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES) == CS_OK &&
-         join();
+  return own_id_fits() &&
+         corosync().quorum_trackstart(quorum_handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES) == CS_OK && join();
 }
 
 bool CorosyncNode::State::join() {
   const std::string group_name = "systole:" + parts.config.totem.cluster_name;
   name.length = static_cast<std::uint32_t>(std::min<std::size_t>(group_name.size(), CPG_MAX_NAME_LENGTH - 1));
   std::memcpy(name.value, group_name.data(), name.length);
-  return cpg_join(cpg, &name) == CS_OK;
+  return corosync().cpg_join(cpg, &name) == CS_OK;
 }
 
 bool CorosyncNode::State::own_id_fits() {
   unsigned id = 0;
-  if (cpg_local_get(cpg, &id) != CS_OK) return false;
+  if (corosync().cpg_local_get(cpg, &id) != CS_OK) return false;
   if (id == raw(self.node)) return true;
   if (!said_waiting)
     parts.log.error(
@@ -218,10 +219,10 @@ void CorosyncNode::State::close() {
   if (cpg_socket.is_open()) cpg_socket.release();
   if (quorum_socket.is_open()) quorum_socket.release();
   if (map_socket.is_open()) map_socket.release();
-  if (cpg != 0) cpg_finalize(std::exchange(cpg, 0));
-  if (quorum_handle != 0) quorum_finalize(std::exchange(quorum_handle, 0));
-  if (votes != 0) votequorum_finalize(std::exchange(votes, 0));
-  if (cfg != 0) corosync_cfg_finalize(std::exchange(cfg, 0));
+  if (cpg != 0) corosync().cpg_finalize(std::exchange(cpg, 0));
+  if (quorum_handle != 0) corosync().quorum_finalize(std::exchange(quorum_handle, 0));
+  if (votes != 0) corosync().votequorum_finalize(std::exchange(votes, 0));
+  if (cfg != 0) corosync().corosync_cfg_finalize(std::exchange(cfg, 0));
   map.close();
   quorum_ring = {};
   cpg_watched = false;
@@ -244,8 +245,8 @@ void CorosyncNode::State::watch(boost::asio::posix::stream_descriptor& socket, b
 // A batch at a time, so that a flood of messages does not hold up what this node sends.
 void CorosyncNode::State::dispatch(bool is_cpg) {
   for (int i = 0; i < kBatch && connected; ++i) {
-    const cs_error_t result = is_cpg ? cpg_dispatch(cpg, CS_DISPATCH_ONE_NONBLOCKING)
-                                     : quorum_dispatch(quorum_handle, CS_DISPATCH_ALL);
+    const cs_error_t result = is_cpg ? corosync().cpg_dispatch(cpg, CS_DISPATCH_ONE_NONBLOCKING)
+                                     : corosync().quorum_dispatch(quorum_handle, CS_DISPATCH_ALL);
     if (result == CS_ERR_TRY_AGAIN || (result == CS_OK && !is_cpg)) break;
     if (result != CS_OK) return engine_lost("no longer responds");
   }
@@ -282,7 +283,7 @@ void CorosyncNode::State::read_quorum() {
   Quorum q;
   q.quorate = quorate;
   votequorum_info info{};
-  if (votes != 0 && votequorum_getinfo(votes, raw(self.node), &info) == CS_OK) {
+  if (votes != 0 && corosync().votequorum_getinfo(votes, raw(self.node), &info) == CS_OK) {
     q.votes = info.total_votes;
     q.expected_votes = info.node_expected_votes;
     q.threshold = info.quorum;
@@ -304,7 +305,7 @@ std::map<NodeId, QuorumDeviceVote> CorosyncNode::State::read_device() {
   if (votes == 0 || group.quorum().device_votes == 0) return heard;
   for (const NodeLife& life : group.view().members) {
     votequorum_info info{};
-    if (votequorum_getinfo(votes, raw(life.node), &info) != CS_OK ||
+    if (corosync().votequorum_getinfo(votes, raw(life.node), &info) != CS_OK ||
         (info.flags & VOTEQUORUM_INFO_QDEVICE_ALIVE) == 0)
       continue;
     heard[life.node].casts = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
@@ -317,7 +318,7 @@ std::vector<RingStatus::Link> CorosyncNode::State::read_links() {
   for (const ConfiguredNode& node : parts.config.nodes) {
     corosync_cfg_node_status_v1 status{};
     if (cfg == 0 || node.id == self.node ||
-        corosync_cfg_node_status_get(cfg, raw(node.id), CFG_NODE_STATUS_V1, &status) != CS_OK)
+        corosync().corosync_cfg_node_status_get(cfg, raw(node.id), CFG_NODE_STATUS_V1, &status) != CS_OK)
       continue;
     for (int i = 0; i < CFG_MAX_LINKS; ++i) {
       const auto& link = status.link_status[i];
@@ -357,7 +358,7 @@ void CorosyncNode::State::offer_space() {
 bool CorosyncNode::State::send(ByteView frame) {
   if (!connected) return false;
   iovec part{const_cast<std::uint8_t*>(frame.data()), frame.size()};
-  const cs_error_t result = cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &part, 1);
+  const cs_error_t result = corosync().cpg_mcast_joined(cpg, CPG_TYPE_AGREED, &part, 1);
   if (result == CS_OK) return true;
   // Full, or synchronising: asked again when something arrives, and soon in any case.
   if (std::exchange(retry_posted, true)) return false;
@@ -413,6 +414,11 @@ void CorosyncNode::State::message(NodeId sender, ByteView message) {
   if (running && handler.message) handler.message(sender, message);
 }
 
+Result<std::unique_ptr<Membership>> CorosyncNode::create(Parts parts) {
+  return load_corosync_libraries().map(
+      [&] { return std::unique_ptr<Membership>(new CorosyncNode(std::move(parts))); });
+}
+
 CorosyncNode::CorosyncNode(Parts parts) : state_(std::make_unique<State>(std::move(parts))) {}
 
 CorosyncNode::~CorosyncNode() {
@@ -445,7 +451,7 @@ void CorosyncNode::leave() {
   State& s = *state_;
   s.running = false;
   if (!std::exchange(s.connected, false)) return;
-  cpg_leave(s.cpg, &s.name);
+  corosync().cpg_leave(s.cpg, &s.name);
   s.close();
 }
 
@@ -467,7 +473,7 @@ RingStatus CorosyncNode::status() const {
 
 Result<void> CorosyncNode::set_expected_votes(unsigned votes) {
   if (votes == 0) return fail(Errc::kInvalidArgument, "expected votes must be 1 or more");
-  if (state_->votes == 0 || votequorum_setexpected(state_->votes, votes) != CS_OK)
+  if (state_->votes == 0 || corosync().votequorum_setexpected(state_->votes, votes) != CS_OK)
     return fail(Errc::kUnavailable,
                 "Corosync refused {} expected votes: the value must be at least half of the votes present",
                 votes);
@@ -497,7 +503,7 @@ Result<void> CorosyncNode::propose(RingChange::Kind kind, Bytes) {
                 "all nodes");
   if (s.cfg == 0) return fail(Errc::kUnavailable, "Corosync does not run on this host: start it first");
   s.changes.asked_here();
-  const cs_error_t result = corosync_cfg_reload_config(s.cfg);
+  const cs_error_t result = corosync().corosync_cfg_reload_config(s.cfg);
   if (result == CS_OK) return {};
   s.changes.asked_in_vain();
   return fail(Errc::kInvalidConfig, "Corosync refused corosync.conf (error {}): see its log",

@@ -28,7 +28,7 @@ class CorosyncNode : public Membership {
     ClusterConfig config;
     RingState state;  // Of the life begun.
   };
-  explicit CorosyncNode(Parts parts);
+  static Result<std::unique_ptr<Membership>> create(Parts parts);  // Fails without Corosync's libraries.
   ~CorosyncNode() override;
 
   void start(Handler handler) override;
@@ -47,6 +47,8 @@ class CorosyncNode : public Membership {
   struct State;
 
  private:
+  explicit CorosyncNode(Parts parts);
+
   std::unique_ptr<State> state_;
 };
 

@@ -218,6 +218,15 @@ def corosync_hangs(suite):
             lab.exec("n1", "kill", "-CONT", engine, check=True)
 
 
+def libraries(suite):
+    with suite.laboratory(1, start=False) as lab:
+        with suite.step("the daemon is not linked to Corosync's libraries, and names one that it cannot load"):
+            linked = lab.exec("n1", "sh", "-c", "ldd $(command -v systoled)", check=True).stdout
+            expect("libc.so" in linked and not re.search("libcpg|libcmap|libcfg|quorum|libqb", linked), linked)
+            done = lab.exec("n1", "sh", "-c", "cd /tmp; touch libcpg.so.4; LD_LIBRARY_PATH=/tmp timeout 20 systoled")
+            expect(done.returncode == 78 and "libcpg.so.4" in done.stdout + done.stderr, f"{done.returncode} {done.stderr}")
+
+
 def absent(suite):
     suite.skip("the sessions over Corosync", "the package corosync is not installed")
 
@@ -227,6 +236,7 @@ if __name__ == "__main__":
         main("over-corosync", test_two_nodes.session, over_udpu(test_failover.deaths), over_udpu(test_failover.daemon_killed),
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
-             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, a_daemon_hangs, corosync_hangs)
+             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, a_daemon_hangs, corosync_hangs,
+             libraries)
     else:
         main("over-corosync", absent)
