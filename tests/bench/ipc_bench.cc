@@ -117,7 +117,7 @@ int changes(unsigned count, unsigned connections, const std::string& socket) {
   return 0;
 }
 
-unsigned number(const std::string& text) { return leading_number<unsigned>(text, 0); }
+unsigned number(const std::string& text) { return systole::leading_number<unsigned>(text, 0); }
 
 }  // namespace
 
