@@ -88,10 +88,9 @@ std::optional<LockManager> read_lock_manager() {
   const Words places = stonith_places(read_file(process + "/cmdline").value_or(""), *environment,
                                       read_file("/etc/dlm/dlm.conf").value_or(""));
   const auto found = std::ranges::find_if(places, is_executable);
-  std::error_code ignored;
   if (found == places.end())
     manager.foreign_stonith = places.empty() ? "" : kStonith;
-  else if (std::filesystem::canonical(*found, ignored).filename() != "systole")
+  else if (std::filesystem::path(resolved_path(*found)).filename() != "systole")
     manager.foreign_stonith = *found;
   return manager;
 }
@@ -107,8 +106,7 @@ Findings lock_fencing_findings(const LockManager& manager) {
                         "remove that from dlm.conf or from its arguments, and restart it"});
   }
   if (manager.foreign_stonith.empty()) return findings;
-  std::error_code ignored;
-  const auto ours = std::filesystem::read_symlink("/proc/self/exe", ignored).replace_filename(kStonith);
+  const auto ours = std::filesystem::path(own_program()).replace_filename(kStonith);
   findings.push_back(
       {Finding::Grade::kWrong, "dlm",
        fmt::format("dlm_controld on this node would run {}, which is not Systole's: after the loss of a "
@@ -124,9 +122,8 @@ Findings lock_manager_findings(const LockManager& manager, const ClusterInfo& in
   const auto add = [&](Finding::Grade grade, std::string text, std::string remedy) {
     findings.push_back({grade, "dlm", std::move(text), std::move(remedy)});
   };
-  if (!manager.lockspaces)
-    add(Finding::Grade::kWrong,
-        "dlm_controld does not answer: " + printable(manager.lockspaces.error().message),
+  if (const auto& answer = manager.lockspaces ? manager.settings : manager.lockspaces; !answer)
+    add(Finding::Grade::kWrong, "dlm_controld does not answer: " + printable(answer.error().message),
         "see its messages in the system log");
   for (const auto& [cause, names] : waiting_lockspaces(manager.lockspaces.value_or(""))) {
     const std::string blocked = fmt::format("all locks in {} are blocked", fmt::join(names, ", "));

@@ -27,6 +27,8 @@ TEST(LockManager, ADaemonThatDoesNotWaitForFencingIsWrong) {
       IsEmpty());
   EXPECT_THAT(lock_fencing_findings({.settings = "enable_fencing=0 (cli option)\n"}),
               ElementsAre(Field(&Finding::text, HasSubstr("may still write"))));
+  EXPECT_THAT(lock_manager_findings({.settings = fail(Errc::kTimeout, "timed out")}, {}),
+              ElementsAre(Field(&Finding::grade, Finding::Grade::kWrong)));
 }
 
 // The text is that of dlm_tool 4.2.0.

@@ -14,6 +14,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <ctime>
+#include <filesystem>
 
 #include "base/os/fd.h"
 #include "base/text.h"
@@ -117,6 +118,13 @@ bool is_regular_file(const std::string& path) {
 }
 
 bool file_exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
+
+std::string resolved_path(const std::string& path) {
+  std::error_code ignored;
+  return std::filesystem::canonical(path, ignored);
+}
+
+std::string own_program() { return resolved_path("/proc/self/exe"); }
 
 bool is_executable(const std::string& path) {
   struct stat status = {};

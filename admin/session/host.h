@@ -30,6 +30,8 @@ Result<void> overwrite_file(const std::string& path, std::string_view content, u
 bool is_regular_file(const std::string& path);
 bool file_exists(const std::string& path);
 bool is_executable(const std::string& path);
+std::string resolved_path(const std::string& path);  // Without symbolic links; empty if it does not exist.
+std::string own_program();                           // The resolved path of this one.
 // Plain names in a folder, sorted; hidden ones left out. A missing folder is empty.
 std::vector<std::string> list_folder(const std::string& path);
 Result<void> remove_file(const std::string& path);

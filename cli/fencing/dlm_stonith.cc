@@ -1,12 +1,11 @@
 // dlm_stonith: the program that dlm_controld runs to learn that a failed node is down.
-#include <unistd.h>
-
-#include <filesystem>
-#include <thread>
+#include <optional>
 
 #include "admin/session/fence_requests.h"
-#include "base/os/run_program.h"
+#include "admin/session/host.h"
+#include "base/local_time.h"
 #include "base/text.h"
+#include "cib/fencing/registry.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -28,7 +27,7 @@ Manual dlm_stonith_manual() {
           {{"Options",
             {{"node", 'n', T::kValue, "ID", "The node's id. By default, the line node=ID of standard input"},
              {"fail-time", 't', T::kValue, "TIME",
-              "When it failed. Only passed on to dlm_controld's own program, if Systole is not running"}}}},
+              "When it failed. Passed on to /usr/sbin/dlm_stonith if Systole is not running"}}}},
           "  dlm_stonith -n 3\n",
           "0: the node is confirmed down since Corosync last had it as a member. Otherwise it is not.",
           false};
@@ -53,8 +52,7 @@ Result<Failure> read_failure(Context& context, const Parsed& parsed) {
 
 // A dlm_controld outlives the change back to Pacemaker, and goes on running this program.
 Result<void> ask_pacemaker(const Failure& failure, Error why) {
-  std::error_code error;
-  if (std::filesystem::equivalent(kPacemakersProgram, "/proc/self/exe", error) || error)
+  if (!is_executable(kPacemakersProgram) || resolved_path(kPacemakersProgram) == own_program())
     return fail(std::move(why));
   ProgramCall call{.words = {kPacemakersProgram, "-n", failure.node}};
   if (!failure.time.empty()) call.words.insert(call.words.end(), {"-t", failure.time});
@@ -66,14 +64,15 @@ Result<void> ask_pacemaker(const Failure& failure, Error why) {
 Result<void> fence_as_configured(Session& session, const std::string& name) {
   const auto document = session.document();
   if (!document) return fail(document.error());
-  const bool reboots = property(*document, "stonith-action", "reboot") == "reboot";
-  return fence_node(session, name, reboots ? "reboot" : "off", {}, {}, FenceAsker::kProgram);
+  const std::string action =
+      cib::fencing::parse_registry(document->root(), "", local_time(host_now())).action;
+  return fence_node(session, name, action, {}, {}, FenceAsker::kProgram);
 }
 
 Result<void> await_down(Session& session, std::uint32_t id) {
   Time quiet_since = std::chrono::steady_clock::now();  // Nobody has been fencing the node since.
   std::optional<std::uint64_t> failed_stay;             // Not known until Corosync is seen without the node.
-  for (bool was_present = false;; std::this_thread::sleep_for(kPoll)) {
+  for (bool was_present = false;; sleep_for(kPoll)) {
     const auto info = session.info();
     if (!info) return fail(info.error());
     const ClusterInfo::Node* node = info->find(id);

@@ -94,7 +94,7 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
   if (users.empty() && running) users.emplace_back("This host");  // Its dlm_controld is not the cluster's.
   if (users.empty()) return;
   conversion.errors.push_back(
-      fmt::format("{} {} DLM, and stopping Corosync below that gets the nodes fenced. {}",
+      fmt::format("{} {} DLM, and stopping Corosync while DLM runs gets the nodes fenced. {}",
                   fmt::join(users, ", "), users.size() == 1 ? "needs" : "need", kKeepCorosync));
 }
 
