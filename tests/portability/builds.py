@@ -66,14 +66,16 @@ def without_warnings(output):
 
 
 def first_commands(suite, system):
+    """The steps' times are the manual's figures, so the demo and the tests each start with nothing compiled."""
     with suite.step("./dev demo installs what it needs, builds, and shows a recovery"):
         without_warnings(system.run("./dev demo"))
-    with suite.step("./dev package writes four packages"):
-        said = without_warnings(system.run("./dev package"))
-        expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", said, re.M)) == PACKAGES, "other packages")
+    system.run("rm -r build; ccache --clear")
     with suite.step("./dev test passes, with the README's scenario from the packages"):
         for part, why in re.findall(r"^skipped: (.*?): (.*)", system.run("./dev test"), re.M):
             suite.skip(part, why)
+    with suite.step("./dev package writes four packages"):
+        said = without_warnings(system.run("./dev package"))
+        expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", said, re.M)) == PACKAGES, "other packages")
 
 
 def debian12(suite):
