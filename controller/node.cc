@@ -84,6 +84,9 @@ Node::State::State(Parts p)
                       if (!stored)
                         log.warning("The fencing times were not stored: {}", stored.error().message);
                     });
+              },
+              [this](const stonith::Request& request) {
+                for (const auto& observer : fence_order_observers) observer(request);
               }}),
       runner(parts.ports, log, parts.paths.started(), parts.self, name, replica, executor, fencer,
              {[this](cib::Op op, cib::Replica::Done done) { replica.submit(std::move(op), std::move(done)); },
@@ -490,6 +493,9 @@ void Node::on_view_end(std::function<void()> observer) {
 }
 void Node::on_silence(std::function<void(const membership::Silence&)> observer) {
   state_->silence_observers.push_back(std::move(observer));
+}
+void Node::on_fence_order(std::function<void(const stonith::Request&)> observer) {
+  state_->fence_order_observers.push_back(std::move(observer));
 }
 void Node::on_fencing(std::function<void(const stonith::Outcome&)> observer) {
   state_->fencing_observers.push_back(std::move(observer));

@@ -129,6 +129,7 @@ class Node {
   void on_view(std::function<void(const membership::View&)> observer);
   void on_view_end(std::function<void()> observer);  // The next view may still wait for a quorum device.
   void on_silence(std::function<void(const membership::Silence&)> observer);
+  void on_fence_order(std::function<void(const stonith::Request&)> observer);  // Fencer::Effects::ordered
   void on_fencing(std::function<void(const stonith::Outcome&)> observer);
   // As on_fencing(), but when this node acts on the outcome: see screen_fencing().
   void on_believed_fencing(std::function<void(const stonith::Outcome&)> observer);

@@ -95,6 +95,7 @@ struct Node::State {
   std::map<std::string, std::vector<std::function<void(const stonith::Outcome&)>>> held_fencings;
   std::vector<std::function<void(const Recorded&)>> operation_observers;
   std::vector<std::function<void()>> view_end_observers;
+  std::vector<std::function<void(const stonith::Request&)>> fence_order_observers;
   std::vector<std::function<void(const membership::Silence&)>> silence_observers;
   std::vector<std::function<void(NodeId, ByteView)>> shared_receivers;
 };

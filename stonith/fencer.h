@@ -135,6 +135,8 @@ class Fencer {
     std::function<bool()> lacks_carrier{};
     // Keeps a record for restore() of a later start. May be empty.
     std::function<void(std::string)> store{};
+    // Every order to switch a node off or reboot it, on every node, before a device has it. May be empty.
+    std::function<void(const Request&)> ordered{};
   };
   Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects);
   ~Fencer();

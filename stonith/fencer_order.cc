@@ -31,6 +31,7 @@ void Fencer::State::on(NodeId, const Order& order) {
   if (order.view != roster.view().id || history.has_ended(order.id)) return;
   const OpenOrders::Entry* entry = orders.admit(order);
   if (entry == nullptr) return;
+  if (cuts(order.request.action) && effects.ordered) effects.ordered(order.request);
   const Executions::Terms terms = origin.on_order(order.id, entry->merged.has_value());
   if (!entry->merged && order.executor == context.self.node)
     executions.execute(order, terms, race.orphaned_order_wait(order.request));

@@ -72,8 +72,8 @@ Result<ipc::FenceCheck> forecast_fencing(Session& session) {
       .map([](const ipc::Response& response) { return response.fence_check(); });
 }
 
-Result<ipc::HostState> host_state(Session& session, const std::string& target) {
-  return session.ask_daemon(fence_request(ipc::FenceRequest::HOST, target), Seconds(30))
+Result<ipc::HostState> host_state(Session& session, std::uint32_t node) {
+  return session.ask_daemon(fence_request(ipc::FenceRequest::HOST, std::to_string(node)), Seconds(30))
       .map([](const ipc::Response& response) { return response.host(); });
 }
 

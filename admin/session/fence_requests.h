@@ -21,6 +21,6 @@ Result<ipc::FenceCheck> check_fencing(Session& session, const std::string& targe
                                       Milliseconds query_timeout);
 // Only the forecast for each node. kUnsupported: the daemon is too old.
 Result<ipc::FenceCheck> forecast_fencing(Session& session);
-Result<ipc::HostState> host_state(Session& session, const std::string& target);
+Result<ipc::HostState> host_state(Session& session, std::uint32_t node);
 
 }  // namespace systole::cli

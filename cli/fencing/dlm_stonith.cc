@@ -75,12 +75,16 @@ Result<void> await_down(Session& session, std::uint32_t id) {
   for (bool was_present = false;; sleep_for(kPoll)) {
     const auto info = session.info();
     if (!info) return fail(info.error());
-    const ClusterInfo::Node* node = info->find(id);
-    if (node == nullptr) return fail(Errc::kNotFound, "the cluster has no node with the id {}", id);
-    const auto state = host_state(session, node->name);
+    const auto state = host_state(session, id);
     if (!state) return fail(state.error());
     if (!state->present()) failed_stay = state->stay();
     if (failed_stay && *failed_stay < state->confirmed_below()) return {};
+    const ClusterInfo::Node* node = info->find(id);
+    if (node == nullptr)
+      return fail(
+          Errc::kNotFound,
+          "corosync.conf has no node with the id {}, so only stonith_admin --confirm can declare it down",
+          id);
     const Time now = std::chrono::steady_clock::now();
     const bool has_changed = std::exchange(was_present, state->present()) != state->present();
     if (state->being_fenced() || !info->quorate || has_changed) quiet_since = now;

@@ -98,7 +98,6 @@ void Service::State::observe() {
     self->count_joins(view);
     self->poll.on_view();
     self->wiring.on_view();
-    if (self->node.config().provider != membership::Provider::kRing) self->down_hosts.on_view(view);
     self->fence_history.on_view();
     self->tell(&Subscriber::view, [&view](Response& event) {
       event.add_items("view");
@@ -117,6 +116,10 @@ void Service::State::observe() {
   node.screen_fencing([weak](const stonith::Outcome& outcome) {
     const auto self = weak.lock();
     return self && self->wiring.on_outcome(outcome);
+  });
+  node.on_fence_order([weak](const stonith::Request& request) {
+    if (const auto self = weak.lock(); self && self->node.config().provider != membership::Provider::kRing)
+      self->down_hosts.on_ordered(self->target_id(request));
   });
   node.on_believed_fencing([weak](const stonith::Outcome& outcome) {
     if (const auto self = weak.lock()) self->note_fenced(outcome);

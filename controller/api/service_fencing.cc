@@ -1,4 +1,5 @@
 // The local API's requests about agents and fencing.
+#include "base/text.h"
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
 #include "controller/records/node_states.h"
@@ -61,24 +62,31 @@ void Service::State::query_device(const ipc::FenceRequest& body, const Reply& re
                       });
 }
 
-void Service::State::note_fenced(const stonith::Outcome& outcome) {
-  const auto* target = node.config().find(outcome.request.target);
-  if (node.config().provider == membership::Provider::kRing || target == nullptr) return;
-  if (outcome.succeeded && outcome.request.action != "on")
-    down_hosts.on_fenced(target->id, 2 * node.membership().status().patience);
+// A lost node may have been taken out of corosync.conf.
+NodeId Service::State::target_id(const stonith::Request& request) const {
+  const auto* configured = node.config().find(request.target);
+  return configured != nullptr ? configured->id : known_life(node.cib().document(), request.target).node;
 }
 
-void Service::State::host_state(const std::string& name, const Reply& reply) {
+void Service::State::note_fenced(const stonith::Outcome& outcome) {
+  if (node.config().provider == membership::Provider::kRing || outcome.request.action == "on") return;
+  if (outcome.succeeded)
+    down_hosts.on_fenced(target_id(outcome.request), 2 * node.membership().status().patience);
+  else
+    down_hosts.on_failed(target_id(outcome.request));
+}
+
+void Service::State::host_state(const std::string& id, const Reply& reply) {
   if (node.config().provider == membership::Provider::kRing)
     return reply(
         fail(Errc::kUnsupported, "DLM needs `provider: corosync` in the section systole of corosync.conf"));
-  const auto* target = node.config().find(name);
-  if (target == nullptr) return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", name));
+  const NodeId asked{number_from<std::uint32_t>(id).value_or(0)};
+  if (raw(asked) == 0) return reply(fail(Errc::kInvalidArgument, "{} is not a node id", id));
   reply.arm();
-  down_hosts.ask(target->id, [this, name, reply](const std::optional<DownHosts::State>& state) {
+  down_hosts.ask(asked, [this, asked, reply](const std::optional<DownHosts::State>& state) {
     if (!state) return reply(fail(Errc::kUnavailable, "Corosync does not answer on this node"));
     const auto cuts_it = [&](const stonith::OpenRequest& open) {
-      return open.request.target == name && open.request.action != "on";
+      return target_id(open.request) == asked && open.request.action != "on";
     };
     Response response;
     ipc::HostState& said = *response.mutable_host();

@@ -118,8 +118,9 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
              const Reply& reply);
   void ask_fencer(stonith::Request request, bool test, const Reply& reply);
   void test_fencing(stonith::Request request, const Reply& reply);
+  NodeId target_id(const stonith::Request& request) const;
   void note_fenced(const stonith::Outcome& outcome);
-  void host_state(const std::string& name, const Reply& reply);
+  void host_state(const std::string& id, const Reply& reply);
   void query_device(const ipc::FenceRequest& body, const Reply& reply);
   void secret(const ipc::SecretRequest& body, const Caller& caller, const Reply& reply);
   void ask_members(const Request& request, const Reply& reply);

@@ -19,34 +19,30 @@ std::string member_key(const membership::EngineKeys& keys, NodeId host, const ch
 
 }  // namespace
 
+void DownHosts::on_ordered(NodeId host) {
+  read(host, [](Host* known) {
+    if (known != nullptr && !known->ordered_in) known->ordered_in = known->state.stay;
+  });
+}
+
+// Through read(), so that it follows the on_ordered() before it.
+void DownHosts::on_failed(NodeId host) {
+  read(host, [](Host* known) {
+    if (known != nullptr) known->ordered_in.reset();
+  });
+}
+
 void DownHosts::on_fenced(NodeId host, Duration patience) {
   read(host, [this, host, deadline = clock_.now() + patience](Host* known) {
     if (known == nullptr) return;
     State& state = known->state;
-    state.confirmed_below = state.present ? state.stay : state.stay + 1;
-    // A host that has joined again since its daemon left has booted before the device's word came.
-    if (!state.present || known->departure.value_or(state.stay) != state.stay) return;
+    const std::uint64_t hit = std::exchange(known->ordered_in, std::nullopt).value_or(state.stay);
+    const bool goes_on = state.present && hit == state.stay;
+    state.confirmed_below = std::max(state.confirmed_below, goes_on ? hit : hit + 1);
+    if (!goes_on) return;
     known->deadline = deadline;
     if (!std::exchange(state.awaits_loss, true)) watch(host);
   });
-}
-
-void DownHosts::on_view(const membership::View& view) {
-  for (const NodeLife& life : members_) {
-    if (std::ranges::count(view.members, life) > 0) continue;
-    read(life.node, [](Host* known) {
-      if (known != nullptr) known->departure = known->state.stay;
-    });
-  }
-  for (const NodeLife& life : view.members) {
-    if (std::ranges::count(members_, life) > 0) continue;
-    read(life.node, [](Host* known) {
-      if (known == nullptr) return;
-      known->departure.reset();
-      known->state.awaits_loss = false;
-    });
-  }
-  members_ = view.members;
 }
 
 void DownHosts::ask(NodeId host, std::function<void(std::optional<State>)> done) {
@@ -73,8 +69,10 @@ void DownHosts::read(NodeId host, std::function<void(Host*)> then) {
     Host& known = hosts_[host];
     State& state = known.state;
     const std::uint64_t stay = number_from<std::uint64_t>(member_key(*keys, host, "join_count")).value_or(0);
+    const std::string status = member_key(*keys, host, "status");
+    if (stay < state.stay || (stay == 0) != status.empty()) return then(nullptr);  // Keys are missing.
     if (std::exchange(state.stay, stay) != stay || clock_.now() > known.deadline) state.awaits_loss = false;
-    state.present = member_key(*keys, host, "status") == "joined";
+    state.present = status == "joined";
     if (!state.present && std::exchange(state.awaits_loss, false)) state.confirmed_below = stay + 1;
     then(&known);
   });

@@ -28,19 +28,21 @@ class DownHosts {
   DownHosts(Clock& clock, Timers& timers, ReadKeys read_keys)
       : clock_(clock), timers_(timers), read_keys_(std::move(read_keys)) {}
 
+  // A device is about to be told. Its word may come so late that the host has booted and joined again, so it
+  // counts only for the stays up to now.
+  void on_ordered(NodeId host);
+  void on_failed(NodeId host);
   // A device or a person has said that the host is off. For a stay that goes on, that counts only if Corosync
   // loses the host within `patience`: the device may have switched another one.
   void on_fenced(NodeId host, Duration patience);
-  void on_view(const membership::View& view);
   // `done` gets nothing while Corosync does not answer.
   void ask(NodeId host, std::function<void(std::optional<State>)> done);
 
  private:
   struct Host {
     State state;
-    Time deadline = {};  // Of `awaits_loss`.
-    std::optional<std::uint64_t> departure =
-        {};  // The stay in which its daemon left, until a daemon is back.
+    Time deadline = {};                            // Of `awaits_loss`.
+    std::optional<std::uint64_t> ordered_in = {};  // The stay at the first order that is still open.
   };
 
   // Brings the record up to date first. `then` gets null while Corosync does not answer.
@@ -52,7 +54,6 @@ class DownHosts {
   ReadKeys read_keys_;
   std::map<NodeId, Host> hosts_;
   std::uint64_t connection_ = 0;  // To the Corosync whose counts `hosts_` has.
-  std::vector<NodeLife> members_;
   Lifetime alive_;
 };
 

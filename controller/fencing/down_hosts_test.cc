@@ -22,8 +22,8 @@ class DownHostsTest : public testing::Test {
     hosts_.on_fenced(kHost, kPatience);
     loop_.run_for(Milliseconds(10));
   }
-  void view(std::vector<NodeLife> members) {
-    hosts_.on_view({.members = std::move(members)});
+  void ordered() {
+    hosts_.on_ordered(kHost);
     loop_.run_for(Milliseconds(10));
   }
   std::optional<DownHosts::State> state() {
@@ -73,14 +73,39 @@ TEST_F(DownHostsTest, AFencingThatTheHostHasSurvivedDoesNotCountForALaterLoss) {
 }
 
 TEST_F(DownHostsTest, AnOutcomeThatComesAfterTheRebootCountsOnlyForTheEarlierStay) {
-  view({{kHost, Incarnation{7}}});
+  int stay = 1;
+  for (const char* at_the_outcome : {"joined", "left"}) {
+    corosync_says("left", stay);
+    ordered();
+    corosync_says(at_the_outcome, ++stay);
+    ordered();  // Sent again in a new view.
+    fenced();
+    corosync_says("left", stay);
+    EXPECT_TRUE(is_over(stay - 1));
+    EXPECT_FALSE(is_over(stay));
+  }
+}
+
+TEST_F(DownHostsTest, AnOrderThatFailedDoesNotLimitTheNext) {
   corosync_says("left", 1);
-  view({});
+  ordered();
+  hosts_.on_failed(kHost);
   corosync_says("joined", 2);
+  ordered();
   fenced();
   corosync_says("left", 2);
-  EXPECT_TRUE(is_over(1));
+  EXPECT_TRUE(is_over(2));
+}
+
+TEST_F(DownHostsTest, MissingKeysAreNoAnswer) {
+  corosync_says("left", 1);
+  fenced();
+  corosync_says("joined", 2);
   EXPECT_FALSE(is_over(2));
+  keys_.settings.erase("runtime.members.3.status");
+  EXPECT_FALSE(state());
+  keys_.settings = {{"totem.version", {"u32", "2"}}};
+  EXPECT_FALSE(state());
 }
 
 TEST_F(DownHostsTest, NothingIsKnownWithoutCorosyncOrFromAnEarlierOne) {

@@ -15,6 +15,7 @@ constexpr const char* kReload = "config.reload_in_progress";  // 1 while it last
 constexpr const char* kNodes = "nodelist.node.";  // Changed one by one too, by corosync-cmapctl -s.
 constexpr const char* kToken = "runtime.config.totem.token";  // In ms, for as many nodes as there are.
 constexpr const char* kConsensus = "runtime.config.totem.consensus";
+constexpr const char* kName = "totem.cluster_name";
 constexpr const char* kWaiting = "runtime.votequorum.wait_for_all_status";
 constexpr const char* kCancel = "quorum.cancel_wait_for_all";
 constexpr std::size_t kLongest = 64U << 10;  // Bytes of a value that are read.
@@ -58,6 +59,7 @@ EngineKeys::Value value_of(cmap_value_types_t type, const std::string& bytes) {
   return {"bin", ""};
 }
 
+// Empty if Corosync breaks off: a part would say that the other keys do not exist.
 std::map<std::string, EngineKeys::Value> read_map(cmap_handle_t handle, const char* prefix) {
   std::map<std::string, EngineKeys::Value> keys;
   cmap_iter_handle_t at = 0;
@@ -65,13 +67,16 @@ std::map<std::string, EngineKeys::Value> read_map(cmap_handle_t handle, const ch
   std::array<char, CMAP_KEYNAME_MAXLEN + 1> name{};
   std::size_t size = 0;
   cmap_value_types_t type{};
-  while (corosync().cmap_iter_next(handle, at, name.data(), &size, &type) == CS_OK) {
+  cs_error_t end = CS_OK;
+  while ((end = corosync().cmap_iter_next(handle, at, name.data(), &size, &type)) == CS_OK) {
     std::string bytes(std::min(size, kLongest), '\0');
     size = bytes.size();
-    if (corosync().cmap_get(handle, name.data(), bytes.data(), &size, &type) != CS_OK)
-      continue;  // Gone meanwhile.
+    end = corosync().cmap_get(handle, name.data(), bytes.data(), &size, &type);
+    if (end == CS_ERR_NOT_EXIST || end == CS_ERR_INVALID_PARAM) continue;  // Gone meanwhile, or too long.
+    if (end != CS_OK) break;
     keys[name.data()] = value_of(type, bytes);
   }
+  if (end != CS_ERR_NO_SECTIONS) keys.clear();
   corosync().cmap_iter_finalize(handle, at);
   return keys;
 }
@@ -122,6 +127,11 @@ std::set<NodeId> CorosyncMap::nodes() const {
       ids.insert(NodeId{id});
   }
   return ids;
+}
+
+std::optional<std::string> CorosyncMap::cluster_name() const {
+  const auto keys = read_map(settings_, kName);
+  return keys.contains(kName) ? std::optional(keys.at(kName).text) : std::nullopt;
 }
 
 bool CorosyncMap::waiting_for_all() const {

@@ -39,6 +39,7 @@ struct CorosyncNode::State : GroupOutput {
   bool open();
   bool join();
   bool own_id_fits();
+  bool cluster_fits();
   void close();
   void watch(boost::asio::posix::stream_descriptor& socket, bool cpg);
   void dispatch(bool cpg);
@@ -191,7 +192,7 @@ bool CorosyncNode::State::open() {
     return false;
   cpg_socket.assign(cpg_fd);
   quorum_socket.assign(quorum_fd);
-  return own_id_fits() &&
+  return own_id_fits() && cluster_fits() &&
          corosync().quorum_trackstart(quorum_handle, CS_TRACK_CURRENT | CS_TRACK_CHANGES) == CS_OK && join();
 }
 
@@ -211,6 +212,19 @@ bool CorosyncNode::State::own_id_fits() {
         "Corosync runs as node {} on this host, but corosync.conf says node {}: correct the nodelist, or "
         "restart Corosync if it read an older file",
         id, raw(self.node));
+  return false;
+}
+
+// Debian starts Corosync with a sample file of one node. Its quorum would let this node fence all others.
+bool CorosyncNode::State::cluster_fits() {
+  const std::string& ours = parts.config.totem.cluster_name;
+  const bool alone = map.nodes().size() == 1 && parts.config.nodes.size() > 1;
+  if (!alone && map.cluster_name().value_or(ours) == ours) return true;
+  if (!std::exchange(said_waiting, true))
+    parts.log.error(
+        "Waiting for Corosync, which runs with {} than corosync.conf: restart it (systemctl restart "
+        "corosync)",
+        alone ? "fewer nodes" : "another cluster_name");
   return false;
 }
 
@@ -245,6 +259,8 @@ void CorosyncNode::State::watch(boost::asio::posix::stream_descriptor& socket, b
 // A batch at a time, so that a flood of messages does not hold up what this node sends.
 void CorosyncNode::State::dispatch(bool is_cpg) {
   for (int i = 0; i < kBatch && connected; ++i) {
+    // A ring's quorum comes before its messages, but on another socket. Its own watch sees a failure.
+    if (is_cpg && group.awaits_quorum()) (void)corosync().quorum_dispatch(quorum_handle, CS_DISPATCH_ALL);
     const cs_error_t result = is_cpg ? corosync().cpg_dispatch(cpg, CS_DISPATCH_ONE_NONBLOCKING)
                                      : corosync().quorum_dispatch(quorum_handle, CS_DISPATCH_ALL);
     if (result == CS_ERR_TRY_AGAIN || (result == CS_OK && !is_cpg)) break;
@@ -463,6 +479,10 @@ RingStatus CorosyncNode::status() const {
   status.counters = state_->group.counters();
   status.links = state_->read_links();
   status.device = state_->read_device();
+  if (state_->connected && state_->parts.config.quorum.device_votes && status.quorum.expected_votes > 0 &&
+      status.quorum.device_votes == 0)
+    status.device_problem =
+        "corosync.conf has a quorum device, but corosync-qdevice is not running on this node";
   for (const auto& [node, incarnation] : state_->crashed) status.crashed.push_back({node, incarnation});
   for (const auto& [node, incarnation] : state_->said_goodbye)
     status.said_goodbye.push_back({node, incarnation});

@@ -120,6 +120,7 @@ void CpgGroup::leave_for_disk() {
 
 void CpgGroup::message(Time now, GroupMember from, ByteView frame) {
   if (!std::binary_search(members_.begin(), members_.end(), from) || excluded_.contains(from)) return;
+  if (awaits_quorum()) tell_quorum(true);
   // Nothing of anybody was ordered for a while (the engine formed a new ring): that was nobody's silence.
   if (from == own_ && now - heard_[from] > kPaused)
     for (auto& [member, at] : heard_) at = now;
@@ -373,7 +374,11 @@ Quorum CpgGroup::effective_quorum() const {
 }
 
 // While the next view is being formed only bad news is told.
-void CpgGroup::tell_quorum() {
+// Corosync tells of a new ring and of its quorum one after the other, and orders no message in between. So
+// the gap is no news, unless `message_due`.
+void CpgGroup::tell_quorum(bool message_due) {
+  if (totem_ring_ != quorum_ring_ && engine_quorum_.quorate && phase_ != Phase::kAlone && !message_due)
+    return;
   const Quorum now = effective_quorum();
   if (view_.members.empty() || now == told_ || (phase_ == Phase::kSyncing && now.quorate)) return;
   told_ = now;

@@ -73,6 +73,7 @@ class CpgGroup {
   void members(Time now, GroupMember own, std::vector<GroupMember> members);
   void message(Time now, GroupMember from, ByteView frame);
   void totem_ring(RingId ring);
+  bool awaits_quorum() const { return quorum_ring_ < totem_ring_; }  // Of the newest ring.
   void quorum(RingId ring, const Quorum& quorum);
   // The engine has ended: this node is alone, without quorum, until members() is called again.
   void lost();
@@ -133,7 +134,7 @@ class CpgGroup {
   void complete(GroupMember from, ByteView bytes, bool safe);
   void release();
   void deliver(const Held& held);
-  void tell_quorum();
+  void tell_quorum(bool message_due = false);
   Quorum effective_quorum() const;
   void send_control(Bytes frame);
   bool send_next_chunk();

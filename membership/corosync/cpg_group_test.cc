@@ -428,10 +428,20 @@ TEST(CpgGroup, QuorumCountsOnlyForTheRingThatItWasToldOf) {
   EXPECT_TRUE(a.quorate);
   a.group.totem_ring(
       {99, NodeId{1}});  // The ring has changed; what the quorum service thinks is not known yet.
-  EXPECT_FALSE(a.quorate);
+  EXPECT_TRUE(a.quorate) << "an ordinary change of the membership would stop the resources";
+  a.group.enqueue(Bytes{1}, false);
+  bus.settle();
+  EXPECT_FALSE(a.quorate) << "a message of the new ring was judged by the old one's quorum";
   Quorum q;
   q.quorate = true;
   a.group.quorum({99, NodeId{1}}, q);
+  EXPECT_TRUE(a.quorate);
+  a.group.quorum({100, NodeId{1}}, q);
+  EXPECT_TRUE(a.quorate);
+  a.group.quorum({101, NodeId{1}}, {});
+  EXPECT_FALSE(a.quorate);
+  a.group.totem_ring({102, NodeId{1}});
+  a.group.quorum({102, NodeId{1}}, q);
   EXPECT_TRUE(a.quorate);
   a.group.lost();
   EXPECT_FALSE(a.quorate);
