@@ -6,6 +6,7 @@
 #include <set>
 
 #include "admin/findings/configuration.h"
+#include "admin/findings/corosync_unit.h"
 #include "admin/findings/dropped_changes.h"
 #include "admin/findings/failed_resources.h"
 #include "admin/findings/fence_events.h"
@@ -123,6 +124,8 @@ class Checks {
   void check_level();
   void check_nodes();
   void check_quorum();
+  // Corosync counts no votes for a device whose client is not running.
+  bool has_device() const { return info_.device_votes > 0 || !info_.device_problem.empty(); }
   void check_device();
   std::string votes_remedy() const;
   void check_loopback();
@@ -259,7 +262,7 @@ void Checks::check_nodes() {
 std::string Checks::votes_remedy() const {
   if (missing_runs()) return "fix what keeps the running nodes out: see their entries above";
   if (members() < info_.nodes.size()) return "bring the missing nodes back";
-  if (info_.device_votes > 0 && !info_.device_casts) return "restore the quorum device's vote";
+  if (has_device() && !info_.device_casts) return "restore the quorum device's vote";
   return fmt::format(
       "all nodes are present, so too many votes are expected: correct expected_votes in corosync.conf on all "
       "nodes, and run: corosync-quorumtool -e {}",
@@ -268,7 +271,7 @@ std::string Checks::votes_remedy() const {
 
 // A node that gets no vote of the device stops when its partners are lost, and nothing else shows it before.
 void Checks::check_device() {
-  if (info_.device_votes == 0) return;
+  if (!has_device()) return;
   if (!info_.device_problem.empty()) {
     wrong(printable(info_.device_problem),
           "repair it: without the device this node has no quorum once the others are lost");
@@ -310,7 +313,7 @@ void Checks::check_quorum() {
          votes_remedy());
   }
   check_device();
-  if (info_.nodes.size() == 2 && !info_.two_node && info_.device_votes == 0)
+  if (info_.nodes.size() == 2 && !info_.two_node && !has_device())
     note("two nodes without two_node and without a device: the loss of one stops the other",
          "set two_node: 1 in the quorum section of corosync.conf, or add a quorum device");
   good(fmt::format("{} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold));
@@ -557,6 +560,8 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (!input.info.partial_view && !input.info.dc.empty())
     append(findings, survival_findings(document, local_time(input.now), votes_of(input.info)));
   if (of_host) append(findings, secret_findings(session, document));
+  if (of_host && input.info.engine) append(findings, corosync_unit_findings());
+  append(findings, lock_policy_findings(document));
   if (const auto locks = of_host ? read_lock_manager() : std::nullopt)
     append(findings, lock_manager_findings(*locks, input.info));
   return findings;

@@ -5,7 +5,9 @@
 #include <filesystem>
 #include <map>
 
+#include "admin/findings/configuration.h"
 #include "admin/session/host.h"
+#include "admin/session/session.h"
 #include "base/text.h"
 #include "report/format/output.h"
 
@@ -93,6 +95,16 @@ std::optional<LockManager> read_lock_manager() {
   else if (std::filesystem::path(resolved_path(*found)).filename() != "systole")
     manager.foreign_stonith = *found;
   return manager;
+}
+
+Findings lock_policy_findings(const cib::Document& document) {
+  const std::string policy = property(document, "no-quorum-policy", "stop");
+  if ((policy != "stop" && policy != "demote") || lock_manager_users(document).empty()) return {};
+  return {{Finding::Grade::kNote, "dlm",
+           fmt::format("with no-quorum-policy={}, a node without quorum tries to stop what uses DLM, and "
+                       "fails because its locks are blocked",
+                       policy),
+           "crm configure property no-quorum-policy=freeze"}};
 }
 
 Findings lock_fencing_findings(const LockManager& manager) {

@@ -5,6 +5,7 @@
 
 #include "admin/findings/finding.h"
 #include "base/result.h"
+#include "cib/document.h"
 #include "report/status/cluster_info.h"
 
 namespace systole::cli {
@@ -23,6 +24,8 @@ std::optional<LockManager> read_lock_manager();
 std::vector<std::string> stonith_places(const std::string& arguments, const std::string& environment,
                                         const std::string& conf);
 
+// A no-quorum-policy that would stop what needs DLM.
+Findings lock_policy_findings(const cib::Document& document);
 // What would keep the daemon from waiting for a fencing, or from hearing of it.
 Findings lock_fencing_findings(const LockManager& manager);
 Findings lock_manager_findings(const LockManager& manager, const ClusterInfo& info);

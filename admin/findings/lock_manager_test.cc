@@ -21,6 +21,21 @@ TEST(LockManager, WhereTheDaemonLooksForItsFencingProgram) {
     EXPECT_THAT(stonith_places(plain, path, conf), IsEmpty()) << conf;
 }
 
+TEST(LockManager, AFileSystemCannotBeStoppedWithoutQuorum) {
+  const auto findings = [](const char* policy, const char* agent) {
+    const std::string xml = fmt::format(
+        R"(<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
+<cluster_property_set id="o"><nvpair id="p" name="no-quorum-policy" value="{}"/></cluster_property_set></crm_config>
+<nodes/><resources><primitive id="r" class="ocf" provider="pacemaker" type="{}"/></resources><constraints/>
+</configuration><status/></cib>)",
+        policy, agent);
+    return lock_policy_findings(cib::Document::parse(xml).value());
+  };
+  EXPECT_THAT(findings("stop", "controld"), ElementsAre(Field(&Finding::remedy, HasSubstr("freeze"))));
+  EXPECT_THAT(findings("freeze", "controld"), IsEmpty());
+  EXPECT_THAT(findings("stop", "Dummy"), IsEmpty());
+}
+
 TEST(LockManager, ADaemonThatDoesNotWaitForFencingIsWrong) {
   EXPECT_THAT(
       lock_fencing_findings({.settings = "enable_fencing=1\nenable_startup_fencing=0 (cli option)\n"}),

@@ -81,9 +81,9 @@ def holder(lab, node):
     return lab.wait(node, lambda view: view.running_on("web"), "web runs").running_on("web")[0]
 
 
-def two_nodes(suite, lab):
+def two_nodes(suite, lab, provider):
     with suite.step("init creates a cluster and says that it needs a fencing device"):
-        said = cluster(lab, "n1", "init -y -n web")
+        said = cluster(lab, "n1", f"init -y -n web --provider {provider}")
         expect("resources will not start" in said, said)
         expect(lab.output("n1", "stat -c %a /etc/corosync/authkey /etc/corosync/corosync.conf").split() == ["400", "644"], "modes")
         expect_members(lab, ["n1"])
@@ -138,14 +138,26 @@ def three_nodes(suite, lab):
         expect_members(lab, lab.names)
 
 
-def removals(suite, lab):
+def corosync_restarts(suite, lab):
+    with suite.step("a restart of Corosync, as by its upgrade, moves the resource and fences nobody"):
+        first = holder(lab, "n1")
+        lab.shell(first, "systemctl restart corosync")
+        expect_members(lab, lab.names)
+        lab.shell(first, "journalctl -q -u web | grep Stopped")
+    with suite.step("health warns of a node on which Systole does not require Corosync"):
+        expect("add-requires" not in (said := lab.shell("n1", "systole crm cluster health", check=False).stdout), said)
+        lab.shell("n1", "rm /etc/systemd/system/systole.service.requires/corosync.service; systemctl daemon-reload")
+        lab.shell("n1", "systole crm cluster health | grep -o 'systemctl add-requires.*' >/run/remedy; sh -e /run/remedy")
+
+
+def removals(suite, lab, provider):
     first = holder(lab, "n1")
     rest = [name for name in lab.names if name != first]
     with suite.step("the node that runs the resource is removed; the resource moves, and two_node is back"):
         cluster(lab, rest[0], f"remove -y {first}")
         expect_members(lab, rest)
         expect(holder(lab, rest[0]) in rest and lab.unit(first, "web", "ActiveState") == "inactive", "web did not move")
-        lab.shell(first, "test ! -e /etc/corosync/authkey && ! systemctl is-enabled systole")
+        lab.shell(first, "test ! -e /etc/corosync/authkey && ! systemctl is-enabled systole && ! pidof corosync")
         expect("nothing to remove" in cluster(lab, rest[0], f"remove -y {first}"), "the second run did something")
     with suite.step("a node removes itself, and the last one keeps quorum"):
         cluster(lab, rest[0], f"remove --force {rest[0]}")
@@ -153,21 +165,31 @@ def removals(suite, lab):
         expect(holder(lab, rest[1]) == rest[1], "web did not move")
     with suite.step("after the last node is removed, init -N makes a new cluster of all three, with an empty CIB"):
         cluster(lab, rest[1], f"remove --force {rest[1]}")
-        cluster(lab, "n2", "init -y -n again -N n1 -N n3")
+        cluster(lab, "n2", f"init -y -n again -N n1 -N n3 --provider {provider}")
         expect_members(lab, lab.names)
         expect("primitive" not in lab.output("n1", "systole crm configure show"), "the old CIB is back")
 
 
-def bootstrap(suite):
+def bootstrap(suite, provider="ring"):
     if os.geteuid() != 0:
         suite.skip("bootstrap", "the virtual machines need root")
         return
     run(TESTBEDS / "install-packages", *HOST_PACKAGES, timeout=None)
-    with servers(suite, 3, []) as lab:
+    with servers(suite, 3, [], keep_corosync=provider == "corosync") as lab:
         install(lab)
-        for part in (two_nodes, failed_joins, three_nodes, removals):
-            part(suite, lab)
+        if provider == "corosync":  # As its package leaves it.
+            lab.on_each(lab.names, "systemctl enable --now corosync")
+        two_nodes(suite, lab, provider)
+        failed_joins(suite, lab)
+        three_nodes(suite, lab)
+        if provider == "corosync":
+            corosync_restarts(suite, lab)
+        removals(suite, lab, provider)
+
+
+def over_corosync(suite):
+    bootstrap(suite, "corosync")
 
 
 if __name__ == "__main__":
-    main("bootstrap", bootstrap)
+    main("bootstrap", bootstrap, over_corosync)

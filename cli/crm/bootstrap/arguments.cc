@@ -112,6 +112,7 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
                                       {"multi-heartbeats", 'M'},
                                       {"ipv6", 'I'},
                                       {"unicast", 'u'},
+                                      {"provider", 0, kValued, "PROVIDER"},
                                       {"no-overwrite-sshkey"}},
                                      kRefusedInitOptions);
   if (!parsed) return fail(parsed.error());
@@ -121,6 +122,13 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
                       {}};
   if (parsed->has("name") && request.name.empty())
     return fail(Errc::kInvalidArgument, "The cluster name is empty");
+  if (parsed->has("provider")) {
+    const std::string provider = parsed->value("provider");
+    if (provider != "ring" && provider != "corosync")
+      return fail(Errc::kInvalidArgument, "Unknown provider \"{}\": use ring or corosync",
+                  cli::printable(provider));
+    request.provider = provider == "ring" ? membership::Provider::kRing : membership::Provider::kCorosync;
+  }
   for (const std::string& node : parsed->values("node")) request.others.push_back(without_root(node));
   return ParsedCommand{flags_of(*parsed), [request](Operation& op) { return init_cluster(op, request); }};
 }

@@ -2,6 +2,7 @@
 // can be repeated: it makes only the changes that are still missing.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,7 @@ struct InitRequest {
   std::string name;  // Empty: that of the existing cluster, or "hacluster".
   LinkChoice links;
   std::vector<std::string> others;  // Hosts to join.
+  std::optional<membership::Provider> provider = {};  // Empty: that of the existing cluster, or the ring.
 };
 Result<void> init_cluster(Operation& op, const InitRequest& request);
 

@@ -11,18 +11,26 @@ using testing::Not;
 using CommandWords = std::vector<std::string>;
 
 const CommandWords kInitWords{"init", "-y", "-n", "web"}, kJoinWords{"join", "-y", "-c", "n1"};
+const CommandWords kCorosyncWords{"init", "-y", "--provider", "corosync"};
 const std::string kSampleConf = "nodelist {\nnode {\nname: node1\nnodeid: 1\nring0_addr: 127.0.0.1\n}\n}\n";
 
 // A cluster of the first `size` machines. The others have Debian's sample file and the state of an old
 // cluster.
-void form_cluster(FakeSite& site, int size) {
+void form_cluster(FakeSite& site, int size, bool corosync = false) {
   for (auto& [name, machine] : site.machines) {
+    if (corosync) {
+      machine.units[kCorosyncUnit] = {.installed = true, .enabled = true, .active = true};
+      machine.corosync_conf = kSampleConf;
+    }
     machine.files[kFakeConf] = kSampleConf;
     machine.files[kFakeKey + ".next"] = "foreign key";
     machine.state.insert("foreign-journal");
   }
   for (int number = 1; number <= size; ++number)
-    ASSERT_EQ(site.run(fmt::format("n{}", number), number == 1 ? kInitWords : kJoinWords), "");
+    ASSERT_EQ(site.run(fmt::format("n{}", number), number > 1 ? kJoinWords
+                                                   : corosync ? kCorosyncWords
+                                                              : kInitWords),
+              "");
   site.output.clear();
 }
 
@@ -32,6 +40,11 @@ void expect_cluster(FakeSite& site, const CommandWords& names) {
     const bool wanted = std::ranges::count(names, name) > 0;
     ASSERT_EQ(machine.loaded.has_value(), wanted) << name;
     EXPECT_EQ(machine.units[kUnit].enabled, wanted) << name;
+    const bool over_corosync = wanted && machine.loaded->over_corosync();
+    EXPECT_EQ(machine.files.contains(kCorosyncRequirement), over_corosync) << name;
+    if (machine.corosync_conf != kSampleConf) {
+      EXPECT_EQ(machine.corosync_conf, over_corosync ? machine.loaded->text() : "") << name;
+    }
     if (!wanted) continue;
     EXPECT_EQ(site.members_with(machine), names);
     EXPECT_FALSE(machine.files.contains(kFakeKey + ".next"));
@@ -74,6 +87,22 @@ TEST_F(BootstrapTest, GrowsToThreeNodesAndShrinksToNone) {
   ASSERT_EQ(site.run("n2", {"remove", "-F", "n2"}), "");
   expect_cluster(site, {});
   EXPECT_EQ(site.run("n2", {"remove", "-F", "n2"}), "");
+}
+
+TEST_F(BootstrapTest, OverCorosyncEveryNodeNeedsItAndNoOtherClusterMayUseIt) {
+  expect_refusal("n1", kCorosyncWords, "Install the package corosync");
+  expect_refusal("n1", {"init", "-y", "--provider", "knet"}, "use ring or corosync");
+  form_cluster(site, 1, true);
+  EXPECT_THAT(site.machines["n1"].files[kFakeConf], HasSubstr("crypto_cipher: aes256"));
+  EXPECT_EQ(site.run("n1", {"init", "-y"}), "");
+  site.machines["n2"].files.erase(kFakeConf);
+  expect_refusal("n2", kJoinWords, "Corosync is running on n2 with another configuration");
+  site.machines["n3"].units["pacemaker.service"].active = true;
+  expect_refusal("n3", kJoinWords, "disable --now pacemaker.service");
+  ASSERT_EQ(site.run("n1", {"remove", "-F", "n1"}), "");
+  EXPECT_FALSE(site.machines["n1"].units[kCorosyncUnit].enabled);
+  ASSERT_EQ(site.run("n1", kInitWords), "");
+  expect_refusal("n1", kCorosyncWords, "has the provider ring");
 }
 
 TEST_F(BootstrapTest, InitSaysThatResourcesWaitForAFencingDevice) {
@@ -248,6 +277,7 @@ struct BootstrapCase {
   int size;  // Of the cluster before.
   std::string where;
   CommandWords words, after;
+  bool corosync = false;
 };
 
 std::ostream& operator<<(std::ostream& out, const BootstrapCase& each) { return out << each.name; }
@@ -258,7 +288,7 @@ class BootstrapFaultTest : public testing::TestWithParam<BootstrapCase> {
   static void for_each_failure(FakeSite::Fault fault,
                                const std::function<void(FakeSite&, const std::string&)>& check) {
     FakeSite formed;
-    form_cluster(formed, GetParam().size);
+    form_cluster(formed, GetParam().size, GetParam().corosync);
     const std::string before = formed.snapshot();
     for (int call = 0; !HasFailure(); ++call) {
       SCOPED_TRACE(fmt::format("call {} fails", call));
@@ -277,7 +307,7 @@ class BootstrapFaultTest : public testing::TestWithParam<BootstrapCase> {
 
 TEST_P(BootstrapFaultTest, ASecondRunChangesNothing) {
   FakeSite site;
-  form_cluster(site, GetParam().size);
+  form_cluster(site, GetParam().size, GetParam().corosync);
   ASSERT_EQ(site.run(GetParam().where, GetParam().words), "");
   expect_cluster(site, GetParam().after);
   const std::string after = site.snapshot();
@@ -306,7 +336,7 @@ TEST_P(BootstrapFaultTest, AKilledCommandCanBeRunAgain) {
 
 TEST_P(BootstrapFaultTest, AnInterruptIsUndone) {
   FakeSite formed;
-  form_cluster(formed, GetParam().size);
+  form_cluster(formed, GetParam().size, GetParam().corosync);
   for (int checks = 0;; ++checks) {
     FakeSite site = formed;
     site.interrupt_in = checks;
@@ -330,7 +360,10 @@ INSTANTIATE_TEST_SUITE_P(
                     BootstrapCase{"RemoveThird", 3, "n1", {"remove", "-y", "n3"}, {"n1", "n2"}},
                     BootstrapCase{"RemoveFirst", 2, "n2", {"remove", "-y", "n1"}, {"n2"}},
                     BootstrapCase{"RemoveSelf", 3, "n2", {"remove", "-F", "n2"}, {"n1", "n3"}},
-                    BootstrapCase{"RemoveLast", 1, "n1", {"remove", "-F", "n1"}, {}}),
+                    BootstrapCase{"RemoveLast", 1, "n1", {"remove", "-F", "n1"}, {}},
+                    BootstrapCase{"InitOverCorosync", 0, "n1", kCorosyncWords, {"n1"}, true},
+                    BootstrapCase{"JoinOverCorosync", 2, "n3", kJoinWords, {"n1", "n2", "n3"}, true},
+                    BootstrapCase{"RemoveOverCorosync", 3, "n1", {"remove", "-y", "n3"}, {"n1", "n2"}, true}),
     testing::PrintToStringParamName());
 
 }  // namespace

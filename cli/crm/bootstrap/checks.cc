@@ -4,6 +4,7 @@
 #include <map>
 
 #include "cli/crm/bootstrap/addresses.h"
+#include "cli/crm/bootstrap/corosync_steps.h"
 #include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
@@ -61,10 +62,12 @@ Result<void> check_can_start(Machine& machine) {
   return {};
 }
 
-Result<void> check_no_other_stack(Operation& op, Machine& machine, bool is_new) {
+Result<void> check_no_other_stack(Operation& op, Machine& machine, membership::Provider provider,
+                                  bool is_new) {
   std::vector<std::string> found;
   bool active = false;
-  for (const char* name : {"pacemaker.service", "corosync.service", "heartbeat.service"}) {
+  for (const char* name : {"pacemaker.service", kCorosyncUnit, "heartbeat.service"}) {
+    if (provider == membership::Provider::kCorosync && std::string_view(name) == kCorosyncUnit) continue;
     const auto unit = machine.host->unit(name);
     if (!unit) return fail(unit.error());
     if (unit->active || unit->enabled) found.emplace_back(name);
@@ -81,14 +84,22 @@ Result<void> check_no_other_stack(Operation& op, Machine& machine, bool is_new) 
   return {};
 }
 
-Result<void> check_new_node(Operation& op, Machine& machine) {
+Result<void> check_new_node(Operation& op, Machine& machine, membership::Provider provider) {
   const std::string& name = machine.name();
   if (!is_plain_name(name) || name == "localhost" || name.starts_with("localhost."))
     return fail(Errc::kInvalidConfig,
                 "The host name \"{}\" cannot be a node name. Set a unique one: hostnamectl set-hostname NAME",
                 cli::printable(name));
   if (auto able = check_can_start(machine); !able) return able;
-  return check_no_other_stack(op, machine, true);
+  if (provider == membership::Provider::kCorosync) {
+    if (auto able = machine.host->corosync(CorosyncAction::kNothing); !able) return able;
+    const auto unit = machine.host->unit(kCorosyncUnit);
+    if (!unit) return fail(unit.error());
+    if (!unit->installed)
+      return fail(Errc::kNotFound, "{} is missing or masked on {}. Install the package corosync",
+                  kCorosyncUnit, machine.name());
+  }
+  return check_no_other_stack(op, machine, provider, true);
 }
 
 Result<void> check_clocks(Operation& op, Machine& a, Machine& b) {
@@ -109,6 +120,9 @@ Result<void> check_clocks(Operation& op, Machine& a, Machine& b) {
 
 Result<void> check_ports(Operation& op, Machine& machine, const ConfFile& conf, const ConfiguredNode& node,
                          const std::vector<Machine*>& members) {
+  const auto use = corosync_use(machine, conf);
+  if (!use) return fail(use.error());
+  if (*use == CorosyncUse::kThisCluster) return {};  // It holds the ports.
   std::vector<Endpoint> endpoints;
   for (unsigned link = 0; link < node.addresses.size(); ++link) {
     if (node.addresses[link].empty()) continue;

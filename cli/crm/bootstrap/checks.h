@@ -11,9 +11,11 @@ namespace systole::crm::bootstrap {
 Result<void> check_can_start(Machine& machine);
 // Corosync, Pacemaker and Heartbeat neither run nor start at boot. The latter alone must not keep an existing
 // node down, so it is a warning unless the node `is_new`.
-Result<void> check_no_other_stack(Operation& op, Machine& machine, bool is_new);
-// Both of the above, and the host name can be a node name.
-Result<void> check_new_node(Operation& op, Machine& machine);
+// As the `provider`, Corosync is no other stack.
+Result<void> check_no_other_stack(Operation& op, Machine& machine, membership::Provider provider,
+                                  bool is_new);
+// Both of the above, the host name can be a node name, and the provider is installed.
+Result<void> check_new_node(Operation& op, Machine& machine, membership::Provider provider);
 Result<void> check_clocks(Operation& op, Machine& a, Machine& b);
 // The node's UDP ports are free, and datagrams from each of `members` arrive there.
 Result<void> check_ports(Operation& op, Machine& machine, const ConfFile& conf, const ConfiguredNode& node,

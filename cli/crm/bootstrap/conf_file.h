@@ -14,10 +14,12 @@ class ConfFile {
  public:
   static Result<ConfFile> parse(std::string text);
   // The file of a new cluster with one node.
-  static Result<ConfFile> create(const std::string& cluster, const ConfiguredNode& first, bool ipv6);
+  static Result<ConfFile> create(const std::string& cluster, const ConfiguredNode& first, bool ipv6,
+                                 membership::Provider provider = membership::Provider::kRing);
 
   const std::string& text() const { return text_; }
   const membership::ClusterConfig& config() const { return config_; }
+  bool over_corosync() const { return config_.provider == membership::Provider::kCorosync; }
   // True if all nodes have loopback addresses, as in the sample file of Debian's corosync package.
   bool is_sample() const;
 

@@ -22,6 +22,7 @@ struct FakeMachine {
   std::map<std::string, UnitState> units;
   std::optional<ConfFile> loaded;  // By the running daemon.
   std::string loaded_key;
+  std::string corosync_conf;  // What its running Corosync uses.
   std::int64_t clock_ahead_ms = 0;
   bool reachable = true, firewalled = false, port_taken = false, isolated = false, crashes = false,
        locked = false;
@@ -39,6 +40,7 @@ class FakeSite final : public Environment {
         machine.facts.addresses.push_back(
             {fmt::format("eth{}", net), fmt::format("10.0.{}.{}", net, number)});
       machine.units[kUnit].installed = true;
+      machine.units[kCorosyncUnit] = {};
     }
   }
 
@@ -61,6 +63,8 @@ class FakeSite final : public Environment {
     for (const auto& [name, machine] : machines) {
       text += fmt::format("{}: enabled {}, state {}, runs with {}\n", name, machine.units.at(kUnit).enabled,
                           fmt::join(machine.state, " "), machine.loaded ? machine.loaded->text() : "nothing");
+      text += fmt::format("Corosync: enabled {}, runs with {}\n", machine.units.at(kCorosyncUnit).enabled,
+                          machine.corosync_conf);
       for (const auto& [path, content] : machine.files) text += fmt::format("{}: {}\n", path, content);
     }
     for (const auto& [key, nodes] : cib_nodes)
@@ -200,6 +204,18 @@ class FakeHost final : public Host {
     site_.check_one_quorum();
     return {};
   }
+  Result<void> corosync(CorosyncAction action) override {
+    using enum CorosyncAction;
+    UnitState& state = machine_.units[kCorosyncUnit];
+    EXPECT_FALSE(action == kStop && machine_.loaded) << "the node would be fenced";
+    if (action == kStart && !state.active) machine_.corosync_conf = machine_.files[kFakeConf];
+    if (action == kStop) machine_.corosync_conf.clear();
+    if (action == kStart || action == kStop) state.active = action == kStart;
+    if (action == kEnable || action == kDisable) state.enabled = action == kEnable;
+    if (action == kRequire) machine_.files[kCorosyncRequirement] = "link";
+    if (action == kRelease || action == kDisable) machine_.files.erase(kCorosyncRequirement);
+    return {};
+  }
   Result<std::string> service_log() override { return "the daemon's last words"; }
 
   Result<DaemonState> daemon() override {
@@ -229,7 +245,10 @@ class FakeHost final : public Host {
     for (const std::string& name : members)
       if (site_.machines[name].files[kFakeConf] != conf->text() || conf->config().find(name) == nullptr)
         return fail(Errc::kInvalidConfig, "reload refused by {}", name);
-    for (const std::string& name : members) site_.machines[name].loaded = *conf;
+    for (const std::string& name : members) {
+      site_.machines[name].loaded = *conf;
+      if (conf->over_corosync()) site_.machines[name].corosync_conf = conf->text();
+    }
     for (const ConfiguredNode& node : conf->config().nodes)
       site_.cib_nodes[machine_.loaded_key].insert(node.name);
     site_.check_one_quorum();
@@ -251,6 +270,9 @@ class FakeHost final : public Host {
     ASSERT_TRUE(machine_.files.contains(kFakeConf) && machine_.files.contains(kFakeKey));
     EXPECT_FALSE(machine_.state.contains("foreign-journal")) << "an old CIB could supersede the cluster's";
     machine_.loaded = ConfFile::parse(machine_.files[kFakeConf]).value();
+    if (machine_.loaded->over_corosync()) {
+      EXPECT_EQ(machine_.corosync_conf, machine_.loaded->text());
+    }
     machine_.loaded_key = machine_.files[kFakeKey];
     machine_.state.insert("journal");
     if (machine_.loaded->config().nodes.size() == 1)

@@ -13,6 +13,10 @@
 namespace systole::crm::bootstrap {
 
 inline constexpr const char* kUnit = "systole.service";
+inline constexpr const char* kCorosyncUnit = "corosync.service";
+// The link that `systemctl add-requires` makes.
+inline constexpr const char* kCorosyncRequirement =
+    "/etc/systemd/system/systole.service.requires/corosync.service";
 
 // `fields()` lists the members that cross the wire, in order. Changing one changes the version in remote.cc.
 
@@ -75,6 +79,9 @@ struct Endpoint {
 };
 
 enum class ServiceAction { kStart, kStop, kEnable, kDisable };
+// kRequire makes kCorosyncRequirement, and kRelease removes it. kNothing fails only on a host with a release
+// that lacks these actions.
+enum class CorosyncAction { kNothing, kStart, kStop, kEnable, kDisable, kRequire, kRelease };
 
 using FileContent = std::optional<std::string>;  // Empty: the file does not exist.
 
@@ -110,6 +117,7 @@ class Host {
   virtual Result<UnitState> unit(const std::string& name) = 0;
   virtual Result<void> service(ServiceAction action) = 0;  // On kUnit. Does not wait for a start or a stop.
   virtual Result<std::string> service_log() = 0;           // Its last lines.
+  virtual Result<void> corosync(CorosyncAction action) = 0;  // Waits for a start or a stop.
 
   // -- The daemon.
   virtual Result<DaemonState> daemon() = 0;

@@ -13,13 +13,14 @@ namespace {
 
 constexpr const char* kDefaultClusterName = "hacluster";
 
-Result<std::vector<Machine*>> check_other_hosts(Operation& op, Machine& here, const InitRequest& request) {
+Result<std::vector<Machine*>> check_other_hosts(Operation& op, Machine& here, const InitRequest& request,
+                                                membership::Provider provider) {
   std::vector<Machine*> others;
   for (const std::string& destination : request.others) {
     const auto other = op.reach(destination);
     if (!other) return fail(other.error());
     if (*other == &here || std::ranges::count(others, *other) > 0) continue;
-    if (auto fit = check_new_node(op, **other); !fit) return fail(fit.error());
+    if (auto fit = check_new_node(op, **other, provider); !fit) return fail(fit.error());
     others.push_back(*other);
   }
   return others;
@@ -38,6 +39,10 @@ Result<void> check_same_cluster(Machine& here, const ConfFile& conf, const InitR
         Errc::kExists,
         "{0} is already a node of cluster \"{1}\". To start over, first run: crm cluster remove --force {0}",
         self->name, cli::printable(name));
+  if (request.provider && request.provider != conf.config().provider)
+    return fail(Errc::kExists,
+                "{} is already a node of cluster \"{}\", which has the provider {}. Leave out --provider",
+                self->name, cli::printable(name), conf.over_corosync() ? "corosync" : "ring");
   const LinkChoice& links = request.links;
   if (links.interfaces.empty() && !links.ipv6 && !links.two_links) return {};
   const auto wanted = first_node_addresses(here, links);
@@ -60,7 +65,8 @@ Result<ConfFile> create_cluster(Operation& op, Machine& here, const InitRequest&
   if (!addresses) return fail(addresses.error());
   const ConfiguredNode self{NodeId{1}, here.name(), *addresses};
   const std::string name = request.name.empty() ? kDefaultClusterName : request.name;
-  auto conf = ConfFile::create(name, self, is_ipv6(addresses->front()));
+  auto conf = ConfFile::create(name, self, is_ipv6(addresses->front()),
+                               request.provider.value_or(membership::Provider::kRing));
   if (!conf) return conf;
   if (auto unused = check_ports(op, here, *conf, self, {}); !unused) return fail(unused.error());
   const std::string plan =
@@ -106,14 +112,16 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
   if (!local) return fail(local.error());
   Machine& here = **local;
   op.info(fmt::format("Checking {}", here.name()));
-  if (auto fit = check_new_node(op, here); !fit) return fit;
-  const auto others = check_other_hosts(op, here, request);
+  const auto provider = request.provider ? *request.provider : provider_of(here);
+  if (!provider) return fail(provider.error());
+  if (auto fit = check_new_node(op, here, *provider); !fit) return fit;
+  const auto others = check_other_hosts(op, here, request, *provider);
   if (!others) return fail(others.error());
   if (auto locked = lock_machine(op, here); !locked) return locked;
 
   const auto conf = configure_first_node(op, here, request);
   if (!conf) return fail(conf.error());
-  if (auto started = start_node(op, here); !started) return started;
+  if (auto started = start_node(op, here, *conf); !started) return started;
   if (auto formed = wait_until_formed(op, here, *conf); !formed) return formed;
   if (auto enabled = set_enabled(op, here, true); !enabled) return enabled;
   for (Machine* other : *others)

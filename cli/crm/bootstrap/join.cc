@@ -151,7 +151,7 @@ Result<void> bring_in(Operation& op, Machine& machine, const LiveCluster& cluste
   if (change->needed) {
     if (auto changed = change_nodelist(op, change->members, change->conf); !changed) return changed;
   }
-  if (auto started = start_node(op, machine); !started) return started;
+  if (auto started = start_node(op, machine, change->conf); !started) return started;
   return wait_until_joined(op, contact, change->conf, node.name);
 }
 
@@ -184,9 +184,12 @@ Result<void> join_cluster(Operation& op, const std::string& contact,
   const auto here = op.local();
   if (!here) return fail(here.error());
   op.info(fmt::format("Checking {}", (*here)->name()));
-  if (auto fit = check_new_node(op, **here); !fit) return fit;
+  if (auto able = check_can_start(**here); !able) return able;
   const auto member = op.reach(contact);
   if (!member) return fail(member.error());
+  const auto provider = provider_of(**member);
+  if (!provider) return fail(provider.error());
+  if (auto fit = check_new_node(op, **here, *provider); !fit) return fit;
   if (*member == *here)
     return fail(Errc::kInvalidArgument,
                 "{} is this host. Give -c a node of the cluster, and make sure that host names are unique",

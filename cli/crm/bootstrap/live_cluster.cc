@@ -24,13 +24,18 @@ Result<LiveCluster> look_at_cluster(Machine& contact) {
   if (!daemon->running)
     return fail(Errc::kUnavailable,
                 "The cluster is not running on {}. Start it there with: crm cluster start", contact.name());
-  if (conf->config().provider != membership::Provider::kRing)
-    return fail(
-        Errc::kUnsupported,
-        "This cluster runs over Corosync (systole.provider). Edit corosync.conf on all nodes and run: "
-        "corosync-cfgtool -R");
+  if (conf->over_corosync() && conf->config().quorum.device_votes)
+    return fail(Errc::kUnsupported,
+                "This command does not manage corosync-qdevice. Edit corosync.conf on all nodes and run: "
+                "corosync-cfgtool -R");
   auto key = contact.host->read(contact.key_path(*conf));
   if (!key) return fail(key.error());
+  if (!*key && conf->over_corosync())
+    return fail(
+        Errc::kNotFound,
+        "{} is missing on {}, and this command recognises a cluster's nodes by it. If no node has one, "
+        "run corosync-keygen and copy the file to all nodes",
+        contact.key_path(*conf), contact.name());
   if (!*key)
     return fail(Errc::kNotFound, "{} is missing on {}. Copy it from another node", contact.key_path(*conf),
                 contact.name());

@@ -9,6 +9,7 @@
 
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
+#include "admin/session/systemd.h"
 #include "cli/crm/bootstrap/cib_summary.h"
 #include "cli/crm/bootstrap/network.h"
 #include "cli/crm/bootstrap/state_directory.h"
@@ -46,7 +47,7 @@ class LocalHost final : public Host {
   Result<HostFacts> facts() override {
     return HostFacts{name_,
                      ::geteuid() == 0,
-                     systemd_runs(),
+                     cli::systemd_runs(),
                      context_.paths.conf,
                      context_.paths.authkey,
                      interface_addresses(),
@@ -99,6 +100,7 @@ class LocalHost final : public Host {
     return named(action == ServiceAction::kStop ? stop() : control_service(action));
   }
   Result<std::string> service_log() override { return named(service_log_tail()); }
+  Result<void> corosync(CorosyncAction action) override { return named(control_corosync(action)); }
 
   Result<DaemonState> daemon() override {
     const auto session = context_.cluster();

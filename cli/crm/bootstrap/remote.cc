@@ -38,6 +38,7 @@ class RemoteHost final : public Host {
   Result<UnitState> unit(const std::string& name) override { return call<UnitState>("unit", name); }
   Result<void> service(ServiceAction action) override { return call<void>("service", action); }
   Result<std::string> service_log() override { return call<std::string>("service_log"); }
+  Result<void> corosync(CorosyncAction action) override { return call<void>("corosync", action); }
   Result<DaemonState> daemon() override { return call<DaemonState>("daemon"); }
   Result<bool> conf_differs() override { return call<bool>("conf_differs"); }
   Result<CibSummary> cib() override { return call<CibSummary>("cib"); }
@@ -127,6 +128,7 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "unit") return run_method(host, &Host::unit, in);
   if (method == "service") return run_method(host, &Host::service, in);
   if (method == "service_log") return run_method(host, &Host::service_log, in);
+  if (method == "corosync") return run_method(host, &Host::corosync, in);
   if (method == "daemon") return run_method(host, &Host::daemon, in);
   if (method == "conf_differs") return run_method(host, &Host::conf_differs, in);
   if (method == "cib") return run_method(host, &Host::cib, in);

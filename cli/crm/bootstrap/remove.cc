@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "cli/crm/bootstrap/bootstrap.h"
+#include "cli/crm/bootstrap/corosync_steps.h"
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
 #include "cli/tool/output.h"
@@ -23,6 +24,7 @@ std::string node_name_of(const ConfFile& conf, const std::string& name_or_addres
 // Stops the daemon for good and puts the cluster's files aside, without telling other nodes.
 Result<void> clear_machine(Operation& op, Machine& machine, const ConfFile& conf) {
   if (auto stopped = stop_node(op, machine); !stopped) return stopped;
+  if (auto retired = retire_corosync(op, machine, conf); !retired) return retired;
   if (auto disabled = set_enabled(op, machine, false); !disabled) return disabled;
   return retire_files(op, machine, conf);
 }
@@ -98,6 +100,9 @@ Result<void> take_out(Operation& op, const LiveCluster& cluster, const std::stri
   if (!change) return fail(change.error());
   const auto leaver = find_leaver(op, cluster, name);
   if (!leaver) return fail(leaver.error());
+  if (*leaver != nullptr && cluster.conf.over_corosync()) {
+    if (auto able = (*leaver)->host->corosync(CorosyncAction::kNothing); !able) return able;
+  }
   if (auto agreed = op.confirm(fmt::format("Stop {} and remove it from the cluster", name)); !agreed)
     return agreed;
 
@@ -105,6 +110,9 @@ Result<void> take_out(Operation& op, const LiveCluster& cluster, const std::stri
     if (auto stopped = stop_node(op, **leaver); !stopped) return stopped;
   }
   if (auto left = wait_until_left(op, cluster, name); !left) return left;
+  if (*leaver != nullptr) {
+    if (auto retired = retire_corosync(op, **leaver, cluster.conf); !retired) return retired;
+  }
   if (change->needed) {
     if (auto changed = change_nodelist(op, change->members, change->conf); !changed) return changed;
   }

@@ -65,9 +65,9 @@ Result<void> check_startable(Operation& op, const Targets& targets, Machine& mac
   if (auto able = check_can_start(machine); !able) return able;
   const auto conf = read_conf(machine);
   if (!conf) return fail(conf.error());
-  const bool over_corosync = *conf && (*conf)->config().provider == membership::Provider::kCorosync;
-  if (over_corosync) return {};
-  if (auto alone = check_no_other_stack(op, machine, false); !alone) return alone;
+  if (*conf && (*conf)->over_corosync()) return {};
+  if (auto alone = check_no_other_stack(op, machine, membership::Provider::kRing, false); !alone)
+    return alone;
   return targets.conf ? check_same_files(op, *targets.conf, machine) : Result<void>();
 }
 
@@ -123,7 +123,7 @@ Result<void> start_machines(Operation& op, const Targets& targets, const std::ve
 
 // Nodes leave one by one, so those that are last lose quorum.
 Result<void> check_quorum_after_stop(Operation& op, const Targets& targets) {
-  if (!targets.conf) return {};
+  if (!targets.conf || targets.conf->over_corosync()) return {};  // Corosync keeps running, and voting.
   for (Machine* machine : targets.machines) {
     const auto daemon = machine->host->daemon();
     if (!daemon) return fail(daemon.error());

@@ -2,6 +2,7 @@
 
 #include <fmt/chrono.h>
 
+#include "cli/crm/bootstrap/corosync_steps.h"
 #include "membership/crypto/key.h"
 
 namespace systole::crm::bootstrap {
@@ -108,8 +109,15 @@ Result<std::optional<ConfFile>> read_conf(Machine& machine) {
   return std::move(*conf);
 }
 
+Result<membership::Provider> provider_of(Machine& machine) {
+  return read_conf(machine).map([](const std::optional<ConfFile>& conf) {
+    return conf ? conf->config().provider : membership::Provider::kRing;
+  });
+}
+
 Result<void> install_files(Operation& op, Machine& machine, const ConfFile& conf, const std::string& key,
                            bool is_listed) {
+  if (auto stopped = stop_sample_corosync(op, machine, conf); !stopped) return stopped;
   if (auto going = op.step(fmt::format("Writing corosync.conf and the cluster key on {}", machine.name()));
       !going)
     return going;
@@ -167,7 +175,8 @@ Result<void> set_enabled(Operation& op, Machine& machine, bool enabled) {
   return machine.host->service(action(enabled));
 }
 
-Result<void> start_node(Operation& op, Machine& machine) {
+Result<void> start_node(Operation& op, Machine& machine, const ConfFile& conf) {
+  if (auto required = require_corosync(op, machine, conf); !required) return required;
   const auto daemon = machine.host->daemon();
   if (!daemon) return fail(daemon.error());
   if (daemon->running) return {};

@@ -18,6 +18,9 @@ Result<void> lock_machine(Operation& op, Machine& machine);
 // Empty: the machine has no corosync.conf, or only a distribution's sample.
 Result<std::optional<ConfFile>> read_conf(Machine& machine);
 
+// Of the machine's cluster; the ring if it has none.
+Result<membership::Provider> provider_of(Machine& machine);
+
 // Gives a machine whose daemon is stopped the files of a cluster, and saves those that it replaces. The
 // daemon's state is set aside too, as an old CIB could supersede the cluster's, unless the node `is_listed`
 // in the cluster and has its key.
@@ -29,7 +32,7 @@ Result<void> retire_files(Operation& op, Machine& machine, const ConfFile& conf)
 Result<void> change_nodelist(Operation& op, const std::vector<Machine*>& members, const ConfFile& conf);
 
 Result<void> set_enabled(Operation& op, Machine& machine, bool enabled);
-Result<void> start_node(Operation& op, Machine& machine);
+Result<void> start_node(Operation& op, Machine& machine, const ConfFile& conf);
 Result<void> stop_node(Operation& op, Machine& machine);
 
 // Without undo. All machines are asked before the first is waited for.

@@ -1,33 +1,18 @@
 #include "cli/crm/bootstrap/systemctl.h"
 
 #include "admin/session/host.h"
-#include "cli/tool/output.h"
+#include "admin/session/systemd.h"
 
 namespace systole::crm::bootstrap {
 namespace {
 
-constexpr Duration kSystemctlLimit = Seconds(120);
-
-Result<std::string> run_systemd_tool(const std::string& tool, std::vector<std::string> arguments) {
-  const std::string shown = fmt::format("{} {}", tool, fmt::join(arguments, " "));
-  arguments.insert(arguments.begin(),
-                   (cli::is_executable("/usr/bin/" + tool) ? "/usr/bin/" : "/bin/") + tool);
-  auto ran = cli::run_isolated(arguments, {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"}, {}, kSystemctlLimit);
-  if (!ran) return fail(ran.error());
-  std::string& text = ran->code == 0 ? ran->output : ran->errors;
-  while (text.ends_with('\n')) text.pop_back();
-  if (ran->code != 0)
-    return fail(Errc::kIo, "`{}` failed: {}", cli::printable(shown), cli::printable_lines(text));
-  return cli::printable_lines(text);
-}
+using cli::run_systemd_tool;
 
 Result<void> run_systemctl(std::vector<std::string> arguments) {
   return run_systemd_tool("systemctl", std::move(arguments)).map([](const std::string&) {});
 }
 
 }  // namespace
-
-bool systemd_runs() { return cli::file_exists("/run/systemd/system"); }
 
 UnitState parse_unit_state(std::string_view properties) {
   const std::string lines = fmt::format("\n{}\n", properties);
@@ -46,7 +31,7 @@ UnitState parse_unit_state(std::string_view properties) {
 }
 
 Result<UnitState> query_unit(const std::string& name) {
-  if (!systemd_runs()) return UnitState{};
+  if (!cli::systemd_runs()) return UnitState{};
   return run_systemd_tool(
              "systemctl",
              {"show", "--all",
@@ -66,6 +51,26 @@ Result<void> control_service(ServiceAction action) {
       return run_systemctl({"enable", kUnit});
     case ServiceAction::kDisable:
       return run_systemctl({"disable", kUnit});
+  }
+  return fail(Errc::kInvalidArgument, "Unknown service action");
+}
+
+Result<void> control_corosync(CorosyncAction action) {
+  switch (action) {
+    case CorosyncAction::kNothing:
+      return {};
+    case CorosyncAction::kStart:
+      return run_systemctl({"start", kCorosyncUnit});
+    case CorosyncAction::kStop:
+      return run_systemctl({"stop", kCorosyncUnit});
+    case CorosyncAction::kEnable:
+      return run_systemctl({"enable", kCorosyncUnit});
+    case CorosyncAction::kDisable:
+      return run_systemctl({"disable", kCorosyncUnit});
+    case CorosyncAction::kRequire:
+      return run_systemctl({"add-requires", kUnit, kCorosyncUnit});
+    case CorosyncAction::kRelease:
+      return cli::remove_file(kCorosyncRequirement).and_then([] { return run_systemctl({"daemon-reload"}); });
   }
   return fail(Errc::kInvalidArgument, "Unknown service action");
 }

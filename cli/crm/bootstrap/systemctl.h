@@ -8,10 +8,10 @@
 
 namespace systole::crm::bootstrap {
 
-bool systemd_runs();
 Result<UnitState> query_unit(const std::string& name);    // Without systemd no unit is installed.
 UnitState parse_unit_state(std::string_view properties);  // The output of `systemctl show`.
 Result<void> control_service(ServiceAction action);
+Result<void> control_corosync(CorosyncAction action);
 Result<std::string> service_log_tail();
 
 }  // namespace systole::crm::bootstrap

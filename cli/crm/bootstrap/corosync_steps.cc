@@ -1,0 +1,80 @@
+#include "cli/crm/bootstrap/corosync_steps.h"
+
+namespace systole::crm::bootstrap {
+namespace {
+
+// `undo_text` lacks the machine's name.
+Result<void> change_corosync(Operation& op, Machine& machine, CorosyncAction action, CorosyncAction undo,
+                             const char* undo_text) {
+  op.undo().add(fmt::format("{} on {}", undo_text, machine.name()),
+                [&machine, undo] { return machine.host->corosync(undo); });
+  return machine.host->corosync(action);
+}
+
+Result<void> stop_corosync(Operation& op, Machine& machine) {
+  if (auto going = op.step(fmt::format("Stopping Corosync on {}", machine.name())); !going) return going;
+  return change_corosync(op, machine, CorosyncAction::kStop, CorosyncAction::kStart, "start Corosync");
+}
+
+Result<void> set_corosync_required(Operation& op, Machine& machine, bool required) {
+  const auto link = machine.host->read(kCorosyncRequirement);
+  if (!link) return fail(link.error());
+  if (link->has_value() == required) return {};
+  if (required)
+    return change_corosync(op, machine, CorosyncAction::kRequire, CorosyncAction::kRelease,
+                           "remove the link corosync.service from systole.service.requires");
+  return change_corosync(op, machine, CorosyncAction::kRelease, CorosyncAction::kRequire,
+                         "run `systemctl add-requires systole.service corosync.service`");
+}
+
+}  // namespace
+
+Result<CorosyncUse> corosync_use(Machine& machine, const ConfFile& conf) {
+  if (!conf.over_corosync()) return CorosyncUse::kNone;
+  const auto unit = machine.host->unit(kCorosyncUnit);
+  if (!unit) return fail(unit.error());
+  if (!unit->active) return CorosyncUse::kNone;
+  const auto text = machine.host->read(machine.facts.conf_path);
+  if (!text) return fail(text.error());
+  if (*text == conf.text()) return CorosyncUse::kThisCluster;
+  if (const auto own = ConfFile::parse(text->value_or("")); own && own->is_sample())
+    return CorosyncUse::kSample;
+  return fail(Errc::kExists,
+              "Corosync is running on {0} with another configuration. If nothing needs it, run on {0}: "
+              "systemctl stop corosync",
+              machine.name());
+}
+
+Result<void> stop_sample_corosync(Operation& op, Machine& machine, const ConfFile& conf) {
+  return corosync_use(machine, conf).and_then([&](CorosyncUse use) {
+    return use == CorosyncUse::kSample ? stop_corosync(op, machine) : Result<void>();
+  });
+}
+
+Result<void> require_corosync(Operation& op, Machine& machine, const ConfFile& conf) {
+  if (!conf.over_corosync()) return {};
+  if (auto required = set_corosync_required(op, machine, true); !required) return required;
+  const auto unit = machine.host->unit(kCorosyncUnit);
+  if (!unit) return fail(unit.error());
+  if (unit->active) return {};
+  if (auto going = op.step(fmt::format("Starting Corosync on {}", machine.name())); !going) return going;
+  // The node list must not be restored while this Corosync is a member.
+  op.undo().add(
+      fmt::format("stop Corosync on {}", machine.name()),
+      [&machine] { return machine.host->corosync(CorosyncAction::kStop); }, UndoLog::OnFailure::kHalt);
+  return machine.host->corosync(CorosyncAction::kStart);
+}
+
+Result<void> retire_corosync(Operation& op, Machine& machine, const ConfFile& conf) {
+  if (!conf.over_corosync()) return {};
+  const auto unit = machine.host->unit(kCorosyncUnit);
+  if (!unit) return fail(unit.error());
+  if (unit->active) {
+    if (auto stopped = stop_corosync(op, machine); !stopped) return stopped;
+  }
+  if (auto released = set_corosync_required(op, machine, false); !released) return released;
+  if (!unit->enabled) return {};
+  return change_corosync(op, machine, CorosyncAction::kDisable, CorosyncAction::kEnable, "enable Corosync");
+}
+
+}  // namespace systole::crm::bootstrap
