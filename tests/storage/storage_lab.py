@@ -10,6 +10,7 @@ TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
 
 from harness import expect, wait_for  # noqa: E402
+from lab.packages import downloaded  # noqa: E402
 from servers import PATIENCE, ROOT, TESTBEDS, run  # noqa: E402
 
 DISK = "/dev/ubdb"
@@ -23,6 +24,10 @@ activation {{ udev_sync = 0 udev_rules = 0 }}' >/etc/lvm/lvmlocal.conf
 modprobe -a dlm gfs2 dm_mod; ln -sfn . /dev/misc; mkdir -p /srv/data; ip link set eth0 gso_max_segs 1
 """
 SLOW = "op_defaults timeout=200s\nproperty stonith-action=off\n"
+# What a remount or a restart would change.
+IDENTITY = """set +e; grep /srv/data /proc/self/mountinfo; pidof corosync dlm_controld; pgrep -f '^sleep infinity'
+cat /run/sbd.pid; stat -c %y /run/app; true"""
+WAIT = f"crm_resource --wait --timeout={PATIENCE}s"
 
 
 @functools.cache
@@ -71,3 +76,46 @@ def everywhere(lab, resource):
 
 def switched_off(lab):
     return [node for node, request in lab.power_requests() if request == "off"]
+
+
+def with_pacemaker(directory):
+    return [packages()["systole"], *downloaded(["pacemaker", "pacemaker-cli-utils"], directory)]
+
+
+def configure_pacemaker(lab, text):
+    until(lab, "n1", "crm_mon -1 | grep 'Online: . n1 n2 n3'", "Pacemaker on all nodes")
+    lab.shell("n1", "cibadmin -Q >/root/new.xml")
+    configure(lab, text, "CIB_file=/root/new.xml systole crm")
+    lab.shell("n1", "cibadmin --replace --scope configuration --xml-file /root/new.xml")
+
+
+def dry_run(lab, status):
+    done = lab.shell("n1", "systole crm import pacemaker --dry-run", check=False)
+    expect(done.returncode == status, f"the dry run exited with {done.returncode}: {done.stdout}")
+    return done.stdout
+
+
+def keep_corosync(lab):
+    lab.on_each(lab.names, block_with("migration.md", "provider: corosync"))
+
+
+def stop_pacemaker(lab):
+    lab.shell("n1", f"crm_attribute -n maintenance-mode -v true; {WAIT}; cibadmin -Q >/root/pacemaker.xml")
+    lab.on_each(lab.names, "systemctl disable --now pacemaker")
+
+
+def import_cib(lab):
+    lab.on_each(lab.names, "systemctl enable --now systole")
+    lab.wait("n1", lambda view: view.online == lab.names, "all nodes online")
+    expect("None will be started" in (said := lab.output("n1", "systole crm import pacemaker /root/pacemaker.xml")), said)
+    lab.shell("n1", "systole crm -w configure property maintenance-mode=false")
+
+
+def return_to_pacemaker(lab, names):
+    lab.shell("n1", "systole crm -w configure property maintenance-mode=true; systole cibadmin -Q >/root/systole.xml")
+    for name in names[1:]:
+        lab.shell("n1", f"scp -q /root/systole.xml {name}:/root/")
+    lab.on_each(names, "systemctl disable --now systole")
+    lab.on_each(names, block_with("migration.md", "install -o hacluster"))
+    until(lab, "n1", f"crm_mon -1 | grep 'Online: . {' '.join(names)}'", "Pacemaker on all nodes")
+    lab.shell("n1", f"{WAIT}; crm_attribute -n maintenance-mode -v false; {WAIT}")

@@ -13,8 +13,11 @@ FILE = "/srv/data/file"
 
 def follow_guide(suite, lab):
     with suite.step("Systole starts over Corosync"):
-        lab.on_each(lab.names, f"{PREPARE}dpkg -i /root/*.deb\ncat >>/etc/corosync/corosync.conf <<'END'\n"
-                               f"{block_with(GUIDE, 'provider: corosync')}END\n{block_with(GUIDE, 'systemctl disable')}")
+        lab.on_each(lab.names, f"{PREPARE}rm /etc/corosync/corosync.conf; systemctl stop corosync; dpkg -i /root/*.deb\n"
+                               f"{block_with(GUIDE, 'systemctl disable')}")
+        lab.shell("n1", block_with(GUIDE, "cluster init"))
+        lab.on_each(lab.names, "sed -i 's/version: 2/&\\n    token: 10000/' /etc/corosync/corosync.conf")  # Guests are slow.
+        lab.shell("n1", "crm cluster reload")
         lab.wait("n1", lambda view: view.online == lab.names, "all nodes online")
     with suite.step("DLM and lvmlockd run on all nodes"):
         configure(lab, SLOW + fence_devices(lab) + block_with(GUIDE, "primitive dlm"))

@@ -2,11 +2,11 @@
 """A mounted GFS2 cluster changes from Debian's Pacemaker to Systole and back, as docs/guide/migration.md says."""
 import tempfile
 
-from storage_lab import DISK, PREPARE, SLOW, block_with, configure, everywhere, fence_devices, packages, switched_off, until
+from storage_lab import (DISK, IDENTITY, PREPARE, SLOW, block_with, configure_pacemaker, dry_run, everywhere, fence_devices,
+                         import_cib, keep_corosync, return_to_pacemaker, stop_pacemaker, switched_off, until, with_pacemaker)
 
 from harness import expect, main
-from lab.packages import downloaded
-from servers import PATIENCE, servers
+from servers import servers
 
 GUIDE = "migration.md"
 RESOURCES = f"""property no-quorum-policy=freeze load-threshold=10000%
@@ -17,54 +17,28 @@ clone storage-clone storage meta interleave=true
 """
 # A process with an open file there would be killed by an unmount, and a new mount would have another id.
 HOLD = "cd /srv/data; setsid sleep infinity >/dev/null 2>&1 &"
-IDENTITY = "grep /srv/data /proc/self/mountinfo; pidof corosync dlm_controld; pgrep -f '^sleep infinity'"
-WAIT = f"crm_resource --wait --timeout={PATIENCE}s"
 
 
 def start_pacemaker(lab):
     lab.on_each(lab.names, f"{PREPARE}dpkg -i /root/*.deb >/dev/null; systemctl restart corosync; systemctl start pacemaker")
     lab.shell("n1", f"mkfs.gfs2 -O -q -p lock_dlm -t hacluster:data -j 3 -J 8 {DISK}")
-    until(lab, "n1", "crm_mon -1 | grep 'Online: . n1 n2 n3'", "Pacemaker on all nodes")
-    lab.shell("n1", "cibadmin -Q >/root/new.xml")
-    configure(lab, SLOW + fence_devices(lab, "fence_ipmilan", "lanplus=1") + RESOURCES, "CIB_file=/root/new.xml systole crm")
-    lab.shell("n1", "cibadmin --replace --scope configuration --xml-file /root/new.xml")
+    configure_pacemaker(lab, SLOW + fence_devices(lab, "fence_ipmilan", "lanplus=1") + RESOURCES)
     for name in lab.names:
         until(lab, name, "grep /srv/data /proc/mounts", f"GFS2 on {name}")
     lab.on_each(lab.names, HOLD)
 
 
-def refusal(lab, command):
-    done = lab.shell("n1", command, check=False)
-    expect(done.returncode == 1, f"{command} exited with {done.returncode}: {done.stdout}")
-    return done.stdout
-
-
 def switch(suite, lab):
-    dry_run = "systole crm import pacemaker --dry-run"
     with suite.step("the dry run asks to keep Corosync, and then for the link to dlm_stonith"):
-        expect("dlm, data need DLM" in (said := refusal(lab, dry_run)), said)
-        lab.on_each(lab.names, f"cat >>/etc/corosync/corosync.conf <<'END'\n{block_with(GUIDE, 'provider: corosync')}END")
-        expect("would run /usr/sbin/dlm_stonith" in (said := refusal(lab, dry_run)), said)
+        expect("dlm, data need DLM" in (said := dry_run(lab, 1)), said)
+        keep_corosync(lab)
+        expect("would run /usr/sbin/dlm_stonith" in (said := dry_run(lab, 1)), said)
         lab.on_each(lab.names, block_with(GUIDE, "ln -s"))
-        lab.shell("n1", dry_run)
+        dry_run(lab, 0)
     with suite.step("Systole takes over"):
-        lab.shell("n1", f"crm_attribute -n maintenance-mode -v true; {WAIT}; cibadmin -Q >/root/pacemaker.xml")
-        lab.on_each(lab.names, "systemctl disable --now pacemaker")
-        lab.on_each(lab.names, "systemctl enable --now systole")
-        lab.wait("n1", lambda view: view.online == lab.names, "all nodes online")
-        expect("None will be started" in (said := lab.output("n1", "systole crm import pacemaker /root/pacemaker.xml")), said)
-        lab.shell("n1", "systole crm -w configure property maintenance-mode=false")
+        stop_pacemaker(lab)
+        import_cib(lab)
         expect(not everywhere(lab, "data").failures, "an action failed")
-
-
-def return_to_pacemaker(lab, names):
-    lab.shell("n1", "systole crm -w configure property maintenance-mode=true; systole cibadmin -Q >/root/systole.xml")
-    for name in names[1:]:
-        lab.shell("n1", f"scp -q /root/systole.xml {name}:/root/")
-    lab.on_each(names, "systemctl disable --now systole")
-    lab.on_each(names, block_with(GUIDE, "install -o hacluster"))
-    until(lab, "n1", f"crm_mon -1 | grep 'Online: . {' '.join(names)}'", "Pacemaker on all nodes")
-    lab.shell("n1", f"{WAIT}; crm_attribute -n maintenance-mode -v false; {WAIT}")
 
 
 def lose(lab, name):
@@ -76,8 +50,7 @@ def lose(lab, name):
 
 def there_and_back(suite):
     with tempfile.TemporaryDirectory() as directory:
-        files = [packages()["systole"], *downloaded(["pacemaker", "pacemaker-cli-utils"], directory)]
-        with servers(suite, 3, files, keep_corosync=True, options=("--shared-disk", "128M")) as lab:
+        with servers(suite, 3, with_pacemaker(directory), keep_corosync=True, options=("--shared-disk", "128M")) as lab:
             with suite.step("Pacemaker mounts GFS2 on three nodes"):
                 start_pacemaker(lab)
                 before = {name: lab.output(name, IDENTITY) for name in lab.names}

@@ -10,6 +10,7 @@
 #include "admin/session/plan.h"
 #include "admin/session/session.h"
 #include "base/shell_quoted.h"
+#include "cib/document/values.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
 #include "cli/tool/output.h"
@@ -91,7 +92,18 @@ void warn_of_tickets(Conversion& conversion) {
   }
 }
 
+// Watchdogs are armed only outside maintenance mode. Until then the configuration is judged as if they were;
+// the DC corrects the property, and fencing relies only on what a node has armed.
+void expect_watchdogs(const cib::Document& document) {
+  if (uses_watchdog(document)) force_property(document, "have-watchdog", "true");
+}
+
 }  // namespace
+
+bool uses_watchdog(const cib::Document& document) {
+  const auto timeout = cib::parse_stored_duration(cli::property(document, "stonith-watchdog-timeout"));
+  return timeout && *timeout != Milliseconds::zero();
+}
 
 Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
                            const std::vector<cli::ClusterInfo::Node>& members) {
@@ -111,9 +123,10 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     document.root().attribute("validate-with") = schema;
   if (!members.empty())
     judge_nodes(cli::fit_node_list(document.section("nodes"), current.section("nodes"), members), conversion);
-  // These describe the running daemons. A have-watchdog=true from sbd would make fencing rely on no watchdog.
+  // These describe the running daemons.
   for (const char* name : {"dc-version", "cluster-infrastructure", "have-watchdog"})
     force_property(document, name, cli::property(current, name));
+  expect_watchdogs(document);
   force_property(document, "maintenance-mode", "true");
   if (cli::is_true(cli::property(pacemaker, "maintenance-mode")))
     take_attributes(pacemaker, conversion);
@@ -131,6 +144,7 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
 std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now) {
   const cib::Document managed = document.clone();
   force_property(managed, "maintenance-mode", "false");
+  expect_watchdogs(managed);
   const pengine::Plan plan = cli::plan_for(managed, now, false);
   std::set<std::string> devices;
   for (const pengine::Action& action : plan.graph.actions)

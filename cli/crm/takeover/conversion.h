@@ -9,6 +9,9 @@
 
 namespace systole::crm::takeover {
 
+inline constexpr const char* kKeepCorosync =
+    "To keep Corosync, add a section `systole` with `provider: corosync` to corosync.conf on all nodes";
+
 struct Conversion {
   cib::Document document;  // `current` with Pacemaker's configuration, in maintenance mode.
   // Pacemaker's transient node attributes that still hold, such as promotion scores and fail counts.
@@ -20,6 +23,8 @@ struct Conversion {
 // Error: `pacemaker` lacks a section of the configuration.
 Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current,
                            const std::vector<cli::ClusterInfo::Node>& members);
+
+bool uses_watchdog(const cib::Document& document);  // It has a stonith-watchdog-timeout.
 
 // What the scheduler would do without maintenance mode, one line each, apart from starting fencing devices.
 std::vector<std::string> actions_after_maintenance(const cib::Document& document, WallTime now);

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "admin/findings/configuration.h"
+#include "admin/findings/corosync_unit.h"
 #include "admin/findings/lock_manager.h"
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
@@ -10,6 +11,7 @@
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/takeover/conversion.h"
+#include "cli/crm/takeover/sbd.h"
 #include "cli/tool/output.h"
 #include "membership/config/config.h"
 
@@ -18,8 +20,6 @@ namespace takeover {
 namespace {
 
 constexpr Seconds kProbePatience{600};
-constexpr const char* kKeepCorosync =
-    "To keep Corosync, add a section `systole` with `provider: corosync` to corosync.conf on all nodes";
 
 using Members = std::vector<cli::ClusterInfo::Node>;
 
@@ -82,6 +82,9 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
   if (config && config->provider == membership::Provider::kCorosync) {
     conversion.notes.emplace_back(
         "Systole runs over Corosync here: stop only Pacemaker, and leave Corosync running");
+    cli::Findings advice = cli::corosync_unit_findings();
+    cli::append(advice, cli::lock_policy_findings(conversion.document));
+    for (const cli::Finding& finding : advice) conversion.warnings.push_back(finding.sentence());
     for (const cli::Finding& finding : running ? cli::lock_fencing_findings(*running) : cli::Findings())
       conversion.errors.push_back(finding.sentence());
     if (running || !cli::lock_manager_users(conversion.document).empty())
@@ -96,6 +99,12 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
   conversion.errors.push_back(
       fmt::format("{} {} DLM, and stopping Corosync while DLM runs gets the nodes fenced. {}",
                   fmt::join(users, ", "), users.size() == 1 ? "needs" : "need", kKeepCorosync));
+}
+
+void check_host(const Paths& paths, Moment moment, Conversion& conversion) {
+  check_lock_manager(paths, conversion);
+  const auto config = read_conf(paths);
+  check_sbd(read_sbd_host(), config ? config->provider : membership::Provider::kRing, moment, conversion);
 }
 
 std::size_t count_primitives(const cib::Document& document) {
@@ -127,7 +136,7 @@ bool dry_run(Shell& shell, cib::Document pacemaker, bool own_arbitrator) {
   else if (!members || members->empty())
     conversion->notes.push_back(fmt::format("Node names were not compared with {}", paths.conf));
   if (!own_arbitrator) check_arbitrator(paths, *conversion);
-  check_lock_manager(paths, *conversion);
+  check_host(paths, Moment::kBeforeSwitch, *conversion);
   const bool fits = tell_findings(shell, *conversion);
   if (!shell.report(judge(shell, nullptr, conversion->document, true)) || !fits) return false;
   shell.out(fmt::format("The configuration can be imported (resources: {}). Nothing was changed.\n",
@@ -206,7 +215,7 @@ bool take_over(Shell& shell, cib::Document pacemaker) {
   if (!conversion) return shell.error(conversion.error());
   check_cluster(*current, info->nodes, *conversion);
   if (info->device_votes > 0 && !info->device_casts) check_arbitrator(shell.context().paths, *conversion);
-  check_lock_manager(shell.context().paths, *conversion);
+  check_host(shell.context().paths, Moment::kAfterSwitch, *conversion);
   if (!tell_findings(shell, *conversion))
     return shell.error("Nothing was imported; crm --force overrides this");
   WorkingCopy copy{std::move(*current), std::move(conversion->document)};

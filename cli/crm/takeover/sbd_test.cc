@@ -1,0 +1,63 @@
+#include "cli/crm/takeover/sbd.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace systole::crm::takeover {
+namespace {
+
+using membership::Provider;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+const std::string kDiskSettings = "SBD_DEVICE=/dev/sdb\nSBD_PACEMAKER=yes\n SBD_PACEMAKER=\"no\"\n";
+const std::string kDogSettings = "SBD_WATCHDOG_DEV=/dev/watchdog\n";
+const std::string kReadySettings = kDiskSettings + "SBD_SYNC_RESOURCE_STARTUP=no\n#SBD_PACEMAKER=yes\n";
+
+Conversion checked_sbd(const char* agent, const char* timeout, const SbdHost& host,
+                       Provider provider = Provider::kCorosync, Moment moment = Moment::kBeforeSwitch) {
+  const std::string xml = fmt::format(
+      R"(<cib admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>
+<cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" value="{}"/></cluster_property_set>
+</crm_config><nodes/><resources><primitive id="pill" class="stonith" type="{}"/></resources><constraints/>
+</configuration><status/></cib>)",
+      timeout, agent);
+  Conversion conversion{cib::Document::parse(xml).value()};
+  check_sbd(host, provider, moment, conversion);
+  return conversion;
+}
+
+TEST(SbdTakeover, ADiskNeedsAnSbdThatRunsWheneverSystoleDoes) {
+  for (const char* agent : {"fence_sbd", "external/sbd"}) {
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true}).errors, IsEmpty());
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true}, Provider::kRing).errors,
+                ElementsAre(HasSubstr("To keep Corosync")));
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, true, true}).errors,
+                ElementsAre(HasSubstr("not required")));
+    EXPECT_THAT(checked_sbd(agent, "0", {kReadySettings, false}).errors,
+                ElementsAre(HasSubstr("not running")));
+    EXPECT_THAT(checked_sbd(agent, "0", {kDiskSettings, true}).errors,
+                ElementsAre(HasSubstr("SBD_SYNC_RESOURCE_STARTUP=no")));
+  }
+}
+
+TEST(SbdTakeover, WithoutADiskSbdMustGiveUpTheWatchdog) {
+  for (const char* timeout : {"10s", "-1"}) {
+    const Conversion before = checked_sbd("ipmi", timeout, {kDogSettings, true});
+    EXPECT_THAT(before.errors, IsEmpty());
+    EXPECT_THAT(before.warnings, ElementsAre(HasSubstr("sbd holds the watchdog")));
+    EXPECT_EQ(
+        checked_sbd("ipmi", timeout, {kDogSettings, true}, Provider::kRing, Moment::kAfterSwitch).errors,
+        before.warnings);
+  }
+  EXPECT_THAT(checked_sbd("ipmi", "10s", {kDogSettings, false}, Provider::kRing, Moment::kAfterSwitch).errors,
+              IsEmpty());
+  EXPECT_THAT(checked_sbd("ipmi", "0", {kDogSettings, true}).warnings, IsEmpty());
+  EXPECT_THAT(checked_sbd("ipmi", "10s", {}).warnings, ElementsAre(HasSubstr("no default")));
+  EXPECT_THAT(checked_sbd("fence_sbd", "10s", {kReadySettings, true}).warnings,
+              ElementsAre(HasSubstr("no effect")));
+}
+
+}  // namespace
+}  // namespace systole::crm::takeover
