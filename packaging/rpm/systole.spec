@@ -43,6 +43,15 @@ Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker
 This package installs Systole's tools under the names that administrators and
 scripts know: crm, crm_mon, cibadmin, corosync-quorumtool and the others.
 
+%package pacemaker
+Summary:        Pacemaker and crmsh command names for Systole, beside Corosync
+Requires:       %{name} = %{version}-%{release}, corosync
+Conflicts:      crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker-schemas, %{name}-compat
+
+%description pacemaker
+This package is systole-compat without the names of Corosync's tools. It is for
+nodes that keep Corosync, as shared file systems need.
+
 %package qnetd
 Summary:        Quorum arbitrator for Systole clusters
 Requires(post,preun): systemd
@@ -69,6 +78,7 @@ for component in systole compat qnetd; do
   # rpmbuild may compress the manual pages afterwards.
   sed -e 's/\.8$/.8*/' -e '\|^%{_docdir}/|d' build/install_manifest_$component.txt >$component.files
 done
+grep -v /corosync- compat.files >pacemaker.files
 install -D -m 644 -t %{buildroot}%{_sysconfdir}/sysconfig packaging/environment/*
 install -D -m 644 packaging/pam/%{?suse_version:suse}%{!?suse_version:redhat} %{buildroot}%{_sysconfdir}/pam.d/systole-web
 
@@ -112,6 +122,11 @@ fi
 %config(noreplace) %{_sysconfdir}/sysconfig/systole-web
 
 %files compat -f compat.files
+%dir %{_datadir}/pacemaker
+%dir %{_libexecdir}/pacemaker
+%dir %{_prefix}/lib/ocf/resource.d/pacemaker
+
+%files pacemaker -f pacemaker.files
 %dir %{_datadir}/pacemaker
 %dir %{_libexecdir}/pacemaker
 %dir %{_prefix}/lib/ocf/resource.d/pacemaker

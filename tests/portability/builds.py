@@ -113,6 +113,9 @@ def rpm(suite):
     system = Debian(suite, "rpm", "bookworm")
     with suite.step("rpmbuild builds the spec"):
         system.run("./dev package --rpm")
+    with suite.step("systole-pacemaker has Pacemaker's names and none of Corosync's"):
+        listed = system.run("rpm -qlp build/packages/systole-pacemaker-*.rpm; rm build/packages/systole-pacemaker-*.rpm")
+        expect("/usr/sbin/crm_mon" in listed and "corosync" not in listed, listed)
     with suite.step("the packages install, make their users, and run from libexec"):
         system.run(f"""{INSTALL} systemd; rpm --install --force-debian --replacepkgs --nodeps build/packages/*.$(uname -m).rpm
             id hacluster systole-qnetd; test -d /var/lib/systole; zgrep -c . /usr/share/man/man8/crm_mon.8*
