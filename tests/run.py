@@ -3,7 +3,7 @@
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
   default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core
-  further parts   unit servers fencing lvs clients migration web differential asan tsan deadlines mutants fuzz
+  further parts   unit servers fencing lvs clients migration storage corosync web differential asan tsan deadlines mutants fuzz
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
@@ -24,8 +24,8 @@ from tools.jobs import CORES, ROOT, Job, Runner, Stage
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "browser",
            "readme", "asan-core"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
-NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "web", "differential", "asan", "tsan", "deadlines",
-         "mutants", "fuzz", *BUILDS]
+NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "differential", "asan", "tsan",
+         "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -139,6 +139,8 @@ def plan_parts(parts: list[str]) -> Plan:
     for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "storage", "web"):
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
+    if "corosync" in parts:
+        plan.real("corosync", scripts_in("system") + scripts_in("fencing"), "corosync-", CORES + 1, SYSTOLE_LAB_PROVIDER="corosync")
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
     for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),

@@ -8,7 +8,7 @@ from xml.etree import ElementTree
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
 
-from harness import FENCING, expect, main, wait_for  # noqa: E402
+from harness import FENCING, expect, main, own_ring, wait_for  # noqa: E402
 from switch_lab import PASSWORD, SECRETS, SwitchLab, device, switch_lab  # noqa: E402
 
 PATIENCE = 90
@@ -65,6 +65,7 @@ def swap_outlets(site):
     site.put("wire.pdu.n3", "n2")
 
 
+@own_ring("the delivery of an outcome before a loss")
 def swapped_reboot(suite):
     with switch_lab(suite) as site, suite.step("a node that is rebooted in place of another is cut once, also without --fire"):
         site.load("n1", device("pdu", "n1 n2 n3"))

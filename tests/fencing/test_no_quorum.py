@@ -25,7 +25,8 @@ def suicide(suite):
             wait_for(switched_off, 60, "n1 fencing itself", last=lambda: lab.log("n1")[-2000:])
             expect(switched_off() == ["n1"], f"switched off: {switched_off()}")
         with suite.step("it boots alone, has never had quorum, and stays up"):
-            wait_for(lambda: lab.log("n1").count("DC of a partition without quorum") >= 2, 90, "n1 as DC again")
+            wait_for(lambda: "DC of a partition without quorum" in "".join(lab.log("n1").split("runs as")[2:]), 90,
+                     "n1 as DC again")
             cluster.idle("n1", 60)
             expect(switched_off() == ["n1"], f"switched off: {switched_off()}")
 

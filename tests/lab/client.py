@@ -41,7 +41,7 @@ def binaries():
 
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
-             state_size=None, boot_delay=1000, daemon=None, host_bits=200,
+             state_size=None, boot_delay=None, daemon=None, host_bits=200,
              provider=None, software=None, links=None):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
     on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py.
@@ -49,6 +49,8 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
     provider = provider or os.environ.get("SYSTOLE_LAB_PROVIDER", "ring")
     if provider not in ("ring", "corosync"):
         raise LabError(f"provider {provider} is not known: ring or corosync")
+    if boot_delay is None:  # A Corosync must not be back before the others have lost it: docs/guide/providers.md.
+        boot_delay = 1000 if provider == "ring" else 5000
     if not 1 <= count <= 99 or not 1 <= nets <= 8:
         raise LabError("a lab has 1 to 99 nodes and 1 to 8 networks")
     loopback = mode == "loopback"

@@ -180,7 +180,10 @@ class Warden:
         if action in ("off", "cycle", "reboot"):
             each.power_off()
             self.event("off", node=name)
-        if action == "on":
+        if action == "on" and self.lab["companion"]:  # On at once, but Corosync starts only after the boot.
+            self.obey({"do": "start", "node": name, "daemon": False})
+            self.boots[name] = time.monotonic() + self.lab["boot_delay"] / 1000
+        elif action == "on":
             self._boot(name)
         elif action != "off":  # As a real switch: confirmed off, and on again while the machine takes its time to boot.
             self.boots[name] = time.monotonic() + self.lab["boot_delay"] / 1000

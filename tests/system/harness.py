@@ -4,6 +4,7 @@ Each test_*.py is a program: test_x.py [--repeat N]. It ends with "N passed, N f
 """
 import argparse
 import contextlib
+import functools
 import os
 import sys
 import time
@@ -35,6 +36,18 @@ def deadline(seconds, limit, what):
         expect(seconds < limit, f"{what} {seconds:.3f} s, which is not below {limit} s")
 
 
+def own_ring(what):
+    """Marks a scenario that is skipped over Corosync (./dev test corosync), because it tests `what` of Systole's ring."""
+    def mark(scenario):
+        @functools.wraps(scenario)
+        def run(suite, *arguments):
+            if os.environ.get("SYSTOLE_LAB_PROVIDER") == "corosync":
+                return suite.skip(scenario.__name__, f"it tests {what} of Systole's own ring")
+            return scenario(suite, *arguments)
+        return run
+    return mark
+
+
 def rewrite(lab, change, nodes=None):
     """corosync.conf on the disks of `nodes`, or of all: `change(text)` is its new text."""
     for node in nodes or lab.names:
@@ -48,7 +61,6 @@ def rewrite(lab, change, nodes=None):
 class Suite:
     def __init__(self, title):
         self.title, self.passed, self.failed, self.skipped, self.lab = title, 0, 0, [], None
-        self.options = {}  # Of corosync.conf, for all laboratories.
 
     @contextlib.contextmanager
     def step(self, sentence):
@@ -81,7 +93,7 @@ class Suite:
     @contextlib.contextmanager
     def laboratory(self, count, options=None, **description):
         name = f"{self.title}-{os.getpid()}"
-        self.lab = Lab.up(count, name=name, options=self.options | (options or {}), **description)
+        self.lab = Lab.up(count, name=name, options=options, **description)
         try:
             yield self.lab
         finally:

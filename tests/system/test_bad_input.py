@@ -7,7 +7,7 @@ import subprocess
 import sys
 import time
 
-from harness import Cluster, expect, main, rewrite, wait_for
+from harness import Cluster, expect, main, own_ring, rewrite, wait_for
 from test_links import key
 
 VIP = "10.77.0.100"
@@ -85,6 +85,7 @@ def refuses_to_start(suite, lab, node, what, break_it, mend, words):
         mend()
 
 
+@own_ring("the key check")
 def files(suite):
     with suite.laboratory(3, start=False) as lab:
         conf, key = "/etc/corosync/corosync.conf", "/etc/corosync/authkey"
@@ -121,6 +122,7 @@ def files(suite):
             cluster.wait_online("n1", "n2", "n3")
 
 
+@own_ring("the dropping of frames")
 def network(suite):
     with suite.laboratory(3, token=1000) as lab:
         cluster = Cluster(lab)
@@ -204,6 +206,7 @@ def wrong_clock(suite, lab, cluster, others):
         told_once("the clock of n4 agrees with this node's again")
 
 
+@own_ring("the refusal of frames")
 def neighbours(suite):
     with suite.laboratory(4, token=1000, start=False) as lab:
         cluster, others = Cluster(lab), lab.names[:3]

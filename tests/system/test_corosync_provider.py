@@ -2,7 +2,6 @@
 """The membership port's second implementation: sessions of the other tests, word for word, over
 Debian's Corosync (corosync.conf: systole { provider: corosync }); and what is Corosync's there: its nodelist, which
 changes while it runs, and its figures, which our tools print as its own do."""
-import functools
 import os
 import re
 import shutil
@@ -18,19 +17,6 @@ from harness import FENCING, Cluster, expect, main, rewrite, wait_for
 from test_ring_changes import reload
 
 os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
-
-
-def over_udpu(scenario):
-    """For those in which one of three reboots. Over knet 1.25 a Corosync that comes back may keep the others from serving
-    anybody for longer than a step waits, with or without us above it (docs/guide/changing-the-cluster.md)."""
-    @functools.wraps(scenario)
-    def run(suite):
-        suite.options = {"totem.transport": "udpu", "totem.crypto_cipher": "none", "totem.crypto_hash": "none"}
-        try:
-            scenario(suite)
-        finally:
-            suite.options = {}
-    return run
 
 
 def without_n4(text):
@@ -218,6 +204,23 @@ def corosync_hangs(suite):
             lab.exec("n1", "kill", "-CONT", engine, check=True)
 
 
+def corosync_has_another_file(suite):
+    """As after Debian has started it with its sample file."""
+    with suite.laboratory(3, start=False) as lab:
+        with open(lab.disk("n1", "/etc/corosync/corosync.conf"), encoding="utf-8") as file:
+            whole = file.read()
+        rewrite(lab, lambda text: re.sub(r"  node \{[^}]*name: n[23][^}]*\}\n", "", text))
+        lab.start("n1")
+        Cluster(lab).wait_online("n1")
+        with suite.step("a daemon of three nodes takes no quorum from a Corosync that knows only one"):
+            lab.kill_daemon("n1")  # Its Corosync goes on.
+            wait_for(lambda: lab.ask("daemon", node="n1")["daemon"] is None, 5, "the daemon's end")
+            rewrite(lab, lambda _: whole)
+            lab.start("n1")
+            wait_for(lambda: "runs with fewer nodes" in lab.log("n1"), 10, "a refusal", last=lambda: lab.log("n1")[-1000:])
+            expect(not Cluster(lab).view("n1").quorate, "it has quorum")
+
+
 def libraries(suite):
     with suite.laboratory(1, start=False) as lab:
         with suite.step("the daemon is not linked to Corosync's libraries, and names one that it cannot load"):
@@ -233,10 +236,10 @@ def absent(suite):
 
 if __name__ == "__main__":
     if shutil.which("corosync", path="/usr/sbin:/usr/bin"):
-        main("over-corosync", test_two_nodes.session, over_udpu(test_failover.deaths), over_udpu(test_failover.daemon_killed),
+        main("over-corosync", test_two_nodes.session, test_failover.deaths, test_failover.daemon_killed,
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
              nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, a_daemon_hangs, corosync_hangs,
-             libraries)
+             corosync_has_another_file, libraries)
     else:
         main("over-corosync", absent)

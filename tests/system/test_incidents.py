@@ -8,7 +8,7 @@ import subprocess
 import threading
 import time
 
-from harness import FENCING, Cluster, Watch, deadline, expect, files, main, wait_for
+from harness import FENCING, Cluster, Watch, deadline, expect, files, main, own_ring, wait_for
 
 VIP = "10.77.0.100"
 # The lab's power switch, but off takes two seconds, and while the nodes' network is frozen its commands hang in there too.
@@ -216,6 +216,7 @@ def stalled_manager(suite):
             expect(one_holder(cluster) == [where], "the address has moved")
 
 
+@own_ring("the failure detection")
 def many_nodes(suite):
     """Corosync needs 650 ms longer for each node to see that one is silent."""
     with suite.laboratory(8, token=1000) as lab, Watch(lab, VIP) as ping:
@@ -237,6 +238,7 @@ def many_nodes(suite):
                 cluster.idle("n1")
 
 
+@own_ring("the handling of one-way loss")
 def one_way(suite):
     """Corosync 760: a node that hears the others, but is not heard, kept them from having any membership."""
     with suite.laboratory(4, token=1000) as lab, Watch(lab, VIP) as ping:
@@ -268,6 +270,7 @@ def one_way(suite):
             expect(ping.outage(began)[0] < 0.5, f"the address was silent for {ping.outage(began)[0]:.2f} s")
 
 
+@own_ring("the quarantine")
 def flapping(suite):
     """Corosync 760 again: whose network came and went had the ring formed anew each time, for ever."""
     with suite.laboratory(3, token=500) as lab:
@@ -318,6 +321,7 @@ def undisturbed(lab, cluster, nodes, seconds, most_views=0):
         expect(all(view.members == nodes for view in views), f"{node} had the views {views}")
 
 
+@own_ring("the rejoining within 2 s")
 def fenced_after_return(suite):
     """Red Hat 5644441: a node was shot for its old life after it had joined in a new one."""
     with suite.laboratory(3, token=1000) as lab:

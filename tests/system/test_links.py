@@ -5,7 +5,7 @@ import re
 import statistics
 import time
 
-from harness import Cluster, Suite, deadline, expect, main, rewrite, wait_for
+from harness import Cluster, Suite, deadline, expect, main, own_ring, rewrite, wait_for
 
 FORGER = """
 import socket, struct, sys, time
@@ -114,6 +114,7 @@ def rr(suite):
     two_networks(suite, "rr")
 
 
+@own_ring("the multicast transport")
 def groups(suite):
     for extra in ("", "broadcast: yes", "mcastaddr: 239.7.7.7\n    ttl: 3"):
         with suite.laboratory(3, options={"totem.transport": "udp"}, start=False) as lab:
@@ -128,6 +129,7 @@ def groups(suite):
                 expect(key(lab, "n1", "stats.knet.node2.link0.connected") == "1", "link 0 of n1 to n2 is not connected")
 
 
+@own_ring("the IPv6 links")
 def ipv6(suite):
     for how, options, section in (("unicast", {}, ""),
                                   ("the group ff15::77", {"totem.transport": "udp"}, "  interface {\n    mcastaddr: ff15::77\n  }\n")):
@@ -192,6 +194,7 @@ def late_addresses(suite):
             expect(counters(lab) == before, f"{before} before, {counters(lab)} now")
 
 
+@own_ring("the multicast transport")
 def new_interfaces(suite):
     """As ifdown and ifup do with a VLAN, a bond or a bridge."""
     with suite.laboratory(3, options={"totem.transport": "udp"}, start=False) as lab:

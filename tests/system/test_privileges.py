@@ -132,6 +132,8 @@ def restart(suite):
 
         def again(name):
             lab.stop("n1")
+            if lab.lab["companion"]:  # It has stopped with the daemon.
+                lab.exec("n1", "sh", "-c", f"setsid {' '.join(lab.lab['companion'])} >/dev/null 2>&1 &", check=True)
             daemon = lab.spawn("n1", "env", f"SYSTOLE_USER={name}", "/usr/lib/systole/bin/systoled")
             cluster.wait_online("n1")
             return daemon

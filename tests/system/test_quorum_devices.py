@@ -6,7 +6,7 @@ import re
 import subprocess
 import time
 
-from harness import Cluster, Watch, binaries, expect, main, wait_for
+from harness import Cluster, Watch, binaries, expect, main, own_ring, wait_for
 
 SERVICE = "10.77.0.100"
 TLS = "/etc/corosync/qdevice/net/tls"
@@ -76,6 +76,7 @@ def views(lab):
     return [re.search(r"= (.*)", lab.exec(n, "corosync-cmapctl", "-g", "stats.ring.views").stdout) for n in lab.names]
 
 
+@own_ring("the quorum devices")
 def arbitrator(suite):
     with suite.laboratory(2, token=1000, start=False) as lab:
         if lab.loopback:
@@ -94,6 +95,7 @@ def arbitrator(suite):
     return None
 
 
+@own_ring("the quorum devices")
 def late_certificates(suite):
     with suite.laboratory(2, token=1000, start=False) as lab:
         if lab.loopback:
@@ -191,6 +193,7 @@ def steps_of_arbitrator(suite, lab, cluster, qnetd, ping):
         wait_for(lambda: cluster.holders(SERVICE) == ["n2"], 20, "the service on n2", last=lambda: cluster.text("n2"))
 
 
+@own_ring("the quorum devices")
 def disk(suite):
     with suite.laboratory(2, token=1000, start=False) as lab:
         if lab.loopback:
@@ -204,6 +207,7 @@ def disk(suite):
     return None
 
 
+@own_ring("the quorum devices")
 def late_disk(suite):
     with suite.laboratory(2, token=1000, start=False) as lab:
         if lab.loopback:
@@ -233,6 +237,7 @@ def late_disk(suite):
     return None
 
 
+@own_ring("the quorum devices")
 def mistyped_heuristics(suite):
     with suite.laboratory(1, start=False) as lab:
         if lab.loopback:

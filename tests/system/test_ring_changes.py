@@ -7,7 +7,7 @@ import subprocess
 import threading
 import time
 
-from harness import Cluster, expect, main, rewrite, wait_for
+from harness import Cluster, expect, main, own_ring, rewrite, wait_for
 from test_links import all_links, counters, key, work
 
 
@@ -37,6 +37,7 @@ class Working:
             raise self.error
 
 
+@own_ring("the agreed reload")
 def reloads(suite):
     with suite.laboratory(3, nets=2) as lab:
         cluster = Cluster(lab)
@@ -129,6 +130,7 @@ def write_key(lab, node, key):
     os.replace(f"{path}.new", path)
 
 
+@own_ring("the key rotation")
 def keys(suite):
     with suite.laboratory(3, token=1000) as lab:
         cluster = Cluster(lab)
@@ -177,6 +179,7 @@ def keys(suite):
             expect(cluster.view("n1").online == ["n1", "n2"], cluster.text("n1"))
 
 
+@own_ring("the key rotation")
 def key_elsewhere(suite):
     path = "/etc/ha.d/systole-test.key"
     with suite.laboratory(2, start=False) as lab:
@@ -206,6 +209,7 @@ def key_elsewhere(suite):
 SILENT = "import socket, time; s = socket.socket(2, 2); s.bind(('10.77.0.1', 53)); print(flush=True); time.sleep(600)"
 
 
+@own_ring("the agreed reload")
 def silent_dns(suite):
     with suite.laboratory(3, token=1000) as lab:
         if lab.loopback:
@@ -249,6 +253,7 @@ def warnings(suite):
             expect(done.returncode != 0 and "link 0 node n4 has the IPv6 address" in done.stderr, done.stdout + done.stderr)
 
 
+@own_ring("the comparison of node lists")
 def longer_nodelist(suite):
     with suite.laboratory(5, start=False) as lab:
         if lab.loopback:

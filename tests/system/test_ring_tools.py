@@ -6,7 +6,7 @@ import pty
 import re
 import subprocess
 
-from harness import Cluster, expect, main, wait_for
+from harness import Cluster, expect, main, own_ring, wait_for
 
 
 def tool(lab, node, *words, code=0):
@@ -142,6 +142,7 @@ def ring_and_health(suite, lab):
             expect(done.returncode not in (0, 2) and done.stderr, f"{words}: {done.returncode} {done.stdout}")
 
 
+@own_ring("the figures")
 def all_tools(suite):
     with suite.laboratory(3, nets=2) as lab:
         Cluster(lab).wait_online(*lab.names)
