@@ -39,7 +39,9 @@ std::optional<Promise> parse_promise(std::string_view text) {
 }
 
 Milliseconds ring_pause(const membership::ClusterConfig& config, Duration patience) {
-  const auto ring = std::chrono::ceil<Milliseconds>(patience);
+  // Corosync uses all of its patience for every lost node, so the survivors need a margin on top of it.
+  const bool corosync = config.provider == membership::Provider::kCorosync;
+  const auto ring = std::chrono::ceil<Milliseconds>(corosync ? 2 * patience : patience);
   if (!config.quorum.device_votes) return ring;
   const membership::DeviceOptions& device = config.quorum.device;
   if (device.model == membership::DeviceOptions::Model::kNet) return ring + device.sync_timeout;
