@@ -38,7 +38,9 @@ void Fencer::State::on(NodeId, const Order& order) {
 }
 
 void Fencer::State::on(NodeId, const Waiting& waiting) {
-  if (waiting.view == roster.view().id && !history.has_ended(waiting.id)) orders.note(waiting);
+  if (waiting.view != roster.view().id || history.has_ended(waiting.id)) return;
+  orders.note(waiting);
+  if (waiting.wait == Wait::kWatchdog && effects.ordered) effects.ordered(waiting.request);
 }
 
 void Fencer::State::on(NodeId, const Timings& timings) {

@@ -119,7 +119,7 @@ void Service::State::observe() {
   });
   node.on_fence_order([weak](const stonith::Request& request) {
     if (const auto self = weak.lock(); self && self->node.config().provider != membership::Provider::kRing)
-      self->down_hosts.on_ordered(self->target_id(request));
+      self->down_hosts.on_ordered({self->target_id(request), request.life.incarnation});
   });
   node.on_believed_fencing([weak](const stonith::Outcome& outcome) {
     if (const auto self = weak.lock()) self->note_fenced(outcome);

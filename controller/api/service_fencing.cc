@@ -71,9 +71,8 @@ NodeId Service::State::target_id(const stonith::Request& request) const {
 void Service::State::note_fenced(const stonith::Outcome& outcome) {
   if (node.config().provider == membership::Provider::kRing || outcome.request.action == "on") return;
   if (outcome.succeeded)
-    down_hosts.on_fenced(target_id(outcome.request), 2 * node.membership().status().patience);
-  else
-    down_hosts.on_failed(target_id(outcome.request));
+    down_hosts.on_fenced({target_id(outcome.request), outcome.request.life.incarnation},
+                         2 * node.membership().status().patience);
 }
 
 void Service::State::host_state(const std::string& id, const Reply& reply) {

@@ -19,29 +19,25 @@ std::string member_key(const membership::EngineKeys& keys, NodeId host, const ch
 
 }  // namespace
 
-void DownHosts::on_ordered(NodeId host) {
-  read(host, [](Host* known) {
-    if (known != nullptr && !known->ordered_in) known->ordered_in = known->state.stay;
+void DownHosts::on_ordered(NodeLife life) {
+  read(life.node, [this, life](const Host*) {
+    Host& known = hosts_[life.node];  // If Corosync does not answer, it has the stay that was seen last.
+    if (!known.order || known.order->target < life.incarnation)
+      known.order = FirstOrder{life.incarnation, known.state.stay};
   });
 }
 
-// Through read(), so that it follows the on_ordered() before it.
-void DownHosts::on_failed(NodeId host) {
-  read(host, [](Host* known) {
-    if (known != nullptr) known->ordered_in.reset();
-  });
-}
-
-void DownHosts::on_fenced(NodeId host, Duration patience) {
-  read(host, [this, host, deadline = clock_.now() + patience](Host* known) {
+void DownHosts::on_fenced(NodeLife life, Duration patience) {
+  read(life.node, [this, life, deadline = clock_.now() + patience](Host* known) {
     if (known == nullptr) return;
     State& state = known->state;
-    const std::uint64_t hit = std::exchange(known->ordered_in, std::nullopt).value_or(state.stay);
+    const auto order = std::exchange(known->order, std::nullopt);
+    const std::uint64_t hit = order && life.incarnation <= order->target ? order->stay : state.stay;
     const bool goes_on = state.present && hit == state.stay;
     state.confirmed_below = std::max(state.confirmed_below, goes_on ? hit : hit + 1);
     if (!goes_on) return;
     known->deadline = deadline;
-    if (!std::exchange(state.awaits_loss, true)) watch(host);
+    if (!std::exchange(state.awaits_loss, true)) watch(life.node);
   });
 }
 

@@ -28,21 +28,24 @@ class DownHosts {
   DownHosts(Clock& clock, Timers& timers, ReadKeys read_keys)
       : clock_(clock), timers_(timers), read_keys_(std::move(read_keys)) {}
 
-  // A device is about to be told. Its word may come so late that the host has booted and joined again, so it
-  // counts only for the stays up to now.
-  void on_ordered(NodeId host);
-  void on_failed(NodeId host);
+  // A device is about to be told, or the wait for the watchdog begins. The outcome may come so late that the
+  // host has booted and joined again, so one for this life of its daemon counts only for the stays up to now.
+  void on_ordered(NodeLife life);
   // A device or a person has said that the host is off. For a stay that goes on, that counts only if Corosync
   // loses the host within `patience`: the device may have switched another one.
-  void on_fenced(NodeId host, Duration patience);
+  void on_fenced(NodeLife life, Duration patience);
   // `done` gets nothing while Corosync does not answer.
   void ask(NodeId host, std::function<void(std::optional<State>)> done);
 
  private:
+  struct FirstOrder {
+    Incarnation target;
+    std::uint64_t stay;
+  };
   struct Host {
     State state;
-    Time deadline = {};                            // Of `awaits_loss`.
-    std::optional<std::uint64_t> ordered_in = {};  // The stay at the first order that is still open.
+    Time deadline = {};                    // Of `awaits_loss`.
+    std::optional<FirstOrder> order = {};  // Since the last success.
   };
 
   // Brings the record up to date first. `then` gets null while Corosync does not answer.

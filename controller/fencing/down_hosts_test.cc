@@ -14,16 +14,16 @@ class DownHostsTest : public testing::Test {
  protected:
   DownHostsTest() { corosync_says("joined", 1); }
 
-  void corosync_says(const char* status, int joins) {
+  void corosync_says(const char* status, unsigned joins) {
     keys_.settings["runtime.members.3.status"].text = status;
     keys_.settings["runtime.members.3.join_count"].text = std::to_string(joins);
   }
   void fenced() {
-    hosts_.on_fenced(kHost, kPatience);
+    hosts_.on_fenced(life_, kPatience);
     loop_.run_for(Milliseconds(10));
   }
   void ordered() {
-    hosts_.on_ordered(kHost);
+    hosts_.on_ordered(life_);
     loop_.run_for(Milliseconds(10));
   }
   std::optional<DownHosts::State> state() {
@@ -35,6 +35,7 @@ class DownHostsTest : public testing::Test {
   bool is_over(std::uint64_t stay) { return stay < state().value().confirmed_below; }
 
   TestLoop loop_;
+  NodeLife life_{kHost, Incarnation{7}};
   membership::EngineKeys keys_;
   DownHosts hosts_{
       loop_, loop_, [this](auto done) {
@@ -73,7 +74,7 @@ TEST_F(DownHostsTest, AFencingThatTheHostHasSurvivedDoesNotCountForALaterLoss) {
 }
 
 TEST_F(DownHostsTest, AnOutcomeThatComesAfterTheRebootCountsOnlyForTheEarlierStay) {
-  int stay = 1;
+  unsigned stay = 1;
   for (const char* at_the_outcome : {"joined", "left"}) {
     corosync_says("left", stay);
     ordered();
@@ -86,15 +87,17 @@ TEST_F(DownHostsTest, AnOutcomeThatComesAfterTheRebootCountsOnlyForTheEarlierSta
   }
 }
 
-TEST_F(DownHostsTest, AnOrderThatFailedDoesNotLimitTheNext) {
-  corosync_says("left", 1);
-  ordered();
-  hosts_.on_failed(kHost);
-  corosync_says("joined", 2);
-  ordered();
-  fenced();
-  corosync_says("left", 2);
-  EXPECT_TRUE(is_over(2));
+TEST_F(DownHostsTest, AnOrderWithoutASuccessDoesNotLimitTheFencingOfALaterDaemon) {
+  unsigned stay = 0;
+  for (const bool by_device : {true, false}) {
+    corosync_says("left", ++stay);
+    ordered();
+    corosync_says("left", ++stay);
+    life_.incarnation = Incarnation{raw(life_.incarnation) + 1};
+    if (by_device) ordered();
+    fenced();
+    EXPECT_TRUE(is_over(stay));
+  }
 }
 
 TEST_F(DownHostsTest, MissingKeysAreNoAnswer) {

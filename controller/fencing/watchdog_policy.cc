@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "cib/document/values.h"
 #include "controller/records/properties.h"
+#include "membership/config/ambiguous_quorum.h"
 #include "stonith/watchdog/fallback.h"
 
 namespace systole::controller {
@@ -14,20 +15,6 @@ namespace {
 Milliseconds signed_watchdog_timeout(const cib::ClusterProperties& properties) {
   return cib::parse_stored_duration(properties.text("stonith-watchdog-timeout"))
       .value_or(Milliseconds::zero());
-}
-
-// Null if at most one partition can have quorum.
-const char* why_quorum_is_ambiguous(const membership::ClusterConfig& config) {
-  const membership::QuorumOptions& quorum = config.quorum;
-  if (!quorum.enabled) return "corosync.conf has no quorum provider, so every partition has quorum";
-  if (quorum.two_node && config.nodes.size() == 2 && !quorum.device_votes)
-    return "with two_node both nodes keep quorum in a split; add a quorum device, or use a fencing device";
-  if (quorum.device_votes && quorum.device.master_wins)
-    return "with master_wins two partitions can have quorum";
-  if (config.provider == membership::Provider::kCorosync &&
-      (quorum.last_man_standing || quorum.allow_downscale))
-    return "with last_man_standing or allow_downscale, Corosync can give quorum to two partitions";
-  return nullptr;
 }
 
 const char* why_properties_rule_out_watchdog(const cib::ClusterProperties& properties) {
@@ -58,7 +45,8 @@ Result<Milliseconds> watchdog_timeout(const cib::Document& document, LocalTime n
   const cib::ClusterProperties properties(document.root(), now);
   const Milliseconds timeout = signed_watchdog_timeout(properties);
   if (timeout == Milliseconds::zero()) return fail(Errc::kUnsupported, "stonith-watchdog-timeout is not set");
-  for (const char* why : {why_properties_rule_out_watchdog(properties), why_quorum_is_ambiguous(config)}) {
+  for (const char* why :
+       {why_properties_rule_out_watchdog(properties), membership::why_quorum_is_ambiguous(config)}) {
     if (why != nullptr) return fail(Errc::kInvalidConfig, "{}", why);
   }
   if (timeout > Milliseconds::zero()) return std::min<Milliseconds>(timeout, std::chrono::hours(24));

@@ -15,7 +15,6 @@ constexpr const char* kReload = "config.reload_in_progress";  // 1 while it last
 constexpr const char* kNodes = "nodelist.node.";  // Changed one by one too, by corosync-cmapctl -s.
 constexpr const char* kToken = "runtime.config.totem.token";  // In ms, for as many nodes as there are.
 constexpr const char* kConsensus = "runtime.config.totem.consensus";
-constexpr const char* kName = "totem.cluster_name";
 constexpr const char* kWaiting = "runtime.votequorum.wait_for_all_status";
 constexpr const char* kCancel = "quorum.cancel_wait_for_all";
 constexpr std::size_t kLongest = 64U << 10;  // Bytes of a value that are read.
@@ -127,11 +126,6 @@ std::set<NodeId> CorosyncMap::nodes() const {
       ids.insert(NodeId{id});
   }
   return ids;
-}
-
-std::optional<std::string> CorosyncMap::cluster_name() const {
-  const auto keys = read_map(settings_, kName);
-  return keys.contains(kName) ? std::optional(keys.at(kName).text) : std::nullopt;
 }
 
 bool CorosyncMap::waiting_for_all() const {

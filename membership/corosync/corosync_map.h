@@ -29,7 +29,6 @@ class CorosyncMap {
   std::optional<bool> take_reload();
 
   std::set<NodeId> nodes() const;    // Of the nodelist that it uses; empty: not known.
-  std::optional<std::string> cluster_name() const;
   bool waiting_for_all() const;      // votequorum's wait_for_all_status
   bool cancel_wait_for_all() const;  // In the whole cluster.
   // The timeouts in use of the token and of the consensus after its loss, together.

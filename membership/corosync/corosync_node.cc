@@ -68,6 +68,7 @@ struct CorosyncNode::State : GroupOutput {
   bool running = false;
   bool connected = false;
   bool said_waiting = false;
+  bool misfit = false;        // Corosync was last seen with another cluster's file.
   bool disk_refuses = false;  // Said already.
   bool congested = false;
   bool space_wanted = false;
@@ -144,7 +145,7 @@ void CorosyncNode::State::connect() {
   connected = open();
   if (!connected) {
     close();
-    if (!std::exchange(said_waiting, true))
+    if (!std::exchange(said_waiting, true) && !misfit)
       parts.log.warning(
           "Waiting for Corosync on this host: start it (corosync -f, systemctl start corosync), admit this "
           "user (/etc/corosync/uidgid.d), or remove provider: corosync");
@@ -217,14 +218,19 @@ bool CorosyncNode::State::own_id_fits() {
 
 // Debian starts Corosync with a sample file of one node. Its quorum would let this node fence all others.
 bool CorosyncNode::State::cluster_fits() {
-  const std::string& ours = parts.config.totem.cluster_name;
-  const bool alone = map.nodes().size() == 1 && parts.config.nodes.size() > 1;
-  if (!alone && map.cluster_name().value_or(ours) == ours) return true;
-  if (!std::exchange(said_waiting, true))
-    parts.log.error(
-        "Waiting for Corosync, which runs with {} than corosync.conf: restart it (systemctl restart "
-        "corosync)",
-        alone ? "fewer nodes" : "another cluster_name");
+  const auto keys = map.read().settings;
+  if (keys.empty()) return false;
+  const auto cluster = keys.find("totem.cluster_name");
+  const bool foreign = cluster != keys.end() && cluster->second.text != parts.config.totem.cluster_name;
+  const auto nodes = std::ranges::count_if(keys, [](const auto& key) {
+    return key.first.starts_with("nodelist.node.") && key.first.ends_with(".ring0_addr");
+  });
+  const bool fits = !foreign && (nodes != 1 || parts.config.nodes.size() <= 1);
+  if (std::exchange(misfit, !fits) || fits) return fits;
+  parts.log.error(
+      "Waiting for Corosync, which runs with {} than corosync.conf: restart it (systemctl restart corosync)",
+      foreign ? "another cluster_name" : "fewer nodes");
+  changes.begin(handler);  // It may be this daemon that has the older file.
   return false;
 }
 

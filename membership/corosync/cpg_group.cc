@@ -375,10 +375,9 @@ Quorum CpgGroup::effective_quorum() const {
 
 // While the next view is being formed only bad news is told.
 // Corosync tells of a new ring and of its quorum one after the other, and orders no message in between. So
-// the gap is no news, unless `message_due`.
-void CpgGroup::tell_quorum(bool message_due) {
-  if (totem_ring_ != quorum_ring_ && engine_quorum_.quorate && phase_ != Phase::kAlone && !message_due)
-    return;
+// the gap is no news, unless it is `overdue`.
+void CpgGroup::tell_quorum(bool overdue) {
+  if (totem_ring_ != quorum_ring_ && engine_quorum_.quorate && phase_ != Phase::kAlone && !overdue) return;
   const Quorum now = effective_quorum();
   if (view_.members.empty() || now == told_ || (phase_ == Phase::kSyncing && now.quorate)) return;
   told_ = now;
@@ -432,6 +431,9 @@ void CpgGroup::advance(Time now) {
   const bool paused = now - advanced_at_ > kPaused;
   advanced_at_ = now;
   if (phase_ == Phase::kAlone) return;
+  // A quorum device may take long to vote. Until then this partition must not go on fencing those who left.
+  const bool in_doubt = phase_ == Phase::kSyncing && awaits_quorum();
+  if (std::exchange(was_in_doubt_, in_doubt) && in_doubt) tell_quorum(true);
   // Who did not run cannot tell whether others did.
   if (paused)
     for (auto& [member, at] : heard_) at = now;

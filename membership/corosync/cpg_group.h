@@ -18,9 +18,8 @@
 //  - Who has been silent (its process stopped, though its Corosync runs) is excluded by an ordered frame: the
 //    view goes on without it, and it joins anew when it breathes again. Who joins meanwhile is told so with
 //    each hello. No phase waits for ever.
-//  - Quorum is Corosync's, and counts only for the ring that it was told of: while the group's ring and the
-//  quorum
-//    service's differ, the partition is not quorate.
+//  - Quorum is Corosync's, and counts only for the ring that it was told of. Until a new ring's is known, the
+//    partition loses quorum if a message of that ring comes, or if members have changed and the wait lasts.
 //
 // Thread: one.
 #pragma once
@@ -134,7 +133,7 @@ class CpgGroup {
   void complete(GroupMember from, ByteView bytes, bool safe);
   void release();
   void deliver(const Held& held);
-  void tell_quorum(bool message_due = false);
+  void tell_quorum(bool overdue = false);
   Quorum effective_quorum() const;
   void send_control(Bytes frame);
   bool send_next_chunk();
@@ -158,6 +157,7 @@ class CpgGroup {
   View view_;
 
   RingId totem_ring_, quorum_ring_;
+  bool was_in_doubt_ = false;  // At the last advance().
   Quorum engine_quorum_, told_;
 
   std::deque<Bytes> control_;  // Goes before messages.

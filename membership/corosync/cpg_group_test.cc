@@ -448,6 +448,20 @@ TEST(CpgGroup, QuorumCountsOnlyForTheRingThatItWasToldOf) {
   EXPECT_EQ(a.seen.back().members, std::vector{a.life});
 }
 
+TEST(CpgGroup, QuorumIsGivenUpWhileADeviceIsSlowToVoteOnFewerMembers) {
+  Bus bus(1);
+  Process& a = bus.start(1);
+  bus.start(2);
+  bus.start(3);
+  bus.settle();
+  a.group.members(bus.now, a.me, {a.me});
+  a.group.totem_ring({99, NodeId{1}});
+  a.group.advance(bus.now);
+  EXPECT_TRUE(a.quorate);
+  a.group.advance(bus.now + Milliseconds(500));
+  EXPECT_FALSE(a.quorate);
+}
+
 TEST(CpgGroup, FramesOfAnyContentNeitherCrashNorChangeAnything) {
   Bus bus(1);
   Process& a = bus.start(1);

@@ -142,11 +142,14 @@ def topology(suite):
         expect_fenced(pair, "n1")
         expect_waits(pair, "n2", (HEAD_START, 5))
     with case(suite, "n1 is dead with its BMC: after one head start both outlets go off, and then on", "n1", levels) as pair:
-        wait_for(lambda: "Early power query is ready" in pair.lab.log("n2"), PATIENCE, "a reading of n1's power")
+        reads_early = pair.lab.lab["provider"] == "ring"  # Only the early power query learns how fast a BMC answers.
+        if reads_early:
+            wait_for(lambda: "Early power query is ready" in pair.lab.log("n2"), PATIENCE, "a reading of n1's power")
         pair.lose_power_and_bmc()
         expect_fenced(pair, "n1", devices=("a", "b"))
         expect([action for _, _, action in pair.power.commands()] == ["off", "off", "on", "on"], str(pair.power.commands()))
-        expect("device bmc-n1 off did not answer within" in pair.lab.log("n2"), "n2 waited until ipmitool gave up")
+        if reads_early:
+            expect("device bmc-n1 off did not answer within" in pair.lab.log("n2"), "n2 waited until ipmitool gave up")
         expect_waits(pair, "n2", (HEAD_START, 5))
 
 

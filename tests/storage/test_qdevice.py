@@ -62,7 +62,7 @@ def over_corosync(suite):
             lab.cut("n2", "n1")
             cluster.wait_running("app", "n1", asking="n1", seconds=90)
             expect([event["node"] for event in lab.events() if event["what"] == "off"] == ["n2"], lab.events())
-            expect("lost quorum" not in (log := lab.log("n1")[mark:]) and "stays_stop" not in log, log)
+            expect("stop of stays" not in (log := lab.log("n1")[mark:]) and "start of app" in log, log)
 
 
 def own_ring(suite):

@@ -4,6 +4,7 @@
 #include "admin/session/systemd.h"
 #include "base/directories.h"
 #include "base/text.h"
+#include "membership/config/ambiguous_quorum.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {
@@ -19,16 +20,20 @@ std::string sbd_setting(const SbdHost& host, const std::string& name, std::strin
   return value;
 }
 
-void check_sbd_disk(const SbdHost& host, membership::Provider provider, const std::string& device,
-                    Conversion& conversion) {
+void check_sbd_disk(const SbdHost& host, membership::Provider provider, Moment moment,
+                    const std::string& device, Conversion& conversion) {
   const std::string harm = fmt::format("{} would report a node without sbd as fenced while it runs", device);
-  if (provider != membership::Provider::kCorosync)
+  const bool runs_with_systole = host.running && !host.apart;
+  if (provider != membership::Provider::kCorosync && !(moment == Moment::kAfterSwitch && runs_with_systole))
     conversion.errors.push_back(fmt::format("sbd stops with Corosync, and {}. {}", harm, kKeepCorosync));
-  else if (!host.running || host.apart)
+  else if (!runs_with_systole)
     conversion.errors.push_back(fmt::format(
         "sbd {}, and {}. On all nodes, run: systemctl add-requires systole.service sbd.service",
         host.running ? "is not required by systole.service" : "is not running on this node", harm));
   conversion.notes.emplace_back("Only this node's sbd was checked. Run this with --dry-run on every node");
+}
+
+void check_sbd_settings(const SbdHost& host, Conversion& conversion) {
   for (const char* name : {"SBD_PACEMAKER", "SBD_SYNC_RESOURCE_STARTUP"}) {
     if (!cli::is_true(sbd_setting(host, name, "yes"))) continue;
     conversion.errors.push_back(
@@ -36,15 +41,27 @@ void check_sbd_disk(const SbdHost& host, membership::Provider provider, const st
   }
 }
 
-void check_sbd_watchdog(const SbdHost& host, Moment moment, Conversion& conversion) {
-  if (!sbd_setting(host, "SBD_DEVICE", "").empty()) {
-    conversion.warnings.emplace_back(
-        "stonith-watchdog-timeout will have no effect, because sbd has a disk and keeps the watchdog. Only "
-        "the fencing devices can fence a node");
-  } else if (sbd_setting(host, "SBD_WATCHDOG_DEV", "").empty()) {
-    conversion.warnings.push_back(fmt::format(
-        "{} names no SBD_WATCHDOG_DEV, and Systole has no default. Name the watchdog on all nodes",
-        kSbdSettings));
+// Null if Systole will arm it.
+const char* why_watchdog_stays_off(const SbdHost& host, const membership::ClusterConfig& config,
+                                   const cib::Document& document) {
+  if (!sbd_setting(host, "SBD_DEVICE", "").empty()) return "sbd has a disk, and keeps the watchdog";
+  if (const std::string device = sbd_setting(host, "SBD_WATCHDOG_DEV", "");
+      device.empty() || device == "/dev/null")
+    return "SBD_WATCHDOG_DEV names no watchdog in " SYSTOLE_ENVIRONMENT_FILE ", and there is no default";
+  if (cli::property(document, "no-quorum-policy") == "ignore") return "no-quorum-policy is ignore";
+  return membership::why_quorum_is_ambiguous(config);
+}
+
+void check_sbd_watchdog(const SbdHost& host, const membership::ClusterConfig& config, Moment moment,
+                        Conversion& conversion) {
+  const cib::Document& document = conversion.document;
+  if (const char* why = why_watchdog_stays_off(host, config, document)) {
+    const bool has_device = !document.section("resources")
+                                 .select_nodes(".//*[@class='stonith' and @type!='fence_watchdog']")
+                                 .empty();
+    (has_device ? conversion.warnings : conversion.errors)
+        .push_back(fmt::format("stonith-watchdog-timeout will have no effect{}: {}",
+                               has_device ? "" : ", so no node can be fenced", why));
   } else if (host.running) {
     (moment == Moment::kBeforeSwitch ? conversion.warnings : conversion.errors)
         .emplace_back(
@@ -56,18 +73,24 @@ void check_sbd_watchdog(const SbdHost& host, Moment moment, Conversion& conversi
 }  // namespace
 
 SbdHost read_sbd_host() {
-  return {cli::read_file(kSbdSettings).value_or(""),
+  return {cli::read_file(kSbdSettings).value_or("") + "\n" +
+              cli::read_file(SYSTOLE_ENVIRONMENT_FILE).value_or(""),
           cli::systemd_runs() && cli::run_systemd_tool("systemctl", {"is-active", "sbd"}).has_value(),
           cli::runs_apart_from_systole("sbd.service")};
 }
 
-void check_sbd(const SbdHost& host, membership::Provider provider, Moment moment, Conversion& conversion) {
+void check_sbd(const SbdHost& host, const membership::ClusterConfig& config, Moment moment,
+               Conversion& conversion) {
   const pugi::xml_node device =
       conversion.document.section("resources")
           .select_node(".//*[@class='stonith' and (@type='fence_sbd' or @type='external/sbd')]")
           .node();
-  if (device) check_sbd_disk(host, provider, device.attribute("id").value(), conversion);
-  if (uses_watchdog(conversion.document)) check_sbd_watchdog(host, moment, conversion);
+  if (device) check_sbd_disk(host, config.provider, moment, device.attribute("id").value(), conversion);
+  const bool watchdog = uses_watchdog(conversion.document) &&
+                        cli::is_true(cli::property(conversion.document, "stonith-enabled", "true"));
+  if (watchdog) check_sbd_watchdog(host, config, moment, conversion);
+  const bool sbd_goes_on = host.running && (!watchdog || !sbd_setting(host, "SBD_DEVICE", "").empty());
+  if (device || sbd_goes_on) check_sbd_settings(host, conversion);
 }
 
 }  // namespace systole::crm::takeover

@@ -9,7 +9,7 @@
 namespace systole::crm::takeover {
 
 struct SbdHost {
-  std::string settings;  // The text of its environment file.
+  std::string settings;  // The text of its environment file, and then of Systole's.
   bool running = false;
   bool apart = false;  // It runs, and systole.service does not require it.
 };
@@ -17,6 +17,7 @@ struct SbdHost {
 SbdHost read_sbd_host();
 
 enum class Moment { kBeforeSwitch, kAfterSwitch };
-void check_sbd(const SbdHost& host, membership::Provider provider, Moment moment, Conversion& conversion);
+void check_sbd(const SbdHost& host, const membership::ClusterConfig& config, Moment moment,
+               Conversion& conversion);
 
 }  // namespace systole::crm::takeover

@@ -24,7 +24,11 @@ Conversion checked_sbd(const char* agent, const char* timeout, const SbdHost& ho
 </configuration><status/></cib>)",
       timeout, agent);
   Conversion conversion{cib::Document::parse(xml).value()};
-  check_sbd(host, provider, moment, conversion);
+  membership::ClusterConfig config;
+  config.provider = provider;
+  config.quorum.enabled = true;
+  config.quorum.last_man_standing = true;
+  check_sbd(host, config, moment, conversion);
   return conversion;
 }
 
@@ -42,9 +46,15 @@ TEST(SbdTakeover, ADiskNeedsAnSbdThatRunsWheneverSystoleDoes) {
   }
 }
 
+TEST(SbdTakeover, AnSbdThatSystoleHasStartedNeedsNoCorosync) {
+  EXPECT_THAT(
+      checked_sbd("fence_sbd", "0", {kReadySettings, true}, Provider::kRing, Moment::kAfterSwitch).errors,
+      IsEmpty());
+}
+
 TEST(SbdTakeover, WithoutADiskSbdMustGiveUpTheWatchdog) {
   for (const char* timeout : {"10s", "-1"}) {
-    const Conversion before = checked_sbd("ipmi", timeout, {kDogSettings, true});
+    const Conversion before = checked_sbd("ipmi", timeout, {kDogSettings, true}, Provider::kRing);
     EXPECT_THAT(before.errors, IsEmpty());
     EXPECT_THAT(before.warnings, ElementsAre(HasSubstr("sbd holds the watchdog")));
     EXPECT_EQ(
@@ -53,10 +63,17 @@ TEST(SbdTakeover, WithoutADiskSbdMustGiveUpTheWatchdog) {
   }
   EXPECT_THAT(checked_sbd("ipmi", "10s", {kDogSettings, false}, Provider::kRing, Moment::kAfterSwitch).errors,
               IsEmpty());
-  EXPECT_THAT(checked_sbd("ipmi", "0", {kDogSettings, true}).warnings, IsEmpty());
-  EXPECT_THAT(checked_sbd("ipmi", "10s", {}).warnings, ElementsAre(HasSubstr("no default")));
-  EXPECT_THAT(checked_sbd("fence_sbd", "10s", {kReadySettings, true}).warnings,
-              ElementsAre(HasSubstr("no effect")));
+  EXPECT_THAT(checked_sbd("ipmi", "0", {kDogSettings, true}).errors,
+              testing::Contains(HasSubstr("SBD_PACEMAKER=no")));
+}
+
+TEST(SbdTakeover, AWatchdogThatWillNotBeArmedIsAnErrorUnlessADeviceCanFence) {
+  EXPECT_THAT(checked_sbd("fence_watchdog", "10s", {}).errors, ElementsAre(HasSubstr("no default")));
+  EXPECT_THAT(checked_sbd("fence_watchdog", "10s", {kDogSettings}).errors,
+              ElementsAre(HasSubstr("last_man_standing")));
+  const Conversion with_disk = checked_sbd("fence_sbd", "10s", {kReadySettings, true});
+  EXPECT_THAT(with_disk.errors, IsEmpty());
+  EXPECT_THAT(with_disk.warnings, ElementsAre(HasSubstr("no effect")));
 }
 
 }  // namespace

@@ -103,8 +103,7 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
 
 void check_host(const Paths& paths, Moment moment, Conversion& conversion) {
   check_lock_manager(paths, conversion);
-  const auto config = read_conf(paths);
-  check_sbd(read_sbd_host(), config ? config->provider : membership::Provider::kRing, moment, conversion);
+  check_sbd(read_sbd_host(), read_conf(paths).value_or(membership::ClusterConfig{}), moment, conversion);
 }
 
 std::size_t count_primitives(const cib::Document& document) {
