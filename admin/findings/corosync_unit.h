@@ -11,7 +11,7 @@ inline Findings corosync_unit_findings() {
   if (!runs_apart_from_systole("corosync.service")) return {};
   return {{Finding::Grade::kNote, "ring",
            "systole.service does not require corosync.service, so a restart of Corosync, as by an upgrade "
-           "of its package, gets this node fenced",
+           "of its package, can get this node fenced",
            "on all nodes: systemctl add-requires systole.service corosync.service"}};
 }
 

@@ -293,6 +293,7 @@ void Checks::check_device() {
 }
 
 void Checks::check_quorum() {
+  if (info_.engine && info_.engine->settings.empty()) return;  // Only Corosync knows, and it is not running.
   begin("quorum");
   if (!info_.quorate && info_.waiting_for_all) {
     wrong(fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
@@ -450,7 +451,14 @@ void Checks::check_files() {
     wrong(
         "the key on this node's disk differs from the key in use: this node could not rejoin after a restart",
         "copy authkey from another node; to replace the key on all nodes, run: crm cluster rotate-key");
-  good("corosync.conf and the key match the running configuration");
+  if (!info_.engine) return good("corosync.conf and the key match the running configuration");
+  const auto& settings = info_.engine->settings;
+  const auto cipher = settings.find("totem.crypto_cipher");
+  if (!settings.empty() && (cipher == settings.end() || cipher->second.value == "none"))
+    note("the running Corosync does not encrypt its messages",
+         "set crypto_cipher: aes256 and crypto_hash: sha256 in the totem section, with knet and an authkey; "
+         "then restart Corosync on all nodes together");
+  good("corosync.conf matches what Systole runs with; Corosync's own settings and key are not compared");
 }
 
 void Checks::check_cib(const pengine::ClusterStatus& status) {

@@ -46,6 +46,7 @@ def over_corosync(suite):
         with suite.step("while corosync-qdevice does not run, health reports the missing vote"):
             cluster = start_with_arbitrator(lab)
             wait_for_health(lab, r"^WRONG +quorum.*device")
+            wait_for_health(lab, r"^ok +files.*not compared")
         with suite.step("with it, the arbitrator votes, and our status of the quorum is Corosync's"):
             for node in NODES:
                 start_program(lab, node, "sbin/corosync-qdevice")

@@ -38,6 +38,7 @@ def switch(suite, lab):
     with suite.step("Systole takes over"):
         stop_pacemaker(lab)
         import_cib(lab)
+        lab.shell("n1", "systole crm cluster health | grep '^note  *files.*does not encrypt'")
         expect(not everywhere(lab, "data").failures, "an action failed")
 
 

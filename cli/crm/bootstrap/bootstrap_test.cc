@@ -99,6 +99,11 @@ TEST_F(BootstrapTest, OverCorosyncEveryNodeNeedsItAndNoOtherClusterMayUseIt) {
   expect_refusal("n2", kJoinWords, "Corosync is running on n2 with another configuration");
   site.machines["n3"].units["pacemaker.service"].active = true;
   expect_refusal("n3", kJoinWords, "disable --now pacemaker.service");
+  ASSERT_EQ(site.run("n1", {"stop"}), "");
+  site.machines["n1"].units[kCorosyncUnit].active = false;
+  site.machines["n1"].files.erase(kCorosyncRequirement);
+  site.run("n1", {"start"});
+  EXPECT_THAT(site.output, HasSubstr("WARNING: Corosync is not running on n1"));
   ASSERT_EQ(site.run("n1", {"remove", "-F", "n1"}), "");
   EXPECT_FALSE(site.machines["n1"].units[kCorosyncUnit].enabled);
   ASSERT_EQ(site.run("n1", kInitWords), "");

@@ -45,6 +45,20 @@ Result<CorosyncUse> corosync_use(Machine& machine, const ConfFile& conf) {
               machine.name());
 }
 
+Result<void> warn_of_stopped_corosync(Operation& op, Machine& machine) {
+  const auto unit = machine.host->unit(kCorosyncUnit);
+  if (!unit) return fail(unit.error());
+  const auto link = machine.host->read(kCorosyncRequirement);
+  if (!link) return fail(link.error());
+  if (!unit->active && !*link)
+    op.warn(
+        fmt::format("Corosync is not running on {0}, and Systole will wait for it. On {0}, run: systemctl "
+                    "add-requires {1} "
+                    "{2}; systemctl start {2}",
+                    machine.name(), kUnit, kCorosyncUnit));
+  return {};
+}
+
 Result<void> stop_sample_corosync(Operation& op, Machine& machine, const ConfFile& conf) {
   return corosync_use(machine, conf).and_then([&](CorosyncUse use) {
     return use == CorosyncUse::kSample ? stop_corosync(op, machine) : Result<void>();
@@ -53,16 +67,18 @@ Result<void> stop_sample_corosync(Operation& op, Machine& machine, const ConfFil
 
 Result<void> require_corosync(Operation& op, Machine& machine, const ConfFile& conf) {
   if (!conf.over_corosync()) return {};
-  if (auto required = set_corosync_required(op, machine, true); !required) return required;
   const auto unit = machine.host->unit(kCorosyncUnit);
   if (!unit) return fail(unit.error());
-  if (unit->active) return {};
-  if (auto going = op.step(fmt::format("Starting Corosync on {}", machine.name())); !going) return going;
-  // The node list must not be restored while this Corosync is a member.
-  op.undo().add(
-      fmt::format("stop Corosync on {}", machine.name()),
-      [&machine] { return machine.host->corosync(CorosyncAction::kStop); }, UndoLog::OnFailure::kHalt);
-  return machine.host->corosync(CorosyncAction::kStart);
+  if (!unit->active) {
+    if (auto going = op.step(fmt::format("Starting Corosync on {}", machine.name())); !going) return going;
+    // The node list must not be restored while this Corosync is a member.
+    op.undo().add(
+        fmt::format("stop Corosync on {}", machine.name()),
+        [&machine] { return machine.host->corosync(CorosyncAction::kStop); }, UndoLog::OnFailure::kHalt);
+    if (auto started = machine.host->corosync(CorosyncAction::kStart); !started) return started;
+  }
+  // Last, so that the undone start of Corosync does not stop a Systole that was running before.
+  return set_corosync_required(op, machine, true);
 }
 
 Result<void> retire_corosync(Operation& op, Machine& machine, const ConfFile& conf) {

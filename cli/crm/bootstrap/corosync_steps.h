@@ -13,6 +13,9 @@ enum class CorosyncUse {
 // What Corosync runs for on a machine that is to get `conf`. Error: for something else, which DLM may need.
 Result<CorosyncUse> corosync_use(Machine& machine, const ConfFile& conf);
 
+// For a machine with the provider corosync, on which Systole is about to start.
+Result<void> warn_of_stopped_corosync(Operation& op, Machine& machine);
+
 // Before the machine gets `conf`.
 Result<void> stop_sample_corosync(Operation& op, Machine& machine, const ConfFile& conf);
 // Has systemd start Corosync before Systole, and stop Systole before Corosync.

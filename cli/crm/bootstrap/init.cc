@@ -41,7 +41,8 @@ Result<void> check_same_cluster(Machine& here, const ConfFile& conf, const InitR
         self->name, cli::printable(name));
   if (request.provider && request.provider != conf.config().provider)
     return fail(Errc::kExists,
-                "{} is already a node of cluster \"{}\", which has the provider {}. Leave out --provider",
+                "{} is already a node of cluster \"{}\", which has the provider {}. To change it, see the "
+                "guide \"Systole's ring or Corosync\"",
                 self->name, cli::printable(name), conf.over_corosync() ? "corosync" : "ring");
   const LinkChoice& links = request.links;
   if (links.interfaces.empty() && !links.ipv6 && !links.two_links) return {};

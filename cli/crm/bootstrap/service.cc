@@ -3,6 +3,7 @@
 
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/crm/bootstrap/checks.h"
+#include "cli/crm/bootstrap/corosync_steps.h"
 #include "cli/crm/bootstrap/steps.h"
 #include "cli/tool/output.h"
 
@@ -65,7 +66,7 @@ Result<void> check_startable(Operation& op, const Targets& targets, Machine& mac
   if (auto able = check_can_start(machine); !able) return able;
   const auto conf = read_conf(machine);
   if (!conf) return fail(conf.error());
-  if (*conf && (*conf)->over_corosync()) return {};
+  if (*conf && (*conf)->over_corosync()) return warn_of_stopped_corosync(op, machine);
   if (auto alone = check_no_other_stack(op, machine, membership::Provider::kRing, false); !alone)
     return alone;
   return targets.conf ? check_same_files(op, *targets.conf, machine) : Result<void>();
