@@ -34,6 +34,8 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Suites that spend their time in simulations. They begin first, in halves, so that both cores have work to the end.
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "qdevice_test", "pengine_test"]
+# They have no namespaces for a Corosync, or choose their own software. tests/storage has the watchdog and sbd over Corosync.
+WITHOUT_PROVIDER = ("test_loopback.py", "test_watchdog.py", "test_two_node_bench.py")
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
@@ -140,7 +142,8 @@ def plan_parts(parts: list[str]) -> Plan:
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
     if "corosync" in parts:
-        plan.real("corosync", scripts_in("system") + scripts_in("fencing"), "corosync-", CORES + 1, SYSTOLE_LAB_PROVIDER="corosync")
+        paths = [path for path in scripts_in("system") + scripts_in("fencing") if not path.endswith(WITHOUT_PROVIDER)]
+        plan.real("corosync", paths, "corosync-", CORES + 1, SYSTOLE_LAB_PROVIDER="corosync")
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
     for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),
