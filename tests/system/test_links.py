@@ -155,6 +155,7 @@ def ipv6(suite):
                     cluster.wait_online(*lab.names)
 
 
+@own_ring("the failover between links that have just come up")
 def eight_links(suite):
     with suite.laboratory(3, nets=8, token=1000) as lab:
         shown = lambda: lab.exec("n1", "corosync-cfgtool", "-s").stdout
