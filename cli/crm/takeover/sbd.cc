@@ -22,7 +22,8 @@ std::string sbd_setting(const SbdHost& host, const std::string& name, std::strin
 
 void check_sbd_disk(const SbdHost& host, membership::Provider provider, Moment moment,
                     const std::string& device, Conversion& conversion) {
-  const std::string harm = fmt::format("{} would report a node without sbd as fenced while it runs", device);
+  const std::string harm = fmt::format(
+      "without sbd the fencing device {} reports success although the node keeps running", device);
   const bool runs_with_systole = host.running && !host.apart;
   if (provider != membership::Provider::kCorosync && !(moment == Moment::kAfterSwitch && runs_with_systole))
     conversion.errors.push_back(fmt::format("sbd stops with Corosync, and {}. {}", harm, kKeepCorosync));
