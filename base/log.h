@@ -17,17 +17,30 @@ namespace systole {
 
 enum class Level { kDebug, kInfo, kNotice, kWarning, kError, kCritical };
 
+// What a message is about, for logs that have fields. Either may be empty.
+struct LogSubject {
+  std::string node, resource;
+};
+
 class Logger {
  public:
   using Sink = std::function<void(Level, std::string_view subsystem, std::string_view message)>;
+  using SubjectSink =
+      std::function<void(Level, std::string_view subsystem, std::string_view message, const LogSubject&)>;
 
   Logger() = default;  // Drops everything.
-  Logger(Sink sink, std::string subsystem, Level at_least = Level::kInfo)
+  Logger(SubjectSink sink, std::string subsystem, Level at_least = Level::kInfo)
       : target_(std::make_shared<Target>(std::move(sink), at_least)), subsystem_(std::move(subsystem)) {}
+  Logger(Sink sink, std::string subsystem, Level at_least = Level::kInfo);
 
   Logger named(std::string subsystem) const {
     Logger other = *this;
     other.subsystem_ = std::move(subsystem);
+    return other;
+  }
+  Logger about(std::string_view node, std::string_view resource = {}) const {
+    Logger other = *this;
+    other.subject_ = {std::string(node), std::string(resource)};
     return other;
   }
   bool enabled(Level level) const { return target_ && level >= target_->least; }
@@ -38,7 +51,8 @@ class Logger {
 
   template <typename... Args>
   void log(Level level, fmt::format_string<Args...> format, Args&&... args) const {
-    if (enabled(level)) target_->sink(level, subsystem_, fmt::format(format, std::forward<Args>(args)...));
+    if (enabled(level))
+      target_->sink(level, subsystem_, fmt::format(format, std::forward<Args>(args)...), subject_);
   }
   template <typename... A>
   void debug(fmt::format_string<A...> f, A&&... a) const {
@@ -67,18 +81,19 @@ class Logger {
 
  private:
   struct Target {
-    Target(Sink s, Level l) : sink(std::move(s)), least(l) {}
-    Sink sink;
+    Target(SubjectSink s, Level l) : sink(std::move(s)), least(l) {}
+    SubjectSink sink;
     std::atomic<Level> least;
   };
   std::shared_ptr<Target> target_;
   std::string subsystem_;
+  LogSubject subject_;
 };
 
 std::string_view level_name(Level level);  // "debug", "info", "notice", "warning", "error", "critical"
 
 // The production sink: spdlog to standard error, or to `file` when not empty. Lines look like Pacemaker's:
 // "Nov 20 13:12:01.123 node1 systoled [controller] notice: message".
-Logger::Sink spdlog_sink(const std::string& file, const std::string& node);
+Logger::SubjectSink spdlog_sink(const std::string& file, const std::string& node);
 
 }  // namespace systole

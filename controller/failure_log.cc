@@ -14,8 +14,10 @@ void log_failures_of_others(const Logger& log, const std::string& results, const
       continue;
     const Recorded op = availability::read_operation(entry);
     if (!availability::is_failure(op)) continue;
-    log.warning("Resource {} failed on {} ({}){}{}", entry.parent().attribute("id").value(), node,
-                availability::describe_failure(op), op.exit_reason.empty() ? "" : ": ", op.exit_reason);
+    const std::string_view resource = entry.parent().attribute("id").value();
+    log.about(node, resource)
+        .warning("Resource {} failed on {} ({}){}{}", resource, node, availability::describe_failure(op),
+                 op.exit_reason.empty() ? "" : ": ", op.exit_reason);
   }
 }
 

@@ -469,6 +469,11 @@ void Node::cleanup(const Cleanup& what, std::function<void(Result<void>)> done) 
   }
 }
 
+Result<void> Node::declare_failed(const std::string& resource) {
+  if (!state_->replica.synced()) return fail(Errc::kUnavailable, "the cluster is just forming: try again");
+  return state_->runner.declare_failed(resource);
+}
+
 void Node::recheck() {
   wire::Message message;
   message.mutable_recheck();

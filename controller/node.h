@@ -115,6 +115,8 @@ class Node {
   void cleanup(const std::string& resource, const std::string& node, std::function<void(Result<void>)> done) {
     cleanup(Cleanup{resource, node, false, {}, {}}, std::move(done));
   }
+  // Runner::declare_failed().
+  Result<void> declare_failed(const std::string& resource);
   // corosync.conf is read again on all members, or a new cluster key taken, while the ring runs:
   // ring_changes.h.
   void reload_ring(RingChanges::Done done);

@@ -170,6 +170,8 @@ void Executor::cancel(const std::string& resource, const std::string& task, Mill
   });
 }
 
+int Executor::take_call_id() { return ++state_->last_call; }
+
 bool Executor::withdraw(const std::string& resource, int call_id) {
   const auto found = state_->resources.find(resource);
   if (found == state_->resources.end()) return false;

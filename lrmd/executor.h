@@ -91,6 +91,8 @@ class Executor {
   // change. A second recurring operation with the same (resource, task, interval) replaces the first.
   // Returns the call id.
   int execute(Operation operation, Report report);
+  // A call id for a result that no operation has: later than all so far, and earlier than all to come.
+  int take_call_id();
   // Stops a recurring operation; `done(false)` when there was none. A run in progress is let finish
   // unreported.
   void cancel(const std::string& resource, const std::string& task, Milliseconds interval,

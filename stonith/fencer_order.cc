@@ -116,7 +116,7 @@ void Fencer::State::on(NodeId, const Confirmed& message) {
         message.outcome.request.origin, target);
   }
   if (history.has_ended(message.id)) return;
-  context.log.notice("{} is off: {}", target, message.outcome.reason);
+  context.log.about(target).notice("{} is off: {}", target, message.outcome.reason);
   history.record({message.id, message.outcome});
   finish(message.id, message.outcome, [&](const RequestId&, const Request& request, bool) {
     return request.target == target && cuts(request.action);

@@ -65,7 +65,7 @@ void Shot::read_last(std::size_t index, const std::string& why) {
   read_back(registry_.devices.at(devices[index]), 1, [this, index, why](bool off, const std::string&) {
     if (off) return read_last(index + 1, why);
     const auto keep = shared_from_this();
-    world_.log.notice("Cancelled fencing of {}: {}", request_.target, why);
+    world_.log.about(request_.target).notice("Cancelled fencing of {}: {}", request_.target, why);
     if (may_give_back()) give_back();
     finish({false, "", why, attempts_});
   });
@@ -119,8 +119,9 @@ void Shot::fail() {
   };
   if (to_give_back_.empty()) return over();
   if (!may_give_back()) {
-    world_.log.warning("{} stays without power from {} until another node restores it", request_.target,
-                       fmt::join(to_give_back_, " and "));
+    world_.log.about(request_.target)
+        .warning("{} stays without power from {} until another node restores it", request_.target,
+                 fmt::join(to_give_back_, " and "));
     return over();
   }
   after(kGiveBackFirst, over);
@@ -133,8 +134,9 @@ void Shot::leave_unclear() {
   if (called_off_) return;  // Nobody tries.
   for (const std::string& device : std::exchange(unclear_, {})) {
     if (to_give_back_.erase(device) == 0) continue;
-    world_.log.warning("Device {1} did not answer; {0} may stay without power from it until fencing succeeds",
-                       request_.target, device);
+    world_.log.about(request_.target)
+        .warning("Device {1} did not answer; {0} may stay without power from it until fencing succeeds",
+                 request_.target, device);
   }
 }
 
@@ -204,7 +206,8 @@ void Shot::look_again(std::size_t index) {
 
 void Shot::level_failed(const std::string& device, const std::string& why) {
   failures_.push_back(fmt::format("{} on {} {}", device, world_.self, why));
-  world_.log.warning("fencing {} ({}): device {} {}", request_.target, request_.action, device, why);
+  world_.log.about(request_.target)
+      .warning("fencing {} ({}): device {} {}", request_.target, request_.action, device, why);
   attempts_.push_back({levels_[level_].index, device, world_.self, step_, why});
   level_ = objected_ ? levels_.size() : level_ + 1;
   try_level();
@@ -237,8 +240,9 @@ void Shot::give_back(const std::string& id, unsigned tries_left, const std::func
                      [self = shared_from_this(), id, tries_left, done](const DeviceRunner::Answer& answer) {
                        if (answer.succeeded()) return done();
                        if (tries_left > 0) return self->give_back(id, tries_left - 1, done);
-                       self->world_.log.warning("{} is off, but device {} could not turn it on again: {}",
-                                                self->request_.target, id, answer.words);
+                       self->world_.log.about(self->request_.target)
+                           .warning("{} is off, but device {} could not turn it on again: {}",
+                                    self->request_.target, id, answer.words);
                        done();
                      });
 }
@@ -311,8 +315,9 @@ void Shot::wait_delay(const Device& device, Next next) {
   }
   if (device_ == 0) delay += request_.delay;
   if (delay <= Milliseconds::zero()) return next(true, "");
-  world_.log.notice("Fencing {} with device {}: waiting for the configured delay of {} ms", request_.target,
-                    device.id, delay.count());
+  world_.log.about(request_.target)
+      .notice("Fencing {} with device {}: waiting for the configured delay of {} ms", request_.target,
+              device.id, delay.count());
   world_.delayed(delay);
   after(delay, [next = std::move(next)] { next(true, ""); });
 }
@@ -338,7 +343,8 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     called_off_ = !stood_still_;
     return next(false, objected);
   }
-  world_.log.notice("Fencing {}: sending {} to device {}", request_.target, step_, device.id);
+  world_.log.about(request_.target)
+      .notice("Fencing {}: sending {} to device {}", request_.target, step_, device.id);
   ordered_ = true;
   level_ordered_ = device_ + 1 == levels_[level_].devices.size();
   measured_from_ = world_.ports.clock->now() + step_of(device).agent_delay;
@@ -377,8 +383,9 @@ Milliseconds Shot::time_for(const Device& device, const Step& step) {
   if (!cuts_power() || configured || level_ + 1 == levels_.size() || brief >= step.timeout ||
       !world_.runner->take_silence(device.id))
     return step.timeout;
-  world_.log.notice("Fencing {}: device {} has stopped answering, so the next level is tried after {} ms",
-                    request_.target, device.id, brief.count());
+  world_.log.about(request_.target)
+      .notice("Fencing {}: device {} has stopped answering, so the next level is tried after {} ms",
+              request_.target, device.id, brief.count());
   return brief;
 }
 

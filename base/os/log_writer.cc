@@ -107,10 +107,27 @@ class FileSink : public DescriptorSink {
   Clock::time_point check_at_;
 };
 
+// The name of a line's logger holds its fields. The writer's own warning has none.
+class JournalSink : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  explicit JournalSink(std::string socket) : journal_(std::move(socket)) {}
+
+ private:
+  void sink_it_(const Line& line) override {
+    const std::string_view fields(line.logger_name.data(), line.logger_name.size());
+    journal_.send(fields.empty() ? journal_fields(Level::kWarning, "log", {}) : std::string(fields),
+                  {line.payload.data(), line.payload.size()});
+  }
+  void flush_() override {}
+
+  Journal journal_;
+};
+
 }  // namespace
 
 struct LogWriter::State {
   spdlog::sink_ptr target;
+  bool takes_fields = false;
   std::mutex mutex;
   std::condition_variable wake;
   enum class Mode { kDirect, kQueue, kEnded } mode = Mode::kDirect;
@@ -209,6 +226,11 @@ LogWriter::LogWriter(const LogTargets& targets, const std::string& node) {
   };
   const bool file = !targets.file.empty();
   if (file) add(std::make_shared<FileSink>(targets.file), State::Mode::kDirect);
+  if (!targets.journal.empty() && (targets.standard_error || targets.syslog)) {
+    add(std::make_shared<JournalSink>(targets.journal), file ? State::Mode::kQueue : State::Mode::kDirect);
+    states_.back()->takes_fields = true;
+    return;
+  }
   if (targets.standard_error) {
     add(std::make_shared<StandardErrorSink>(), file ? State::Mode::kQueue : State::Mode::kDirect);
   }
@@ -249,15 +271,18 @@ void LogWriter::start() {
   std::signal(SIGABRT, let_last_words_out);
 }
 
-Logger::Sink LogWriter::sink() const {
-  return [states = states_](Level level, std::string_view subsystem, std::string_view message) {
+Logger::SubjectSink LogWriter::sink() const {
+  return [states = states_](Level level, std::string_view subsystem, std::string_view message,
+                            const LogSubject& subject) {
     const std::string text = fmt::format("[{}] {}: {}", subsystem, level_name(level), message);
-    const Line line("", to_spdlog(level), text);
-    for (const auto& state : states) state->take(line);
+    for (const auto& state : states) {
+      const std::string fields = state->takes_fields ? journal_fields(level, subsystem, subject) : "";
+      state->take(Line(fields, to_spdlog(level), text));
+    }
   };
 }
 
-Logger::Sink spdlog_sink(const std::string& file, const std::string& node) {
+Logger::SubjectSink spdlog_sink(const std::string& file, const std::string& node) {
   return LogWriter({file, file.empty()}, node).sink();
 }
 

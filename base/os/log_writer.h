@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "base/os/journal.h"
 
 namespace systole {
 
@@ -17,6 +18,8 @@ struct LogTargets {
   std::string file;  // Empty: none.
   bool standard_error = false;
   bool syslog = false;  // Facility daemon.
+  // The journal's socket. If set, the journal gets each line once, in place of standard error and syslog.
+  std::string journal = journal_of_service();
 };
 
 class LogWriter {
@@ -27,7 +30,7 @@ class LogWriter {
   LogWriter(const LogWriter&) = delete;
   LogWriter& operator=(const LogWriter&) = delete;
 
-  Logger::Sink sink() const;
+  Logger::SubjectSink sink() const;
   // Once, when the process may have threads. Until then lines are written at once, to the file or else to
   // standard error; other targets get them now.
   void start();

@@ -2,7 +2,9 @@
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/un.h>
 #include <unistd.h>
 
 #include <chrono>
@@ -31,6 +33,28 @@ class LogWriterTest : public ::testing::Test {
   }
   std::filesystem::path folder_;
 };
+
+TEST_F(LogWriterTest, TheJournalGetsEachLineOnceWithItsPriorityAndFields) {
+  const Fd journal(::socket(AF_UNIX, SOCK_DGRAM | SOCK_NONBLOCK, 0));
+  sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
+  path().copy(address.sun_path, sizeof address.sun_path - 1);
+  ASSERT_EQ(::bind(journal.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
+  {
+    LogWriter writer({"", true, true, path()}, "n1");
+    writer.start();
+    Logger(writer.sink(), "dc").about("n2", "web").notice("one\nPRIORITY=0");
+  }
+  using namespace std::string_literals;
+  std::string entry(1000, '\0');
+  entry.resize(
+      static_cast<std::size_t>(std::max<ssize_t>(::read(journal.get(), entry.data(), entry.size()), 0)));
+  EXPECT_TRUE(entry.starts_with("PRIORITY=5\n")) << entry;
+  EXPECT_TRUE(
+      entry.ends_with("SYSTOLE_NODE\n\2\0\0\0\0\0\0\0n2\nSYSTOLE_RESOURCE\n\3\0\0\0\0\0\0\0web\n"
+                      "MESSAGE\n\x1b\0\0\0\0\0\0\0[dc] notice: one\nPRIORITY=0\n"s))
+      << entry;
+  EXPECT_LT(::read(journal.get(), entry.data(), entry.size()), 0);
+}
 
 TEST_F(LogWriterTest, WhatIsSaidIsThereWhenTheWriterHasEnded) {
   {

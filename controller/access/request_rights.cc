@@ -188,6 +188,11 @@ class RequestRules {
         return need(!cib::acl::is_read_only(context_.permissions), "run the scheduler", "a write permission");
       case ipc::ControlRequest::REPROBE:
         return cleanup("", body.node());
+      case ipc::ControlRequest::FAIL_RESOURCE:
+        return need(
+            rights_.of(configured_resource(document_, body.resource())).write || controls(body.node()),
+            "declare resource " + body.resource() + " failed",
+            "write access to the resource or to the status section");
       case ipc::ControlRequest::SHUTDOWN:
         return need_control(or_local(body.node()), "shut down node " + or_local(body.node()));
       case ipc::ControlRequest::SET_EXPECTED_VOTES:

@@ -48,6 +48,8 @@ void Service::State::control(const ipc::ControlRequest& body, const std::string&
         files.set_key_differs(found.key_differs);
         reply(std::move(response));
       });
+    case ipc::ControlRequest::FAIL_RESOURCE:
+      return fail_resource(body, user, reply);
     case ipc::ControlRequest::REPROBE:
       reply.arm();
       return node.cleanup("", body.node(),

@@ -1,9 +1,10 @@
-// The local API's requests that every member takes part in: secrets, fencing checks, history cleanups and
-// the directors' status.
+// The local API's requests that every member takes part in: secrets, fencing checks, history cleanups,
+// declared failures and the directors' status.
 #include <algorithm>
 
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
+#include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 
 namespace systole::controller {
@@ -64,6 +65,15 @@ void Service::State::do_members_part(const Request& request, const MemberPoll::R
   if (request.has_director() && host.directors)
     return request.director().except_node() == node.name() ? respond({})
                                                            : host.directors(request.director(), respond);
+  if (const ipc::ControlRequest& control = request.control();
+      control.kind() == ipc::ControlRequest::FAIL_RESOURCE) {
+    if (control.node() != node.name()) return respond({});
+    const Response outcome = response_of(node.declare_failed(control.resource()));
+    // After the failure has been submitted, so that whoever then waits for the cluster waits for its
+    // recovery.
+    ports.timers->post([respond, outcome] { respond(outcome); });
+    return;
+  }
   if (body.kind() == ipc::FenceRequest::FENCE && body.test())
     return respond({});  // This daemon watches tests.
   if (body.kind() == ipc::FenceRequest::CHECK) return read_devices(node, *ports.clock, body, respond);
@@ -98,6 +108,26 @@ void Service::State::directors(const ipc::DirectorRequest& body, const Reply& re
         (*response.add_directors() = status).set_node(answer.summary.node());
     }
     reply(std::move(response));
+  });
+}
+
+void Service::State::fail_resource(const ipc::ControlRequest& body, const std::string& user,
+                                   const Reply& reply) {
+  Request request;
+  *request.mutable_control() = body;
+  const std::string on = body.node().empty() ? node.name() : body.node();
+  if (node.config().find(on) == nullptr)
+    return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", on));
+  request.mutable_control()->set_node(on);
+  const std::string resource = lrmd::printable(body.resource(), 256);
+  log.about(on, resource).notice("User {} asked to declare {} failed on {}", user, resource, on);
+  poll.ask(request, reply.timeout() * 9 / 10, [on, reply](const Result<MemberPoll::Answers>& answers) {
+    if (!answers) return reply(fail(answers.error()));
+    const auto there = std::ranges::find(*answers, on, [](const auto& each) { return each.summary.node(); });
+    if (there != answers->end() && there->summary.state() == ipc::NodeAnswer::DONE)
+      return reply(Result<void>());
+    reply(fail(Errc::kIo, "{} has not recorded the failure: {}", on,
+               there == answers->end() ? "it is no member" : there->summary.message()));
   });
 }
 

@@ -265,7 +265,7 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
   // Taken out of corosync.conf meanwhile: it is confirmed all the same, as long as the document knows it.
   const NodeId id = node != nullptr ? node->id : known_life(replica_.document(), target).node;
   if (raw(id) == 0 || !needs_confirmation(replica_.document(), life, target)) return;
-  log_.notice("{} is confirmed down", target);
+  log_.about(target).notice("{} is confirmed down", target);
   for (cib::Op& mark : NotificationLedger::fenced(target, replica_.document()))
     submit(std::move(mark), "the notifications that are owed");
   // No plan has recorded them if an administrator has fenced the node, and its history is about to be erased.

@@ -57,7 +57,8 @@ void PlanReporter::report(const pengine::Plan& plan, const Use& use) {
   log_problems(log_, plan);
   InputNote note = note_of(plan, use.transition, use.cause, replica_.document(), effects_.local_now());
   if (use.holdup) note.decisions.clear();
-  for (const InputNote::Decision& decision : note.decisions) log_.notice("{}", decision.text);
+  for (const InputNote::Decision& decision : note.decisions)
+    log_.about("", decision.resources.empty() ? "" : decision.resources.front()).notice("{}", decision.text);
   if (news) {
     note.series = kErrorSeries;
     saving_ = std::make_shared<bool>();

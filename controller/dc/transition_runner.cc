@@ -205,13 +205,15 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
   if (action.kind == pengine::Action::Kind::kCluster) return dispatch_event(index, batch);
   const auto target = member(action.router_node.empty() ? action.node : action.router_node);
   if (!target) {
-    log_.error("Cannot run {} on {}: that node is not a member", action.key, action.node);
+    log_.about(action.node, action.resource)
+        .error("Cannot run {} on {}: that node is not a member", action.key, action.node);
     transition_->confirm(index, false);
     return;
   }
   const std::uint64_t token = action.task == "start" ? effects_.next_activation() : 0;
   const wire::Action& sent = *batch.add_actions() = to_wire(action, *target, transition_->graph(), token);
-  log_.info("{}{} on {}", action.task == "cancel" ? "cancelling " : "", action.key, action.node);
+  log_.about(action.node, action.resource)
+      .info("{}{} on {}", action.task == "cancel" ? "cancelling " : "", action.key, action.node);
   // An older daemon answers a late start only when it has run.
   if (action_attribute(action, "CRM_meta_op_no_wait") == "true" || starts_late(sent)) {
     transition_->confirm(index, true);
@@ -233,7 +235,7 @@ void TransitionRunner::dispatch_event(int index, wire::ActionBatch& batch) {
   if (action.task == "stonith") return dispatch_fencing(index);
   if (action.task == "do_shutdown") {
     if (const auto target = member(action.node)) {
-      log_.notice("Node {} has stopped its resources and may shut down", action.node);
+      log_.about(action.node).notice("Node {} has stopped its resources and may shut down", action.node);
       *batch.add_actions() = to_wire(action, *target, transition_->graph(), 0);
       patience_[index] =
           ports_.timers->after(transition_->graph().cluster_delay, [this, index] { out_of_patience(index); });
@@ -265,7 +267,7 @@ void TransitionRunner::dispatch_fencing(int index) {
                      std::chrono::ceil<Milliseconds>(wait->second.until - ports_.clock->now())};
     wait->second.fencing = index;
   } else {
-    log_.warning("fencing {} ({})", request.target, request.action);
+    log_.about(request.target).warning("fencing {} ({})", request.target, request.action);
   }
   effects_.fence(std::move(request), [this, alive = alive_.watch(), index,
                                       id = transition_->id()](const stonith::Outcome& outcome) {
@@ -290,7 +292,7 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
   const auto most =
       parse_number(property(replica_.document(), "stonith-max-attempts", effects_.local_now()).value_or(""));
   if (most && *most > 0 && failures >= *most) {
-    log_.error(
+    log_.about(target).error(
         "{} could not be {} ({} times now): {}; stonith-max-attempts is reached, so the next attempt "
         "follows "
         "a change in the cluster or cluster-recheck-interval",
@@ -298,8 +300,9 @@ void TransitionRunner::fenced(int transition, int index, const stonith::Outcome&
     return confirm(index, false);
   }
   const Duration wait = std::min<Duration>(kFenceRetryMost, Seconds(1) * (1U << std::min(failures - 1, 10U)));
-  log_.error("{} could not be {} ({} times now): {}; the next attempt is in {} s", target, undone, failures,
-             outcome.reason, std::chrono::duration_cast<Seconds>(wait).count());
+  log_.about(target).error("{} could not be {} ({} times now): {}; the next attempt is in {} s", target,
+                           undone, failures, outcome.reason,
+                           std::chrono::duration_cast<Seconds>(wait).count());
   confirm(index, false);
   if (std::exchange(fence_retry_, true)) return;
   ports_.timers->after(wait, [this, alive = alive_.watch()] {
@@ -371,7 +374,8 @@ void TransitionRunner::confirm(int index, bool succeeded, const std::string& det
   note_owed(notifications_.ended(index));
   if (!succeeded && transition_->aborted()) {
     const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
-    log_.warning("transition {}: {} on {} failed{}", transition_->id(), action.key, action.node, detail);
+    log_.about(action.node, action.resource)
+        .warning("transition {}: {} on {} failed{}", transition_->id(), action.key, action.node, detail);
   }
   run();
 }
@@ -381,7 +385,8 @@ void TransitionRunner::out_of_patience(int index) {
   patience_.erase(index);
   if (!transition_) return;
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
-  log_.error("Node {} did not report the result of {} in time", action.node, action.key);
+  log_.about(action.node, action.resource)
+      .error("Node {} did not report the result of {} in time", action.node, action.key);
   const auto target = member(action.router_node.empty() ? action.node : action.router_node);
   if (target && action.kind == pengine::Action::Kind::kResource && is_recorded(action.task)) {
     const wire::Action sent = to_wire(action, *target, transition_->graph(), 0);
@@ -459,7 +464,8 @@ bool TransitionRunner::on_result(const std::string& text, int rc, int status, st
   // The history has no place for a failed notification, so every later plan would stop at the same one.
   const bool ignored = !succeeded && action.task == "notify";
   if (ignored)
-    log_.warning("{} on {} failed with exit code {}; the transition goes on", action.key, action.node, rc);
+    log_.about(action.node, action.resource)
+        .warning("{} on {} failed with exit code {}; the transition goes on", action.key, action.node, rc);
   std::string detail;
   if (!succeeded)
     detail = fmt::format(": {}", status == static_cast<int>(lrmd::OpStatus::kTimedOut) ? "timed out"

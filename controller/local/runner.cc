@@ -288,6 +288,26 @@ void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
   left_alone_.cleaned_up(resources, replica_.document(), now);
 }
 
+Result<void> Runner::declare_failed(const std::string& resource) {
+  const wire::Action* started = started_.find(resource);
+  if (started == nullptr) return fail(Errc::kNotFound, "{} is not running there", resource);
+  for (const auto& [id, unused] : in_flight_) {
+    if (std::get<0>(id) == resource && changes_state(std::get<1>(id)))
+      return fail(Errc::kConflict, "a {} of {} is under way there", std::get<1>(id), resource);
+  }
+  wire::Action action = *started;
+  action.set_task(kDeclaredFailure);
+  action.set_interval_ms(0);
+  Recorded op = pending(action, to_string(TransitionKey{0, 0, ocf::kOk, kNoTransition}),
+                        epoch_seconds(ports_.clock->wall()));
+  op.call_id = is_device(action) ? ++device_calls_ : executor_.take_call_id();
+  op.rc = ocf::kGenericError;
+  op.status = static_cast<int>(lrmd::OpStatus::kDone);
+  op.exit_reason = "Declared failed with crm_resource --fail";
+  finish(action, std::move(op), false);
+  return {};
+}
+
 void Runner::failures_erased(const std::string& resource) {
   executor_.report_failures_again(resource);
   history_.erase_failure(resource);  // It is not to come back when this node says anew what it ran.
@@ -386,12 +406,15 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
     if (reload_rules_.pending(in_effect)) needs_rules = in_effect;
   }
   history_.record(op);
-  if (bad) {
-    log_.warning("{} of {} on {} failed: rc {} {}{}", op.task, op.resource, name_, op.rc,
-                 op.status == static_cast<int>(lrmd::OpStatus::kTimedOut) ? "(timed out) " : "",
-                 op.exit_reason);
+  const Logger log = log_.about(name_, op.resource);
+  if (bad && is_probe(action) && finds_running(op.rc, static_cast<lrmd::OpStatus>(op.status))) {
+    log.notice("A probe has found {} running on {}", op.resource, name_);
+  } else if (bad) {
+    log.warning("{} of {} on {} failed: rc {} {}{}", op.task, op.resource, name_, op.rc,
+                op.status == static_cast<int>(lrmd::OpStatus::kTimedOut) ? "(timed out) " : "",
+                op.exit_reason);
   } else if (op.interval_ms == 0) {
-    log_.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
+    log.info("{} of {} on {}: rc {} in {} ms", op.task, op.resource, name_, op.rc, op.exec_ms);
   }
   if (effects_.finished) effects_.finished(op);
   auto failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
@@ -482,12 +505,12 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   stop.interval = stop.start_delay = Milliseconds(0);
   // Half of what is left, as long as there are others: one that hangs does not keep them from being stopped.
   stop.timeout = std::chrono::ceil<Milliseconds>((deadline - now) / (left.empty() ? 1 : 2));
-  log_.notice("stopping {} without a DC", stop.resource);
+  log_.about(name_, stop.resource).notice("stopping {} without a DC", stop.resource);
   executor_.execute(std::move(stop), [this, left, deadline, done](const lrmd::OpResult& result) {
     if (result.rc == ocf::kOk) {
       started_.forget(result.resource);
     } else {
-      log_.error("{} did not stop: {}", result.resource, result.exit_reason);
+      log_.about(name_, result.resource).error("{} did not stop: {}", result.resource, result.exit_reason);
     }
     stop_last(left, deadline, done);
   });

@@ -61,6 +61,9 @@ class Runner {
   // A cleanup has erased the histories of these resources, so that they are probed anew. Of one that the
   // cluster leaves alone, that probe accepts the configured parameters if it finds it running with them.
   void cleanup(const std::vector<std::string>& resources, LocalTime now);
+  // Records a failure that no operation has found, so that the DC recovers the resource. kNotFound: it does
+  // not run here. kConflict: its state is just being changed.
+  Result<void> declare_failed(const std::string& resource);
   // Its failures have been erased from the document: what fails still says so again.
   void failures_erased(const std::string& resource);
 

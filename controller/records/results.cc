@@ -129,7 +129,8 @@ std::vector<Entry> history_entries(const Recorded& op) {
   }
   if (has_failed(op)) {
     std::vector<Entry> entries{entry(op, op.resource + "_last_failure_0")};
-    if (op.interval_ms == 0) entries.push_back(entry(op, last));
+    // As with a recurring monitor, the last entry goes on saying in which role the resource runs.
+    if (op.interval_ms == 0 && op.task != kDeclaredFailure) entries.push_back(entry(op, last));
     return entries;
   }
   if (op.interval_ms == 0) return {entry(op, last)};
@@ -140,7 +141,8 @@ std::vector<Entry> history_entries(const Recorded& op) {
 std::optional<Failure> counts_as(const Recorded& op, bool start_fatal, bool stop_fatal) {
   if (!has_failed(op)) return {};
   const bool start = op.task == "start", stop = op.task == "stop";
-  if (op.interval_ms == 0 && !start && !stop && op.task != "promote" && op.task != "demote") return {};
+  const bool others = op.task == "promote" || op.task == "demote" || op.task == kDeclaredFailure;
+  if (op.interval_ms == 0 && !start && !stop && !others) return {};
   return Failure{fmt::format("{}#{}_{}", op.resource, op.task, op.interval_ms),
                  (start && start_fatal) || (stop && stop_fatal)};
 }

@@ -17,6 +17,8 @@ namespace systole::controller {
 
 constexpr const char* kFeatureSet = "3.16.1";  // crm_feature_set of history entries: their form
 constexpr int kRcPending = 193;                // rc-code of an operation under way
+// The operation under which history keeps a failure that was declared, not found.
+constexpr const char* kDeclaredFailure = "asyncmon";
 
 // "ACTION:TRANSITION:EXPECTED_RC:UUID"
 struct TransitionKey {

@@ -62,8 +62,8 @@ void Origin::ask(Request request, Done done) {
   p.vain = parts_.history.tried_in_vain(p.request);
   p.began = context.now();
   allow(id.number, p.request.timeout);
-  context.log.notice("Fencing of {} ({}) requested by {}", p.request.target, p.request.action,
-                     p.request.origin);
+  context.log.about(p.request.target)
+      .notice("Fencing of {} ({}) requested by {}", p.request.target, p.request.action, p.request.origin);
   issue(id.number);
 }
 
