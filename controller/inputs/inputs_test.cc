@@ -156,6 +156,25 @@ TEST(CibExportTest, AnExportThatIsNewerThanTheJournalIsKept) {
   EXPECT_THAT(std::string(as_text(files.files["/c/cib.xml.previous"].content)), HasSubstr(R"(epoch="10")"));
 }
 
+TEST(CibExportTest, OnlyTheLastCheckpointsAreKeptAndPacemakersStay) {
+  membership::MemoryFiles files;
+  files.files["/c/cib-2.raw"] = {to_bytes("<cib theirs/>")};
+  const auto add_versions = [&](int first, int last) {
+    CibExport exported(files, Logger(), "/c");
+    exported.start({});
+    for (int epoch = first; epoch <= last; ++epoch) {
+      const cib::Document document = cib_with_a_group(epoch);
+      ASSERT_TRUE(exported.add_checkpoint(configuration_xml(document), document.version()));
+    }
+  };
+  add_versions(1, 5);
+  add_versions(6, 110);
+  EXPECT_EQ(files.list("/c")->size(), CibExport::kMostCheckpoints + 1);
+  EXPECT_EQ(as_text(files.files["/c/cib-2.raw"].content), "<cib theirs/>");
+  EXPECT_FALSE(files.status("/c/cib-10.raw"));
+  EXPECT_THAT(std::string(as_text(files.files["/c/cib-11.raw"].content)), HasSubstr(R"(epoch="11")"));
+}
+
 TEST(OrderedRoot, TwoOrdersOfAttributesGiveTheSameText) {
   const std::string wanted =
       "<cib epoch=\"1\" admin_epoch=\"0\" a=\"&lt;&quot; \" z=\"\">\n  <status b=\"1\" a=\"2\"/>\n</cib>\n";

@@ -118,9 +118,11 @@ void Archiver::flush_export() {
   if (document == nullptr) return;
   std::string xml = controller::configuration_xml(*document);
   const std::size_t bytes = xml.size();
-  auto run = [this, text = std::move(xml),
+  auto run = [this, text = std::move(xml), version = document->version(),
               has_resources = !document->section("resources").first_child().empty()] {
-    report(kExportSubject, export_.write(text, has_resources));
+    report(kExportSubject, export_.write(text, has_resources).and_then([&] {
+      return export_.add_checkpoint(text, version);
+    }));
   };
   if (!enqueue({std::move(run), bytes})) export_soon(*document);
 }
