@@ -9,6 +9,6 @@ add_subdirectory(crm)
 
 program(systole SOURCES main.cc USES crm_shell cli)
 set(names attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-quorumtool crm crm_attribute crm_diff
-    crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_rule crm_shadow crm_simulate crm_standby crm_ticket
-    crm_verify crmadmin dlm_stonith iso8601 pacemakerd stonith_admin systole-agent systole-ring)
+    crm_error crm_failcount crm_master crm_mon crm_node crm_report crm_resource crm_rule crm_shadow crm_simulate crm_standby
+    crm_ticket crm_verify crmadmin dlm_stonith iso8601 pacemakerd stonith_admin systole-agent systole-ring)
 other_names(systole ${names})

@@ -12,11 +12,15 @@
 namespace systole::cli {
 namespace {
 
-// The shell is not among tools(): it stands on top of them.
-constexpr ToolEntry kShell{"crm", crm::run_crm, "the shell of the cluster"};
+// These are not among tools(): the shell stands on top of them.
+constexpr ToolEntry kOfShell[] = {
+    {"crm", crm::run_crm, "the shell of the cluster"},
+    {"crm_report", crm::run_crm_report, "an archive of logs and state from all nodes"}};
 
 const ToolEntry* find_program(std::string_view name) {
-  return name == kShell.name ? &kShell : find_tool(name);
+  for (const ToolEntry& tool : kOfShell)
+    if (name == tool.name) return &tool;
+  return find_tool(name);
 }
 
 std::string base_name(const char* path) {
@@ -28,7 +32,7 @@ std::string overview() {
   std::string text =
       "systole - the tools of the cluster in one program\n\nUsage: systole TOOL [options], or call it by the "
       "tool's name (systole ring: systole-ring)\n\nTools:\n";
-  text += fmt::format("  {:<22}{}\n", kShell.name, kShell.summary);
+  for (const ToolEntry& tool : kOfShell) text += fmt::format("  {:<22}{}\n", tool.name, tool.summary);
   for (const ToolEntry& tool : tools()) text += fmt::format("  {:<22}{}\n", tool.name, tool.summary);
   return text + "\nsystole TOOL --help explains each.\n";
 }

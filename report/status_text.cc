@@ -118,6 +118,7 @@ std::string resource_line(const ResourceStatus& r) {
   if (r.failure_ignored) flags.emplace_back("failure ignored");
   if (!flags.empty()) text += fmt::format(" ({})", fmt::join(flags, ", "));
   if (several) text += fmt::format(" [ {} ]", fmt::join(r.nodes, " "));
+  if (!r.description.empty()) text += " (" + r.description + ")";
   return text;
 }
 

@@ -12,13 +12,6 @@ namespace systole::cli {
 namespace {
 
 // An earlier result stays in the history when the resource is stopped, started or given another role.
-bool is_superseded(pugi::xml_node op) {
-  return op.parent().find_child([&](pugi::xml_node other) {
-    return other.attribute("interval").as_int() == 0 &&
-           other.attribute("call-id").as_int() > op.attribute("call-id").as_int();
-  });
-}
-
 bool is_banned(const cib::Document& document, LocalTime now, const std::string& id, const std::string& node) {
   cib::rules::Resolver resolver(document.root(), now);
   const std::string top = top_resource(find_resource(document, id)).attribute("id").value();

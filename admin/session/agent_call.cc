@@ -44,6 +44,8 @@ std::vector<std::string> agent_variables(const Context& context, const AgentCall
                                "OCF_EXIT_REASON_PREFIX=ocf-exit-reason:"};
   for (const auto& [name, value] : agent.parameters)
     all.push_back(fmt::format("OCF_RESKEY_{}={}", name, value));
+  if (const auto level = agent.parameters.get("OCF_CHECK_LEVEL"); !level.empty())
+    all.push_back(fmt::format("OCF_CHECK_LEVEL={}", level));
   for (auto [name, value] : agent.meta) {
     std::ranges::replace(name, '-', '_');
     all.push_back(fmt::format("OCF_RESKEY_CRM_meta_{}={}", name, value));

@@ -63,14 +63,16 @@ std::string unused_id(pugi::xml_node scope, std::string_view text) {
   return id;
 }
 
+std::optional<std::string> increment_of(std::string_view value) {
+  if (value.starts_with("value+")) value.remove_prefix(std::string_view("value").size());
+  if (value == "++") return "+=1";
+  return value.starts_with("+=") ? std::optional<std::string>(value) : std::nullopt;
+}
+
 std::string counted_value(std::string_view current, std::string_view value) {
-  long by = 0;
-  if (value == "++" || value.ends_with("++"))
-    by = 1;
-  else if (const std::size_t plus = value.find("+="); plus != std::string_view::npos)
-    by = number(value.substr(plus + 2));
-  else
-    return std::string(value);
+  const auto increment = increment_of(value);
+  if (!increment) return std::string(value);
+  const long by = number(increment->substr(2));
   const long sum = std::clamp(number(current) + by, -kInfinity, kInfinity);
   return sum == kInfinity ? "INFINITY" : sum == -kInfinity ? "-INFINITY" : std::to_string(sum);
 }
@@ -233,8 +235,9 @@ Result<void> DocumentSession::erase(const std::string& xpath) {
 
 Result<void> DocumentSession::delete_attribute(const std::string& given, const std::string& name) {
   const std::string node = given.empty() ? host_name() : given;
-  return erase(fmt::format("/cib/status/node_state[@uname={}]/transient_attributes//nvpair[@name={}]",
-                           xpath_literal(node), xpath_literal(name)));
+  return erase(fmt::format(
+      "/cib/status/node_state[@uname={}]/transient_attributes/instance_attributes/nvpair[@name={}]",
+      xpath_literal(node), xpath_literal(name)));
 }
 
 Result<void> DocumentSession::cleanup(const Cleanup& what) {

@@ -78,7 +78,9 @@ std::string xpath_literal(std::string_view text);
 std::string xml_id(std::string_view text);
 // xml_id(`text`), with a number appended if an element below `scope` has that id: a#b and a:b are two names.
 std::string unused_id(pugi::xml_node scope, std::string_view text);
-// "++" and "+=N" counted on `current`; anything else as it is. Saturates at INFINITY (1,000,000).
+// "+=N" for "++", "+=N", "value++" and "value+=N". Nothing for any other value, such as "C++".
+std::optional<std::string> increment_of(std::string_view value);
+// An increment counted on `current`; anything else as it is. Saturates at INFINITY (1,000,000).
 std::string counted_value(std::string_view current, std::string_view value);
 
 }  // namespace systole::cli

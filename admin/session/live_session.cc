@@ -60,6 +60,7 @@ class LiveSession : public Session {
 
   Place place() const override { return Place::kLive; }
   std::string name() const override { return "live"; }
+  void set_timeout(Duration timeout) override { usual_timeout_ = timeout; }
 
   Result<std::string> cib(cib::Op op, bool dry_run) override {
     // A remark for the journal. A connection has one name for all its requests, so it needs its own.
@@ -74,6 +75,7 @@ class LiveSession : public Session {
       return std::move(applied->answer);
     }
     if (auto good = check_text("XPath", op.xpath); !good) return fail(good.error());
+    if (!op.xpath.empty() && !cib::is_cheap_path(op.xpath)) return change_by_patch(std::move(op), dry_run);
     auto decoded = decode_xml(std::move(op.xml));
     if (!decoded) return decoded;
     op.xml = std::move(*decoded);
@@ -243,7 +245,7 @@ class LiveSession : public Session {
     body.set_kind(ipc::AttributeRequest::SET);
     body.set_node(node);
     body.set_name(name);
-    body.set_value(value);
+    body.set_value(increment_of(value).value_or(value));
     body.set_dampen_ms(static_cast<std::uint32_t>(dampen.count()));
     body.set_is_private(is_private);
     return done(call(std::move(request)));
@@ -356,13 +358,33 @@ class LiveSession : public Session {
       return true;
     }
     const auto event = events_->next_event(wait);
+    last_patch_ = event ? event->text() : "";
     if (event) return true;
     if (event.error().code == Errc::kTimeout) return false;
     events_.reset();
     return fail(event.error());
   }
 
+  std::string last_patch() const override { return last_patch_; }
+
  private:
+  // The daemon evaluates no expensive XPath, so it is sent the effect that the change has on a copy.
+  Result<std::string> change_by_patch(cib::Op op, bool dry_run) {
+    const auto before = document();
+    auto decoded = decode_xml(std::move(op.xml));
+    if (!before || !decoded) return fail(before ? decoded.error() : before.error());
+    op.xml = std::move(*decoded);
+    cib::Document after = before->clone();
+    if (const auto applied = cib::apply(after, op); !applied) return fail(applied.error());
+    // Who wrote, and which version results, is the daemon's to say.
+    after.root().remove_attributes();
+    for (const pugi::xml_attribute each : before->root().attributes()) after.root().append_copy(each);
+    cib::Op patch;
+    patch.kind = cib::Op::Kind::kPatch;
+    patch.xml = cib::diff(*before, after, false);
+    return patch.xml.empty() ? std::string() : cib(std::move(patch), dry_run);
+  }
+
   static bool down(const Error& error) {
     return error.code == Errc::kUnavailable || error.code == Errc::kDenied;
   }
@@ -453,7 +475,9 @@ class LiveSession : public Session {
                 who_.user);
   }
 
-  Result<Response> call(Request request, Duration timeout = Seconds(30), const ipc::Patience& patience = {}) {
+  Result<Response> call(Request request) { return call(std::move(request), usual_timeout_); }
+
+  Result<Response> call(Request request, Duration timeout, const ipc::Patience& patience = {}) {
     if (auto allowed = judge_user(); !allowed) return fail(allowed.error());
     if (!client_) {
       auto connected = ipc::Client::connect(paths_.socket(), client_name_);
@@ -509,6 +533,8 @@ class LiveSession : public Session {
   std::string client_name_;
   ipc::Identity who_;
   bool user_judged_ = false;
+  Duration usual_timeout_ = Seconds(30);
+  std::string last_patch_;
   std::optional<Time> last_without_quorum_;
   std::optional<ipc::Client> client_, events_;
 };

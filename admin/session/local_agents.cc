@@ -101,6 +101,32 @@ std::vector<std::string> local_types(const Paths& paths, const std::string& agen
   return types;
 }
 
+namespace {
+
+std::vector<std::string> agent_environment(const Paths& paths, const std::string& provider,
+                                           const std::string& type) {
+  return {"OCF_ROOT=" + paths.ocf_root,
+          "OCF_RESOURCE_TYPE=" + type,
+          "OCF_RESOURCE_PROVIDER=" + provider,
+          "OCF_RESOURCE_INSTANCE=" + type,
+          "OCF_RA_VERSION_MAJOR=1",
+          "OCF_RA_VERSION_MINOR=1",
+          "LC_ALL=C",
+          "PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
+}
+
+}  // namespace
+
+Result<ProgramEnd> run_fence_agent(const Paths& paths, const std::string& type, const std::string& input,
+                                   Duration timeout) {
+  if (!plain(type) && !lrmd::is_glue_name(type))
+    return fail(Errc::kInvalidArgument, "\"{}\" is not the name of a fence agent", type);
+  const auto program = local_agent_program(paths, "stonith", "", type);
+  if (!program) return fail(program.error());
+  const std::string plugin = *program == glue_adapter(paths) ? "plugin=" + type + "\n" : "";
+  return run_isolated({*program}, agent_environment(paths, "", type), plugin + input, timeout);
+}
+
 Result<std::string> local_metadata(const Paths& paths, const std::string& agent_class,
                                    const std::string& provider, const std::string& type) {
   const bool fence = agent_class == "stonith";
@@ -118,18 +144,9 @@ Result<std::string> local_metadata(const Paths& paths, const std::string& agent_
     if (!script) return fail(script.error());
     return lrmd::lsb_metadata(type, std::string_view(*script).substr(0, 65536));
   }
-  const std::vector<std::string> environment{"OCF_ROOT=" + paths.ocf_root,
-                                             "OCF_RESOURCE_TYPE=" + type,
-                                             "OCF_RESOURCE_PROVIDER=" + provider,
-                                             "OCF_RESOURCE_INSTANCE=" + type,
-                                             "OCF_RA_VERSION_MAJOR=1",
-                                             "OCF_RA_VERSION_MINOR=1",
-                                             "LC_ALL=C",
-                                             "PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
-  const std::string plugin = *program == glue_adapter(paths) ? "plugin=" + type + "\n" : "";
-  const auto ran = run_isolated(
-      fence ? std::vector<std::string>{*program} : std::vector<std::string>{*program, "meta-data"},
-      environment, fence ? plugin + "action=metadata\n" : "", Seconds(20));
+  const auto ran = fence ? run_fence_agent(paths, type, "action=metadata\n", Seconds(20))
+                         : run_isolated({*program, "meta-data"}, agent_environment(paths, provider, type), "",
+                                        Seconds(20));
   if (!ran) return fail(ran.error());
   if (ran->output.find("<resource-agent") == std::string::npos) {
     return fail(Errc::kParse, "agent {} gave no metadata (exit status {}): {}", *program, ran->code,

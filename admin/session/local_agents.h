@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/os/run_program.h"
 #include "base/paths.h"
 #include "base/result.h"
 
@@ -21,5 +22,8 @@ Result<std::string> local_agent_program(const Paths& paths, const std::string& a
                                         const std::string& provider, const std::string& type);
 Result<std::string> local_metadata(const Paths& paths, const std::string& agent_class,
                                    const std::string& provider, const std::string& type);
+// Runs a fence agent with `input`, which has a line NAME=VALUE for each parameter and for the action.
+Result<ProgramEnd> run_fence_agent(const Paths& paths, const std::string& type, const std::string& input,
+                                   Duration timeout);
 
 }  // namespace systole::cli

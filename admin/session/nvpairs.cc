@@ -27,8 +27,12 @@ std::vector<Pair> find_pairs(const cib::Document& document, const PairPlace& pla
         found[first].overridden.emplace_back(pair.attribute("id").value());
         continue;
       }
-      found.push_back({pair.attribute("id").value(), set.attribute("id").value(),
-                       pair.attribute("name").value(), pair.attribute("value").value()});
+      found.push_back({pair.attribute("id").value(),
+                       set.attribute("id").value(),
+                       pair.attribute("name").value(),
+                       pair.attribute("value").value(),
+                       {},
+                       !place.transient_of.empty()});
     }
   }
   return found;
@@ -57,6 +61,8 @@ Result<Pair> set_pair(Session& session, const cib::Document& document, const Pai
     pair.value = counted_value(there.front().value, value);
   } else {
     pair.value = counted_value("0", value);
+    // Another set of the status section may be that of the private attributes.
+    if (pair.set.empty() && !place.transient_of.empty()) pair.set = place.set_id;
     if (pair.set.empty()) {
       const pugi::xml_node plain = parent.find_child(
           [&](pugi::xml_node set) { return std::string_view(set.name()) == place.set_tag && is_plain(set); });
@@ -64,10 +70,17 @@ Result<Pair> set_pair(Session& session, const cib::Document& document, const Pai
       // A set with a rule may have the usual name.
       while (!plain && parent.find_child_by_attribute("id", pair.set.c_str())) pair.set += "-always";
     }
-    if (pair.id.empty()) pair.id = unused_id(document.section("configuration"), pair.set + "-" + name);
+    if (pair.id.empty())
+      pair.id = unused_id(place.transient_of.empty() ? document.section("configuration") : parent,
+                          pair.set + "-" + name);
   }
   pugi::xml_document xml;
   pugi::xml_node at = xml;
+  if (!place.transient_of.empty()) {
+    at = add(at, "node_state");
+    set(at, "id", place.parent_id);
+    set(at, "uname", place.transient_of);
+  }
   if (!place.parent_tag.empty()) {
     at = add(at, place.parent_tag.c_str());
     set(at, "id", place.parent_id);
@@ -97,7 +110,9 @@ Result<void> delete_pair(Session& session, const Pair& pair) {
   op.kind = pair.overridden.empty() ? cib::Op::Kind::kDelete : cib::Op::Kind::kDeleteAll;
   std::string ids = xpath_literal(pair.id);
   for (const std::string& id : pair.overridden) ids += " or @id=" + xpath_literal(id);
-  op.xpath = fmt::format("/cib/configuration//*[@id={}]/nvpair[@id={}]", xpath_literal(pair.set), ids);
+  if (pair.transient) op.section = "status";
+  op.xpath = fmt::format("/cib/{}//*[@id={}]/nvpair[@id={}]", pair.transient ? "status" : "configuration",
+                         xpath_literal(pair.set), ids);
   if (const auto done = session.cib(std::move(op)); !done) return fail(done.error());
   return {};
 }
@@ -128,6 +143,21 @@ Result<PairPlace> node_place(const cib::Document& document, const std::string& n
                      "nodes-" + id + (utilization ? "-utilization" : "")};
   }
   return fail(Errc::kNotFound, "node {} is not in the configuration: `crm_node -l` lists the nodes", node);
+}
+
+Result<PairPlace> transient_place(const cib::Document& document, const std::string& node, bool utilization) {
+  pugi::xml_node known =
+      document.section("status").find_child_by_attribute("node_state", "uname", node.c_str());
+  if (!known) known = document.section("nodes").find_child_by_attribute("node", "uname", node.c_str());
+  if (!known) return fail(Errc::kNotFound, "there is no node {}: `crm_node -l` lists the nodes", node);
+  const std::string id = known.attribute("id").value();
+  return PairPlace{"status",
+                   fmt::format("/cib/status/node_state[@id={}]/transient_attributes", xpath_literal(id)),
+                   "transient_attributes",
+                   id,
+                   utilization ? "utilization" : "instance_attributes",
+                   "status-" + id + (utilization ? "-utilization" : ""),
+                   node};
 }
 
 }  // namespace systole::cli

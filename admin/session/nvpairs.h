@@ -20,11 +20,13 @@ struct PairPlace {
   std::string parent_id;
   std::string set_tag;  // "cluster_property_set", "instance_attributes", "meta_attributes", "utilization"
   std::string set_id;   // Of the set to make when there is none.
+  std::string transient_of = {};  // In the status section: the node's name.
 };
 
 struct Pair {
   std::string id, set, name, value;
   std::vector<std::string> overridden = {};  // Ids of the pairs beside it that are other names of its option.
+  bool transient = false;
 };
 
 // Pairs named `name` (empty: all) in the sets of `place`; only in set `set_id` and with id `pair_id` if
@@ -43,5 +45,6 @@ Result<void> delete_pair(Session& session, const Pair& pair);
 PairPlace property_place();
 PairPlace defaults_place(const std::string& section);  // "rsc_defaults", "op_defaults"
 Result<PairPlace> node_place(const cib::Document& document, const std::string& node, bool utilization);
+Result<PairPlace> transient_place(const cib::Document& document, const std::string& node, bool utilization);
 
 }  // namespace systole::cli

@@ -67,6 +67,9 @@ class Session {
   virtual Result<std::string> cib(cib::Op op, bool dry_run = false) = 0;
   virtual Result<cib::Document> document() = 0;  // The whole, with status.
 
+  // For requests that have no timeout of their own; by default 30 s.
+  virtual void set_timeout(Duration /*timeout*/) {}
+
   // -- The cluster.
   virtual Result<ClusterInfo> info(bool ring = false) = 0;
   // Name of this node: the daemon's, or else this host's.
@@ -128,6 +131,8 @@ class Session {
   // -- Changes. True: the document or the view has changed since the last call; false: `wait` is over.
   // On a file: always false, after `wait`.
   virtual Result<bool> wait_change(Duration wait) = 0;
+  // The patch of the change that wait_change() last reported; empty if it was no change of the CIB.
+  virtual std::string last_patch() const { return {}; }
 };
 
 // CIB_file, CIB_shadow, CIB_shadow_dir, CIB_user. A file wins over a shadow.

@@ -33,7 +33,8 @@ Manual agent_manual() {
       "  systole agent test ./myservice -o program=/usr/bin/myservice -o arguments=--foreground\n"
       "  systole agent test ocf:heartbeat:Dummy\n",
       "0 if no check failed, 1 if one did, 64 for wrong usage.",
-      false};
+      false,
+      "text json"};
 }
 
 int refuse_usage(Context& context, const std::string& message) {
@@ -148,7 +149,6 @@ std::optional<Description> describe(Subject& subject, const std::string& path, c
 
 int test_agent(Context& context, const Parsed& parsed) {
   const std::string format = parsed.value("output-as", "text");
-  if (format != "text" && format != "json") return refuse_usage(context, "--output-as takes text or json");
   const auto path = program_named(context, parsed.operands[1]);
   if (!path) return report(context, path.error());
   const auto subject = LocalSubject::create(context, *path, parsed.value("name", "agent-test"));

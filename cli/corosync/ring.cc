@@ -25,7 +25,8 @@ Manual ring_manual() {
       "  systole ring -1                  once\n"
       "  systole ring --output-as=json    for programs\n",
       kExits,
-      false};
+      false,
+      "text xml json"};
 }
 
 Paint line_paint(const std::string& line) {
@@ -59,10 +60,6 @@ int run_ring(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, ring_manual(), parsed)) return *done;
   const std::string as = parsed.value("output-as", "text");
-  if (as != "text" && as != "xml" && as != "json")
-    return report(context,
-                  {Errc::kInvalidArgument,
-                   fmt::format("there is no output format \"{}\": use text, xml or json", printable(as))});
   const auto interval = parse_interval(parsed.value("interval", "1"));
   if (!interval || interval->count() == 0)
     return report(context, {Errc::kInvalidArgument, "--interval needs a time, for example 1s"});

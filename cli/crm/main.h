@@ -14,6 +14,8 @@ int run_shell(cli::Context& context, Terminal* terminal);
 int crm_tool(cli::Context& context);
 // With this process's terminal: the multi-call binary's entry.
 int run_crm(cli::Context& context);
+// Pacemaker's name and options for `crm report`.
+int run_crm_report(cli::Context& context);
 
 }  // namespace systole::crm
 

@@ -1,8 +1,10 @@
 // attrd_updater and crm_failcount: transient attributes as agents set them, and fail counts.
 #include "admin/session/document_session.h"
 #include "admin/session/node_names.h"
+#include "base/pattern.h"
 #include "cib/document/fail_counts.h"
 #include "cli/tool/attributes.h"
+#include "cli/tool/exit_codes.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -22,7 +24,7 @@ Manual updater_manual() {
              {"update-delay", 'Y', T::kNothing, "", "Set the dampening only"},
              {"query", 'Q', T::kNothing, "", "Print the value"},
              {"delete", 'D', T::kNothing, "", "Delete it"},
-             {"refresh", 'R', T::kNothing, "", "Accepted: attributes are always written"}}},
+             {"refresh", 'R', T::kNothing, "", "No effect: every value is written to the CIB without it"}}},
            {"Options",
             {{"name", 'n', T::kValue, "NAME", "The attribute"},
              {"pattern", 'P', T::kValue, "REGEX", "All attributes whose names match"},
@@ -31,35 +33,39 @@ Manual updater_manual() {
              {"delay", 'd', T::kValue, "TIME",
               "Write changes to the CIB once no node has changed it for this long"},
              {"private", 'p', T::kNothing, "", "Make a new attribute private: rules do not see it"},
-             {"set", 's', T::kValue, "SET", nullptr},
+             {"utilization", 'z', T::kNothing, "", "A utilization attribute, which is never dampened"},
+             {"set", 's', T::kValue, "ID", "No effect: a node's transient attributes are in one set"},
+             {"lifetime", 'l', T::kValue, "LIFETIME",
+              "No effect, as in Pacemaker: they last until the node leaves"},
              {"section", 'S', T::kValue, "SECTION", nullptr},
-             {"lifetime", 'l', T::kValue, "LIFETIME", nullptr},
-             {"wait", 'W', T::kValue, "WHERE", nullptr},
-             {"quiet", 'q', T::kNothing, "", "Accepted"},
-             {"output-as", 0, T::kValue, "FORMAT", "text or xml"},
-             {"output-to", 0, T::kValue, "FILE", "Write there"},
-             {"verbose", 'V', T::kNothing, "", "Say more"}}}},
+             kWaitOption}},
+           output_options('q')},
           "  attrd_updater -n pingd -U 100 -d 5s\n  attrd_updater -n pingd -Q -A\n"};
 }
 
-int query_lines(Context& context, Session& session, const Parsed& parsed) {
-  std::string node = parsed.has("all") ? "*" : node_name(session, parsed.value("node"));
-  if (node.empty()) {
-    const auto local = default_node(context, session);
-    if (!local) return report(context, local.error());
-    node = *local;
-  }
-  const auto found = session.attributes(parsed.value("name"), node);
-  if (!found) return report(context, found.error());
-  if (found->empty()) {
-    return report(context, {Errc::kNotFound, fmt::format("no node attribute {} on {}", parsed.value("name"),
-                                                         node == "*" ? "any node" : node)});
-  }
+int query_lines(Context& context, Answer& answer, Session& session, const Parsed& parsed) {
+  const std::string name = parsed.value("name");
+  const auto node = parsed.has("all")    ? std::string("*")
+                    : parsed.has("node") ? node_name(session, parsed.value("node"))
+                                         : default_node(context, session);
+  if (!node) return answer.fail(node.error());
+  auto found = session.attributes(name, *node);
+  if (!found) return answer.fail(found.error());
+  if (const Pattern pattern(parsed.value("pattern")); parsed.has("pattern"))
+    std::erase_if(*found, [&](const AttributeValue& a) { return !pattern.matches(a.name); });
+  if (found->empty())
+    return answer.fail(exit_status::kConfig,
+                       fmt::format("no node attribute {} on {}", parsed.value("pattern", name),
+                                   *node == "*" ? "any node" : *node));
   for (const AttributeValue& a : *found) {
-    context.console->out(fmt::format("name=\"{}\" host=\"{}\" value=\"{}\"\n", printable(a.name),
-                                     printable(a.node), printable(a.value)));
+    answer.text(fmt::format("name=\"{}\" host=\"{}\" value=\"{}\"\n", printable(a.name), printable(a.node),
+                            printable(a.value)));
+    const pugi::xml_node attribute = add(answer.root(), "attribute");
+    set(attribute, "name", a.name);
+    set(attribute, "value", a.value);
+    set(attribute, "host", a.node);
   }
-  return 0;
+  return answer.finish();
 }
 
 }  // namespace
@@ -67,50 +73,37 @@ int query_lines(Context& context, Session& session, const Parsed& parsed) {
 int run_attrd_updater(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, updater_manual(), parsed)) return *done;
+  Answer answer(context, parsed);
   const std::string name = parsed.value("name"), pattern = parsed.value("pattern");
   const std::string verb =
       parsed.last_of({"update", "update-old", "update-both", "update-delay", "query", "delete", "refresh"});
-  if (verb == "refresh") return 0;
-  if (verb.empty() || (name.empty() && pattern.empty())) {
-    context.console->err("attrd_updater: needs --name and one of --update, --query and --delete\n");
-    return 64;
-  }
+  if (verb == "refresh") return answer.finish();
+  if (verb.empty() || (name.empty() && pattern.empty()))
+    return answer.usage("needs --name and one of --update, --query and --delete");
+  const auto dampen = check_wait(parsed).and_then([&] { return time_option(parsed, "delay"); });
+  if (!dampen) return answer.fail(dampen.error());
   auto session = context.session();
-  if (!session) return report(context, session.error());
-  if (verb == "query") return query_lines(context, **session, parsed);
-  const auto dampen = parse_interval(parsed.value("delay", "0"));
-  if (!dampen) {
-    context.console->err(fmt::format("attrd_updater: \"{}\" is not a time: use for example 5s\n",
-                                     printable(parsed.value("delay"))));
-    return 64;
-  }
-  if (verb == "update-delay" || (verb == "update-both" && parsed.has("delay") && pattern.empty())) {
-    if (name.empty() || !parsed.has("delay")) {
-      context.console->err("attrd_updater: --update-delay needs --name and --delay\n");
-      return 64;
-    }
-    const auto set = (*session)->set_dampening(name, *dampen);
+  if (!session) return answer.fail(session.error());
+  if (verb == "query") return query_lines(context, answer, **session, parsed);
+  if (verb == "update-delay" || (verb == "update-both" && *dampen && pattern.empty())) {
+    if (name.empty() || !*dampen) return answer.usage("--update-delay needs --name and --delay");
+    const auto set = (*session)->set_dampening(name, **dampen);
     // An older daemon takes the delay only with a value.
     const bool with_value = verb == "update-both" && (set || set.error().code == Errc::kUnsupported);
-    if (!with_value) return set ? 0 : report(context, set.error());
+    if (!with_value) return answer.finish(set);
   }
-  if (verb == "delete" || !pattern.empty()) {
-    AttributeCommand command;
-    command.verb = verb == "delete" ? AttributeCommand::Verb::kDelete : AttributeCommand::Verb::kSet;
-    command.scope = "status";
-    command.name = name;
-    command.pattern = pattern;
-    command.value = parsed.value(verb);
-    command.node = parsed.value("node");
-    command.delay = *dampen;
-    return run_attribute(context, command);
-  }
-  const auto node = parsed.has("node") ? Result<std::string>(node_name(**session, parsed.value("node")))
-                                       : default_node(context, **session);
-  if (!node) return report(context, node.error());
-  const auto done =
-      (*session)->set_attribute(*node, name, parsed.value(verb), *dampen, parsed.has("private"));
-  return done ? 0 : report(context, done.error());
+  AttributeCommand command;
+  command.verb = verb == "delete" ? AttributeCommand::Verb::kDelete : AttributeCommand::Verb::kSet;
+  command.scope = "status";
+  command.name = name;
+  command.pattern = pattern;
+  command.value = parsed.value(verb);
+  command.node = parsed.value("node");
+  command.delay = dampen->value_or(Milliseconds(0));
+  command.is_private = parsed.has("private");
+  command.utilization = parsed.has("utilization");
+  command.quiet = true;
+  return run_attribute(context, answer, command);
 }
 
 namespace {
@@ -128,7 +121,7 @@ Manual failcount_manual() {
              {"old-uname", 'U', T::kValue, "NODE", nullptr},
              {"operation", 'n', T::kValue, "OPERATION", "Only of this operation"},
              {"interval", 'I', T::kValue, "TIME", "Only of the operation with this interval"},
-             {"short", 'q', T::kNothing, "", "Same as --quiet"}}},
+             kOtherQuiet}},
            output_options()},
           "  crm_failcount --query -r WebIP -N node1\n"};
 }
@@ -151,39 +144,35 @@ std::string fail_count(const std::vector<AttributeValue>& all, const std::string
 int run_crm_failcount(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, failcount_manual(), parsed)) return *done;
+  Answer answer(context, parsed);
   const std::string resource = parsed.value("resource", context.variable("OCF_RESOURCE_INSTANCE"));
   const bool clear = parsed.has("delete") || parsed.value("update") == "0";
-  if (resource.empty() || (!clear && !parsed.has("query"))) {
-    context.console->err("crm_failcount: needs --resource and one of --query and --delete\n");
-    return 64;
-  }
+  if (resource.empty() || (!clear && !parsed.has("query")))
+    return answer.usage("needs --resource and one of --query and --delete");
+  const auto interval = time_option(parsed, "interval");
+  if (!interval) return answer.fail(interval.error());
   auto session = context.session();
-  if (!session) return report(context, session.error());
+  if (!session) return answer.fail(session.error());
   const std::string named = node_name(**session, parsed.value("node", parsed.value("old-uname")));
   const auto node = named.empty() ? default_node(context, **session) : Result<std::string>(named);
-  if (!node) return report(context, node.error());
-  const auto interval = parse_interval(parsed.value("interval", "0"));
+  if (!node) return answer.fail(node.error());
   std::string operation = parsed.value("operation");
-  if (!interval) {
-    context.console->err(
-        fmt::format("crm_failcount: \"{}\" is not a time\n", printable(parsed.value("interval"))));
-    return 64;
-  }
   if (clear) {
     const auto done = (*session)->cleanup({resource, *node, operation, parsed.value("interval"), false});
-    if (!done) return report(context, done.error());
-    context.console->out(fmt::format("Cleaned up {} on {}\n", printable(resource), printable(*node)));
-    return 0;
+    if (done) answer.text(fmt::format("Cleaned up {} on {}\n", printable(resource), printable(*node)));
+    return answer.finish(done);
   }
-  if (!operation.empty()) operation += fmt::format("_{}", interval->count());
+  if (!operation.empty()) operation += fmt::format("_{}", interval->value_or(Milliseconds(0)).count());
   const auto all = (*session)->attributes("", *node);
-  if (!all) return report(context, all.error());
+  if (!all) return answer.fail(all.error());
   const std::string sum = fail_count(*all, resource, operation);
-  const bool quiet = parsed.has("quiet") || parsed.has("short");
-  context.console->out(
-      quiet ? sum + "\n"
-            : fmt::format("scope=status  name=fail-count-{} value={}\n", printable(resource), sum));
-  return 0;
+  const std::string name = cib::kFailCount + resource + (operation.empty() ? "" : "#" + operation);
+  answer.text(is_quiet(parsed) ? sum + "\n"
+                               : fmt::format("scope=status  name={} value={}\n", printable(name), sum));
+  const pugi::xml_node attribute = add(answer.root(), "attribute");
+  set(attribute, "name", name);
+  set(attribute, "value", sum);
+  return answer.finish();
 }
 
 }  // namespace systole::cli

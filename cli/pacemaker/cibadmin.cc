@@ -2,7 +2,9 @@
 #include <array>
 
 #include "cib/ops/ops.h"
+#include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
+#include "cli/pacemaker/access_marks.h"
 #include "cli/pacemaker/relax_ng.h"
 #include "cli/pacemaker/restore.h"
 #include "cli/tool/options.h"
@@ -73,17 +75,22 @@ Manual cibadmin_manual() {
        {"How",
         {{"user", 'U', T::kValue, "NAME", "Act as this user"},
          {"timeout", 't', T::kValue, "SECONDS", "Give up after this time"},
-         {"local", 'l', T::kNothing, "", "Accepted: every node holds the same CIB"},
-         {"sync-call", 's', T::kNothing, "", "Accepted: every call waits for its result"},
-         {"node", 'N', T::kValue, "NODE", "Accepted: every node holds the same CIB", "host"},
-         {"no-bcast", 'b', T::kNothing, "", "Accepted"},
-         {"show-access", 'S', T::kMaybe, "HOW", "Accepted"}}},
-       output_options()},
+         {"show-access", 'S', T::kMaybe, "HOW",
+          "With --query and --user: mark the user's rights, as text or color"},
+         {"score", 0, T::kNothing, "", "No effect: with --modify, NAME++ and NAME+=N always count"},
+         {"local", 'l', T::kNothing, "", "No effect: every node holds the same CIB"},
+         {"node", 'N', T::kValue, "NODE", "No effect: every node holds the same CIB", "host"},
+         {"sync-call", 's', T::kNothing, "", "No effect: every call waits for its result"},
+         {"no-bcast", 'b', T::kNothing, "", nullptr}}},
+       output_options(0)},
       "  cibadmin --query --scope resources\n"
       "  cibadmin --modify --scope crm_config -X '<cluster_property_set id=\"cib-bootstrap-options\">\n"
       "    <nvpair id=\"cib-bootstrap-options-stonith-enabled\" name=\"stonith-enabled\" value=\"true\"/>\n"
       "    </cluster_property_set>'\n"
-      "  cibadmin --delete --xpath \"//nvpair[@name='pingd']\"\n"};
+      "  cibadmin --delete --xpath \"//nvpair[@name='pingd']\"\n",
+      kExits,
+      true,
+      "text none"};
 }
 
 Result<std::string> read_input(Context& context, const Parsed& parsed) {
@@ -116,6 +123,8 @@ int refused(Context& context, const cib::Op& op, const Command& command, const E
 int print_empty(Context& context, const std::string& schema) {
   cib::Document empty = cib::Document::empty();
   if (!schema.empty()) empty.root().attribute("validate-with") = schema.c_str();
+  for (const cib::Finding& finding : cib::validate(empty))
+    if (finding.error) return report(context, {Errc::kInvalidConfig, finding.message});
   context.console->out(empty.serialize(true));
   return 0;
 }
@@ -183,8 +192,9 @@ int run_cibadmin(Context& context) {
   if (command == nullptr) return usage(context, "needs a command, for example --query; see cibadmin --help");
   cib::Op op;
   op.kind = command->kind;
-  op.section = parsed.value("scope");
-  op.xpath = parsed.value("xpath");
+  // As in Pacemaker, the later of the two counts.
+  const bool by_scope = parsed.last_of({"scope", "xpath"}) == "scope";
+  (by_scope ? op.section : op.xpath) = parsed.value(by_scope ? "scope" : "xpath");
   op.allow_create = parsed.has("allow-create");
   op.force = parsed.has("force");
   op.no_children = parsed.has("no-children");
@@ -208,9 +218,17 @@ int run_cibadmin(Context& context) {
     if (!input) return report(context, input.error());
     op.xml = std::move(*input);
   }
+  const auto timeout = time_option(parsed, "timeout");
+  if (!timeout) return report(context, timeout.error());
+  if (parsed.has("show-access")) {
+    if (op.kind != cib::Op::Kind::kQuery || !op.section.empty() || !op.xpath.empty())
+      return usage(context, "--show-access is for a --query of the whole CIB");
+    return show_access(context, parsed.value("user", context.choice.user), parsed.value("show-access"));
+  }
   if (parsed.has("user")) context.choice.user = parsed.value("user");
   auto session = context.session();
   if (!session) return report(context, session.error());
+  if (*timeout > Milliseconds(0)) (*session)->set_timeout(**timeout);
   const std::string schema = op.kind == cib::Op::Kind::kUpgrade ? schema_of(**session) : "";
   const auto notes =
       op.kind == cib::Op::Kind::kUpgrade ? upgrade_notes(**session) : std::vector<std::string>();

@@ -22,12 +22,15 @@ Manual crm_diff_manual() {
              {"patch", 'p', T::kValue, "FILE", "A patch to apply to the old one"},
              {"stdin", 's', T::kNothing, "", "Read the new one (or the patch) from standard input"}}},
            {"How",
-            {{"cib", 'c', T::kNothing, "", "Compare as CIBs: the patch names the versions"},
+            {{"cib", 'c', T::kNothing, "", "Compare as CIBs, with their versions; this is the default"},
              {"no-version", 'u', T::kNothing, "", "Leave versions out of the patch"},
-             {"filter", 'f', T::kNothing, "", "Accepted"}}},
+             {"filter", 'f', T::kNothing, "", nullptr}}},
            output_options()},
           "  crm_diff --original a.xml --new b.xml\n"
-          "  cibadmin -Q | crm_diff --no-version -o old.xml -n -\n"};
+          "  cibadmin -Q | crm_diff --no-version -o old.xml -n -\n",
+          kExits,
+          true,
+          "text none"};
 }
 
 Result<std::string> given(Context& context, const Parsed& parsed, const char* file, const char* text) {
@@ -69,6 +72,8 @@ int run_crm_diff(Context& context) {
     context.console->err("crm_diff: needs --original and one of --new and --patch; see crm_diff --help\n");
     return 64;
   }
+  if (parsed.has("cib") && parsed.has("no-version"))
+    return report(context, {Errc::kInvalidArgument, "--cib and --no-version contradict each other"});
   auto original = document(given(context, parsed, "original", "original-string"), "original");
   if (!original) return report(context, original.error());
   if (parsed.has("patch")) return apply_patch(context, *original, given(context, parsed, "patch", ""));

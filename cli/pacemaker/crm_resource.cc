@@ -28,8 +28,10 @@ constexpr Task kTasks[] = {
     {"locate", resource_query, true},
     {"query-xml", resource_query, true},
     {"query-xml-raw", resource_query, true},
-    {"constraints", resource_query, true},
-    {"stack", resource_query, true},
+    {"constraints", resource_constraints, true},
+    {"stack", resource_constraints, true},
+    {"digests", resource_digests, true},
+    {"list-options", resource_agents, false},
     {"why", resource_query, false},
     {"list-standards", resource_agents, false},
     {"list-ocf-providers", resource_agents, false},
@@ -49,6 +51,7 @@ constexpr Task kTasks[] = {
     {"refresh", resource_operate, false},
     {"wait", resource_operate, false},
     {"restart", resource_operate, true},
+    {"fail", resource_operate, true},
     {"force-start", resource_run, true},
     {"force-stop", resource_run, true},
     {"force-check", resource_run, true},
@@ -60,27 +63,31 @@ constexpr Task kTasks[] = {
 Manual crm_resource_manual() {
   return {
       "query and manage resources",
-      "COMMAND [-r RESOURCE] [options]",
+      "COMMAND [-r RESOURCE] [options] [NAME=VALUE...]",
       {{"Resources",
-        {{"list", 'L', T::kNothing, "", "All resources and where they run"},
-         {"list-raw", 'l', T::kNothing, "", "Names of all instances"},
+        {{"list", 'L', T::kNothing, "", "All resources and their state; this is the default"},
+         {"list-raw", 'l', T::kNothing, "", "Names of all primitives and their instances"},
          {"list-cts", 'c', T::kNothing, "", nullptr},
-         {"list-operations", 'O', T::kNothing, "", "Active operations, with --resource and --node"},
+         {"list-operations", 'O', T::kNothing, "",
+          "Operations on record without past failures; --resource and --node select"},
          {"list-all-operations", 'o', T::kNothing, "", "All operations on record"},
          {"locate", 'W', T::kNothing, "", "Where a resource runs"},
-         {"query-xml", 'q', T::kNothing, "", "State and definition"},
-         {"query-xml-raw", 'w', T::kNothing, "", "Definition"},
-         {"constraints", 'a', T::kNothing, "", "Constraints of a resource"},
-         {"stack", 'A', T::kNothing, "", "The same, and of what it depends on"},
+         {"query-xml", 'q', T::kNothing, "", "State and definition, with what its template adds"},
+         {"query-xml-raw", 'w', T::kNothing, "", "State and definition"},
+         {"constraints", 'a', T::kNothing, "",
+          "Its locations and colocations, or those of its group or clone"},
+         {"stack", 'A', T::kNothing, "", "The same as --constraints --recursive"},
          {"why", 'Y', T::kNothing, "", "Why it runs where it does, or does not run"}}},
        {"Agents",
         {{"list-standards", 0, T::kNothing, "", "Classes of agents"},
          {"list-ocf-providers", 0, T::kNothing, "", "Providers of OCF agents"},
          {"list-agents", 0, T::kValue, "CLASS[:PROVIDER]", "Agents of a class and provider"},
          {"list-ocf-alternatives", 0, T::kValue, "TYPE", "Providers of an OCF agent"},
-         {"show-metadata", 0, T::kValue, "CLASS[:PROVIDER]:TYPE", "An agent's metadata"}}},
+         {"show-metadata", 0, T::kValue, "CLASS[:PROVIDER]:TYPE", "An agent's metadata"},
+         {"list-options", 0, T::kValue, "primitive|fencing",
+          "Describe meta attributes, or what all fencing devices take"}}},
        {"Definition",
-        {{"get-parameter", 'g', T::kValue, "NAME", "Print a parameter (--meta, --utilization)"},
+        {{"get-parameter", 'g', T::kValue, "NAME", "Print a parameter (--meta, --utilization, --element)"},
          {"set-parameter", 'p', T::kValue, "NAME", "Set it to --parameter-value"},
          {"delete-parameter", 'd', T::kValue, "NAME", "Delete it"},
          {"get-property", 'G', T::kValue, "NAME", "Print an attribute of the definition: class, type…"},
@@ -97,14 +104,18 @@ Manual crm_resource_manual() {
         {{"cleanup", 'C', T::kNothing, "", "Forget failures", "reprobe"},
          {"refresh", 'R', T::kNothing, "", "Forget all history and probe again"},
          {"restart", 0, T::kNothing, "", "Stop and start it"},
+         {"fail", 'F', T::kNothing, "",
+          "Declare it failed on --node (default: this one), so that it is recovered"},
          {"wait", 0, T::kNothing, "", "Wait until the cluster is idle"},
          {"force-start", 0, T::kNothing, "", "Run the agent's start here, outside the cluster"},
          {"force-stop", 0, T::kNothing, "", "The same with stop"},
          {"force-promote", 0, T::kNothing, "", "The same with promote"},
          {"force-demote", 0, T::kNothing, "", "The same with demote"},
-         {"force-check", 0, T::kNothing, "", "The same with monitor"},
-         {"validate", 0, T::kNothing, "", "Run the agent's validate-all here (--class, --provider, --agent)"},
-         {"digests", 0, T::kNothing, "", "Not available: only the controller computes digests"}}},
+         {"force-check", 0, T::kMaybe, "LEVEL", "The same with monitor, at this OCF_CHECK_LEVEL"},
+         {"validate", 0, T::kMaybe, "LEVEL",
+          "Run the agent's validate-all here (--class, --provider, --agent)"},
+         {"digests", 0, T::kNothing, "",
+          "Digests of its parameters on --node, by which changes are noticed"}}},
        {"Options",
         {{"resource", 'r', T::kValue, "RESOURCE", "The resource"},
          {"node", 'N', T::kValue, "NODE", "The node", "host"},
@@ -112,6 +123,7 @@ Manual crm_resource_manual() {
          {"parameter-value", 'v', T::kValue, "VALUE", "The value to set", "property-value"},
          {"meta", 'm', T::kNothing, "", "Meta attributes instead of parameters"},
          {"utilization", 'z', T::kNothing, "", "Utilization instead of parameters"},
+         {"element", 0, T::kNothing, "", "Attributes of the definition instead of parameters"},
          {"set-name", 's', T::kValue, "ID", "Only in this set"},
          {"nvpair", 'i', T::kValue, "ID", "Only the one with this id"},
          {"resource-type", 't', T::kValue, "TAG", "primitive, group, clone…"},
@@ -122,9 +134,10 @@ Manual crm_resource_manual() {
          {"agent", 0, T::kValue, "TYPE", "With --validate"},
          {"option", 0, T::kValue, "NAME=VALUE", "With --validate"},
          {"timeout", 'T', T::kValue, "SECONDS", "Give up after this time"},
-         {"force", 'f', T::kNothing, "", "Skip the safety checks"},
-         {"recursive", 0, T::kNothing, "", "Accepted"},
-         {"all", 0, T::kNothing, "", "Accepted"},
+         {"force", 'f', T::kNothing, "", "Skip the safety checks, and act on the named resource alone"},
+         {"recursive", 0, T::kNothing, "",
+          "Follow colocations, with --constraints or when setting a meta attribute"},
+         {"all", 0, T::kNothing, "", "With --list-options: also those that are not implemented"},
          {"xml-file", 'x', T::kValue, "FILE", "Act on this file instead of the cluster"}}},
        output_options()},
       "  crm_resource --list\n  crm_resource -r WebIP --locate\n  crm_resource -r WebIP --move --node node2\n"
@@ -137,14 +150,37 @@ const Task* chosen_task(const Parsed& parsed) {
       if (it->first == command.key) return &command;
     }
   }
-  return nullptr;
+  return &kTasks[0];
+}
+
+void collect_instances(const pengine::ResourceStatus& resource, std::string_view id, bool inside,
+                       std::vector<const pengine::ResourceStatus*>& found) {
+  inside = inside || resource.id == id || resource.shown_id == id ||
+           std::string_view(resource.id).substr(0, resource.id.find(':')) == id;
+  if (inside && resource.kind == pengine::ResourceStatus::Kind::kPrimitive && resource.children.empty())
+    found.push_back(&resource);
+  for (const pengine::ResourceStatus& child : resource.children) collect_instances(child, id, inside, found);
 }
 
 }  // namespace
 
-int ResourceCall::usage(const std::string& message) const {
-  err(fmt::format("crm_resource: {}; see crm_resource --help\n", message));
-  return 64;
+std::vector<const pengine::ResourceStatus*> ResourceCall::instances(const ClusterView& view) const {
+  std::vector<const pengine::ResourceStatus*> found;
+  for (const pengine::ResourceStatus& top : view.status.resources)
+    collect_instances(top, resource, false, found);
+  return found;
+}
+
+Result<std::map<std::string, std::string>> ResourceCall::overrides(std::vector<std::string> more) const {
+  more.insert(more.end(), parsed.operands.begin(), parsed.operands.end());
+  std::map<std::string, std::string> pairs;
+  for (const std::string& pair : more) {
+    const std::size_t equals = pair.find('=');
+    if (equals == std::string::npos || equals == 0)
+      return fail(Errc::kInvalidArgument, "\"{}\" is not NAME=VALUE", pair);
+    pairs[pair.substr(0, equals)] = pair.substr(equals + 1);
+  }
+  return pairs;
 }
 
 int ResourceCall::not_found() const {
@@ -153,31 +189,31 @@ int ResourceCall::not_found() const {
     for (const pugi::xml_node each : cib::ConfigurationIndex(document->section("configuration")).resources())
       ids.emplace_back(each.attribute("id").value());
   const std::string hint = cib::did_you_mean(resource, ids);
-  return report(context, {Errc::kNotFound, fmt::format("Resource '{}' not found{}", resource, hint)}, xml);
+  return answer.fail({Errc::kNotFound, fmt::format("Resource '{}' not found{}", resource, hint)});
 }
 
 int run_crm_resource(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, crm_resource_manual(), parsed)) return *done;
   const Task* command = chosen_task(parsed);
-  if (parsed.has("digests")) {
-    return report(context, {Errc::kUnsupported,
-                            "--digests: digests of parameters are computed by the controller only"});
-  }
+  Answer answer(context, parsed);
+  // A word that is dropped could widen a command: `--cleanup -r web n1` would be for all nodes.
+  if (!parsed.operands.empty() && command->run != resource_run && command->run != resource_digests)
+    return answer.usage(fmt::format("--{} takes no argument \"{}\"", command->key, parsed.operands.front()));
+  if (const auto timeout = time_option(parsed, "timeout"); !timeout) return answer.fail(timeout.error());
   if (parsed.has("xml-file")) context.choice.file = parsed.value("xml-file");
   auto session = context.session();
-  if (!session) return report(context, session.error());
-  ResourceCall call{context,
-                    parsed,
-                    **session,
-                    parsed.value("resource"),
-                    node_name(**session, parsed.value("node", parsed.value("old-node"))),
-                    parsed.has("quiet"),
-                    parsed.has("force"),
-                    parsed.value("output-as") == "xml"};
-  if (command == nullptr) return call.usage("needs a command, for example --list");
+  if (!session) return answer.fail(session.error());
+  const ResourceCall call{context,
+                          parsed,
+                          answer,
+                          **session,
+                          parsed.value("resource"),
+                          node_name(**session, parsed.value("node", parsed.value("old-node"))),
+                          parsed.has("quiet"),
+                          parsed.has("force")};
   if (command->resource && call.resource.empty())
-    return call.usage(fmt::format("--{} needs --resource", command->key));
+    return answer.usage(fmt::format("--{} needs --resource", command->key));
   return command->run(call, command->key);
 }
 

@@ -2,7 +2,8 @@
 #pragma once
 
 #include "admin/session/context.h"
-#include "cli/tool/options.h"
+#include "cli/tool/output.h"
+#include "report/status/cluster_view.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {
@@ -10,20 +11,28 @@ namespace systole::cli {
 struct ResourceCall {
   Context& context;
   const Parsed& parsed;
+  Answer& answer;
   Session& session;
   std::string resource, node;
-  bool quiet = false, force = false, xml = false;
+  bool quiet = false, force = false;
 
-  void out(std::string_view text) const { context.console->out(text); }
   void err(std::string_view text) const { context.console->err(text); }
-  int usage(const std::string& message) const;
   int not_found() const;  // Says that there is no such resource; 105.
+  // The instances that --resource means: of a collection all, of "db:1" one. Empty: there is no such
+  // resource.
+  std::vector<const pengine::ResourceStatus*> instances(const ClusterView& view) const;
+  // The operands NAME=VALUE, and `more` of that form.
+  Result<std::map<std::string, std::string>> overrides(std::vector<std::string> more = {}) const;
 };
 
-// Agents: --list-standards, --list-ocf-providers, --list-ocf-alternatives, --list-agents, --show-metadata.
+// Agents: --list-standards, --list-ocf-providers, --list-ocf-alternatives, --list-agents, --show-metadata,
+// --list-options.
 int resource_agents(const ResourceCall& call, const std::string& command);
-// Looking: --list, --list-raw, --locate, --query-xml, --list-operations, --constraints, --stack, --why.
+// Looking: --list, --list-raw, --locate, --query-xml, --list-operations, --why.
 int resource_query(const ResourceCall& call, const std::string& command);
+// --constraints, --stack.
+int resource_constraints(const ResourceCall& call, const std::string& command);
+int resource_digests(const ResourceCall& call, const std::string& command);
 // --get-parameter, --set-parameter, --delete-parameter, --get-property, --set-property, --delete.
 int resource_parameters(const ResourceCall& call, const std::string& command);
 // --move, --ban, --clear.
@@ -32,7 +41,7 @@ int resource_place(const ResourceCall& call, const std::string& command);
 Result<std::string> write_ban(const ResourceCall& call, const std::string& resource, const std::string& node);
 // Of --move and --ban.
 Result<void> erase_location(const ResourceCall& call, const std::string& id, bool tell);
-// --cleanup, --refresh, --wait, --restart.
+// --cleanup, --refresh, --wait, --restart, --fail.
 int resource_operate(const ResourceCall& call, const std::string& command);
 // --force-start and its like, --validate: the agent is run here, outside the cluster.
 int resource_run(const ResourceCall& call, const std::string& command);

@@ -69,7 +69,7 @@ Result<WallTime> rule_date(const Context& context, const Parsed& parsed) {
 int run_crm_rule(Context& context) {
   Parsed parsed;
   if (const auto done = begin(context, crm_rule_manual(), parsed)) return *done;
-  const bool xml = parsed.value("output-as") == "xml";
+  const bool xml = wants_xml(parsed);
   if (!parsed.has("check") || !parsed.has("rule"))
     return report(context, {Errc::kInvalidArgument, "needs --check and --rule"}, xml);
   const auto when = rule_date(context, parsed);

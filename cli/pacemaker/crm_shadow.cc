@@ -2,6 +2,7 @@
 // selects.
 #include "admin/session/host.h"
 #include "cib/ops/ops.h"
+#include "cli/tool/exit_codes.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -10,6 +11,7 @@ namespace systole::cli {
 namespace {
 
 using T = Option::Takes;
+constexpr int kCannotCreate = 73;
 
 Manual crm_shadow_manual() {
   return {"shadow configurations, for trying out changes",
@@ -24,20 +26,21 @@ Manual crm_shadow_manual() {
              {"commit", 'C', T::kValue, "NAME", "Replace the cluster's configuration with it"},
              {"delete", 'D', T::kValue, "NAME", "Delete it"},
              {"reset", 'r', T::kValue, "NAME", "Replace it with the cluster's configuration"},
-             {"switch", 's', T::kValue, "NAME", "Print how to activate it"},
-             {"edit", 'E', T::kNothing, "", nullptr}}},
+             {"switch", 's', T::kValue, "NAME", "Print how to activate it"}}},
            {"Options",
             {{"force", 'f', T::kNothing, "", "Needed for --commit and --delete; overwrites with --create"},
-             {"batch", 'b', T::kNothing, "", "Accepted: no shell is ever started"},
+             {"batch", 'b', T::kNothing, "", "Do not say how to activate it. No shell is ever started"},
              {"all", 'a', T::kNothing, "", "Commit the status too"},
              {"validate-with", 'v', T::kValue, "SCHEMA", "With --create-empty: its schema"}}},
-           output_options()},
+           output_options(),
+           refused_options({{"edit", 'E', T::kNothing, "", "Run your editor on $(crm_shadow --file)"}})},
           "  crm_shadow --create test\n  CIB_shadow=test cibadmin -Q\n  crm_shadow --commit test --force\n"};
 }
 
 class Shadow {
  public:
-  Shadow(Context& context, const Parsed& parsed) : context_(context), parsed_(parsed) {
+  Shadow(Context& context, const Parsed& parsed)
+      : context_(context), parsed_(parsed), answer_(context, parsed) {
     live_ = context.choice;
     live_.shadow.clear();
   }
@@ -45,49 +48,60 @@ class Shadow {
   int run(const std::string& command) {
     const std::string named = parsed_.value(command);
     const std::string name = named.empty() ? context_.choice.shadow : named;
-    if (command == "which" && !name.empty()) return say(printable(name) + "\n", 0);
+    if (command == "which" && !name.empty()) return tell(name, "", name + "\n");
     if (name.empty())
-      return report(context_,
-                    {Errc::kNotFound, "no shadow configuration is active: set CIB_shadow to its name"});
+      return answer_.fail(
+          Error{Errc::kNotFound, "no shadow configuration is active: set CIB_shadow to its name"});
     const auto path = shadow_path(context_.choice, context_.paths, name);
-    if (!path) return report(context_, path.error());
-    if (command == "file") return say(printable(*path) + "\n", 0);
+    if (!path) return answer_.fail(path.error());
+    if (command == "file") return tell(name, *path, *path + "\n");
     if (command == "create" || command == "create-empty" || command == "reset")
       return make(command, name, *path);
     if (!file_exists(*path)) {
-      return report(context_,
-                    {Errc::kNotFound, fmt::format("there is no shadow configuration {} ({})", name, *path)});
+      return answer_.fail(
+          Error{Errc::kNotFound, fmt::format("there is no shadow configuration {} ({})", name, *path)});
     }
-    if (command == "display") return display(*path);
-    if (command == "diff") return diff(*path);
+    if (command == "display") return display(name, *path);
+    if (command == "diff") return diff(name, *path);
     if (command == "commit") return commit(name, *path);
     if (command == "delete") return erase(name, *path);
-    return say(fmt::format("Use it with: CIB_shadow={}; export CIB_shadow\n", printable(name)), 0);
+    return instruct(fmt::format("Use it with: CIB_shadow={}; export CIB_shadow", name));
   }
 
  private:
-  int say(std::string_view text, int code) {
-    context_.console->out(text);
-    return code;
+  pugi::xml_node add_shadow(const std::string& name) {
+    const pugi::xml_node shadow = add(answer_.root(), "shadow");
+    set(shadow, "instance", name);
+    return shadow;
+  }
+
+  int tell(const std::string& name, const std::string& path, const std::string& text) {
+    const pugi::xml_node shadow = add_shadow(name);
+    if (!path.empty()) set(shadow, "file", path);
+    answer_.text(printable_lines(text));
+    return answer_.finish();
+  }
+
+  int instruct(const std::string& text) {
+    set_text(add(answer_.root(), "instruction"), text);
+    answer_.text(printable(text) + "\n");
+    return answer_.finish();
   }
 
   int unforced(const char* what, const std::string& name) {
-    context_.console->err(
-        fmt::format("crm_shadow: to {} {}, repeat it with --force\n", what, printable(name)));
-    return 107;
+    return answer_.fail(exit_status::kUnsafe, fmt::format("to {} {}, repeat it with --force", what, name));
   }
 
   int make(const std::string& command, const std::string& name, const std::string& path) {
     const bool there = file_exists(path);
     if (command == "reset" && !there) {
-      return report(context_,
-                    {Errc::kNotFound, fmt::format("there is no shadow configuration {} to reset", name)});
+      return answer_.fail(
+          Error{Errc::kNotFound, fmt::format("there is no shadow configuration {} to reset", name)});
     }
     if (command != "reset" && there && !parsed_.has("force")) {
-      context_.console->err(fmt::format(
-          "crm_shadow: a shadow configuration {} exists already: choose another name, or --force\n",
-          printable(name)));
-      return 73;
+      return answer_.fail(
+          kCannotCreate,
+          fmt::format("a shadow configuration {} exists already: choose another name, or --force", name));
     }
     std::string xml;
     if (command == "create-empty") {
@@ -97,38 +111,38 @@ class Shadow {
       xml = empty.serialize(true);
     } else {
       auto document = context_.open(live_).and_then([](auto session) { return session->document(); });
-      if (!document) return report(context_, document.error());
+      if (!document) return answer_.fail(document.error());
       xml = document->serialize(true);
     }
     const std::string base = shadow_base_path(path);
     auto written = command == "create-empty" ? remove_file(base) : write_file(base, xml);
     if (written) written = write_file(path, xml);
-    if (!written) {
-      report(context_, written.error());
-      return 73;
-    }
-    if (parsed_.has("batch")) return 0;
-    return say(
-        fmt::format("A shadow configuration {} was created. Use it with: CIB_shadow={}; export CIB_shadow\n",
-                    printable(name), printable(name)),
-        0);
+    if (!written) return answer_.fail(kCannotCreate, written.error().message);
+    if (parsed_.has("batch")) return answer_.finish();
+    return instruct(fmt::format(
+        "A shadow configuration {0} was created. Use it with: CIB_shadow={0}; export CIB_shadow", name));
   }
 
-  int display(const std::string& path) {
+  int display(const std::string& name, const std::string& path) {
     const auto xml = read_file(path);
-    return xml ? say(*xml, 0) : report(context_, xml.error());
+    if (!xml) return answer_.fail(xml.error());
+    set_text(add(add_shadow(name), "content"), *xml);
+    answer_.text(*xml);
+    return answer_.finish();
   }
 
-  int diff(const std::string& path) {
+  int diff(const std::string& name, const std::string& path) {
     const auto live = context_.open(live_).and_then([](auto session) { return session->document(); });
-    if (!live) return report(context_, live.error());
+    if (!live) return answer_.fail(live.error());
     const auto xml = read_file(path);
-    if (!xml) return report(context_, xml.error());
+    if (!xml) return answer_.fail(xml.error());
     const auto shadow = cib::Document::parse(*xml);
-    if (!shadow) return report(context_, shadow.error());
+    if (!shadow) return answer_.fail(shadow.error());
     const std::string patch = cib::diff(*live, *shadow, true);
-    if (patch.empty()) return 0;
-    return say(readable(patch), 1);
+    if (patch.empty()) return answer_.finish();
+    set_text(add(add_shadow(name), "xml-patchset"), patch);
+    answer_.text(readable(patch));
+    return answer_.finish(1);
   }
 
   // "+  path: @name=value", "++ path: <element>", "-- path".
@@ -165,28 +179,29 @@ class Shadow {
   int commit(const std::string& name, const std::string& path) {
     if (!parsed_.has("force")) return unforced("commit", name);
     const auto xml = read_file(path);
-    if (!xml) return report(context_, xml.error());
+    if (!xml) return answer_.fail(xml.error());
     const auto shadow = cib::Document::parse(*xml);
-    if (!shadow) return report(context_, shadow.error());
+    if (!shadow) return answer_.fail(shadow.error());
     auto session = context_.open(live_);
-    if (!session) return report(context_, session.error());
+    if (!session) return answer_.fail(session.error());
     cib::Op op;
     op.kind = cib::Op::Kind::kReplace;
     op.force = true;
     op.section = parsed_.has("all") ? "" : "configuration";
     op.xml = cib::to_xml(parsed_.has("all") ? shadow->root() : shadow->section("configuration"));
     const auto done = (*session)->cib(std::move(op));
-    return done ? 0 : report(context_, done.error());
+    return done ? answer_.finish() : answer_.fail(done.error());
   }
 
   int erase(const std::string& name, const std::string& path) {
     if (!parsed_.has("force")) return unforced("delete", name);
     const auto removed = remove_file(shadow_base_path(path)).and_then([&] { return remove_file(path); });
-    return removed ? 0 : report(context_, removed.error());
+    return answer_.finish(removed);
   }
 
   Context& context_;
   const Parsed& parsed_;
+  Answer answer_;
   SessionChoice live_;
 };
 

@@ -64,8 +64,7 @@ Manual crm_simulate_manual() {
          {"save-input", 'I', T::kValue, "FILE", "The configuration as scheduled"},
          {"save-output", 'O', T::kValue, "FILE", "The configuration afterwards"},
          {"all-actions", 'a', T::kNothing, "", "With --save-dotfile: also actions that need not be done"},
-         {"pending", 'j', T::kNothing, "", "Accepted: always shown"},
-         {"text-fancy", 0, T::kNothing, "", "Accepted: text always has headings"},
+         {"pending", 'j', T::kNothing, "", "No effect: pending operations are always shown"},
          {"profile", 'P', T::kValue, "FOLDER", "Schedule every XML file in it, and say how long each took"},
          {"repeat", 'N', T::kValue, "TIMES", "With --profile: repeat each this many times"}}},
        output_options()},
@@ -188,8 +187,6 @@ Result<cib::Document> document_of(Context& context, const Parsed& parsed) {
   return cib::parse_saved(std::move(*xml));
 }
 
-bool as_xml(const Parsed& parsed) { return parsed.value("output-as") == "xml"; }
-
 // Prints the result and returns the exit code. Pacemaker's schema has no place for violations but the status.
 int tell_simulation(Context& context, const Parsed& parsed, const report::SimulationReport& simulated,
                     XmlResult& xml) {
@@ -198,8 +195,8 @@ int tell_simulation(Context& context, const Parsed& parsed, const report::Simula
   for (const pengine::Violation& violation : simulated.made.plan.violations)
     violations += printable(violation.text) + "\n";
   const int code = parsed.has("verify") && !violations.empty() ? kUnsafe : 0;
-  context.console->out(as_xml(parsed) ? xml.finish(code, violations) : simulated.text);
-  if (!as_xml(parsed) && parsed.has("quiet") && !violations.empty()) context.console->err(violations);
+  context.console->out(wants_xml(parsed) ? xml.finish(code, violations) : simulated.text);
+  if (!wants_xml(parsed) && parsed.has("quiet") && !violations.empty()) context.console->err(violations);
   return code;
 }
 
@@ -240,7 +237,7 @@ int profile(Context& context, const Parsed& parsed) {
     set(timing, "file", file.string());
     set(timing, "duration", fmt::format("{:.6f}", seconds));
   }
-  context.console->out(as_xml(parsed) ? xml.finish(0) : text);
+  context.console->out(wants_xml(parsed) ? xml.finish(0) : text);
   return 0;
 }
 
@@ -250,9 +247,6 @@ int run_crm_simulate(Context& context) {
   prepare_heap(std::size_t{1} << 30);
   Parsed parsed;
   if (const auto done = begin(context, crm_simulate_manual(), parsed)) return *done;
-  if (const std::string format = parsed.value("output-as", "text"); format != "text" && format != "xml")
-    return report(context, {Errc::kInvalidArgument,
-                            fmt::format("there is no output format \"{}\": use text or xml", format)});
   if (parsed.has("profile")) return profile(context, parsed);
   auto request = request_of(context, parsed);
   if (!request) return report(context, request.error());
@@ -264,10 +258,10 @@ int run_crm_simulate(Context& context) {
   // find it.)
   static auto& kept = *new std::vector<Result<report::SimulationReport>*>;
   kept.push_back(new auto(
-      as_xml(parsed) ? add_simulation(xml.root(), std::move(*document), *request, more_sections(parsed))
-                     : report::run_simulation(std::move(*document), *request)));
+      wants_xml(parsed) ? add_simulation(xml.root(), std::move(*document), *request, more_sections(parsed))
+                        : report::run_simulation(std::move(*document), *request)));
   const auto& simulated = *kept.back();
-  if (!simulated) return report(context, simulated.error(), as_xml(parsed));
+  if (!simulated) return report(context, simulated.error(), wants_xml(parsed));
   const int code = tell_simulation(context, parsed, *simulated, xml);
   const auto saved = save_all(parsed, *simulated);
   return saved ? code : report(context, saved.error());

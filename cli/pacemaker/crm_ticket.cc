@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "admin/session/document_session.h"
+#include "cli/tool/exit_codes.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -36,12 +37,9 @@ Manual crm_ticket_manual() {
              {"attr-value", 'v', T::kValue, "VALUE", "With --set-attr"},
              {"default", 'd', T::kValue, "VALUE", "With --get-attr: the value when there is none"},
              {"force", 'f', T::kNothing, "", "Needed for whatever changes whether it is granted"},
-             {"set-name", 'n', T::kValue, "ID", nullptr},
-             {"nvpair", 'i', T::kValue, "ID", nullptr},
-             {"output-as", 0, T::kValue, "FORMAT", "text or xml"},
-             {"output-to", 0, T::kValue, "FILE", "Write there"},
-             {"quiet", 'Q', T::kNothing, "", "Less"},
-             {"verbose", 'V', T::kNothing, "", "More"}}}},
+             {"set-name", 'n', T::kValue, "ID", "No effect, as in Pacemaker: tickets have no sets"},
+             {"nvpair", 'i', T::kValue, "ID", "No effect, as in Pacemaker: tickets have no sets"}}},
+           output_options()},
           "  crm_ticket --info\n  crm_ticket -t ticketA --grant --force\n"};
 }
 
@@ -71,44 +69,59 @@ Result<Changes> wanted_changes(const Parsed& parsed) {
 
 class Tickets {
  public:
-  Tickets(Context& context, const Parsed& parsed, Session& session)
-      : context_(context), parsed_(parsed), session_(session), ticket_(parsed.value("ticket")) {}
+  Tickets(Context& context, const Parsed& parsed, Answer& answer, Session& session)
+      : context_(context),
+        parsed_(parsed),
+        answer_(answer),
+        session_(session),
+        ticket_(parsed.value("ticket")) {}
 
   int run(const std::string& command) {
     const auto document = session_.document();
-    if (!document) return report(context_, document.error());
+    if (!document) return answer_.fail(document.error());
     if (command == "info" || command == "details" || command == "raw" || command == "query-xml")
       return list(*document, command);
-    if (ticket_.empty()) {
-      context_.console->err("crm_ticket: needs --ticket\n");
-      return 64;
-    }
     if (command == "constraints") return constraints(*document);
+    if (ticket_.empty()) return answer_.usage("needs --ticket");
     if (command == "get-attr") return get(*document);
     if (command == "cleanup") return clean_up(*document);
     return change(*document);
   }
 
  private:
+  bool is_meant(std::string_view ticket) const { return ticket_.empty() || ticket_ == ticket; }
+
   int list(const cib::Document& document, const std::string& command) {
-    std::string text;
-    bool found = false;
-    for (const pugi::xml_node state : document.section("status").child("tickets").children("ticket_state")) {
-      if (!ticket_.empty() && ticket_ != state.attribute("id").value()) continue;
-      found = true;
-      text += command == "raw"         ? printable(state.attribute("id").value()) + "\n"
-              : command == "query-xml" ? "State XML:\n\n" + xml_text(state) + "\n"
-                                       : line(state, command == "details");
+    const pugi::xml_node all = document.section("tickets");
+    if (!ticket_.empty() && !find(document, ticket_))
+      return answer_.fail(exit_status::kNoSuch, fmt::format("there is no ticket {}", ticket_));
+    const bool stored = command == "query-xml";
+    if (stored && all.first_child())
+      answer_.text("State XML:\n\n" + xml_text(ticket_.empty() ? all : find(document, ticket_)));
+    const pugi::xml_node tickets = add(answer_.root(), "tickets");
+    for (const pugi::xml_node state : all.children("ticket_state")) {
+      if (!is_meant(state.attribute("id").value())) continue;
+      add_ticket(tickets, state, stored);
+      if (command == "raw") answer_.text(printable(state.attribute("id").value()) + "\n");
+      if (command == "info" || command == "details") answer_.text(line(state, command == "details"));
     }
-    if (!found && !ticket_.empty())
-      return report(context_, {Errc::kNotFound, fmt::format("there is no ticket {}", ticket_)});
-    context_.console->out(text);
-    return 0;
+    return answer_.finish();
+  }
+
+  static void add_ticket(pugi::xml_node parent, pugi::xml_node state, bool as_stored) {
+    pugi::xml_node ticket = add(parent, "ticket");
+    for (const pugi::xml_attribute each : state.attributes()) set(ticket, each.name(), each.value());
+    if (as_stored) return;
+    for (const char* name : {"status", "standby", "last-granted"}) ticket.remove_attribute(name);
+    set(ticket, "status", is_true(state.attribute("granted").value()) ? "granted" : "revoked");
+    set(ticket, "standby", is_true(state.attribute("standby").value()));
+    if (const pugi::xml_attribute since = state.attribute("last-granted"))
+      set(ticket, "last-granted", ctime_text(since.as_llong()));
   }
 
   static std::string line(pugi::xml_node state, bool details) {
-    const bool granted = std::string_view(state.attribute("granted").value()) == "true";
-    const bool standby = std::string_view(state.attribute("standby").value()) == "true";
+    const bool granted = is_true(state.attribute("granted").value());
+    const bool standby = is_true(state.attribute("standby").value());
     std::string text = fmt::format("{}\t{}{}", printable(state.attribute("id").value()),
                                    granted ? "granted" : "revoked", standby ? " [standby]" : "          ");
     std::vector<std::string> pairs;
@@ -119,48 +132,54 @@ class Tickets {
           name == "last-granted" ? "'" + ctime_text(a.as_llong()) + "'" : printable(a.value());
       pairs.push_back(fmt::format("{}={}", printable(name), value));
     }
-    if (!pairs.empty()) text += fmt::format(" ({})", fmt::join(pairs, ", "));
+    if (!pairs.empty()) text += details ? fmt::format(" ({})", fmt::join(pairs, ", ")) : " " + pairs.front();
     return text + "\n";
   }
 
   int constraints(const cib::Document& document) {
-    std::string text = "Constraints XML:\n\n";
+    answer_.text("Constraints XML:\n\n");
+    const pugi::xml_node tickets = add(answer_.root(), "tickets"),
+                         resources = add(answer_.root(), "resources");
     for (const pugi::xml_node c : document.section("constraints").children("rsc_ticket")) {
-      if (ticket_ == c.attribute("ticket").value()) text += xml_text(c);
+      if (!is_meant(c.attribute("ticket").value())) continue;
+      answer_.text(xml_text(c));
+      const pugi::xml_node ticket = add(tickets, "ticket");
+      set(ticket, "id", c.attribute("ticket").value());
+      add(ticket, "constraints").append_copy(c);
+      const char* resource = c.attribute("rsc").value();
+      if (*resource != '\0' && !resources.find_child_by_attribute("id", resource))
+        set(add(resources, "resource"), "id", resource);
     }
-    context_.console->out(text);
-    return 0;
+    return answer_.finish();
   }
 
   int get(const cib::Document& document) {
     const std::string name = parsed_.value("get-attr");
-    for (const pugi::xml_node state : document.section("status").child("tickets").children("ticket_state")) {
-      if (ticket_ != state.attribute("id").value()) continue;
-      for (const pugi::xml_attribute a : state.attributes()) {
-        if (name != a.name()) continue;
-        context_.console->out(printable(a.value()) + "\n");
-        return 0;
-      }
-    }
-    if (parsed_.has("default")) {
-      context_.console->out(printable(parsed_.value("default")) + "\n");
-      return 0;
-    }
-    return report(context_, {Errc::kNotFound, fmt::format("ticket {} has no attribute {}", ticket_, name)});
+    const pugi::xml_attribute stored = find(document, ticket_).attribute(name.c_str());
+    if (!stored && !parsed_.has("default"))
+      return answer_.fail(exit_status::kNoSuch, fmt::format("ticket {} has no attribute {}", ticket_, name));
+    const std::string value = stored ? stored.value() : parsed_.value("default");
+    answer_.text(printable(value) + "\n");
+    const pugi::xml_node ticket = add(add(answer_.root(), "tickets"), "ticket"),
+                         attribute = add(ticket, "attribute");
+    set(ticket, "id", ticket_);
+    set(attribute, "name", name);
+    set(attribute, "value", value);
+    return answer_.finish();
   }
 
   // Granted or not is for whoever knows the other sites to say.
   int unforced(bool grant) {
-    context_.console->err(fmt::format(
-        fmt::runtime(
-            grant
-                ? "crm_ticket: this command cannot tell whether ticket {0} is granted elsewhere.\n"
-                  "If it is, data may be lost when it is granted here too. To grant it nevertheless, "
-                  "please specify --force\n"
-                : "crm_ticket: taking ticket {0} from this site can stop resources, and fence their nodes.\n"
-                  "To revoke it nevertheless, please specify --force\n"),
-        printable(ticket_)));
-    return 4;
+    return answer_.fail(
+        exit_code(Errc::kDenied),
+        grant
+            ? fmt::format("this command cannot tell whether ticket {} is granted elsewhere.\n"
+                          "If it is, data may be lost when it is granted here too. To grant it nevertheless, "
+                          "please specify --force",
+                          ticket_)
+            : fmt::format("taking ticket {} from this site can stop resources, and fence their nodes.\n"
+                          "To revoke it nevertheless, please specify --force",
+                          ticket_));
   }
 
   static pugi::xml_node find(const cib::Document& document, const std::string& ticket) {
@@ -174,14 +193,14 @@ class Tickets {
     op.kind = cib::Op::Kind::kDelete;
     op.xpath = fmt::format("/cib/status/tickets/ticket_state[@id={}]", xpath_literal(ticket_));
     const auto done = session_.cib(std::move(op));
-    return done ? 0 : report(context_, done.error());
+    return done ? answer_.finish() : answer_.fail(done.error());
   }
 
   // All that one call asks for in one operation: booth grants a ticket and writes its own attributes at once,
   // and a ticket that is gone for a moment would stop resources.
   int change(const cib::Document& document) {
     const auto wanted = wanted_changes(parsed_);
-    if (!wanted) return report(context_, wanted.error());
+    if (!wanted) return answer_.fail(wanted.error());
     const bool removes =
         std::any_of(wanted->begin(), wanted->end(), [](const auto& entry) { return !entry.second; });
     std::map<std::string, std::string> attributes;
@@ -207,11 +226,12 @@ class Tickets {
     op.xml = cib::to_xml(state);
     op.allow_create = true;
     const auto done = session_.cib(std::move(op));
-    return done ? 0 : report(context_, done.error());
+    return done ? answer_.finish() : answer_.fail(done.error());
   }
 
   Context& context_;
   const Parsed& parsed_;
+  Answer& answer_;
   Session& session_;
   std::string ticket_;
 };
@@ -224,9 +244,10 @@ int run_crm_ticket(Context& context) {
   const std::string command =
       parsed.last_of({"info", "details", "raw", "query-xml", "constraints", "grant", "revoke", "standby",
                       "activate", "get-attr", "set-attr", "delete-attr", "cleanup"});
+  Answer answer(context, parsed);
   auto session = context.session();
-  if (!session) return report(context, session.error());
-  return Tickets(context, parsed, **session).run(command.empty() ? "info" : command);
+  if (!session) return answer.fail(session.error());
+  return Tickets(context, parsed, answer, **session).run(command.empty() ? "info" : command);
 }
 
 }  // namespace systole::cli

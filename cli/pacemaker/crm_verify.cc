@@ -21,7 +21,8 @@ Manual crm_verify_manual() {
              {"xml-file", 'x', T::kValue, "FILE", "A file's (\"-\": standard input)"},
              {"xml-text", 'X', T::kValue, "XML", "The argument"},
              {"xml-pipe", 'p', T::kNothing, "", "Standard input"},
-             {"save-xml", 'S', T::kValue, "FILE", "Also save what was checked"}}},
+             {"save-xml", 'S', T::kValue, "FILE", "Also save what was checked"},
+             kOtherQuiet}},
            output_options()},
           "  crm_verify --live-check -V\n  crm_verify --xml-file new.xml -VV\n"};
 }
@@ -74,7 +75,7 @@ std::string line(const Message& message) {
 // Errors are always told: whoever asks whether a configuration is good wants to know why it is not.
 int tell(Context& context, const Parsed& parsed, const std::vector<Message>& messages) {
   const int verbosity = parsed.count("verbose");
-  const bool xml = parsed.value("output-as") == "xml";
+  const bool xml = wants_xml(parsed);
   std::string text;
   std::size_t errors = 0, hidden = 0;
   for (const Message& message : messages) {
@@ -90,7 +91,7 @@ int tell(Context& context, const Parsed& parsed, const std::vector<Message>& mes
     context.console->out(XmlResult(context).finish(code, text));
     return code;
   }
-  if (parsed.has("quiet")) return code;
+  if (is_quiet(parsed)) return code;
   if (errors > 0)
     text += fmt::format("The configuration is not valid: {} error{}\n", errors, errors == 1 ? "" : "s");
   if (errors > 0 && verbosity == 0 && hidden > 0) text += "  -V gives more details\n";
@@ -109,7 +110,7 @@ int run_crm_verify(Context& context) {
         "crm_verify: what is to be checked? Give --live-check, --xml-file, --xml-text or --xml-pipe\n");
     return 64;
   }
-  const bool xml_output = parsed.value("output-as") == "xml";
+  const bool xml_output = wants_xml(parsed);
   const auto xml = input_document(context, parsed);
   if (!xml) {
     const int code = report(context, xml.error(), xml_output);

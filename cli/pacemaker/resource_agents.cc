@@ -1,23 +1,19 @@
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/tool/output.h"
+#include "cli/pacemaker/option_lists.h"
+#include "cli/tool/exit_codes.h"
 
 namespace systole::cli {
 namespace {
 
-int print_list(const ResourceCall& call, const std::vector<std::string>& names, const char* list,
+// `list` is the XML's element for them, or null.
+int print_list(const ResourceCall& call, const std::vector<std::string>& names, pugi::xml_node list,
                const char* item, const std::string& missing) {
-  if (call.xml) {
-    XmlResult result(call.context);
-    pugi::xml_node all = add(result.root(), list);
-    for (const std::string& name : names) set_text(add(all, item), name);
-    call.out(result.finish(names.empty() ? 105 : 0, names.empty() ? missing : ""));
-  } else {
-    std::string text;
-    for (const std::string& name : names) text += printable(name) + "\n";
-    call.out(text);
-    if (names.empty()) call.err("crm_resource: " + printable(missing) + "\n");
+  if (names.empty()) return call.answer.fail(exit_status::kNoSuch, missing);
+  for (const std::string& name : names) {
+    call.answer.text(printable(name) + "\n");
+    set_text(add(list, item), name);
   }
-  return names.empty() ? 105 : 0;
+  return call.answer.finish();
 }
 
 // "ocf:heartbeat:IPaddr2", "ocf:heartbeat", "stonith:fence_ipmilan", "ocf::heartbeat:x".
@@ -45,27 +41,30 @@ Name split(std::string text) {
 
 int alternatives(const ResourceCall& call, const std::string& type) {
   const auto providers = call.session.agent_providers("ocf");
-  if (!providers) return report(call.context, providers.error(), call.xml);
+  if (!providers) return call.answer.fail(providers.error());
   std::vector<std::string> having;
   for (const std::string& provider : *providers) {
     const auto types = call.session.agent_types("ocf", provider);
     if (types && std::find(types->begin(), types->end(), type) != types->end()) having.push_back(provider);
   }
-  return print_list(call, having, "providers", "provider", "no provider has an OCF agent " + type);
+  const pugi::xml_node list = add(call.answer.root(), "providers");
+  set(list, "for", type);
+  return print_list(call, having, list, "provider", "no provider has an OCF agent " + type);
 }
 
 int metadata(const ResourceCall& call, const std::string& agent) {
   const Name name = split(agent);
   if (name.type.empty())
-    return call.usage(fmt::format("\"{}\" names no agent: use class:provider:type", printable(agent)));
+    return call.answer.usage(fmt::format("\"{}\" names no agent: use class:provider:type", printable(agent)));
   const auto xml = call.session.agent_metadata(name.agent_class, name.provider, name.type);
-  if (!xml) {
-    report(call.context, xml.error(), call.xml);
-    return xml.error().code == Errc::kUnavailable ? 102 : 105;
-  }
-  call.out(printable_lines(*xml));
-  if (!xml->ends_with('\n')) call.out("\n");
-  return 0;
+  if (!xml)
+    return call.answer.fail(
+        exit_code(xml.error().code == Errc::kUnavailable ? Errc::kUnavailable : Errc::kNotFound),
+        xml.error().message);
+  set_text(add(call.answer.root(), "metadata"), *xml);
+  call.answer.text(printable_lines(*xml));
+  if (!xml->ends_with('\n')) call.answer.text("\n");
+  return call.answer.finish();
 }
 
 }  // namespace
@@ -74,20 +73,29 @@ int resource_agents(const ResourceCall& call, const std::string& command) {
   const std::string value = call.parsed.value(command);
   if (command == "show-metadata") return metadata(call, value);
   if (command == "list-ocf-alternatives") return alternatives(call, value);
-  const Name name = split(value);
-  const auto names = command == "list-standards" ? call.session.agent_classes()
-                     : command == "list-ocf-providers"
-                         ? call.session.agent_providers("ocf")
-                         : call.session.agent_types(name.agent_class, name.provider);
-  if (!names) return report(call.context, names.error(), call.xml);
-  const char* list = command == "list-standards"       ? "standards"
-                     : command == "list-ocf-providers" ? "providers"
-                                                       : "agents";
-  const char* item = command == "list-standards"       ? "standard"
-                     : command == "list-ocf-providers" ? "provider"
-                                                       : "agent";
-  return print_list(call, *names, list, item,
-                    fmt::format("no {} found{}{}", list, value.empty() ? "" : " for ", value));
+  if (command == "list-options") {
+    if (value != "primitive" && value != "fencing")
+      return call.answer.usage("--list-options takes primitive or fencing");
+    return list_options(call.answer,
+                        value == "fencing" ? cib::OptionScope::kFencing : cib::OptionScope::kResource,
+                        call.parsed.has("all"));
+  }
+  if (command == "list-standards") {
+    const auto classes = call.session.agent_classes();
+    if (!classes) return call.answer.fail(classes.error());
+    call.answer.add_list("standards", "", *classes);
+    return print_list(call, *classes, {}, "", "no standards found");
+  }
+  const bool providers = command == "list-ocf-providers";
+  const Name name = split(providers ? "ocf" : value);
+  const auto names = providers ? call.session.agent_providers("ocf")
+                               : call.session.agent_types(name.agent_class, name.provider);
+  if (!names) return call.answer.fail(names.error());
+  const pugi::xml_node list = add(call.answer.root(), providers ? "providers" : "agents");
+  set(list, "standard", name.agent_class);
+  if (!name.provider.empty()) set(list, "provider", name.provider);
+  return print_list(call, *names, list, providers ? "provider" : "agent",
+                    providers ? "no providers found" : "no agents found for " + value);
 }
 
 }  // namespace systole::cli

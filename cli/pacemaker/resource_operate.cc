@@ -5,7 +5,9 @@
 #include "admin/session/nvpairs.h"
 #include "admin/session/rest.h"
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/tool/output.h"
+#include "cli/tool/attributes.h"
+#include "cli/tool/exit_codes.h"
+#include "ipc/systole.pb.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::cli {
@@ -31,40 +33,44 @@ std::vector<std::string> names_for(const ResourceCall& call, pugi::xml_node reso
 
 int forget(const ResourceCall& call, bool refresh) {
   const auto document = call.session.document();
-  if (!document) return report(call.context, document.error(), call.xml);
+  if (!document) return call.answer.fail(document.error());
   const ClusterView view = view_cluster(*document, call.context.now());
   const std::string operation = call.parsed.value("operation"), interval = call.parsed.value("interval");
   if (call.resource.empty()) {
     const auto done = call.session.cleanup({"", call.node, operation, interval, refresh});
-    if (!done) return report(call.context, done.error(), call.xml);
-    call.out(fmt::format("Cleaned up all resources on {}\n",
-                         call.node.empty() ? "all nodes" : printable(call.node)));
-    return 0;
+    if (!done) return call.answer.fail(done.error());
+    call.answer.text(fmt::format("Cleaned up all resources on {}\n",
+                                 call.node.empty() ? "all nodes" : printable(call.node)));
+    return call.answer.finish();
   }
-  const pugi::xml_node resource = find_resource(*document, call.resource);
+  // A member of a group or clone stands for the whole.
+  pugi::xml_node resource = find_resource(*document, call.resource);
+  const bool whole = !call.force && resource != top_resource(resource);
+  if (whole) resource = top_resource(resource);
+  const std::string id = whole ? resource.attribute("id").value() : call.resource;
   const bool orphan = !resource && find_view(view.resources, call.resource) != nullptr;
   if (!resource && !orphan) return call.not_found();
   std::size_t replies = 0;
   // The daemon knows what belongs to a resource, a bundle's containers too.
   const bool live = call.session.place() == Session::Place::kLive;
   if (live) {
-    const auto done = call.session.cleanup({call.resource, call.node, operation, interval, refresh});
-    if (!done) return report(call.context, done.error(), call.xml);
+    const auto done = call.session.cleanup({id, call.node, operation, interval, refresh});
+    if (!done) return call.answer.fail(done.error());
   }
   for (const std::string& name : names_for(call, resource)) {
     if (!live) {
       const auto done = call.session.cleanup({name, call.node, operation, interval, refresh});
-      if (!done) return report(call.context, done.error(), call.xml);
+      if (!done) return call.answer.fail(done.error());
     }
     for (const std::string& node : nodes_for(call, view)) {
-      call.out(fmt::format("Cleaned up {} on {}\n", printable(name), printable(node)));
+      call.answer.text(fmt::format("Cleaned up {} on {}\n", printable(name), printable(node)));
       ++replies;
     }
   }
   if (refresh && replies > 0)
-    call.out(fmt::format("Waiting for {} repl{} from the controller\n... got reply (done)\n", replies,
-                         replies == 1 ? "y" : "ies"));
-  return 0;
+    call.answer.text(fmt::format("Waiting for {} repl{} from the controller\n... got reply (done)\n", replies,
+                                 replies == 1 ? "y" : "ies"));
+  return call.answer.finish();
 }
 
 Duration limit(const ResourceCall& call) {
@@ -74,7 +80,7 @@ Duration limit(const ResourceCall& call) {
 
 int wait(const ResourceCall& call) {
   const auto idle = call.session.wait_idle(limit(call));
-  return idle ? 0 : report(call.context, idle.error(), call.xml);
+  return idle ? call.answer.finish() : call.answer.fail(idle.error());
 }
 
 PairPlace target_role_place(pugi::xml_node resource) {
@@ -87,11 +93,8 @@ PairPlace target_role_place(pugi::xml_node resource) {
 // On --node, or anywhere.
 bool runs(const ResourceCall& call, const cib::Document& document) {
   const ClusterView view = view_cluster(document, call.context.now());
-  const ResourceView* resource = find_view(view.resources, call.resource);
-  if (resource == nullptr || call.node.empty()) return resource != nullptr && resource->active();
-  const auto instances = primitives_of(*resource);
-  return std::ranges::any_of(instances, [&](const ResourceView* instance) {
-    return std::ranges::find(instance->nodes, call.node) != instance->nodes.end();
+  return std::ranges::any_of(call.instances(view), [&](const pengine::ResourceStatus* instance) {
+    return call.node.empty() ? instance->active() : std::ranges::count(instance->nodes, call.node) > 0;
   });
 }
 
@@ -125,38 +128,70 @@ Result<Hold> hold(const ResourceCall& call, const cib::Document& document, pugi:
 
 int restart(const ResourceCall& call) {
   const auto document = call.session.document();
-  if (!document) return report(call.context, document.error(), call.xml);
+  if (!document) return call.answer.fail(document.error());
   const pugi::xml_node resource = find_resource(*document, call.resource);
   if (!resource) return call.not_found();
   const std::string what =
       printable(call.resource) + (call.node.empty() ? "" : " on " + printable(call.node));
   const auto failed = [&](const char* problem) {
-    call.err(fmt::format("crm_resource: {} {}\n", what, problem));
-    return 1;
+    return call.answer.fail(exit_status::kError, fmt::format("{} {}", what, problem));
   };
   if (!runs(call, *document)) return failed("is not running and so cannot be restarted");
   const auto held = hold(call, *document, resource);
-  if (!held) return report(call.context, held.error(), call.xml);
+  if (!held) return call.answer.fail(held.error());
   const auto idle = wait_for_rest(call.session, limit(call));
   const auto stopped = call.session.document();
   if (const auto released = held->take_back(); !released) {
     call.err(fmt::format("crm_resource: {} is still held back by {}: remove that once the cluster answers\n",
                          what, printable(held->by)));
-    return report(call.context, released.error(), call.xml);
+    return call.answer.fail(released.error());
   }
-  if (!idle) return report(call.context, idle.error(), call.xml);
-  if (!stopped) return report(call.context, stopped.error(), call.xml);
+  if (!idle) return call.answer.fail(idle.error());
+  if (!stopped) return call.answer.fail(stopped.error());
   if (runs(call, *stopped)) return failed("did not stop, so it was not restarted: see crm_resource --why");
   if (const auto rested = wait_for_rest(call.session, limit(call)); !rested)
-    return report(call.context, rested.error(), call.xml);
+    return call.answer.fail(rested.error());
   const auto now = call.session.document();
-  if (!now) return report(call.context, now.error(), call.xml);
-  return runs(call, *now) ? 0 : failed("was stopped and has not started again: see crm_resource --why");
+  if (!now) return call.answer.fail(now.error());
+  return runs(call, *now) ? call.answer.finish()
+                          : failed("was stopped and has not started again: see crm_resource --why");
+}
+
+int declare_failed(const ResourceCall& call) {
+  const auto node = call.node.empty() ? default_node(call.context, call.session) : call.node;
+  const auto document = call.session.document();
+  if (!node || !document) return call.answer.fail(node ? document.error() : node.error());
+  const pugi::xml_node primitive = find_resource(*document, call.resource);
+  if (!primitive) return call.not_found();
+  if (std::string_view(primitive.name()) != "primitive")
+    return call.answer.usage(
+        fmt::format("--fail needs a primitive, and {} is a {}", call.resource, primitive.name()));
+  // The history numbers only the instances of a globally unique clone.
+  std::string id = call.resource;
+  const ClusterView view = view_cluster(*document, call.context.now());
+  const pengine::ResourceStatus* top =
+      find_status(view.status.resources, top_resource(primitive).attribute("id").value());
+  if (top == nullptr || !top->unique) {
+    id = primitive.attribute("id").value();
+  } else {
+    for (const pengine::ResourceStatus* instance : call.instances(view))
+      if (std::ranges::count(instance->nodes, *node) > 0) id = instance->id;
+  }
+  ipc::Request request;
+  request.mutable_control()->set_kind(ipc::ControlRequest::FAIL_RESOURCE);
+  request.mutable_control()->set_resource(id);
+  request.mutable_control()->set_node(*node);
+  const auto done = call.session.ask_daemon(request, Seconds(30));
+  if (!done) return call.answer.fail(done.error());
+  if (!call.quiet)
+    call.answer.text(fmt::format("Declared {} failed on {}\n", printable(id), printable(*node)));
+  return call.answer.finish();
 }
 
 }  // namespace
 
 int resource_operate(const ResourceCall& call, const std::string& command) {
+  if (command == "fail") return declare_failed(call);
   if (command == "wait") return wait(call);
   if (command == "restart") return restart(call);
   return forget(call, command == "refresh");

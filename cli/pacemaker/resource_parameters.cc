@@ -1,9 +1,12 @@
+#include <algorithm>
+
 #include "admin/checks/validation.h"
 #include "admin/session/document_session.h"
 #include "admin/session/nvpairs.h"
+#include "cib/document/values.h"
 #include "cli/pacemaker/crm_resource.h"
+#include "cli/tool/exit_codes.h"
 #include "cli/tool/option_guard.h"
-#include "cli/tool/output.h"
 
 namespace systole::cli {
 namespace {
@@ -21,16 +24,55 @@ PairPlace place_of(const ResourceCall& call, pugi::xml_node resource) {
           id + "-" + tag};
 }
 
+int print_value(const ResourceCall& call, const std::string& name, const std::optional<std::string>& value) {
+  if (value) {
+    call.answer.text(value_line(*call.context.console, *value));
+    call.answer.add_list("attributes", name, {*value});
+  } else if (!call.answer.xml()) {
+    call.err(fmt::format("Attribute '{}' not found for '{}'\n", printable(name), printable(call.resource)));
+  }
+  return call.answer.finish();  // Also without a value, as in Pacemaker: agents look at the output only.
+}
+
 int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
         const std::string& name) {
   const PairPlace place = place_of(call, resource);
-  for (const Found& found : effective_pairs(document, resource, place.set_tag.c_str())) {
-    if (found.name != name) continue;
-    call.out(value_line(*call.context.console, found.value));
-    return 0;
+  for (const Found& found : effective_pairs(document, resource, place.set_tag.c_str()))
+    if (found.name == name) return print_value(call, name, found.value);
+  return print_value(call, name, std::nullopt);
+}
+
+// Where a meta attribute has to be changed to hold for `resource`: a clone's child leaves it to the clone,
+// and members that have a value of their own would override their container's. With --force only there.
+std::vector<pugi::xml_node> holders_of(const ResourceCall& call, const cib::Document& document,
+                                       pugi::xml_node resource, const std::string& name) {
+  if (!call.parsed.has("meta") || call.force || call.parsed.has("set-name") || call.parsed.has("nvpair"))
+    return {resource};
+  const auto has_own = [&](pugi::xml_node each) {
+    return !find_pairs(document, place_of(call, each), name).empty();
+  };
+  if (is_clone(resource.parent()) && !has_own(resource)) resource = resource.parent();
+  std::vector<pugi::xml_node> holders{resource};
+  for (const pugi::xpath_node& inside : resource.select_nodes(".//group | .//primitive"))
+    if (has_own(inside.node())) holders.push_back(inside.node());
+  return holders;
+}
+
+// The resource and, with --recursive, all that are colocated with it by a positive score, directly or not.
+std::vector<pugi::xml_node> with_dependents(const ResourceCall& call, const cib::Document& document,
+                                            pugi::xml_node resource) {
+  std::vector<pugi::xml_node> all{resource};
+  if (!call.parsed.has("recursive") || !call.parsed.has("meta")) return all;
+  for (std::size_t next = 0; next < all.size(); ++next) {
+    for (const pugi::xml_node colocation : document.section("constraints").children("rsc_colocation")) {
+      const pugi::xml_node dependent = find_resource(document, colocation.attribute("rsc").value());
+      if (dependent && find_resource(document, colocation.attribute("with-rsc").value()) == all[next] &&
+          cib::parse_score(colocation.attribute("score").value()) > 0 &&
+          std::ranges::count(all, dependent) == 0)
+        all.push_back(dependent);
+    }
   }
-  call.err(fmt::format("Attribute '{}' not found for '{}'\n", printable(name), printable(call.resource)));
-  return 0;  // As the original: agents look at the output only.
+  return all;
 }
 
 // Tries `edit` on a copy, and asks the agents of running resources about the result.
@@ -51,70 +93,86 @@ Result<void> guard_parameters(const ResourceCall& call, const cib::Document& doc
   return {};
 }
 
+Result<void> set_in(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
+                    const std::string& name) {
+  const PairPlace place = place_of(call, resource);
+  const std::string set_id = call.parsed.value("set-name"), pair_id = call.parsed.value("nvpair");
+  const auto edit = [&](Session& session) {
+    return set_pair(session, document, place, name, call.parsed.value("parameter-value"), set_id, pair_id);
+  };
+  const auto done = guard_parameters(call, document, edit).and_then([&] { return edit(call.session); });
+  if (!done) return fail(done.error());
+  const bool is_new = find_pairs(document, place, name, set_id, pair_id).empty();
+  if (!call.quiet)
+    call.answer.text(
+        printable(fmt::format("Set '{}' option: id={}{} name={} value={}", resource.attribute("id").value(),
+                              done->id, is_new ? " set=" + done->set : "", name, done->value)) +
+        "\n");
+  return {};
+}
+
 int set_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
                   const std::string& name) {
-  if (!call.parsed.has("parameter-value")) return call.usage("--set-parameter needs --parameter-value");
+  if (!call.parsed.has("parameter-value"))
+    return call.answer.usage("--set-parameter needs --parameter-value");
   const bool meta = call.parsed.has("meta");
   if (!call.parsed.has("utilization") && (meta || agent_part(document, resource, "class") == "stonith")) {
     const auto allowed =
         guard_option(call.context, meta ? cib::OptionScope::kResource : cib::OptionScope::kFencing, name,
                      call.parsed.value("parameter-value"), call.force);
-    if (!allowed) return report(call.context, allowed.error(), call.xml);
+    if (!allowed) return call.answer.fail(allowed.error());
   }
-  const auto set_in = [&](Session& session) {
-    return set_pair(session, document, place_of(call, resource), name, call.parsed.value("parameter-value"),
-                    call.parsed.value("set-name"), call.parsed.value("nvpair"));
-  };
-  const auto done = guard_parameters(call, document, set_in).and_then([&] { return set_in(call.session); });
-  if (!done) return report(call.context, done.error(), call.xml);
-  if (!call.quiet) {
-    call.out(fmt::format("Set '{}' option: id={} set={} name={} value={}\n",
-                         printable(resource.attribute("id").value()), printable(done->id),
-                         printable(done->set), printable(name), printable(done->value)));
-  }
-  return 0;
+  for (const pugi::xml_node each : with_dependents(call, document, resource))
+    for (const pugi::xml_node holder : holders_of(call, document, each, name))
+      if (const auto done = set_in(call, document, holder, name); !done)
+        return call.answer.fail(done.error());
+  return call.answer.finish();
 }
 
 int erase_parameter(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
                     const std::string& name) {
-  const auto pairs = find_pairs(document, place_of(call, resource), name, call.parsed.value("set-name"),
-                                call.parsed.value("nvpair"));
-  for (const Pair& pair : pairs) {
-    const auto delete_in = [&](Session& session) { return delete_pair(session, pair); };
-    if (const auto done =
-            guard_parameters(call, document, delete_in).and_then([&] { return delete_in(call.session); });
-        !done)
-      return report(call.context, done.error(), call.xml);
-    if (!call.quiet) {
-      call.out(fmt::format("Deleted '{}' option: id={} name={}\n",
-                           printable(resource.attribute("id").value()), printable(pair.id), printable(name)));
+  for (const pugi::xml_node holder : holders_of(call, document, resource, name)) {
+    for (const Pair& pair : find_pairs(document, place_of(call, holder), name, call.parsed.value("set-name"),
+                                       call.parsed.value("nvpair"))) {
+      const auto delete_in = [&](Session& session) { return delete_pair(session, pair); };
+      const auto done =
+          guard_parameters(call, document, delete_in).and_then([&] { return delete_in(call.session); });
+      if (!done) return call.answer.fail(done.error());
+      if (!call.quiet)
+        call.answer.text(fmt::format("Deleted '{}' option: id={} name={}\n",
+                                     printable(holder.attribute("id").value()), printable(pair.id),
+                                     printable(name)));
     }
   }
-  return 0;
+  return call.answer.finish();
 }
 
-int property_of(const ResourceCall& call, pugi::xml_node resource, const std::string& command) {
+// An attribute of the definition's own element: --element, --get-property and --set-property.
+int element_attribute(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
+                      const std::string& command) {
   const std::string name = call.parsed.value(command);
-  if (command == "get-property") {
+  if (command.starts_with("get-")) {
     const pugi::xml_attribute attribute = resource.attribute(name.c_str());
-    if (!attribute)
-      return report(call.context,
-                    {Errc::kNotFound, fmt::format("{} has no attribute {}", call.resource, name)}, call.xml);
-    call.out(printable(attribute.value()) + "\n");
-    return 0;
+    if (!attribute && command == "get-property")
+      return call.answer.fail(exit_status::kNoSuch,
+                              fmt::format("{} has no attribute {}", call.resource, name));
+    return print_value(call, name, attribute ? std::optional<std::string>(attribute.value()) : std::nullopt);
   }
-  if (name.empty() || xml_id(name) != name)
-    return call.usage(fmt::format("\"{}\" cannot be an attribute's name", printable(name)));
-  pugi::xml_document xml;
-  pugi::xml_node changed = add(xml, resource.name());
-  set(changed, "id", resource.attribute("id").value());
-  set(changed, name.c_str(), call.parsed.value("parameter-value"));
+  if (name.empty() || name == "id" || xml_id(name) != name)
+    return call.answer.usage(fmt::format("\"{}\" is no attribute that can be changed", name));
+  const bool sets = command.starts_with("set-");
+  if (sets && !call.parsed.has("parameter-value"))
+    return call.answer.usage("--" + command + " needs --parameter-value");
+  // As a patch, which touches nothing else.
+  cib::Document changed = document.clone();
+  pugi::xml_node element = find_resource(changed, call.resource);
+  element.remove_attribute(name.c_str());
+  if (sets) set(element, name.c_str(), call.parsed.value("parameter-value"));
   cib::Op op;
-  op.kind = cib::Op::Kind::kModify;
-  op.section = "resources";
-  op.xml = cib::to_xml(changed);
-  const auto done = call.session.cib(std::move(op));
-  return done ? 0 : report(call.context, done.error(), call.xml);
+  op.kind = cib::Op::Kind::kPatch;
+  op.xml = cib::diff(document, changed, false);
+  if (op.xml.empty()) return call.answer.finish();
+  return call.answer.finish(call.session.cib(std::move(op)).map([](const std::string&) {}));
 }
 
 int erase_resource(const ResourceCall& call, pugi::xml_node resource) {
@@ -124,22 +182,23 @@ int erase_resource(const ResourceCall& call, pugi::xml_node resource) {
   op.xpath =
       fmt::format("/cib/configuration/resources//{}[@id={}]", xml_id(tag), xpath_literal(call.resource));
   const auto done = call.session.cib(std::move(op));
-  return done ? 0 : report(call.context, done.error(), call.xml);
+  return done ? call.answer.finish() : call.answer.fail(done.error());
 }
 
 }  // namespace
 
 int resource_parameters(const ResourceCall& call, const std::string& command) {
   const auto document = call.session.document();
-  if (!document) return report(call.context, document.error(), call.xml);
+  if (!document) return call.answer.fail(document.error());
   const pugi::xml_node resource = find_resource(*document, call.resource);
   if (!resource) return call.not_found();
   const std::string name = call.parsed.value(command);
+  if (command == "delete") return erase_resource(call, resource);
+  if (call.parsed.has("element") || command.ends_with("-property"))
+    return element_attribute(call, *document, resource, command);
   if (command == "get-parameter") return get(call, *document, resource, name);
   if (command == "set-parameter") return set_parameter(call, *document, resource, name);
-  if (command == "delete-parameter") return erase_parameter(call, *document, resource, name);
-  if (command == "delete") return erase_resource(call, resource);
-  return property_of(call, resource, command);
+  return erase_parameter(call, *document, resource, name);
 }
 
 }  // namespace systole::cli

@@ -3,8 +3,9 @@
 
 #include "admin/session/document_session.h"
 #include "admin/session/node_names.h"
+#include "cib/rules/calendar.h"
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/tool/output.h"
+#include "cli/tool/exit_codes.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::cli {
@@ -17,6 +18,14 @@ std::string moved_id(pugi::xml_node resource) {
   return (of_clone ? top : resource).attribute("id").value();
 }
 
+// In Unix seconds. Months and years are those of the calendar.
+std::optional<std::int64_t> end_of(const std::string& lifetime, WallTime now) {
+  if (const auto duration = cib::rules::read_duration(lifetime))
+    return cib::rules::add_duration({epoch_seconds(now), local_time(now).utc_offset.count()}, *duration);
+  const auto length = parse_interval(lifetime);
+  return length ? std::optional(epoch_seconds(now + *length)) : std::nullopt;
+}
+
 Result<void> write_location(const ResourceCall& call, const std::string& id, const std::string& resource,
                             const std::string& node, const char* score, const std::string& kind) {
   pugi::xml_document xml;
@@ -25,9 +34,8 @@ Result<void> write_location(const ResourceCall& call, const std::string& id, con
   set(location, "rsc", resource);
   set(location, "role", call.parsed.has("promoted") ? "Promoted" : "Started");
   if (const std::string lifetime = call.parsed.value("lifetime"); !lifetime.empty()) {
-    const auto length = parse_interval(lifetime);
-    if (!length)
-      return fail(Errc::kInvalidArgument, "\"{}\" is not a duration: use for example PT1H", lifetime);
+    const auto end = end_of(lifetime, call.context.now());
+    if (!end) return fail(Errc::kInvalidArgument, "\"{}\" is not a duration: use for example PT1H", lifetime);
     pugi::xml_node rule = add(location, "rule"), where = add(rule, "expression"),
                    until = add(rule, "date_expression");
     const auto part = [&](const char* name) {  // A resource has one preference, but a ban for each node.
@@ -41,9 +49,9 @@ Result<void> write_location(const ResourceCall& call, const std::string& id, con
     set(where, "operation", "eq");
     set(where, "value", node);
     set(where, "type", "string");
-    set(until, "id", part("lifetime-end"));
+    set(until, "id", part(kind == "cli-ban" ? "lifetime" : "lifetime-end"));
     set(until, "operation", "lt");
-    set(until, "end", iso_text(epoch_seconds(call.context.now()) + length->count() / 1000));
+    set(until, "end", iso_text(*end));
   } else {
     set(location, "node", node);
     set(location, "score", score);
@@ -73,7 +81,7 @@ Result<void> erase_location(const ResourceCall& call, const std::string& id, boo
   op.kind = cib::Op::Kind::kDelete;
   op.xpath = fmt::format("/cib/configuration/constraints/rsc_location[@id={}]", xpath_literal(id));
   if (auto done = call.session.cib(std::move(op)); !done) return fail(done.error());
-  if (tell) call.out(fmt::format("Removing constraint: {}\n", printable(id)));
+  if (tell) call.answer.text(fmt::format("Removing constraint: {}\n", printable(id)));
   return {};
 }
 
@@ -81,7 +89,7 @@ namespace {
 
 int ban(const ResourceCall& call, const std::string& resource, const std::string& node) {
   const auto id = write_ban(call, resource, node);
-  if (!id) return report(call.context, id.error());
+  if (!id) return call.answer.fail(id.error());
   if (!call.quiet) {
     call.err(fmt::format(
         "WARNING: {1} is now barred from {2} on {3}, even when no other node can take it.\n"
@@ -89,7 +97,7 @@ int ban(const ResourceCall& call, const std::string& resource, const std::string
         printable(*id), printable(resource), call.parsed.has("promoted") ? "being promoted" : "running",
         printable(node), call.parsed.has("lifetime") ? " or its lifetime ends" : ""));
   }
-  return 0;
+  return call.answer.finish();
 }
 
 // Where it is active; the promoted one of several, if there is just one.
@@ -108,10 +116,9 @@ std::vector<std::string> places(const ResourceCall& call, const cib::Document& d
 }
 
 int active_often(const ResourceCall& call, std::size_t places, const char* what) {
-  call.err(
-      fmt::format("crm_resource: {0} is active on {1} nodes: use --node to name the one that it is to {2}\n",
-                  printable(call.resource), places, what));
-  return 64;
+  return call.answer.fail(exit_status::kUsage,
+                          fmt::format("{} is active on {} nodes: use --node to name the one that it is to {}",
+                                      call.resource, places, what));
 }
 
 int move(const ResourceCall& call, const cib::Document& document, const std::string& id) {
@@ -121,20 +128,18 @@ int move(const ResourceCall& call, const cib::Document& document, const std::str
     return ban(call, id, nodes.front());
   }
   const bool there = nodes.size() == 1 && nodes.front() == call.node;
-  if (there && !call.force) {
-    call.err(fmt::format("crm_resource: {} is already active on {}\n", printable(call.resource),
-                         printable(call.node)));
-    return 0;
-  }
+  if (there && !call.force)
+    return call.answer.fail(exit_status::kExists,
+                            fmt::format("{} is already active on {}", call.resource, call.node));
   // A ban of the target would win over the preference.
   if (const auto done = erase_location(call, xml_id("cli-ban-" + id + "-on-" + call.node), false);
       !done && done.error().code != Errc::kNotFound) {
-    return report(call.context, done.error());
+    return call.answer.fail(done.error());
   }
   const auto done = write_location(call, xml_id("cli-prefer-" + id), id, call.node, "INFINITY", "cli-prefer");
-  if (!done) return report(call.context, done.error());
+  if (!done) return call.answer.fail(done.error());
   if (call.force && nodes.size() == 1 && !there) return ban(call, id, nodes.front());
-  return 0;
+  return call.answer.finish();
 }
 
 int ban_command(const ResourceCall& call, const cib::Document& document, const std::string& id) {
@@ -144,10 +149,10 @@ int ban_command(const ResourceCall& call, const cib::Document& document, const s
   return ban(call, id, nodes.front());
 }
 
-bool expired(pugi::xml_node location, std::int64_t now) {
+bool expired(pugi::xml_node location, WallTime now) {
   for (const pugi::xml_node date : location.child("rule").children("date_expression")) {
-    const std::string_view end = date.attribute("end").value();
-    if (end.size() >= 19 && end.substr(0, 19) < std::string_view(iso_text(now)).substr(0, 19)) return true;
+    const auto end = cib::rules::read_date(date.attribute("end").value(), local_time(now).utc_offset);
+    if (end && end->seconds < epoch_seconds(now)) return true;
   }
   return false;
 }
@@ -160,25 +165,28 @@ int clear(const ResourceCall& call, const cib::Document& document, const std::st
     if ((!banned && !preferred) || (!id.empty() && id != location.attribute("rsc").value())) continue;
     std::string node = location.attribute("node").value();
     if (node.empty()) node = location.child("rule").child("expression").attribute("value").value();
-    if (!call.node.empty() && !same_node_name(node, call.node)) continue;
-    if (call.parsed.has("expired") && !expired(location, epoch_seconds(call.context.now()))) continue;
+    if (!call.node.empty() && !same_node_name(node, call.node) && !(preferred && call.force && !id.empty()))
+      continue;
+    const std::string_view role = location.attribute("role").value();
+    if (call.parsed.has("promoted") && role != "Promoted" && role != "Master") continue;
+    if (call.parsed.has("expired") && !expired(location, call.context.now())) continue;
     ids.push_back(name);
   }
   for (const std::string& name : ids) {
     if (const auto done = erase_location(call, name, !call.quiet); !done)
-      return report(call.context, done.error());
+      return call.answer.fail(done.error());
   }
-  return 0;
+  return call.answer.finish();
 }
 
 }  // namespace
 
 int resource_place(const ResourceCall& call, const std::string& command) {
   const auto document = call.session.document();
-  if (!document) return report(call.context, document.error());
+  if (!document) return call.answer.fail(document.error());
   if (command == "clear" && call.resource.empty()) {
     if (call.node.empty() && !call.parsed.has("expired"))
-      return call.usage("--clear needs --resource, --node or --expired");
+      return call.answer.usage("--clear needs --resource, --node or --expired");
     return clear(call, *document, "");
   }
   const pugi::xml_node resource = find_resource(*document, call.resource);
@@ -186,7 +194,7 @@ int resource_place(const ResourceCall& call, const std::string& command) {
   const std::string id = moved_id(resource);
   if (command != "clear" && !call.node.empty() && !find_node_entry(document->section("nodes"), call.node) &&
       view_cluster(*document, call.context.now()).node(call.node) == nullptr)
-    return report(call.context, {Errc::kNotFound, fmt::format("node '{}' not found", call.node)});
+    return call.answer.fail({Errc::kNotFound, fmt::format("node '{}' not found", call.node)});
   if (command == "move") return move(call, *document, id);
   if (command == "ban") return ban_command(call, *document, id);
   return clear(call, *document, id);

@@ -1,172 +1,165 @@
+#include <algorithm>
+#include <set>
+
 #include "cli/pacemaker/crm_resource.h"
-#include "cli/tool/output.h"
+#include "cli/tool/exit_codes.h"
 #include "report/explain_text.h"
 #include "report/status/status_words.h"
 
 namespace systole::cli {
 namespace {
 
+// The cluster's state, and what the renderers of a status need of it.
+struct Seen {
+  Seen(const cib::Document& cib, WallTime now) : document(cib), input{&cib, {}, {}, now} {
+    options.inactive = true;
+    data = {&input, &options, view_cluster(cib, now), {}};
+  }
+  Seen(const Seen&) = delete;
+  Seen& operator=(const Seen&) = delete;
+
+  const cib::Document& document;
+  StatusInput input;
+  StatusOptions options;
+  StatusData data;
+};
+
 // -- Lists
 
-void raw_ids(const ResourceView& r, std::string& text) {
-  text += printable(r.id) + "\n";
-  int number = 0;
-  for (const ResourceView& child : r.children) {
-    // Instances of a clone are numbered, as the scheduler names them.
-    if (r.kind != ResourceView::Kind::kClone || r.unique) {
-      raw_ids(child, text);
-      continue;
-    }
-    for (const ResourceView* p : primitives_of(child))
-      text += fmt::format("{}:{}\n", printable(p->id), number);
-    ++number;
-  }
+void raw_ids(const pengine::ResourceStatus& resource, std::vector<std::string>& ids) {
+  if (resource.kind == pengine::ResourceStatus::Kind::kPrimitive && resource.children.empty())
+    ids.push_back(resource.id);
+  for (const pengine::ResourceStatus& child : resource.children) raw_ids(child, ids);
 }
 
 int list_raw(const ResourceCall& call, const ClusterView& view) {
-  if (view.resources.empty()) {
-    call.out("NO resources configured\n");
-    return 105;
-  }
-  std::string text;
-  for (const ResourceView& r : view.resources) raw_ids(r, text);
-  call.out(text);
-  return 0;
+  std::vector<std::string> ids;
+  for (const pengine::ResourceStatus& resource : view.status.resources) raw_ids(resource, ids);
+  for (const std::string& id : ids) call.answer.text(printable(id) + "\n");
+  if (ids.empty()) call.answer.text("NO resources configured\n");
+  call.answer.add_list("resource names", "resource", ids);
+  return call.answer.finish(ids.empty() ? exit_status::kNoSuch : 0);
 }
 
-int list(const ResourceCall& call, const cib::Document& document, const ClusterView& view) {
-  if (call.xml) {
-    StatusOptions options;
-    options.format = StatusFormat::kXml;
-    options.header = options.nodes = false;
-    options.fence_history = 0;
-    options.request = "crm_resource --list --output-as=xml";
-    StatusInput input;
-    input.document = &document;
-    input.now = call.context.now();
-    call.out(render_status(input, options));
-    return view.resources.empty() ? 105 : 0;
-  }
-  StatusOptions options;
-  options.inactive = true;
+int list(const ResourceCall& call, const Seen& seen) {
+  const ClusterView& view = seen.data.view;
+  const pugi::xml_node resources = add(call.answer.root(), "resources");
+  for (const ResourceView& resource : view.resources) add_resource(resources, seen.data, resource);
+  StatusOptions options = seen.options;
+  options.node_names = call.parsed.has("verbose");
   const std::string body = resources_text(view.status.resources, options, 1);
-  call.out("Full List of Resources:\n" + (body.empty() ? "  * No resources\n" : body));
-  return body.empty() ? 105 : 0;
+  call.answer.text("Full List of Resources:\n" + (body.empty() ? "  * No resources\n" : body));
+  return call.answer.finish(body.empty() ? exit_status::kNoSuch : 0);
 }
 
 // -- One resource
 
-int locate(const ResourceCall& call, const ResourceView& resource) {
-  std::vector<std::pair<std::string, Role>> places;
-  for (const ResourceView* p : primitives_of(resource)) {
-    for (const std::string& node : p->nodes) {
-      const bool there =
-          std::any_of(places.begin(), places.end(), [&](const auto& place) { return place.first == node; });
-      if (!there) places.emplace_back(node, p->role);
+int locate(const ResourceCall& call, const std::vector<const pengine::ResourceStatus*>& instances) {
+  const pugi::xml_node nodes = add(call.answer.root(), "nodes");
+  set(nodes, "resource", call.resource);
+  std::set<std::string> told;
+  for (const pengine::ResourceStatus* instance : instances) {
+    for (const std::string& node : instance->nodes) {
+      if (!told.insert(node).second) continue;
+      const bool promoted = instance->role == role_name(Role::kPromoted);
+      const pugi::xml_node entry = add(nodes, "node");
+      set_text(entry, node);
+      if (promoted) set(entry, "state", "promoted");
+      call.answer.text(call.quiet ? printable(node) + "\n"
+                                  : fmt::format("resource {} is running on: {}{}\n", printable(call.resource),
+                                                printable(node), promoted ? " Promoted" : ""));
     }
   }
-  if (call.xml) {
-    XmlResult result(call.context);
-    pugi::xml_node n = add(result.root(), "resource-search");
-    set(n, "resource", call.resource);
-    for (const auto& [node, role] : places) {
-      pugi::xml_node m = add(n, "node");
-      set_text(m, node);
-      if (role == Role::kPromoted) set(m, "state", "promoted");
-    }
-    call.out(result.finish(0));
-    return 0;
-  }
-  std::string text;
-  for (const auto& [node, role] : places) {
-    const char* promoted = role == Role::kPromoted ? " Promoted" : "";
-    text += call.quiet ? printable(node) + "\n"
-                       : fmt::format("resource {} is running on: {}{}\n", printable(call.resource),
-                                     printable(node), promoted);
-  }
-  if (places.empty()) text = fmt::format("resource {} is NOT running\n", printable(call.resource));
-  call.out(text);
-  return 0;
+  // Not on standard output, where scripts expect nodes.
+  if (told.empty() && !call.quiet && !call.answer.xml())
+    call.err(fmt::format("resource {} is NOT running\n", printable(call.resource)));
+  return call.answer.finish();
 }
 
-int query_xml(const ResourceCall& call, const cib::Document& document, const ClusterView& view,
-              const ResourceView& resource, bool state) {
-  std::string text;
-  if (state) {
-    const pengine::ResourceStatus* status = find_status(view.status.resources, resource.id);
-    StatusOptions options;
-    options.inactive = true;
-    if (status != nullptr) text = resources_text({*status}, options, 0);
-    for (std::size_t at = 0; (at = text.find("* ", at)) != std::string::npos;) text.erase(at, 2);
-    text += "Resource XML:\n";
+// Each primitive gets its template's agent, sets and operations, after its own.
+void expand_templates(const cib::Document& document, pugi::xml_node resource) {
+  for (pugi::xml_node primitive : primitives_in(resource)) {
+    const pugi::xml_node model =
+        document.section("resources")
+            .find_child_by_attribute("template", "id", primitive.attribute("template").value());
+    if (!model) continue;
+    primitive.remove_attribute("template");
+    for (const pugi::xml_attribute each : model.attributes())
+      if (!primitive.attribute(each.name())) primitive.append_copy(each);
+    for (const pugi::xml_node part : model.children()) {
+      pugi::xml_node operations = primitive.child("operations");
+      if (!operations || std::string_view(part.name()) != "operations") {
+        primitive.append_copy(part);
+        continue;
+      }
+      for (const pugi::xml_node op : part.children("op"))
+        if (!operations.find_child_by_attribute("op", "name", op.attribute("name").value()))
+          operations.append_copy(op);
+    }
   }
-  call.out(text + xml_text(find_resource(document, call.resource)));
-  return 0;
+}
+
+int query_xml(const ResourceCall& call, const Seen& seen, bool expanded) {
+  const ClusterView& view = seen.data.view;
+  pugi::xml_document copy;
+  const pugi::xml_node definition = copy.append_copy(find_resource(seen.document, call.resource));
+  if (expanded) expand_templates(seen.document, definition);
+  const std::string xml = definition ? xml_text(definition) : "";
+  std::string state;
+  if (const pengine::ResourceStatus* status = find_status(view.status.resources, call.resource))
+    state = resources_text({*status}, seen.options, 0);
+  for (std::size_t at = 0; (at = state.find("* ", at)) != std::string::npos;) state.erase(at, 2);
+  call.answer.text(state + "Resource XML:\n" + xml);
+  const pugi::xml_node config = add(call.answer.root(), "resource_config");
+  const ResourceView* resource = find_view(view.resources, call.resource);
+  if (resource == nullptr) resource = find_view(view.resources, definition.attribute("id").value());
+  if (resource != nullptr) add_resource(config, seen.data, *resource);
+  set_text(add(config, "xml"), xml);
+  return call.answer.finish();
 }
 
 // -- Operations
 
+void print_operation(const ResourceCall& call, pugi::xml_node list, const ClusterView& view,
+                     const OperationView& op) {
+  const pengine::ResourceStatus* resource = find_status(view.status.resources, op.resource);
+  const pugi::xml_node entry = add(list, "operation");
+  if (resource != nullptr) {
+    set(entry, "rsc", op.resource);
+    set(entry, "agent", resource->agent);
+  }
+  set(entry, "op", op.key);
+  set(entry, "node", op.node);
+  set(entry, "call", op.call);
+  set(entry, "rc", op.rc);
+  set(entry, "status", op.status);
+  std::string text = fmt::format("{}: {} (node={}, call={}, rc={}",
+                                 resource != nullptr ? resource_line(*resource, false) : "Unknown resource",
+                                 printable(op.key), printable(op.node), op.call, op.rc);
+  if (op.last_change > 0) {
+    text += fmt::format(", last-rc-change='{}', exec={}ms", ctime_text(op.last_change), op.exec_ms);
+    set(entry, "last-rc-change", ctime_text(op.last_change));
+    set(entry, "exec-time", op.exec_ms);
+  }
+  call.answer.text(fmt::format("{}): {}\n", text, op.status));
+}
+
 int operations(const ResourceCall& call, const ClusterView& view, bool all) {
-  std::string text;
+  const pugi::xml_node list = add(call.answer.root(), "operations");
   for (const HistoryView& h : view.history) {
     if (!call.resource.empty() && h.resource != call.resource) continue;
     if (!call.node.empty() && h.node != call.node) continue;
-    const ResourceView* resource = find_view(view.resources, h.resource);
-    for (const OperationView& op : h.operations) {
-      const bool active = resource != nullptr && std::find(resource->nodes.begin(), resource->nodes.end(),
-                                                           h.node) != resource->nodes.end();
-      if (!all && !active) continue;
-      text += fmt::format("{}\t({}):\t {}: {} (node={}, call={}, rc={}", printable(h.resource),
-                          resource != nullptr ? printable(resource->agent) : "",
-                          resource != nullptr ? role_name(resource->role) : "ORPHANED", printable(op.key),
-                          printable(op.node), op.call, op.rc);
-      if (op.last_change > 0)
-        text += fmt::format(", last-rc-change='{}', exec={}ms", ctime_text(op.last_change), op.exec_ms);
-      text += fmt::format("): {}\n", op.status);
-    }
+    // What came before the last start is over, and after a stop everything is.
+    const auto last = std::find_if(h.operations.rbegin(), h.operations.rend(), [](const OperationView& op) {
+      return op.interval_ms == 0 && (op.task == "start" || (op.task == "stop" && op.rc == 0));
+    });
+    const bool found = !all && last != h.operations.rend();
+    if (found && last->task == "stop") continue;
+    for (auto op = found ? last.base() - 1 : h.operations.begin(); op != h.operations.end(); ++op)
+      print_operation(call, list, view, *op);
   }
-  call.out(text);
-  return 0;
-}
-
-// -- Constraints
-
-std::string score_of(pugi::xml_node constraint) {
-  const std::string score = constraint.attribute("score").value();
-  return score.empty() ? printable(constraint.attribute("kind").value()) : printable(score);
-}
-
-int constraints(const ResourceCall& call, const cib::Document& document) {
-  std::string locations, with, without, orders;
-  for (const pugi::xml_node c : document.section("constraints").children()) {
-    const std::string_view tag = c.name();
-    const std::string id = printable(c.attribute("id").value());
-    const auto is = [&](const char* name) { return call.resource == c.attribute(name).value(); };
-    const auto other = [&](const char* name) { return printable(c.attribute(name).value()); };
-    if (tag == "rsc_location" && is("rsc")) {
-      const std::string node = other("node");
-      locations += node.empty() ? fmt::format("  * by rule (id={}, rsc={})\n", id, printable(call.resource))
-                                : fmt::format("  * Node {} (score={}, id={}, rsc={})\n", node, score_of(c),
-                                              id, printable(call.resource));
-    }
-    if (tag == "rsc_colocation" && is("rsc"))
-      with += fmt::format("  * {} (score={}, id={})\n", other("with-rsc"), score_of(c), id);
-    if (tag == "rsc_colocation" && is("with-rsc"))
-      without += fmt::format("  * {} (score={}, id={})\n", other("rsc"), score_of(c), id);
-    if (tag == "rsc_order" && (is("first") || is("then"))) {
-      orders += fmt::format("  * {} then {} (kind={}, id={})\n", other("first"), other("then"),
-                            score_of(c).empty() ? "Mandatory" : score_of(c), id);
-    }
-  }
-  std::string text;
-  if (!locations.empty()) text += "Locations:\n" + locations;
-  if (!with.empty())
-    text += fmt::format("Resource {} is colocated with:\n{}", printable(call.resource), with);
-  if (!without.empty())
-    text += fmt::format("Resources colocated with {}:\n{}", printable(call.resource), without);
-  if (!orders.empty()) text += "Orders:\n" + orders;
-  call.out(text);
-  return 0;
+  if (!list.first_child()) call.answer.root().remove_child(list);
+  return call.answer.finish();
 }
 
 // -- Why
@@ -193,6 +186,39 @@ std::string why_one(const ResourceCall& call, const ResourceView& resource,
   return text;
 }
 
+// Pacemaker's schema has room for these few causes; `crm explain --output-as=xml` has all.
+void add_check(pugi::xml_node parent, const ResourceView& resource) {
+  const pugi::xml_node check = add(parent, "check");
+  set(check, "id", resource.id);
+  if (resource.disabled) set(check, "remain_stopped", true);
+  if (!resource.managed) set(check, "unmanaged", true);
+  if (!resource.locked_to.empty()) set(check, "locked-to", resource.locked_to);
+}
+
+int why_as_xml(const ResourceCall& call, const std::vector<const ResourceView*>& wanted) {
+  const auto runs = [&](const ResourceView& resource) {
+    return std::ranges::any_of(primitives_of(resource), [&](const ResourceView* each) {
+      return call.node.empty() ? each->active() : std::ranges::count(each->nodes, call.node) > 0;
+    });
+  };
+  const pugi::xml_node reason = add(call.answer.root(), "reason");
+  if (!call.resource.empty()) {
+    if (call.node.empty()) set(reason, "running", runs(*wanted.front()));
+    if (!call.node.empty() && runs(*wanted.front())) set(reason, "running_on", call.node);
+    add_check(reason, *wanted.front());
+    return call.answer.finish();
+  }
+  const pugi::xml_node list = add(reason, "resources");
+  for (const ResourceView* resource : wanted) {
+    const pugi::xml_node entry = add(list, "resource");
+    set(entry, "id", resource->id);
+    set(entry, "running", runs(*resource));
+    if (!call.node.empty()) set(entry, "host", call.node);
+    add_check(entry, *resource);
+  }
+  return call.answer.finish();
+}
+
 int why(const ResourceCall& call, const cib::Document& document, const ClusterView& view) {
   std::vector<const ResourceView*> wanted;
   if (call.resource.empty()) {
@@ -202,47 +228,35 @@ int why(const ResourceCall& call, const cib::Document& document, const ClusterVi
   } else {
     return call.not_found();
   }
+  if (call.answer.xml()) return why_as_xml(call, wanted);
   pengine::ExplainOptions options;
   options.max_trials = 0;  // `crm explain` says what would change it.
-  XmlResult result(call.context);
-  std::string text;
   for (const ResourceView* resource : wanted) {
-    const auto explanation =
-        pengine::explain(document, local_time(call.context.now()), resource->id, options);
-    if (!explanation) continue;  // A removed one that left no trace.
-    if (call.xml)
-      report::explanation_tree(*explanation, result.root());
-    else
-      text += why_one(call, *resource, *explanation);
+    // There is none for a removed resource that left no trace.
+    if (const auto explanation =
+            pengine::explain(document, local_time(call.context.now()), resource->id, options))
+      call.answer.text(why_one(call, *resource, *explanation));
   }
-  call.out(call.xml ? result.finish(0) : text);
-  return 0;
+  return call.answer.finish();
 }
 
 }  // namespace
 
 int resource_query(const ResourceCall& call, const std::string& command) {
   const auto document = call.session.document();
-  if (!document) return report(call.context, document.error(), call.xml);
-  const ClusterView view = view_cluster(*document, call.context.now());
-  if (command == "list" || command == "list-cts") return list(call, *document, view);
+  if (!document) return call.answer.fail(document.error());
+  const Seen seen(*document, call.context.now());
+  const ClusterView& view = seen.data.view;
+  if (command == "list" || command == "list-cts") return list(call, seen);
   if (command == "list-raw") return list_raw(call, view);
   if (command == "list-operations" || command == "list-all-operations")
     return operations(call, view, command == "list-all-operations");
   if (command == "why") return why(call, *document, view);
-  const ResourceView* resource = find_view(view.resources, call.resource);
-  if (resource == nullptr || (!find_resource(*document, call.resource) && !resource->orphaned))
-    return call.not_found();
-  if (command == "locate") {
-    // The primitive inside an anonymous clone has many instances of one name: look at them all.
-    const pugi::xml_node top = top_resource(find_resource(*document, call.resource));
-    const ResourceView* whole = is_clone(top) && call.resource.find(':') == std::string::npos
-                                    ? find_view(view.resources, top.attribute("id").value())
-                                    : nullptr;
-    return locate(call, whole != nullptr && whole->id != call.resource ? *whole : *resource);
-  }
-  if (command == "constraints" || command == "stack") return constraints(call, *document);
-  return query_xml(call, *document, view, *resource, command == "query-xml");
+  const auto instances = call.instances(view);
+  // A clone may have no instance, and an orphan no definition.
+  const bool configured = call.resource == find_resource(*document, call.resource).attribute("id").value();
+  if (instances.empty() && !configured) return call.not_found();
+  return command == "locate" ? locate(call, instances) : query_xml(call, seen, command == "query-xml");
 }
 
 }  // namespace systole::cli

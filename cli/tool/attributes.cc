@@ -4,92 +4,122 @@
 #include "admin/session/node_names.h"
 #include "admin/session/nvpairs.h"
 #include "base/pattern.h"
-#include "cli/tool/output.h"
+#include "cli/tool/exit_codes.h"
 
 namespace systole::cli {
 namespace {
 
 using Verb = AttributeCommand::Verb;
 
-bool same(std::string_view a, std::string_view b) { return a == b; }
-
 class Run {
  public:
-  Run(Context& context, const AttributeCommand& command, Session& session)
-      : context_(context), command_(command), session_(session) {}
+  Run(Context& context, Answer& answer, const AttributeCommand& command, Session& session)
+      : context_(context), answer_(answer), command_(command), session_(session) {}
 
-  int run() { return same(command_.scope, "status") && !command_.utilization ? transient() : permanent(); }
+  int run() {
+    const auto found = kept_by_daemon() ? from_daemon() : from_document();
+    if (!found) return answer_.fail(found.error());
+    if (command_.verb == Verb::kSet && command_.pattern.empty()) return answer_.finish(store(command_.name));
+    if (!command_.name.empty() && found->size() > 1 && !transient()) return several(*found);
+    if (command_.verb == Verb::kGet) return query(*found);
+    for (const Pair& pair : *found) {
+      const auto done = command_.verb == Verb::kSet ? store(pair.name) : erase(pair);
+      if (!done) return answer_.fail(done.error());
+    }
+    return answer_.finish();
+  }
 
  private:
-  int shown(const std::string& value) {
-    if (command_.xml) {
-      XmlResult result(context_);
-      pugi::xml_node attribute = add(result.root(), "attribute");
-      set(attribute, "name", command_.name);
-      set(attribute, "value", value);
-      set(attribute, "scope", command_.scope);
-      context_.console->out(result.finish(0));
-    } else if (command_.quiet) {
-      context_.console->out(value_line(*context_.console, value));
-    } else {
-      context_.console->out(fmt::format("scope={}  name={} value={}\n", command_.scope,
-                                        printable(command_.name), printable(value)));
-    }
-    return 0;
+  bool transient() const { return command_.scope == "status"; }
+
+  // The daemon dampens and counts plain values. It takes an empty one for a deletion, and knows no sets.
+  bool kept_by_daemon() const {
+    const bool plain = !command_.utilization && command_.set.empty() && command_.id.empty() &&
+                       (command_.verb != Verb::kSet || !command_.value.empty());
+    return transient() && plain && session_.place() == Session::Place::kLive;
   }
 
-  int missing() {
-    if (command_.otherwise) return shown(*command_.otherwise);
-    return report(context_,
-                  {Errc::kNotFound, fmt::format("{} has no attribute {}{}", command_.scope, command_.name,
-                                                command_.node.empty() ? "" : " of node " + command_.node)},
-                  command_.xml);
-  }
-
-  // -- status
-
-  Result<std::vector<AttributeValue>> matching(const std::string& node) {
-    if (command_.pattern.empty()) return session_.attributes(command_.name, node);
+  Result<std::vector<Pair>> matching(std::vector<Pair> pairs) const {
+    if (command_.pattern.empty()) return pairs;
     const Pattern pattern(command_.pattern);
-    if (!pattern.valid()) {
+    if (!pattern.valid())
       return fail(Errc::kInvalidArgument, "\"{}\" is not a regular expression", command_.pattern);
-    }
-    auto all = session_.attributes("", node);
-    if (all) {
-      std::erase_if(*all, [&](const AttributeValue& a) { return !pattern.matches(a.name); });
-    }
-    return all;
+    std::erase_if(pairs, [&](const Pair& pair) { return !pattern.matches(pair.name); });
+    return pairs;
   }
 
-  int transient() {
-    auto node = command_.node.empty() ? default_node(context_, session_) : Result<std::string>(command_.node);
-    if (!node) return report(context_, node.error(), command_.xml);
-    if (command_.verb == Verb::kSet && command_.pattern.empty()) {
-      const auto done = session_.set_attribute(*node, command_.name, command_.value);
-      return done ? 0 : report(context_, done.error(), command_.xml);
-    }
-    const auto found = matching(*node);
-    if (!found) return report(context_, found.error(), command_.xml);
-    if (command_.verb == Verb::kGet) return found->empty() ? missing() : shown(found->front().value);
-    for (const AttributeValue& a : *found) {
-      const auto done = command_.verb == Verb::kSet
-                            ? session_.set_attribute(*node, a.name, command_.value, command_.delay)
-                            : session_.delete_attribute_later(*node, a.name, command_.delay);
-      if (!done) return report(context_, done.error(), command_.xml);
-    }
-    return 0;
+  Result<std::vector<Pair>> from_daemon() {
+    std::vector<Pair> pairs;
+    if (command_.verb == Verb::kSet && command_.pattern.empty()) return pairs;
+    const auto values = session_.attributes(command_.name, command_.node);
+    if (!values) return fail(values.error());
+    const bool lists_all = command_.name.empty() && command_.pattern.empty();
+    for (const AttributeValue& each : *values)
+      if (!each.is_private || !lists_all) pairs.push_back({"", "", each.name, each.value});
+    return matching(std::move(pairs));
   }
 
-  // -- configuration
+  Result<PairPlace> place_in(const cib::Document& document) const {
+    if (command_.scope == "crm_config") return property_place();
+    if (transient()) return transient_place(document, command_.node, command_.utilization);
+    if (command_.scope == "nodes") return node_place(document, command_.node, command_.utilization);
+    return defaults_place(command_.scope);
+  }
 
-  Result<PairPlace> place(const cib::Document& document) {
-    if (same(command_.scope, "crm_config")) return property_place();
-    if (same(command_.scope, "rsc_defaults") || same(command_.scope, "op_defaults"))
-      return defaults_place(command_.scope);
-    const auto node =
-        command_.node.empty() ? default_node(context_, session_) : Result<std::string>(command_.node);
-    if (!node) return fail(node.error());
-    return node_place(document, *node, command_.utilization);
+  Result<std::vector<Pair>> from_document() {
+    auto document = session_.document();
+    if (!document) return fail(document.error());
+    document_.emplace(std::move(*document));
+    auto place = place_in(*document_);
+    if (!place) return fail(place.error());
+    place_ = std::move(*place);
+    return matching(find_pairs(*document_, place_, command_.name, command_.set, command_.id));
+  }
+
+  Result<void> store(const std::string& name) {
+    // "NAME++" counts as "++" does.
+    const std::string after_name = command_.value.starts_with(name) ? command_.value.substr(name.size()) : "";
+    const std::string value = increment_of(after_name).value_or(command_.value);
+    if (kept_by_daemon())
+      return session_.set_attribute(command_.node, name, value, command_.delay, command_.is_private);
+    return set_pair(session_, *document_, place_, name, value, command_.set, command_.id)
+        .map([](const Pair&) {});
+  }
+
+  Result<void> erase(const Pair& pair) {
+    if (kept_by_daemon()) return session_.delete_attribute_later(command_.node, pair.name, command_.delay);
+    if (auto done = delete_pair(session_, pair); !done) return done;
+    if (!command_.quiet)
+      answer_.text(fmt::format("Deleted {} {}: id={} name={}\n", command_.scope,
+                               command_.node.empty() ? "option" : "attribute", printable(pair.id),
+                               printable(command_.name.empty() ? pair.name : command_.name)));
+    return {};
+  }
+
+  void show(const std::string& name, const std::string& value) {
+    const pugi::xml_node attribute = add(answer_.root(), "attribute");
+    set(attribute, "name", name);
+    set(attribute, "value", value);
+    set(attribute, "scope", command_.scope);
+    if (!command_.id.empty()) set(attribute, "id", command_.id);
+    const std::string id = command_.id.empty() ? "" : fmt::format("id={} ", printable(command_.id));
+    answer_.text(command_.quiet ? value_line(*context_.console, value)
+                                : fmt::format("scope={}  {}name={} value={}\n", command_.scope, id,
+                                              printable(name), printable(value)));
+  }
+
+  int query(const std::vector<Pair>& found) {
+    if (found.empty() && !command_.otherwise) {
+      const std::string& which = command_.name.empty() ? command_.pattern : command_.name;
+      return answer_.fail(exit_status::kNoSuch,
+                          fmt::format("{} has no attribute{}{}{}", command_.scope, which.empty() ? "" : " ",
+                                      which, command_.node.empty() ? "" : " of node " + command_.node));
+    }
+    if (command_.name.empty() && !found.empty())
+      for (const Pair& pair : found) show(pair.name, pair.value);
+    else
+      show(command_.name, found.empty() ? *command_.otherwise : found.front().value);
+    return answer_.finish();
   }
 
   int several(const std::vector<Pair>& pairs) {
@@ -98,36 +128,17 @@ class Run {
       text += fmt::format("  Value: {} \t(set={}, id={})\n", printable(p.value), printable(p.set),
                           printable(p.id));
     }
-    context_.console->out(text);
-    return 109;
-  }
-
-  int permanent() {
-    const auto document = session_.document();
-    if (!document) return report(context_, document.error(), command_.xml);
-    const auto where = place(*document);
-    if (!where) return report(context_, where.error(), command_.xml);
-    if (command_.verb == Verb::kSet) {
-      const auto done =
-          set_pair(session_, *document, *where, command_.name, command_.value, command_.set, command_.id);
-      return done ? 0 : report(context_, done.error(), command_.xml);
-    }
-    const auto pairs = find_pairs(*document, *where, command_.name, command_.set, command_.id);
-    if (pairs.size() > 1) return several(pairs);
-    if (command_.verb == Verb::kGet) return pairs.empty() ? missing() : shown(pairs.front().value);
-    if (pairs.empty()) return 0;
-    if (const auto done = delete_pair(session_, pairs.front()); !done)
-      return report(context_, done.error(), command_.xml);
-    if (!command_.quiet) {
-      context_.console->out(fmt::format("Deleted {} option: id={} name={}\n", command_.scope,
-                                        printable(pairs.front().id), printable(command_.name)));
-    }
-    return 0;
+    if (answer_.xml()) return answer_.fail(exit_status::kMultiple, text);
+    answer_.text(text);
+    return exit_status::kMultiple;
   }
 
   Context& context_;
+  Answer& answer_;
   const AttributeCommand& command_;
   Session& session_;
+  std::optional<cib::Document> document_;  // With `place_`, unless the daemon keeps the attribute.
+  PairPlace place_;
 };
 
 }  // namespace
@@ -138,12 +149,23 @@ Result<std::string> default_node(const Context& context, Session& session) {
   return session.local_node();
 }
 
-int run_attribute(Context& context, const AttributeCommand& command) {
+int run_attribute(Context& context, Answer& answer, const AttributeCommand& command) {
   auto session = context.session();
-  if (!session) return report(context, session.error(), command.xml);
+  if (!session) return answer.fail(session.error());
+  const bool of_node = command.scope == "status" || command.scope == "nodes";
+  const auto node = !of_node               ? std::string()
+                    : command.node.empty() ? default_node(context, **session)
+                                           : node_name(**session, command.node);
+  if (!node) return answer.fail(node.error());
   AttributeCommand spelled = command;
-  spelled.node = node_name(**session, command.node);
-  return Run(context, spelled, **session).run();
+  spelled.node = *node;
+  return Run(context, answer, spelled, **session).run();
+}
+
+Result<void> check_wait(const Parsed& parsed) {
+  const std::string until = parsed.value("wait", "no");
+  if (until == "no" || until == "local" || until == "cluster") return {};
+  return fail(Errc::kInvalidArgument, "--wait takes no, local or cluster, and not \"{}\"", until);
 }
 
 }  // namespace systole::cli

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "admin/session/context.h"
+#include "cli/tool/output.h"
 
 namespace systole::cli {
 
@@ -15,11 +16,17 @@ struct AttributeCommand {
   std::string scope;  // crm_config, nodes, status, rsc_defaults, op_defaults
   std::string name, value, node, set, id;
   std::optional<std::string> otherwise;  // The value when there is none.
-  std::string pattern;                   // status only: a POSIX regular expression of names.
-  Milliseconds delay{0};                 // status only: dampening.
-  bool utilization = false, quiet = false, xml = false;
+  std::string pattern;      // A POSIX regular expression of names. A query without it and `name` is for all.
+  Milliseconds delay{0};    // status only: dampening.
+  bool is_private = false;  // status only: a new attribute is for agents alone.
+  bool utilization = false, quiet = false;
 };
-int run_attribute(Context& context, const AttributeCommand& command);
+int run_attribute(Context& context, Answer& answer, const AttributeCommand& command);
+
+// --wait of attrd_updater and crm_attribute.
+inline constexpr Option kWaitOption{"wait", 'W', Option::Takes::kValue, "UNTIL",
+                                    "no, local or cluster. Every change waits until the cluster has it"};
+Result<void> check_wait(const Parsed& parsed);
 
 // The node meant without --node: the agent's, when called by one, or else this one.
 Result<std::string> default_node(const Context& context, Session& session);

@@ -7,6 +7,7 @@
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
 #include "base/roff.h"
+#include "base/text.h"
 #include "base/version.h"
 #include "cib/document/saved.h"
 #include "cib/document/values.h"
@@ -16,10 +17,14 @@ namespace systole::cli {
 namespace {
 
 const Option kHelp{"help", '?', Option::Takes::kNothing, "", "Show this help", "help-all"};
+const Option kShortHelp{"help", 'h', Option::Takes::kNothing, "",
+                        nullptr};  // Unless the tool has its own -h.
 const Option kVersion{"version", '$', Option::Takes::kNothing, "", "Show the version"};
 
 bool answers_to(const Option& option, std::string_view name) {
   if (name == option.key) return true;
+  // Pacemaker's tools have an option for each part of their help.
+  if (&option == &kHelp && name.starts_with("help-")) return true;
   std::string_view rest = option.also;
   while (!rest.empty()) {
     const std::size_t blank = std::min(rest.find(' '), rest.size());
@@ -37,6 +42,7 @@ const Option* find(const Manual& manual, Match match) {
     }
   }
   if (match(kHelp)) return &kHelp;
+  if (match(kShortHelp)) return &kShortHelp;
   return match(kVersion) ? &kVersion : nullptr;
 }
 
@@ -79,7 +85,7 @@ struct GetoptTable {
                       : each.takes == Option::Takes::kMaybe ? optional_argument
                                                             : no_argument;
     // -? is left out, because getopt_long() returns '?' for every error.
-    if (each.letter != 0 && each.letter != '?')
+    if (each.letter != 0 && each.letter != '?' && letters.find(each.letter) == std::string::npos)
       letters.append(1, each.letter).append(static_cast<std::size_t>(takes), ':');
     const std::string all = fmt::format("{} {}", each.key, each.also);
     for (std::size_t at = 0; at < all.size(); at += names.back().size() + 1) {
@@ -147,7 +153,7 @@ class Reader {
     const Option* known = by_name(manual_, name);
     if (known == nullptr)
       return fail(Errc::kInvalidArgument, "unknown option --{}{}", printable(name), closest(manual_, name));
-    if (code == '?') return fail(Errc::kInvalidArgument, "--{} takes no value", name);
+    if (code == '?' && known != &kHelp) return fail(Errc::kInvalidArgument, "--{} takes no value", name);
     if (code == ':') return fail(Errc::kInvalidArgument, "--{} needs a value ({})", name, known->value);
     take(*known, ::optarg);
     return {};
@@ -283,19 +289,59 @@ std::string option_words(const Manual& manual) {
   std::string words = "--help\n--version\n";
   for (const OptionGroup& group : manual.groups) {
     for (const Option& option : group.options) {
-      if (option.help != nullptr)
+      if (option.help != nullptr && !group.refused)
         words += fmt::format("--{}{}\n", option.key, option.takes == Option::Takes::kValue ? "=" : "");
     }
   }
   return words;
 }
 
-OptionGroup output_options() {
+OptionGroup refused_options(std::vector<Option> options) { return {"Not offered", std::move(options), true}; }
+
+OptionGroup output_options(char quiet) {
   return {"Output",
           {{"output-as", 0, Option::Takes::kValue, "FORMAT", "text, xml or none"},
            {"output-to", 0, Option::Takes::kValue, "FILE", "Write to this file instead of standard output"},
-           {"quiet", 'Q', Option::Takes::kNothing, "", "Print only the value that was asked for"},
-           {"verbose", 'V', Option::Takes::kNothing, "", "Print more detail; may be repeated"}}};
+           {"text-fancy", 0, Option::Takes::kNothing, "", "No effect: text has only one form"},
+           {"quiet", quiet, Option::Takes::kNothing, "", "Print only the value that was asked for"},
+           {"verbose", 'V', Option::Takes::kNothing, "", "Print more detail, where there is any"}}};
+}
+
+namespace {
+
+Result<void> check_offered(const Manual& manual, const Parsed& parsed) {
+  for (const OptionGroup& group : manual.groups) {
+    for (const Option& option : group.options) {
+      if (group.refused && parsed.has(option.key))
+        return fail(Errc::kUnsupported, "--{} is not offered. {}.", option.key, option.help);
+    }
+  }
+  const auto formats = split(manual.formats);
+  const std::string format = parsed.value("output-as", "text");
+  if (std::ranges::find(formats, format) != formats.end()) return {};
+  return fail(Errc::kInvalidArgument, "there is no output format \"{}\": use {}", format,
+              fmt::join(formats, ", "));
+}
+
+std::string version_xml(const Context& context) {
+  XmlResult result(context);
+  const pugi::xml_node version = add(result.root(), "version");
+  set(version, "program", "Pacemaker");
+  set(version, "version", kPacemakerVersion);
+  set(version, "author", "The Systole authors");
+  set(version, "build", kBuild);
+  set(version, "features", kFeatures);
+  return result.finish(0);
+}
+
+}  // namespace
+
+Result<std::optional<Milliseconds>> time_option(const Parsed& parsed, std::string_view key,
+                                                Milliseconds unit) {
+  if (!parsed.has(key)) return std::nullopt;
+  if (const auto time = parse_interval(parsed.value(key), unit)) return time;
+  return fail(Errc::kInvalidArgument, "--{}: \"{}\" is not a time; use for example 5s", key,
+              parsed.value(key));
 }
 
 std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed) {
@@ -317,10 +363,13 @@ std::optional<int> begin(Context& context, const Manual& manual, Parsed& parsed)
     return 0;
   }
   if (parsed.has("version")) {
-    context.console->out(version_text());
+    context.console->out(wants_xml(parsed) ? version_xml(context) : version_text());
     return 0;
   }
-  if (const std::string file = parsed.value("output-to"); !file.empty() && file != "-") {
+  if (const auto offered = check_offered(manual, parsed); !offered)
+    return report(context, offered.error(), wants_xml(parsed));
+  const std::string file = parsed.value("output-as") == "none" ? "/dev/null" : parsed.value("output-to");
+  if (manual.redirects && !file.empty() && file != "-") {
     if (auto redirected = context.console->redirect(file); !redirected) {
       context.console->err(fmt::format("{}: {}\n", context.name, printable(redirected.error().message)));
       return 73;

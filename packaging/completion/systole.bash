@@ -3,7 +3,9 @@
 # from the running cluster, and from CIB_file or CIB_shadow when they are set.
 
 _systole_nodes() { systole crmadmin -N 2>/dev/null | awk '{print $3}'; }
-_systole_resources() { systole crm_resource --list-raw 2>/dev/null | grep -v '^NO resources'; }
+_systole_resources() {
+  systole crm_resource --list --output-as=xml 2>/dev/null | sed -En 's/.*<(resource|group|clone|bundle) id="([^":]*).*/\2/p' | sort -u
+}
 
 # The levels and commands that can follow the given words of the shell. "ls" is run at a level only: after a command
 # it would be an argument.
@@ -67,6 +69,6 @@ complete -F _systole systole systoled systole-keygen systole-mkqdisk systole-qne
 # Beside Pacemaker and crmsh these names are theirs, and so is their completion.
 if [ "$(type -P crm)" -ef "$(type -P systole)" ]; then
   complete -F _systole attrd_updater cibadmin cibsecret corosync-cfgtool corosync-cmapctl corosync-keygen corosync-quorumtool crm \
-    crm_attribute crm_diff crm_error crm_failcount crm_master crm_mon crm_node crm_resource crm_shadow crm_simulate \
+    crm_attribute crm_diff crm_error crm_failcount crm_master crm_mon crm_node crm_report crm_resource crm_shadow crm_simulate \
     crm_standby crm_ticket crm_verify crmadmin iso8601 mkqdisk pacemakerd stonith_admin
 fi

@@ -40,6 +40,7 @@ struct ResourceStatus {
   std::string agent;     // "ocf:heartbeat:IPaddr2"; empty for collections.
   std::string role;      // "Stopped", "Started", "Unpromoted", "Promoted"
   std::string target_role;
+  std::string description;  // Only where a display has asked for it.
   std::string pending;  // "Starting", "Stopping", "Monitoring", "Migrating", "Promoting", "Demoting", or ""
   std::string pending_node;        // Where it is, while nothing is active anywhere.
   std::string locked_to;           // Shutdown lock.

@@ -90,7 +90,12 @@ std::string xml_text(pugi::xml_node node) {
     std::string text;
   } writer;
   node.print(writer, "  ", pugi::format_default | pugi::format_no_declaration, pugi::encoding_utf8);
-  return writer.text;
+  // Scripts search for Pacemaker's form of an empty element, which has no blank before its end.
+  std::string text;
+  std::string_view rest = writer.text;
+  for (std::size_t at = 0; (at = rest.find(" />\n")) != std::string_view::npos; rest.remove_prefix(at + 1))
+    text.append(rest.substr(0, at));
+  return text.append(rest);
 }
 
 std::string ctime_text(std::int64_t unix_seconds) {

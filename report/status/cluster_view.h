@@ -87,6 +87,11 @@ struct ClusterView {
 ClusterView view_cluster(const cib::Document& document, WallTime now,
                          pengine::Pending pending = pengine::Pending::kShown);
 
+// The monitors whose present result is "degraded". That is no failure: nothing is recovered.
+std::vector<OperationView> degraded_monitors(const cib::Document& document, const ClusterView& view);
+// Whether an operation that does not recur has followed this <lrm_rsc_op>.
+bool is_superseded(pugi::xml_node op);
+
 const pengine::ResourceStatus* find_status(const std::vector<pengine::ResourceStatus>& resources,
                                            std::string_view id);
 // The resource or instance with this id.

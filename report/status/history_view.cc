@@ -1,5 +1,6 @@
 // Operation histories: what has been done on each node, and what failed.
 
+#include "base/ocf.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
 #include "cib/document/values.h"
@@ -99,6 +100,35 @@ std::vector<OperationView> read_failures(const cib::Document& document,
     if (const pugi::xml_node entry = failure_entry(document, failure))
       views.push_back(read_op(entry, failure.resource, failure.node).view);
   return views;
+}
+
+bool is_superseded(pugi::xml_node op) {
+  return !op.parent()
+              .find_child([&](pugi::xml_node other) {
+                return other.attribute("interval").as_int() == 0 &&
+                       other.attribute("call-id").as_int() > op.attribute("call-id").as_int();
+              })
+              .empty();
+}
+
+std::vector<OperationView> degraded_monitors(const cib::Document& document, const ClusterView& view) {
+  std::vector<OperationView> found;
+  for (const NodeView& node : view.nodes) {
+    if (!node.online) continue;
+    for (const pugi::xml_node resource : state_of(document, node.name).child("lrm").child("lrm_resources")) {
+      for (const pugi::xml_node op : resource.children("lrm_rsc_op")) {
+        // The controller records the healthy counterpart with a mark, and Pacemaker the agent's own code.
+        const int code = op.attribute("rc-code").as_int();
+        const bool promoted = code == ocf::kRunningPromoted || code == ocf::kDegradedPromoted;
+        const bool degraded =
+            op.attribute("degraded").as_bool() || code == ocf::kDegraded || code == ocf::kDegradedPromoted;
+        if (!degraded || is_superseded(op)) continue;
+        found.push_back(read_op(op, resource.attribute("id").value(), node.name).view);
+        found.back().rc = promoted ? ocf::kDegradedPromoted : ocf::kDegraded;
+      }
+    }
+  }
+  return found;
 }
 
 Histories read_histories(const cib::Document& document, const std::vector<NodeView>& nodes,

@@ -31,11 +31,12 @@ void make_safe(ResourceStatus& r) {
 }
 
 // False: nothing of it is active, so that it is not shown.
-bool only_active(ResourceStatus& r) {
+bool only_active(ResourceStatus& r, bool all_instances) {
   if (r.kind == Kind::kPrimitive) return r.active() || r.failed || !r.pending.empty();
+  if (all_instances && r.kind == Kind::kClone && r.active()) return true;
   r.stopped_on.clear();
   const auto before = r.children.size();
-  std::erase_if(r.children, [](ResourceStatus& child) { return !only_active(child); });
+  std::erase_if(r.children, [&](ResourceStatus& child) { return !only_active(child, all_instances); });
   const auto hidden = before - r.children.size();
   if (r.kind == Kind::kGroup && hidden > 0) {
     (r.shown_id.empty() ? r.id : r.shown_id) +=
@@ -43,6 +44,18 @@ bool only_active(ResourceStatus& r) {
     r.id = r.shown_id.empty() ? r.id : r.shown_id;
   }
   return !r.children.empty();
+}
+
+// In detail a clone has a line for each instance instead of lists of nodes.
+void adapt(ResourceStatus& r, const StatusOptions& options) {
+  if (!options.node_names && r.nodes.size() == 1) r.nodes.clear();
+  if (options.detail) {
+    r.in_list = false;
+    r.promoted_on.clear();
+    r.started_on.clear();
+    r.stopped_on.clear();
+  }
+  for (ResourceStatus& child : r.children) adapt(child, options);
 }
 
 // How many of each agent, by node.
@@ -81,19 +94,28 @@ std::string resource_line(const ResourceStatus& resource, bool with_node) {
 
 std::string resources_text(const std::vector<ResourceStatus>& resources, const StatusOptions& options,
                            int indent) {
-  std::vector<ResourceStatus> shown;
+  std::string others;
   std::vector<const ResourceStatus*> loose;
   for (const ResourceStatus& r : resources) {
-    if (!options.only_resource.empty() && find_status({r}, options.only_resource) == nullptr) continue;
     if (options.brief && r.kind == Kind::kPrimitive) {
       loose.push_back(&r);
       continue;
     }
     ResourceStatus safe = r;
     make_safe(safe);
-    if (options.inactive || only_active(safe)) shown.push_back(std::move(safe));
+    if (!options.inactive && !only_active(safe, options.detail)) continue;
+    adapt(safe, options);
+    if (!options.brief || r.kind != Kind::kGroup) {
+      others += report::resource_list_text({std::move(safe)}, indent);
+      continue;
+    }
+    std::vector<const ResourceStatus*> members;
+    members.reserve(r.children.size());
+    for (const ResourceStatus& member : r.children) members.push_back(&member);
+    safe.children.clear();
+    others += report::resource_list_text({std::move(safe)}, indent) + brief_text(members, true, indent + 1);
   }
-  return brief_text(loose, options.inactive, indent) + report::resource_list_text(shown, indent);
+  return brief_text(loose, options.inactive, indent) + others;
 }
 
 }  // namespace systole::cli

@@ -28,7 +28,10 @@ struct StatusOptions {
   bool timing = false;    // -t
   bool pending = true;    // -j
   bool colour = false;
-  // Sections of text output. XML, JSON and HTML show all but those taken away.
+  bool descriptions = false;  // --show-description
+  bool node_names = true;     // In the lines of primitives.
+  // Sections. XML and JSON have the first five, and the whole summary, unless `chosen`.
+  bool chosen = false;
   bool attributes = false;  // -A
   bool bans = false;        // -L
   bool failcounts = false;  // -f
@@ -38,8 +41,11 @@ struct StatusOptions {
   bool times = true, stack = true, dc = true, counts = true, options = false;
   bool nodes = true, resources = true, failures = true;
   int fence_history = 1;   // 0 none, 1 failed and pending, 2 and succeeded, 3 in full
+  bool fencing_failed = true, fencing_pending = true, fencing_succeeded = true;
+  bool maintenance_notice = true;
   std::string ban_prefix;  // -L PREFIX
-  std::string only_node, only_resource;
+  std::string only_node, only_resource;  // Each may be a tag.
+  std::string html_title, html_stylesheet;
   std::string request;  // The command line, for XML's root.
 };
 
@@ -51,6 +57,7 @@ struct StatusInput {
   pengine::Pending pending = pengine::Pending::kShown;
 };
 
+std::string html_page(const std::string& heading, const std::string& text, const StatusOptions& options);
 std::string render_status(const StatusInput& input, const StatusOptions& options);
 
 }  // namespace systole::cli

@@ -5,6 +5,7 @@
 #include "report/format/output.h"
 #include "report/status/cluster_info.h"
 #include "report/status/fencing_words.h"
+#include "report/status/resource_tree.h"
 #include "report/status/status_words.h"
 
 namespace systole::cli {
@@ -76,7 +77,7 @@ class Text {
     }
     if (o_.counts) counts();
     if (o_.options) options();
-    if (view_.maintenance) {
+    if (view_.maintenance && o_.maintenance_notice) {
       text_ += "\n              *** Resource management is DISABLED ***\n";
       text_ += "  The cluster will not attempt to start, stop or recover services\n";
     }
@@ -121,8 +122,6 @@ class Text {
     item(fmt::format("No quorum policy: {}", printable(view_.no_quorum_policy)));
   }
 
-  bool wanted_node(const NodeView& node) const { return o_.only_node.empty() || o_.only_node == node.name; }
-
   void nodes() {
     heading("Node List");
     struct Gathered {
@@ -136,13 +135,13 @@ class Text {
                                              {"RemoteOFFLINE", NodeView::Kind::kRemote, false},
                                              {"GuestOnline", NodeView::Kind::kGuest, true}};
     for (const NodeView& node : view_.nodes) {
-      if (wanted_node(node) && (!plain_state(node) || o_.by_node || o_.detail)) single(node);
+      if (!plain_state(node) || o_.by_node || o_.detail) single(node);
     }
     if (o_.by_node || o_.detail) return;
     for (const Gathered& g : kGathered) {
       std::vector<std::string> names;
       for (const NodeView& node : view_.nodes) {
-        if (wanted_node(node) && plain_state(node) && node.kind == g.kind && node.online == g.online)
+        if (plain_state(node) && node.kind == g.kind && node.online == g.online)
           names.push_back(printable(node.name));
       }
       if (!names.empty())
@@ -161,11 +160,7 @@ class Text {
     if (!o_.by_node) return item(line);
     item(line + ":");
     item("Resources:", 2);
-    for (const pengine::ResourceStatus& r : view_.status.resources) {
-      if (const ResourceView* known = find_view(view_.resources, r.id);
-          known == nullptr || wanted(o_, *known))
-        on_node(r, node.name);
-    }
+    for (const pengine::ResourceStatus& r : view_.status.resources) on_node(r, node.name);
   }
 
   void on_node(const pengine::ResourceStatus& r, const std::string& node) {
@@ -183,6 +178,13 @@ class Text {
     return line;
   }
 
+  void describe(std::vector<pengine::ResourceStatus>& resources) const {
+    for (pengine::ResourceStatus& r : resources) {
+      r.description = printable(find_resource(document_, r.id).attribute("description").value());
+      describe(r.children);
+    }
+  }
+
   void resources() {
     std::vector<pengine::ResourceStatus> only = view_.status.resources;
     if (o_.by_node) {
@@ -192,6 +194,7 @@ class Text {
     } else {
       heading(o_.inactive ? "Full List of Resources" : "Active Resources");
     }
+    if (o_.descriptions || o_.detail) describe(only);
     std::string body = resources_text(only, o_, 1);
     if (body.empty()) {
       item(o_.by_node ? "No inactive resources" : o_.inactive ? "No resources" : "No active resources");
@@ -212,7 +215,7 @@ class Text {
     heading("Node Attributes");
     for (const NodeView& node : view_.nodes) {
       const auto all = shown_attributes(document_, node);
-      if (all.empty() || !node.online || !wanted_node(node)) continue;
+      if (all.empty() || !node.online) continue;
       item("Node: " + printable(node.name) + ":", 2 - 1);
       for (const AttributeValue& a : all) {
         item(fmt::format("{:<32}\t: {:<10}{}", printable(a.name), printable(a.value), connectivity(a)), 2);
@@ -241,7 +244,6 @@ class Text {
     heading("Operations");
     std::string node;
     for (const HistoryView& h : view_.history) {
-      if (!o_.only_node.empty() && o_.only_node != h.node) continue;
       if (h.node != node) item("Node: " + printable(h.node) + ":");
       node = h.node;
       item(history_heading(h) + ":", 2);
@@ -254,6 +256,7 @@ class Text {
         fmt::format("({}) {}", op.call < 0 ? "pending" : std::to_string(op.call), printable(op.task));
     if (op.interval_ms > 0) text += fmt::format(": interval=\"{}ms\"", op.interval_ms);
     if (!o_.timing || op.call < 0) return text;
+    if (op.interval_ms == 0) text += ':';
     if (op.last_change > 0) text += fmt::format(" last-rc-change=\"{}\"", ctime_text(op.last_change));
     return text + fmt::format(" exec-time=\"{}ms\" queue-time=\"{}ms\" rc={} ({})", op.exec_ms, op.queue_ms,
                               op.rc, ocf_text(op.rc));
@@ -364,7 +367,7 @@ class Text {
 
   void bans() {
     heading("Negative Location Constraints");
-    for (const Ban& b : bans_of(document_, o_.ban_prefix)) {
+    for (const Ban& b : bans_of(data_)) {
       item(fmt::format("{}\tprevents {} from {} on {}", printable(b.id), printable(b.resource),
                        b.promoted_only ? "being promoted" : "running", printable(b.node)));
     }
@@ -389,37 +392,44 @@ std::string status_simple(const StatusData& data) {
                        iso_text(epoch_seconds(data.input->now)));
   }
   std::vector<std::string> problems;
-  int online = 0;
+  int online = 0, standby = 0, maintenance = 0;
   if (data.view.dc.empty()) problems.emplace_back("No DC");
   if (!pengine::read_holdups(*data.input->document).holdups.empty())
     problems.emplace_back("work left undone");
   for (const NodeView& node : data.view.nodes) {
     if (node.online)
-      ++online;
+      ++(node.standby ? standby : node.maintenance ? maintenance : online);
     else
       problems.push_back("offline node: " + printable(node.name));
   }
   if (!problems.empty()) return text + fmt::format("CLUSTER WARN: {}\n", fmt::join(problems, ", "));
   const int n = data.view.counts.resources;
-  return text + fmt::format("CLUSTER OK: {} node{} online, {} resource instance{} configured\n", online,
-                            online == 1 ? "" : "s", n, n == 1 ? "" : "s");
+  text += fmt::format("CLUSTER OK: {} node{} online", online, online == 1 ? "" : "s");
+  for (const auto& [count, state] : {std::pair(standby, "standby"), std::pair(maintenance, "maintenance")})
+    if (count > 0) text += fmt::format(", {} {} node{}", count, state, count == 1 ? "" : "s");
+  return text + fmt::format(", {} resource instance{} configured\n", n, n == 1 ? "" : "s");
 }
 
 std::string status_html(const StatusData& data) {
   return html_page(data.view.cluster_name.empty() ? "Cluster status" : data.view.cluster_name,
-                   status_text(data));
+                   status_text(data), *data.options);
 }
 
-std::string html_page(const std::string& title, const std::string& text) {
+std::string html_page(const std::string& heading, const std::string& text, const StatusOptions& options) {
   pugi::xml_document page;
   pugi::xml_node html = add(page, "html"), head = add(html, "head");
   set(html, "lang", "en");
   pugi::xml_node charset = add(head, "meta");
   set(charset, "charset", "utf-8");
-  set_text(add(head, "title"), "Cluster status");
+  set_text(add(head, "title"), options.html_title.empty() ? "Cluster status" : options.html_title);
   set_text(add(head, "style"), "body{font-family:sans-serif;margin:2em}pre{line-height:1.4}");
+  if (!options.html_stylesheet.empty()) {
+    const pugi::xml_node link = add(head, "link");
+    set(link, "rel", "stylesheet");
+    set(link, "href", options.html_stylesheet);
+  }
   pugi::xml_node body = add(html, "body");
-  set_text(add(body, "h1"), title);
+  set_text(add(body, "h1"), heading);
   set_text(add(body, "pre"), text);
   return "<!DOCTYPE html>\n" + xml_text(html);
 }

@@ -27,16 +27,16 @@ class Tree {
       set(root_, "api-version", "2.25");
       set(root_, "request", o_.request.empty() ? "crm_mon" : o_.request);
     }
-    if (data_.input->info) daemon();
+    if (data_.input->info && (o_.header || !o_.chosen)) daemon();
     if (o_.header) summary();
     if (o_.nodes) nodes();
     if (o_.resources) resources();
-    attributes();
-    history(true);
-    failures();
+    if (has(o_.attributes)) attributes();
+    if (has(o_.operations || o_.failcounts)) history(has(o_.operations));
+    if (o_.failures) failures();
     fencing();
-    tickets();
-    bans();
+    if (has(o_.tickets)) tickets();
+    if (has(o_.bans)) bans();
     if (!legacy) status();
     return o_.format == StatusFormat::kJson ? json_text(root_) : xml_text(root_);
   }
@@ -51,7 +51,11 @@ class Tree {
     if (o_.failures) failures();
   }
 
+  void resource_into(xml_node parent, const ResourceView& r) { resource(parent, r); }
+
  private:
+  bool has(bool section) const { return section || !o_.chosen; }
+
   void daemon() {
     xml_node n = add(root_, "pacemakerd");
     set(n, "sys_from", "systoled");
@@ -61,7 +65,14 @@ class Tree {
 
   void summary() {
     xml_node s = add(root_, "summary");
-    set(add(s, "stack"), "type", view_.stack);
+    if (o_.stack) set(add(s, "stack"), "type", view_.stack);
+    if (o_.dc) current_dc(s);
+    if (o_.times) times(s);
+    if (o_.counts) counts(s);
+    if (has(o_.options)) options(add(s, "cluster_options"));
+  }
+
+  void current_dc(xml_node s) {
     xml_node dc = add(s, "current_dc");
     set(dc, "present", !view_.dc.empty());
     if (!view_.dc.empty()) {
@@ -71,6 +82,9 @@ class Tree {
       set(dc, "with_quorum", view_.quorate);
       set(dc, "mixed_version", view_.mixed);
     }
+  }
+
+  void times(xml_node s) {
     set(add(s, "last_update"), "time", ctime_text(epoch_seconds(data_.input->now)));
     xml_node change = add(s, "last_change");
     const xml_node cib = document_.root();
@@ -78,12 +92,14 @@ class Tree {
     set(change, "user", cib.attribute("update-user").value());
     set(change, "client", cib.attribute("update-client").value());
     set(change, "origin", cib.attribute("update-origin").value());
+  }
+
+  void counts(xml_node s) {
     set(add(s, "nodes_configured"), "number", view_.counts.nodes);
     xml_node resources = add(s, "resources_configured");
     set(resources, "number", view_.counts.resources);
     set(resources, "disabled", view_.counts.disabled);
     set(resources, "blocked", view_.counts.blocked);
-    options(add(s, "cluster_options"));
   }
 
   void options(xml_node n) {
@@ -101,12 +117,9 @@ class Tree {
     set(n, "priority-fencing-delay-ms", delay.count());
   }
 
-  bool wanted_node(const std::string& name) const { return o_.only_node.empty() || o_.only_node == name; }
-
   void nodes() {
     xml_node list = add(root_, "nodes");
     for (const NodeView& node : view_.nodes) {
-      if (!wanted_node(node.name)) continue;
       xml_node n = add(list, "node");
       set(n, "name", node.name);
       set(n, "id", node.id);
@@ -139,11 +152,9 @@ class Tree {
     xml_node list = add(root_, "resources");
     for (const ResourceView& r : view_.resources) {
       const bool gone = r.orphaned && !r.active() && r.pending.empty();
-      if (wanted(o_, r) && !gone) resource(list, r);
+      if (!gone) resource(list, r);
     }
-    for (const ResourceView& r : view_.connections) {
-      if (wanted(o_, r)) resource(list, r);
-    }
+    for (const ResourceView& r : view_.connections) resource(list, r);
   }
 
   void resource(xml_node parent, const ResourceView& r) {
@@ -223,7 +234,7 @@ class Tree {
     xml_node list;
     for (const NodeView& node : view_.nodes) {
       const auto all = shown_attributes(document_, node);
-      if (all.empty() || !node.online || !wanted_node(node.name)) continue;
+      if (all.empty() || !node.online) continue;
       if (!list) list = add(root_, "node_attributes");
       xml_node n = add(list, "node");
       set(n, "name", node.name);
@@ -241,7 +252,7 @@ class Tree {
     if (std::none_of(view_.nodes.begin(), view_.nodes.end(), online)) return;
     xml_node list = add(root_, "node_history"), node;
     for (const HistoryView& h : view_.history) {
-      if (!wanted_node(h.node) || (!operations && h.fail_count == 0)) continue;
+      if (!operations && h.fail_count == 0) continue;
       if (!node || h.node != node.attribute("name").value()) {
         node = add(list, "node");
         set(node, "name", h.node);
@@ -294,7 +305,7 @@ class Tree {
     if (o_.fence_history == 0) return;
     xml_node list = add(root_, "fence_history");
     set(list, "status", 0);
-    for (const FenceEvent& e : data_.input->fencing) {
+    for (const FenceEvent& e : data_.fencing) {
       xml_node n = add(list, "fence_event");
       set(n, "action", e.action);
       set(n, "target", e.target);
@@ -322,7 +333,7 @@ class Tree {
 
   void bans() {
     xml_node list = add(root_, "bans");
-    for (const Ban& b : bans_of(document_, o_.ban_prefix)) {
+    for (const Ban& b : bans_of(data_)) {
       xml_node n = add(list, "ban");
       set(n, "id", b.id);
       set(n, "resource", b.resource);
@@ -357,6 +368,10 @@ class Tree {
 }  // namespace
 
 std::string status_tree(const StatusData& data) { return Tree(data).render(); }
+
+void add_resource(xml_node parent, const StatusData& data, const ResourceView& resource) {
+  Tree(data).resource_into(parent, resource);
+}
 
 void add_state(xml_node parent, const StatusData& data) { Tree(data).state_into(parent); }
 

@@ -48,12 +48,9 @@ std::string count_text(int fail_count) {
   return fail_count >= 1'000'000 ? "INFINITY" : std::to_string(fail_count);
 }
 
-bool wanted(const StatusOptions& options, const ResourceView& resource) {
-  if (options.only_resource.empty() || resource.id == options.only_resource) return true;
-  return find_view(resource.children, options.only_resource) != nullptr;
-}
-
-std::vector<Ban> bans_of(const cib::Document& document, const std::string& prefix) {
+std::vector<Ban> bans_of(const StatusData& data) {
+  const cib::Document& document = *data.input->document;
+  const std::string& prefix = data.options->ban_prefix;
   std::vector<Ban> bans;
   for (const pugi::xml_node location : document.section("constraints").children("rsc_location")) {
     const std::string id = location.attribute("id").value(), score = location.attribute("score").value();
@@ -63,6 +60,10 @@ std::vector<Ban> bans_of(const cib::Document& document, const std::string& prefi
                     score == "-INFINITY" ? -1'000'000 : location.attribute("score").as_int(),
                     role == "Promoted" || role == "Master"});
   }
+  std::erase_if(bans, [&](const Ban& ban) {
+    return (!data.options->only_node.empty() && data.view.node(ban.node) == nullptr) ||
+           (!data.options->only_resource.empty() && find_view(data.view.resources, ban.resource) == nullptr);
+  });
   return bans;
 }
 

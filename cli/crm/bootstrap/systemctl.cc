@@ -35,8 +35,13 @@ Result<UnitState> query_unit(const std::string& name) {
   return run_systemd_tool(
              "systemctl",
              {"show", "--all",
-              "--property=LoadState,ActiveState,SubState,UnitFileState,Job,WantedBy,RequiredBy", "--", name})
-      .map(parse_unit_state);
+              "--property=Id,LoadState,ActiveState,SubState,UnitFileState,Job,WantedBy,RequiredBy", "--",
+              name})
+      .map([&](const std::string& properties) {
+        // pacemaker.service may be a link to our own unit, for scripts that know only that name.
+        const bool ours = ("\n" + properties).find(fmt::format("\nId={}\n", kUnit)) != std::string::npos;
+        return ours && name != kUnit ? UnitState{} : parse_unit_state(properties);
+      });
 }
 
 Result<void> control_service(ServiceAction action) {

@@ -5,12 +5,17 @@
 
 #include "admin/edit/fit.h"
 #include "admin/edit/redactor.h"
+#include "admin/edit/replay.h"
 #include "admin/edit/select.h"
 #include "admin/language/cursor.h"
 #include "base/pattern.h"
 #include "base/text.h"
+#include "cib/document/bzip2.h"
+#include "cib/document/saved.h"
 #include "cib/journal/notes.h"
+#include "cli/crm/commands/explain_time.h"
 #include "cli/crm/commands/move.h"
+#include "cli/crm/commands/report_nodes.h"
 #include "cli/crm/support/conf_options.h"
 #include "cli/crm/support/scratch.h"
 #include "cli/crm/support/tools.h"
@@ -18,15 +23,15 @@
 namespace systole::crm {
 namespace {
 
-struct ReportRequest {
-  std::string from, to, destination;
-  Words logs, patterns;
-  bool overwrite = false, directory = false;
-};
-
-// crmsh's "2pm" and "2007/9/5 12:30" as journalctl takes them; all other forms are journalctl's own.
-std::string journal_time(std::string time) {
+// crmsh's "2pm" and "2007/9/5 12:30", and journalctl's "-2h" and "today", in the forms of parse_past_time().
+std::string usual_time(std::string time) {
+  if (time.starts_with('-')) return time.substr(1) + " ago";
+  if (time == "today") return "00:00";
+  if (time == "yesterday") return "yesterday 00:00";
   std::ranges::replace(time, '/', '-');
+  const std::string day = time.substr(0, time.find_first_of(" T"));
+  if (const auto parts = split(day, "-"); parts.size() == 3)
+    return fmt::format("{}-{:0>2}-{:0>2}{}", parts[0], parts[1], parts[2], time.substr(day.size()));
   const auto digits = time.find_first_not_of("0123456789");
   const std::string suffix = digits == std::string::npos ? "" : lower_case(time.substr(digits));
   if (digits == 0 || digits > 2 || (suffix != "am" && suffix != "pm")) return time;
@@ -38,19 +43,24 @@ Result<ReportRequest> parse_report(const Words& args) {
   for (std::size_t i = 0; i < args.size(); ++i) {
     const std::string& word = args[i];
     const bool takes_value = word.size() == 2 && word[0] == '-' &&
-                             std::string_view("ftlEp").find(word[1]) != std::string_view::npos;
+                             std::string_view("ftlEpnuX").find(word[1]) != std::string_view::npos;
     if (takes_value && i + 1 == args.size()) return fail(Errc::kInvalidArgument, "{} needs a value", word);
     if (word == "-f" || word == "-t")
-      (word == "-f" ? request.from : request.to) = journal_time(args[++i]);
+      (word == "-f" ? request.from : request.to) = args[++i];
+    else if (word == "-n")
+      std::ranges::move(split(args[++i], " ,"), std::back_inserter(request.nodes));
+    else if (word == "-u")
+      request.user = args[++i];
+    else if (word == "-X")
+      request.remote_shell.insert(request.remote_shell.end(), {"-o", args[++i]});
     else if (takes_value)
       (word == "-p" ? request.patterns : request.logs).push_back(args[++i]);
+    else if (word == "-S")
+      request.single_node = true;
     else if (word == "-Z" || word == "-d")
       (word == "-Z" ? request.overwrite : request.directory) = true;
-    else if (word == "-n" || word == "-u" || word == "-X")
-      return fail(Errc::kUnsupported,
-                  "report {} is not offered: a report has one node's logs; run it on each", word);
-    else if (word == "-s" || word == "-S" || word == "-D" || word == "-v")
-      continue;  // Secrets removed, this node alone, no editor, progress: as it always is.
+    else if (word == "-s" || word == "-D" || word == "-v")
+      continue;  // Secrets removed, no editor, progress: as it always is.
     else if (word.starts_with('-') || !request.destination.empty())
       return fail(Errc::kInvalidArgument, "report {} is not offered: `crm help report` lists the options",
                   word);
@@ -59,6 +69,20 @@ Result<ReportRequest> parse_report(const Words& args) {
   }
   return request;
 }
+
+struct Period {
+  WallTime from, to;
+};
+
+Result<Period> period_of(const ReportRequest& request, WallTime now) {
+  const auto from = parse_past_time(usual_time(request.from.empty() ? "-12h" : request.from), now, local_time,
+                                    TimeEdge::kBegin);
+  const auto to = request.to.empty() ? now + Seconds(1) : parse_past_time(usual_time(request.to), now);
+  if (!from || !to) return fail(from ? to.error() : from.error());
+  return Period{*from, *to};
+}
+
+std::string epoch_text(WallTime time) { return fmt::format("@{}", epoch_seconds(time)); }
 
 Result<Redactor> redactor_for(const Words& patterns) {
   if (patterns.empty()) return Redactor();
@@ -135,11 +159,53 @@ class ReportCollector {
                : Words{};
   }
 
-  void add_logs(const ReportRequest& request, const Words& files) {
-    Words journal = {
-        "journalctl",     "--no-pager",     "--output=short-iso-precise",
-        "--unit=systole", "--lines=100000", "--since=" + (request.from.empty() ? "-12h" : request.from)};
-    if (!request.to.empty()) journal.push_back("--until=" + request.to);
+  // The newest ones, if they are very many.
+  void add_inputs(const Period& period) {
+    constexpr std::size_t kMostInputs = 500;
+    namespace fs = std::filesystem;
+    std::vector<std::pair<fs::file_time_type, fs::path>> found;
+    std::error_code error;
+    for (fs::directory_iterator at(shell_.context().paths.pengine, error), end; !error && at != end;
+         at.increment(error)) {
+      std::error_code gone;
+      const auto written = at->last_write_time(gone);
+      const auto seconds =
+          std::chrono::floor<Seconds>(std::chrono::file_clock::to_sys(written)).time_since_epoch().count();
+      if (!gone && at->path().extension() == ".bz2" && seconds >= epoch_seconds(period.from) &&
+          seconds <= epoch_seconds(period.to))
+        found.emplace_back(written, at->path());
+    }
+    if (error && error != std::errc::no_such_file_or_directory)
+      missing("the saved scheduler inputs", {Errc::kIo, error.message()});
+    std::ranges::sort(found, std::greater());
+    if (found.size() > kMostInputs) {
+      missing(fmt::format("the oldest {} scheduler inputs", found.size() - kMostInputs),
+              {Errc::kIo, "name a shorter period"});
+      found.resize(kMostInputs);
+    }
+    for (const auto& [written, path] : found) {
+      const std::string name = "pengine/" + path.filename().string();
+      auto input = cli::read_file(path).and_then(cib::parse_saved).and_then([&](cib::Document document) {
+        redactor_.declare(shell_.private_parameters(document.section("resources")));
+        redact_for_replay(redactor_, document, local_time(shell_.context().now()));
+        return cib::bzip2(document.serialize(true));
+      });
+      if (input)
+        compressed_[name] = std::move(*input);
+      else
+        missing(name, input.error());
+    }
+  }
+
+  void add_logs(const Period& period, const Words& files) {
+    const Words journal = {"journalctl",
+                           "--no-pager",
+                           "--output=short-iso-precise",
+                           "--unit=systole",
+                           "--unit=corosync",
+                           "--lines=100000",
+                           "--since=" + epoch_text(period.from),
+                           "--until=" + epoch_text(period.to + Seconds(1))};
     add("journal.log", output_of(shell_.context(), journal));
     for (const auto& file : std::set<std::string>(files.begin(), files.end())) {
       std::string name = file;
@@ -148,7 +214,27 @@ class ReportCollector {
     }
   }
 
+  // Each makes its own report, and removes the secrets from it.
+  void add_nodes(const ReportRequest& request, const Period& period, const std::string& directory) {
+    Words options{"-f", epoch_text(period.from), "-t", epoch_text(period.to)};
+    for (const std::string& file : request.logs) options.insert(options.end(), {"-l", file});
+    for (const std::string& pattern : request.patterns) options.insert(options.end(), {"-p", pattern});
+    const auto nodes = other_nodes(shell_, request);
+    if (!nodes) return missing("the other nodes", nodes.error());
+    for (const ReportNode& node : *nodes) {
+      shell_.info(fmt::format("collecting from {}", node.name));
+      shell_.context().console->flush();
+      if (const auto done =
+              fetch_report(shell_.context(), request, node, options, directory + "/nodes/" + node.name);
+          !done)
+        missing("the part of " + node.name, done.error());
+    }
+  }
+
   Result<void> write(const ScratchDirectory& scratch, const std::string& top) {
+    for (const auto& [name, bytes] : compressed_)
+      if (const auto file = scratch.write(fmt::format("{}/{}", top, name), bytes); !file)
+        return fail(file.error());
     files_["description.txt"] = fmt::format(
         "Report of {}, made at {}.\nSecrets are replaced by {}. Of a log file it has the last 16 MiB.\n{}",
         cli::host_name(), utc_text(shell_.context().now()), kObscured, missing_);
@@ -174,7 +260,7 @@ class ReportCollector {
 
   Shell& shell_;
   Redactor redactor_;
-  std::map<std::string, std::string> files_;
+  std::map<std::string, std::string> files_, compressed_;
   std::string missing_;
 };
 
@@ -196,19 +282,24 @@ Result<void> deliver_report(const cli::Context& context, const ScratchDirectory&
 }  // namespace
 
 bool run_report(Shell& shell, const Invocation& call) {
-  auto request = parse_report(call.args);
-  if (!request) return shell.error(request.error());
-  auto redactor = redactor_for(request->patterns);
+  const auto request = parse_report(call.args);
+  return request ? make_report(shell, *request) : shell.error(request.error());
+}
+
+bool make_report(Shell& shell, const ReportRequest& request) {
+  const auto period = period_of(request, shell.context().now());
+  if (!period) return shell.error(period.error());
+  auto redactor = redactor_for(request.patterns);
   if (!redactor) return shell.error(redactor.error());
-  std::string name = request->destination;
+  std::string name = request.destination;
   if (name.empty())
     name = as_id(fmt::format("report-{}-{}", cli::host_name(), utc_text(shell.context().now())));
   if (name.ends_with(".tar.gz")) name.resize(name.size() - 7);
   const std::string top = std::filesystem::path(name).filename().string(),
-                    target = request->directory ? name : name + ".tar.gz";
+                    target = request.directory ? name : name + ".tar.gz";
   if (top.empty() || top == "." || top == "..")
     return shell.error(fmt::format("Invalid report name '{}'", name));
-  if (cli::file_exists(target) && !request->overwrite)
+  if (cli::file_exists(target) && !request.overwrite)
     return shell.error(fmt::format("{} exists; -Z overwrites it", target));
   shell.info("collecting configuration, status, history and logs");
   shell.context().console->flush();
@@ -221,12 +312,16 @@ bool run_report(Shell& shell, const Invocation& call) {
   report.add_command("membership.txt", {"cluster", "status"});
   report.add_command("health.txt", {"cluster", "health"});
   report.add_command("fencing.txt", {"fencing", "history"});
-  for (auto& file : report.add_conf()) request->logs.push_back(std::move(file));
-  if (!shell.context().paths.log.empty()) request->logs.push_back(shell.context().paths.log);
-  report.add_logs(*request, request->logs);
+  Words logs = report.add_conf();
+  logs.insert(logs.end(), request.logs.begin(), request.logs.end());
+  if (!shell.context().paths.log.empty()) logs.push_back(shell.context().paths.log);
+  report.add_inputs(*period);
+  report.add_logs(*period, logs);
   const ScratchDirectory scratch(shell.context());
+  if (!request.single_node && !scratch.path().empty())
+    report.add_nodes(request, *period, scratch.path() + '/' + top);
   const auto done = report.write(scratch, top).and_then([&] {
-    return deliver_report(shell.context(), scratch, top, target, request->directory);
+    return deliver_report(shell.context(), scratch, top, target, request.directory);
   });
   if (!done) return shell.error(done.error());
   shell.info(fmt::format("the report is in {}; read it before you pass it on", target));

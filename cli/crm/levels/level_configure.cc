@@ -1,4 +1,5 @@
 // The configure level: its commands with their usage and help.
+#include "cli/crm/commands/apply.h"
 #include "cli/crm/commands/configure_commands.h"
 #include "cli/crm/commands/configure_files.h"
 #include "cli/crm/commands/graph.h"
@@ -335,6 +336,21 @@ constexpr Command kCommands[] = {
              "missing in the file deleted. `-` is standard input.\n\n  load update /root/web.crm",
      .run = run_load,
      .args = {Arg::kMethod, Arg::kFile}},
+    {.name = "apply",
+     .usage = "[xml] [--dry-run] [--prune] [--delete-running] [--output-as=text|json] <file>",
+     .brief = "make the configuration equal to a file",
+     .help =
+         "Commits the difference between the file and the cluster in one step, and says whether there was "
+         "one. "
+         "`-` is standard input. Node attributes that the file does not name are kept, and so are sets of "
+         "properties that agents have written.\n\n"
+         "  --dry-run         only show the difference and the transition\n"
+         "  --prune           delete those attributes and sets too\n"
+         "  --delete-running  delete resources that still run; the cluster then stops them in any order\n\n"
+         "  apply --dry-run /etc/cluster.crm",
+     .run = run_apply,
+     .args = {Arg::kFile},
+     .minor = true},
     {.name = "save",
      .usage = "[xml] [<id>...] {<file> | -}",
      .brief = "write objects to a file",

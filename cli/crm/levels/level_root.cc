@@ -97,17 +97,23 @@ constexpr Command kCommands[] = {
              "warnings.",
      .run = run_verify},
     {.name = "report",
-     .usage = "[-f <time>] [-t <time>] [-l <log file>]... [-p <pattern>]... [-d] [-Z] [<name>]",
+     .usage = "[-f <time>] [-t <time>] [-n <nodes> | -S] [-u <user>] [-l <log file>]... [-p <pattern>]... "
+              "[-d] [-Z] [<name>]",
      .brief = "an archive of configuration, status, history and logs",
-     .help =
-         "Writes NAME.tar.gz with this node's view of the cluster and its logs. Passwords, keys and tokens "
-         "are replaced by ******, also where a log repeats them.\n\n"
-         "  -f, -t TIME  the part of the system journal (default: the last 12 hours)\n"
-         "  -l, -E FILE  another log file\n"
-         "  -p PATTERN   also hide attributes whose names match this regular expression\n"
-         "  -d           write a directory, not an archive\n"
-         "  -Z           overwrite an earlier report\n\n"
-         "  report -f '2026-03-01 02:00' failover",
+     .help = "Writes NAME.tar.gz with each node's view of the cluster, its logs and its saved scheduler "
+             "inputs. The "
+             "other nodes are asked by ssh, and their parts are below nodes/. Passwords, keys and tokens "
+             "are replaced by ******, also where a log repeats them.\n\n"
+             "  -f, -t TIME  the period of the journal and the inputs (default: the last 12 hours)\n"
+             "  -n NODES     these other nodes, instead of all; may be repeated\n"
+             "  -S           this node alone\n"
+             "  -u USER      log in as this user, who then needs sudo (default: root)\n"
+             "  -X OPTION    an option for ssh, such as Port=2222\n"
+             "  -l, -E FILE  another log file\n"
+             "  -p PATTERN   also hide attributes whose names match this regular expression\n"
+             "  -d           write a directory, not an archive\n"
+             "  -Z           overwrite an earlier report\n\n"
+             "  report -f '2026-03-01 02:00' failover",
      .run = run_report,
      .args = {Arg::kFile},
      .minor = true},

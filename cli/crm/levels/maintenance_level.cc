@@ -58,7 +58,7 @@ bool run_maintenance_action(Shell& shell, const Invocation& call) {
   const std::string option = action == "validate-all" ? "--validate"
                              : action == "monitor"    ? "--force-check"
                                                       : "--force-" + action;
-  return run_tool(shell, "crm_resource", {option, "--resource", id});
+  return run_tool(shell, "crm_resource", {option, "--force", "--resource", id});
 }
 
 constexpr Command kMaintenanceCommands[] = {

@@ -1,0 +1,73 @@
+#include "admin/edit/runtime_state.h"
+
+#include "admin/language/xml.h"
+#include "cib/document/options.h"
+
+namespace systole::crm {
+namespace {
+
+pugi::xml_node counterpart(pugi::xml_node parent, pugi::xml_node old) {
+  return parent.find_child_by_attribute(old.name(), "id", old.attribute("id").value());
+}
+
+// After what preceded it before, so that an unchanged configuration is equal in its order too.
+pugi::xml_node insert_in_place(pugi::xml_node parent, pugi::xml_node old) {
+  for (pugi::xml_node earlier = old.previous_sibling(); earlier; earlier = earlier.previous_sibling())
+    if (const pugi::xml_node there = counterpart(parent, earlier))
+      return parent.insert_copy_after(old, there);
+  return parent.prepend_copy(old);
+}
+
+// Of the sets of `old`, into `owner`.
+template <typename Wanted>
+std::vector<std::string> keep_pairs(pugi::xml_node old, pugi::xml_node owner, const Wanted& wanted) {
+  std::vector<std::string> kept;
+  for (const pugi::xml_node old_set : elements(old)) {
+    // A set with a rule is somebody's design, and not a program's state.
+    if (old_set.child("rule")) continue;
+    for (const pugi::xml_node pair : old_set.children("nvpair")) {
+      const auto has_it = [&](pugi::xml_node set) {
+        return name_of(set) == name_of(old_set) && !set.child("rule") && find_nvpair(set, attr(pair, "name"));
+      };
+      if (!wanted(attr(pair, "name")) || owner.find_child(has_it)) continue;
+      pugi::xml_node set = counterpart(owner, old_set);
+      if (!set) {
+        set = insert_in_place(owner, old_set);
+        set.remove_children();
+      }
+      insert_in_place(set, pair);
+      kept.emplace_back(attr(pair, "name"));
+    }
+  }
+  return kept;
+}
+
+}  // namespace
+
+bool is_agents_property_set(pugi::xml_node object) {
+  return name_of(object) == "cluster_property_set" && object.child("nvpair") &&
+         !object.find_child([](pugi::xml_node pair) {
+           return cib::find_option(cib::OptionScope::kCluster, attr(pair, "name")) != nullptr;
+         });
+}
+
+std::vector<std::string> keep_node_attributes(const Configuration& before, const Configuration& after) {
+  std::vector<std::string> kept;
+  for (const pugi::xml_node old : before.section("nodes").children("node")) {
+    const pugi::xml_node node = counterpart(after.section("nodes"), old);
+    if (!node) continue;
+    for (const std::string& name : keep_pairs(old, node, [](std::string_view) { return true; }))
+      kept.push_back(fmt::format("attribute {} of node {}", name, attr(old, "uname")));
+  }
+  return kept;
+}
+
+void keep_cluster_properties(const Configuration& before, const Configuration& after) {
+  keep_pairs(before.section("crm_config"), after.section("crm_config"), [](std::string_view name) {
+    const cib::Option* option = cib::find_option(cib::OptionScope::kCluster, name);
+    return name == "cluster-name" ||
+           (option != nullptr && option->support == cib::OptionSupport::kSetByCluster);
+  });
+}
+
+}  // namespace systole::crm

@@ -1,0 +1,17 @@
+// The cluster's options in the form of a resource agent's metadata, by which crmsh and pcs check values.
+#pragma once
+
+#include "cib/document/options.h"
+#include "cli/tool/output.h"
+
+namespace systole::cli {
+
+// Appends <resource-agent>, and returns its <parameters>.
+pugi::xml_node add_option_list(pugi::xml_node parent, std::string_view name, std::string_view description);
+pugi::xml_node add_option(pugi::xml_node parameters, const cib::Option& option);
+
+// --list-options, for cluster properties, meta attributes of resources or parameters of fencing devices. Text
+// has the options that are not implemented only with `all`.
+int list_options(Answer& answer, cib::OptionScope scope, bool all);
+
+}  // namespace systole::cli
