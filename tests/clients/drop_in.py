@@ -37,8 +37,9 @@ class Site:
 
 
 @contextlib.contextmanager
-def drop_in(suite, count=2):
-    with suite.laboratory(count, software="drop-in", two_node=count == 2, token=10000) as lab:
+def drop_in(suite, count=2, release=None):
+    """With the crmsh and pcs of that release of Debian; by default of this host's."""
+    with suite.laboratory(count, software="drop-in", release=release, two_node=count == 2, token=10000) as lab:
         site = Site(lab)
         site.cluster.wait_online(*lab.names, seconds=PATIENCE)
         yield site

@@ -8,6 +8,11 @@ import time
 
 from drop_in import PATIENCE, drop_in, expect, main
 from harness import Failed
+from lab import releases
+
+# Before it waits, crmsh 5 asks systemd for pacemaker.service, which a node has only by the link that the manual describes. The lab
+# has no systemd, so this stands for it; tests/servers/test_ansible.py tries the real link.
+SYSTEMCTL = '#!/bin/sh\n[ "$*" = "is-active pacemaker.service" ] && echo active\n'
 
 
 @dataclasses.dataclass
@@ -25,10 +30,10 @@ class Step:
         return found + [f"found: {pattern}" for pattern in self.refused if re.search(pattern, said, re.M)]
 
 
-def read_steps():
+def read_steps(version):
     steps = []
     with open(os.path.join(os.path.dirname(os.path.abspath(__file__)), "crmsh-smoke.txt"), encoding="utf-8") as file:
-        for key, _, value in (line.rstrip("\n").partition(" ") for line in file):
+        for key, _, value in (line.rstrip("\n").removeprefix(f"{version} ").partition(" ") for line in file):
             if key == "==":
                 steps.append(Step(value))
             elif key == "$":
@@ -40,13 +45,13 @@ def read_steps():
             elif key in ("+", "-"):
                 (steps[-1].wanted if key == "+" else steps[-1].refused).append(value)
             else:
-                expect(key in ("", "#"), f"crmsh-smoke.txt: unknown line: {key} {value}")
+                expect(key in ("", "#", "4", "5"), f"crmsh-smoke.txt: unknown line: {key} {value}")
     return steps
 
 
-def run_steps(suite, site, shell, prefix):
+def run_steps(suite, site, shell, prefix, version=4):
     """A step that fails does not end the session: most others do not depend on it."""
-    for step in read_steps():
+    for step in read_steps(version):
         with contextlib.suppress(Failed), suite.step(f"{shell}: {step.title}"):
             until = time.monotonic() + (PATIENCE if step.waits else 0)
             while (faults := step.faults(*(result := site.run(prefix + step.command)))) and time.monotonic() < until:
@@ -54,13 +59,23 @@ def run_steps(suite, site, shell, prefix):
             expect(not faults, "\n     ".join([f"$ {step.command}", *faults, result[1]]))
 
 
-def debians_crmsh(suite):
-    with drop_in(suite) as site:
-        with suite.step("crm is crmsh, and the tools are ours"):
-            expect("4.4" in (said := site.ok("crm --version")), said)
+def debians_crmsh(suite, release, version):
+    with drop_in(suite, release=release) as site:
+        with suite.step(f"crm is crmsh {version}, and the tools are ours"):
+            expect(f"crm {version}" in (said := site.ok("crm --version")), said)
             expect("Systole" in (said := site.ok("cibadmin --version")), said)
-            expect(site.run("command -v corosync crm_report")[1] == "", "Corosync's or Pacemaker's programs are visible")
-        run_steps(suite, site, "crmsh", "")
+            expect(site.run("command -v corosync fence_legacy")[1] == "", "Corosync's or Pacemaker's programs are visible")
+        if version == 5:
+            site.lab.exec("n1", "sh", "-c", "cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl", input=SYSTEMCTL, check=True)
+        run_steps(suite, site, f"crmsh {version}", "", version)
+
+
+def crmsh_4(suite):
+    debians_crmsh(suite, releases.BOOKWORM, 4)
+
+
+def crmsh_5(suite):
+    debians_crmsh(suite, releases.TRIXIE, 5)
 
 
 def our_crm(suite):
@@ -69,4 +84,4 @@ def our_crm(suite):
 
 
 if __name__ == "__main__":
-    main("crmsh", debians_crmsh, our_crm)
+    main("crmsh", crmsh_4, crmsh_5, our_crm)

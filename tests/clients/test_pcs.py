@@ -5,6 +5,7 @@ import re
 
 from drop_in import drop_in, expect, main
 from harness import Failed
+from lab import releases
 
 
 # Effects. Each is a function of the site and of what pcs printed.
@@ -53,7 +54,7 @@ SESSION = [
     ("pcs property set stonith-enabled=false", pair("crm_config", "stonith-enabled", "false")),
     ("! pcs property set no-quorum-policy=maybe", prints("freeze"), lacks("nvpair[@name='no-quorum-policy']")),
     ("pcs property set no-quorum-policy=freeze", pair("crm_config", "no-quorum-policy", "freeze")),
-    ("pcs property config --all", prints("no-quorum-policy: freeze", "cluster-recheck-interval: 15min")),
+    ("pcs property config --all", prints("no-quorum-policy(: |=)freeze", "cluster-recheck-interval(: |=)15min")),
     ("pcs property unset no-quorum-policy", lacks("nvpair[@name='no-quorum-policy']")),
     ("pcs resource defaults update resource-stickiness=100", pair("rsc_defaults", "resource-stickiness", "100")),
     ("pcs resource op defaults update timeout=60s", pair("op_defaults", "timeout", "60s")),
@@ -91,7 +92,7 @@ SESSION = [
     ("pcs constraint order start c-clone then g", has("rsc_order[@first='c-clone'][@then='g']")),
     ("pcs constraint colocation add g with c-clone", has("rsc_colocation[@rsc='g'][@with-rsc='c-clone']")),
     ("pcs constraint location g rule id=old score=5 date lt 2001-01-01", has("rule[@id='old']")),
-    ("pcs constraint config --full", prints("start c-clone then start g"), omits("2001-01-01")),
+    ("pcs constraint config --full", prints("start (resource ')?c-clone'? then start (resource ')?g"), omits("2001-01-01")),
     ("pcs constraint config --all", prints(r"\(expired\)")),
     ("pcs constraint delete location-g-n1-INFINITY", lacks("rsc_location[@node='n1']")),
     ("pcs node standby n1 --wait=60", runs("a", "n2")),
@@ -114,18 +115,30 @@ SESSION = [
     ("pcs cluster verify --full", omits("Error")),
     ("pcs config", prints("Cluster Name: ", "Resource: a ", "Resource: fence ")),
     ("pcs status --full", prints("Node Attributes:", r"rack\s+: 7")),
+    ("pcs config checkpoint", prints(r"checkpoint \d+: date")),
     ("pcs resource delete f", lacks("primitive[@id='f']"), then("crm_mon -1r", omits(r"\* f\s"))),
+    ("for n in $(pcs config checkpoint | grep -o '[0-9]*: date' | cut -d: -f1); do "
+     "pcs config checkpoint view $n | grep -q 'Resource: f ' && last=$n; done; pcs config checkpoint restore $last",
+     shows("resource[@id='f'][@role='Started']")),
 ]
 
 
-def session(suite):
-    with drop_in(suite) as site:
-        for command, *effects in SESSION:
-            with contextlib.suppress(Failed), suite.step(command):
+def session(suite, release, version):
+    with drop_in(suite, release=release) as site:
+        for command, *effects in [("pcs --version", prints(f"^{version}")), *SESSION]:
+            with contextlib.suppress(Failed), suite.step(f"{version}: {command}"):
                 said = site.ok(command)
                 for effect in effects:
                     effect(site, said)
 
 
+def pcs_0_11(suite):
+    session(suite, releases.BOOKWORM, "0.11")
+
+
+def pcs_0_12(suite):
+    session(suite, releases.TRIXIE, "0.12")
+
+
 if __name__ == "__main__":
-    main("pcs", session)
+    main("pcs", pcs_0_11, pcs_0_12)

@@ -87,6 +87,11 @@ def tools(suite):
         export(suite, site)
         restore(suite, site)
         text(suite, site)
+        with suite.step("pacemakerd stops the node, and the other one then does not call its controller ok"):
+            site.lab.exec("n2", "sh", "-c", "pacemakerd --shutdown", check=True)
+            site.wait(lambda view: view.online == ["n1"], "n2 has left")
+            code, said = site.run("crmadmin -S n2")
+            expect(code == 102 and "ok" not in said, said)
 
 
 if __name__ == "__main__":

@@ -42,7 +42,7 @@ def binaries():
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
              state_size=None, boot_delay=None, daemon=None, host_bits=200,
-             provider=None, software=None, links=None):
+             provider=None, software=None, links=None, release=None):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
     on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py.
     Links: the networks that corosync.conf names; by default all."""
@@ -63,7 +63,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
     bin_dir = binaries()
     return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
-            "links": list(links or range(nets)), "software": software, "layers": [], "hidden": [],
+            "links": list(links or range(nets)), "software": software, "release": release, "layers": [], "hidden": [],
             "bin": bin_dir, "agents": os.path.join(os.path.dirname(bin_dir), "resource.d"),
             "companion": COROSYNC if provider == "corosync" else None,
             "daemon": daemon or [f"{bin_dir if loopback else files.LAB_BIN}/systoled"]}
@@ -112,7 +112,8 @@ class Lab:
         os.makedirs(directory, mode=0o755)
         if lab["software"]:
             try:
-                lab["layers"], lab["hidden"] = node_software.prepare(lab["software"], lab["bin"], f"{directory}/software")
+                lab["layers"], lab["hidden"] = node_software.prepare(lab["software"], lab["bin"], f"{directory}/software",
+                                                                     lab["release"])
             except packages.PackageError as error:
                 shutil.rmtree(directory, ignore_errors=True)
                 raise LabError(str(error)) from None

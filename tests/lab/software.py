@@ -4,6 +4,7 @@
   pacemaker   Debian's Pacemaker, Corosync and crmsh
 
 In both, the usual names lead to /usr/sbin, and `systole TOOL` runs our tools: `systole crm status`.
+The packages are those of this host's Debian, or of the release that the lab names.
 """
 import os
 import subprocess
@@ -25,12 +26,12 @@ def _install_compat(bin_directory: str, root: str) -> None:
                                     f"(./dev build): {done.stderr.strip()}")
 
 
-def prepare(kind: str, bin_directory: str, root: str) -> tuple[list[str], list[str]]:
+def prepare(kind: str, bin_directory: str, root: str, release: str | None) -> tuple[list[str], list[str]]:
     """(layers, the uppermost first; files to hide). `root` is a new directory for the lab's own layer."""
     os.makedirs(f"{root}/usr/sbin")
     os.symlink(f"{files.LAB_BIN}/systole", f"{root}/usr/sbin/systole")
     if kind == "pacemaker":
-        return [packages.unpacked("crmsh"), packages.unpacked("pacemaker"), root], []
+        return [packages.unpacked("crmsh", release), packages.unpacked("pacemaker", release), root], []
     _install_compat(bin_directory, root)
     hidden = [path for path in packages.installed_files(*_REPLACED) if not os.path.lexists(root + path)]
-    return [packages.unpacked("crmsh"), packages.unpacked("pcs"), root], hidden
+    return [packages.unpacked("crmsh", release), packages.unpacked("pcs", release), root], hidden
