@@ -1,0 +1,11 @@
+# An example. docs/guide/ansible.md explains the variables.
+cluster:
+  hosts:
+    n1: {ansible_host: 192.0.2.1, systole_node_id: 1}
+    n2: {ansible_host: 192.0.2.2, systole_node_id: 2}
+    n3: {ansible_host: 192.0.2.3, systole_node_id: 3}
+  vars:
+    systole_cluster_name: web
+    systole_package_files: "{{ query('fileglob', inventory_dir ~ '/systole_*.deb', inventory_dir ~ '/systole-compat_*.deb') }}"
+    systole_extra_packages: [resource-agents, fence-agents, ipmitool]
+    systole_configuration: "{{ lookup('template', inventory_dir ~ '/cluster.crm') }}"

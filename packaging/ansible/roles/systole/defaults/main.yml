@@ -1,0 +1,16 @@
+# docs/guide/ansible.md explains these. Each host also needs systole_node_id.
+systole_group: cluster
+systole_cluster_name: hacluster
+
+systole_package_files: []
+systole_packages: "{{ [] if systole_package_files else ['systole', 'systole-compat'] }}"
+systole_extra_packages: []
+
+systole_totem: {}
+systole_quorum: {}
+systole_conf_extra: ""
+
+systole_configuration: ""
+systole_apply_options: []
+
+systole_wait_seconds: 600

@@ -1,0 +1,173 @@
+#!/usr/bin/env python3
+"""The Ansible role, with Debian's Ansible, on three servers that have never been in a cluster."""
+import json
+import os
+import pathlib
+import re
+import time
+
+from servers import NETWORK, PATIENCE, ROOT, TESTBEDS, run, servers
+from test_real_servers import build_packages, expect, main, page, scratch_directory, wait_for
+
+CONFIGURATION = """{% for node in groups.cluster %}
+primitive fence-{{ node }} stonith:fence_ipmilan params pcmk_host_list={{ node }} ip=10.77.0.20{{ node[1:] }} \\
+    username=admin password=secret lanplus=1 cipher=3 op start timeout=120s
+{% endfor %}
+primitive address ocf:heartbeat:IPaddr2 params ip=10.77.0.100 op monitor interval=10s
+primitive nginx systemd:nginx op monitor interval=60s timeout=100s op start timeout=100s op stop timeout=100s
+group web address nginx
+rsc_defaults resource-stickiness=100
+"""
+# Prints the time of each answer, and the node that gave it.
+CLIENT = f"""
+import time, urllib.request
+opener = urllib.request.build_opener(urllib.request.ProxyHandler({{}}))
+for _ in range(30000):
+    try:
+        print(time.monotonic(), opener.open("http://{NETWORK}100/", timeout=0.5).read().decode().strip(), flush=True)
+    except OSError:
+        pass
+    time.sleep(0.05)
+"""
+
+
+class Control:
+    """The machine that runs Ansible: this one, in the guests' network."""
+
+    def __init__(self, lab):
+        self.lab, self.directory = lab, scratch_directory()
+        self.key = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), lab.name, "share", "key")
+        (self.directory / "cluster.crm").write_text(CONFIGURATION)
+        self.inventory = (ROOT / "packaging/ansible/inventory.yml").read_text().replace("192.0.2.", NETWORK)
+        (self.directory / "inventory.yml").write_text(self.inventory)
+
+    def provide(self, suffix=""):
+        """The packages beside the inventory, with `suffix` added to their version."""
+        for old in self.directory.glob("*.deb"):
+            old.unlink()
+        for name in ("systole", "systole-compat"):
+            tree = scratch_directory() / name
+            run("dpkg-deb", "--raw-extract", build_packages()[name], tree)
+            control = tree / "DEBIAN/control"
+            control.write_text(re.sub(r"^(Version: .*)", rf"\g<1>{suffix}", control.read_text(), flags=re.M))
+            run("dpkg-deb", "-Znone", "--build", tree, self.directory)
+
+    def play(self, *options, fails=False, **variables):
+        """(changed tasks by host, the whole output)"""
+        known = self.directory / "known_hosts"
+        known.write_text("".join(
+            f"{NETWORK}{name[1:]} {self.lab.output(name, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}\n" for name in self.lab.names))
+        variables |= {"ansible_user": "root", "ansible_become": False, "ansible_python_interpreter": "/usr/bin/python3",
+                      "ansible_ssh_private_key_file": str(self.key), "ansible_ssh_common_args": f"-o UserKnownHostsFile={known}",
+                      "ansible_pipelining": True, "ansible_control_path_dir": str(self.directory), "systole_wait_seconds": PATIENCE}
+        done = self.lab.vmlab("exec", "host", "--", "env", "LC_ALL=C.UTF-8", f"ANSIBLE_HOME={self.directory}", "ansible-playbook",
+                              "--timeout=60", "-i", self.directory / "inventory.yml", "-e", json.dumps(variables), *options,
+                              ROOT / "packaging/ansible/site.yml", check=False, timeout=1200)
+        expect((done.returncode != 0) == fails, f"ansible-playbook ended with {done.returncode}:\n{done.stdout[-5000:]}")
+        expect("password=secret" not in done.stdout, "the output has a password")
+        return {host: int(count) for host, count in re.findall(r"^(n\d) +: ok=\d+ +changed=(\d+)", done.stdout, re.M)}, done.stdout
+
+
+def gaps_during(lab, work):
+    """Runs `work` beside a client. Returns the pauses between answers in seconds: at each move, and the longest other one."""
+    answers = scratch_directory() / "answers"
+    client = lab.output("host", f"python3 -c '{CLIENT}' >{answers} 2>&1 </dev/null & echo $!")
+    try:
+        wait_for(answers.read_text, PATIENCE, "the client's first answer")
+        work()
+        seen = len(answers.read_text())
+        wait_for(lambda: len(answers.read_text()) > seen, PATIENCE, "an answer after the work")
+    finally:
+        lab.shell("host", f"kill {int(client)}")
+    rows = [line.split() for line in answers.read_text().splitlines()]
+    pauses = [(float(b[0]) - float(a[0]), a[1] != b[1]) for a, b in zip(rows, rows[1:])]
+    return [pause for pause, moved in pauses if moved], max(pause for pause, moved in pauses if not moved)
+
+
+def daemons(lab):
+    return [lab.unit(name, "systole", "MainPID") for name in lab.names]
+
+
+def set_up(suite, lab, control):
+    with suite.step("check mode on bare servers reports changes, and makes none"):
+        changed, said = control.play("--check")
+        expect(len(changed) == 3 and all(changed.values()), said)
+        expect(not lab.succeeds("n1", "command -v systole || ls /etc/corosync/authkey"), "something was installed")
+    with suite.step("one run makes a cluster that serves the page"):
+        control.play()
+        view = lab.wait("n1", lambda v: v.online == lab.names and v.running_on("nginx"), "the service runs")
+        wait_for(lambda: [page(lab)] == view.running_on("nginx"), PATIENCE, "the page", every=0.5)
+        lab.shell("n1", "crm fencing check")
+    with suite.step("a second run changes nothing"):
+        before = daemons(lab), lab.output("n1", "cibadmin -Q -o configuration")
+        changed, said = control.play()
+        expect(changed == dict.fromkeys(lab.names, 0), said)
+        expect(before == (daemons(lab), lab.output("n1", "cibadmin -Q -o configuration")), "the cluster has changed")
+    with suite.step("check mode shows what a changed configuration would do, and does not do it"):
+        (control.directory / "cluster.crm").write_text(CONFIGURATION.replace("web address nginx", "web address nginx meta target-role=Stopped"))
+        changed, said = control.play("--check")
+        (control.directory / "cluster.crm").write_text(CONFIGURATION)
+        expect(changed == {"n1": 1, "n2": 0, "n3": 0} and "group:web" in said and re.search(r"Stop +nginx", said), said)
+        expect(page(lab) in lab.names, "the service was stopped")
+    with suite.step("a corosync.conf that the cluster refuses fails the run, and the previous one is back"):
+        conf = lab.output("n2", "cat /etc/corosync/corosync.conf")
+        _, said = control.play(fails=True, systole_totem={"token": "soon"})
+        expect("token" in said and lab.output("n2", "cat /etc/corosync/corosync.conf") == conf, said)
+
+
+def upgrade(suite, lab, control):
+    with suite.step("for comparison, the service is moved by hand, once around"):
+        def move_around():
+            for _ in lab.names:
+                lab.shell("n1", f"crm_resource -r web --move -Q; crm_resource --wait -T {PATIENCE}s; crm_resource -r web --clear -Q")
+                time.sleep(1)  # So that the client sees each node.
+        moves, _ = gaps_during(lab, move_around)
+        print(f"     pauses of the moves: {' '.join(f'{gap:.1f}' for gap in moves)} s", flush=True)
+    with suite.step("a run with newer packages restarts each node, and a client waits only while the service moves"):
+        before = daemons(lab)
+        control.provide("+1")
+        gaps, other = gaps_during(lab, control.play)
+        print(f"     pauses of the upgrade: {' '.join(f'{gap:.1f}' for gap in gaps)} s; longest other pause {other:.1f} s", flush=True)
+        expect(all(lab.output(name, "dpkg-query -W systole").endswith("+1") for name in lab.names), "a node has the old package")
+        expect(all(old != new for old, new in zip(before, daemons(lab))), "a daemon was not restarted")
+        expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
+        # Two moves differ on a shared machine, so only a pause of more than two counts as longer than one.
+        expect(1 <= len(gaps) <= len(lab.names) and max(*gaps, other) <= 2 * max(moves), "a pause was longer than a move")
+
+
+def under_systemd(suite, lab):
+    with suite.step("with a link, the unit also answers to pacemaker.service, and crm does not take it for Pacemaker"):
+        lab.shell("n3", "ln -s /lib/systemd/system/systole.service /etc/systemd/system/pacemaker.service; systemctl daemon-reload\n"
+                        "systemctl is-active pacemaker.service; crm cluster stop; crm cluster start; systemctl is-active pacemaker")
+        lab.wait("n1", lambda v: v.online == lab.names, "n3 is back")
+    with suite.step("a holder that is cut off is fenced, and the journal has that once, as a warning about that node"):
+        holder = lab.wait("n1", lambda v: v.running_on("nginx"), "the service runs").running_on("nginx")[0]
+        others = [name for name in lab.names if name != holder]
+        lab.vmlab("cut", holder)
+        wait_for(lambda: page(lab) in others, PATIENCE, "the page of another node", every=0.2)
+        expect({node for node, _ in lab.power_requests()} == {holder}, f"fenced: {lab.power_requests()}")
+        lines = [line for name in others
+                 for line in lab.output(name, f"journalctl -u systole -p warning -o cat SYSTOLE_NODE={holder}").splitlines()]
+        expect(lines.count(f"[controller] warning: fencing {holder} (reboot)") == 1, lines)
+        starts = "".join(lab.output(name, "journalctl -o cat SYSTOLE_RESOURCE=nginx") for name in others)
+        expect("start of nginx" in starts and "address" not in starts, starts)
+    with suite.step("crm report has the other survivor's part and the scheduler's inputs, and names the node that it lacks"):
+        said = lab.output(others[0], "crm report failover; tar -tzf failover.tar.gz")
+        expect(f"failover/nodes/{others[1]}/journal.log" in said and "/pengine/pe-" in said, said)
+        expect(f"lacks the part of {holder}" in said, said)
+
+
+def playbook(suite):
+    run(TESTBEDS / "install-packages", "ansible-core", timeout=None)
+    build_packages()
+    with servers(suite, 3, []) as lab:
+        lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl disable --now nginx")
+        control = Control(lab)
+        control.provide()
+        set_up(suite, lab, control)
+        upgrade(suite, lab, control)
+        under_systemd(suite, lab)
+
+
+if __name__ == "__main__":
+    main("ansible", playbook)
