@@ -53,7 +53,8 @@ struct Finding {
     kHidden,
     kUnclean,
     kIdleConstraint,
-    kLoneRealServer
+    kLoneRealServer,
+    kConfNotLoaded
   };
 
   Grade grade = Grade::kGood;
@@ -73,7 +74,7 @@ struct Finding {
         "other",     "unfenceable",   "not-running",     "no-primary",         "blocked",
         "degraded",  "missing-agent", "missing-secret",  "dropped-change",     "not-survived",
         "unmanaged", "standby",       "move-constraint", "missing-colocation", "unsupported",
-        "hidden",    "unclean",       "idle-constraint", "lone-real-server"};
+        "hidden",    "unclean",       "idle-constraint", "lone-real-server",   "conf-not-loaded"};
     return kNames[static_cast<std::size_t>(kind)];
   }
 };

@@ -441,9 +441,11 @@ void Checks::check_files() {
   if (!files.conf_problem.empty())
     wrong("this node would not start again: " + printable(files.conf_problem),
           "correct corosync.conf, or copy it from another node, before anything is restarted");
-  if (files.conf_differs)
+  if (files.conf_differs) {
     note("corosync.conf on this node's disk differs from the running configuration",
          "copy the same file to all nodes and run: crm cluster reload; or restore the old one");
+    findings_.back().kind = Finding::Kind::kConfNotLoaded;
+  }
   if (!files.key_problem.empty())
     wrong("this node would not start again: " + printable(files.key_problem),
           "copy authkey from another node, before this one is restarted");

@@ -7,5 +7,6 @@ cluster:
   vars:
     systole_cluster_name: web
     systole_package_files: "{{ query('fileglob', inventory_dir ~ '/systole_*.deb', inventory_dir ~ '/systole-compat_*.deb') }}"
-    systole_extra_packages: [resource-agents, fence-agents, ipmitool]
+    systole_extra_packages: [resource-agents, fence-agents, ipmitool, nginx]
+    systole_disabled_units: [nginx]
     systole_configuration: "{{ lookup('template', inventory_dir ~ '/cluster.crm') }}"

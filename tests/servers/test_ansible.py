@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """The Ansible role, with Debian's Ansible, on three servers that have never been in a cluster."""
+import contextlib
 import json
 import os
 import pathlib
@@ -38,7 +39,7 @@ class Control:
         self.lab, self.directory = lab, scratch_directory()
         self.key = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), lab.name, "share", "key")
         (self.directory / "cluster.crm").write_text(CONFIGURATION)
-        self.inventory = (ROOT / "packaging/ansible/inventory.yml").read_text().replace("192.0.2.", NETWORK)
+        self.inventory = (ROOT / "packaging/ansible/inventory.yml").read_text().replace("192.0.2.", f"{NETWORK}1")
         (self.directory / "inventory.yml").write_text(self.inventory)
 
     def provide(self, suffix=""):
@@ -52,14 +53,22 @@ class Control:
             control.write_text(re.sub(r"^(Version: .*)", rf"\g<1>{suffix}", control.read_text(), flags=re.M))
             run("dpkg-deb", "-Znone", "--build", tree, self.directory)
 
+    @contextlib.contextmanager
+    def configured(self, text):
+        (self.directory / "cluster.crm").write_text(text)
+        yield
+        (self.directory / "cluster.crm").write_text(CONFIGURATION)
+
     def play(self, *options, fails=False, **variables):
         """(changed tasks by host, the whole output)"""
         known = self.directory / "known_hosts"
         known.write_text("".join(
-            f"{NETWORK}{name[1:]} {self.lab.output(name, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}\n" for name in self.lab.names))
+            f"{NETWORK}1{name[1:]} {self.lab.output(name, 'cat /etc/ssh/ssh_host_ed25519_key.pub')}\n" for name in self.lab.names))
         variables |= {"ansible_user": "root", "ansible_become": False, "ansible_python_interpreter": "/usr/bin/python3",
                       "ansible_ssh_private_key_file": str(self.key), "ansible_ssh_common_args": f"-o UserKnownHostsFile={known}",
-                      "ansible_pipelining": True, "ansible_control_path_dir": str(self.directory), "systole_wait_seconds": PATIENCE}
+                      "ansible_pipelining": True, "ansible_control_path_dir": str(self.directory),
+                      "systole_update_package_lists": False}  # The guests have no repository.
+        variables.setdefault("systole_wait_seconds", PATIENCE)
         done = self.lab.vmlab("exec", "host", "--", "env", "LC_ALL=C.UTF-8", f"ANSIBLE_HOME={self.directory}", "ansible-playbook",
                               "--timeout=60", "-i", self.directory / "inventory.yml", "-e", json.dumps(variables), *options,
                               ROOT / "packaging/ansible/site.yml", check=False, timeout=1200)
@@ -98,17 +107,21 @@ def set_up(suite, lab, control):
         view = lab.wait("n1", lambda v: v.online == lab.names and v.running_on("nginx"), "the service runs")
         wait_for(lambda: [page(lab)] == view.running_on("nginx"), PATIENCE, "the page", every=0.5)
         lab.shell("n1", "crm fencing check")
+        expect(lab.unit("n3", "nginx", "UnitFileState") == "disabled", "nginx would start at boot")
     with suite.step("a second run changes nothing"):
         before = daemons(lab), lab.output("n1", "cibadmin -Q -o configuration")
         changed, said = control.play()
         expect(changed == dict.fromkeys(lab.names, 0), said)
         expect(before == (daemons(lab), lab.output("n1", "cibadmin -Q -o configuration")), "the cluster has changed")
     with suite.step("check mode shows what a changed configuration would do, and does not do it"):
-        (control.directory / "cluster.crm").write_text(CONFIGURATION.replace("web address nginx", "web address nginx meta target-role=Stopped"))
-        changed, said = control.play("--check")
-        (control.directory / "cluster.crm").write_text(CONFIGURATION)
+        with control.configured(CONFIGURATION.replace("web address nginx", "web address nginx meta target-role=Stopped")):
+            changed, said = control.play("--check")
         expect(changed == {"n1": 1, "n2": 0, "n3": 0} and "group:web" in said and re.search(r"Stop +nginx", said), said)
         expect(page(lab) in lab.names, "the service was stopped")
+    with suite.step("a configuration that the cluster refuses fails the run, and the reason has no password"):
+        with control.configured(CONFIGURATION + "primitive odd stonith:fence_ipmilan params password=secret op\n"):
+            _, said = control.play(fails=True)
+        expect("line 9" in said, said)
     with suite.step("a corosync.conf that the cluster refuses fails the run, and the previous one is back"):
         conf = lab.output("n2", "cat /etc/corosync/corosync.conf")
         _, said = control.play(fails=True, systole_totem={"token": "soon"})
@@ -119,15 +132,22 @@ def upgrade(suite, lab, control):
     with suite.step("for comparison, the service is moved by hand, once around"):
         def move_around():
             for _ in lab.names:
-                lab.shell("n1", f"crm_resource -r web --move -Q; crm_resource --wait -T {PATIENCE}s; crm_resource -r web --clear -Q")
+                lab.shell("n1", f"crm_resource -r web --move -Q; crm_resource --wait -T {PATIENCE}s;"
+                                " crm_resource -r web --clear -Q")
                 time.sleep(1)  # So that the client sees each node.
         moves, _ = gaps_during(lab, move_around)
         print(f"     pauses of the moves: {' '.join(f'{gap:.1f}' for gap in moves)} s", flush=True)
-    with suite.step("a run with newer packages restarts each node, and a client waits only while the service moves"):
-        before = daemons(lab)
+    with suite.step("a node is not restarted if no other can take its service"):
         control.provide("+1")
+        before = daemons(lab)
+        lab.shell("n1", f"crm node standby n2; crm node standby n3; crm_resource --wait -T {PATIENCE}s")
+        _, said = control.play(fails=True, systole_wait_seconds=10)
+        expect("no other node can take over address, nginx" in said and daemons(lab) == before, said)
+        lab.shell("n1", f"crm node online n2; crm node online n3; crm_resource --wait -T {PATIENCE}s")
+    with suite.step("a run with newer packages restarts each node, and a client waits only while the service moves"):
         gaps, other = gaps_during(lab, control.play)
-        print(f"     pauses of the upgrade: {' '.join(f'{gap:.1f}' for gap in gaps)} s; longest other pause {other:.1f} s", flush=True)
+        print(f"     pauses of the upgrade: {' '.join(f'{gap:.1f}' for gap in gaps)} s; longest other pause {other:.1f} s",
+              flush=True)
         expect(all(lab.output(name, "dpkg-query -W systole").endswith("+1") for name in lab.names), "a node has the old package")
         expect(all(old != new for old, new in zip(before, daemons(lab))), "a daemon was not restarted")
         expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
@@ -161,7 +181,7 @@ def playbook(suite):
     run(TESTBEDS / "install-packages", "ansible-core", timeout=None)
     build_packages()
     with servers(suite, 3, []) as lab:
-        lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl disable --now nginx")
+        lab.on_each(lab.names, "hostname >/var/www/html/index.html; systemctl stop nginx; systemctl enable nginx")
         control = Control(lab)
         control.provide()
         set_up(suite, lab, control)

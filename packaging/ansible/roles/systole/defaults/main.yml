@@ -5,6 +5,8 @@ systole_cluster_name: hacluster
 systole_package_files: []
 systole_packages: "{{ [] if systole_package_files else ['systole', 'systole-compat'] }}"
 systole_extra_packages: []
+systole_disabled_units: []
+systole_update_package_lists: true
 
 systole_totem: {}
 systole_quorum: {}
@@ -13,4 +15,5 @@ systole_conf_extra: ""
 systole_configuration: ""
 systole_apply_options: []
 
+systole_may_stop: []
 systole_wait_seconds: 600

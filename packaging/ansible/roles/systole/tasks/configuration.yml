@@ -23,7 +23,8 @@
 
     - name: Check that the cluster has taken it
       ansible.builtin.fail:
-        msg: "{{ systole_applied.stderr_lines | default(systole_applied.msg) }}"
+        msg: >-
+          {{ systole_applied.stderr_lines | default([systole_applied.msg]) | map('regex_replace', systole_secret, systole_masked) | list }}
       when: systole_applied is not skipped and systole_applied.rc | default(1) != 0
 
     - name: Show what changes
@@ -31,5 +32,5 @@
         msg:
           objects: "{{ (systole_applied.stdout | from_json).changes | map(attribute='object') | list }}"
           transition: "{{ (systole_applied.stdout | from_json).transition | default([], true) | map(attribute='text') | list }}"
-          warnings: "{{ systole_applied.stderr_lines }}"
+          warnings: "{{ systole_applied.stderr_lines | map('regex_replace', systole_secret, systole_masked) | list }}"
       when: systole_applied is changed

@@ -12,6 +12,40 @@
     fail_msg: The role reads a package's version from the name of its file, which must be NAME_VERSION_ARCHITECTURE.deb.
     quiet: true
 
+- name: Check that no package is there in two versions
+  ansible.builtin.assert:
+    that: systole_package_files | map('basename') | map('split', '_') | map('first') | unique | length == systole_package_files | length
+    fail_msg: systole_package_files has several versions of one package. Remove those that are not wanted.
+    quiet: true
+
+- name: Check that all nodes can be reached, also in a run that is limited to some
+  ansible.builtin.ping:
+  delegate_to: "{{ item }}"
+  loop: "{{ groups[systole_group] | difference(ansible_play_batch) }}"
+  run_once: true
+
+- name: Find out whether Pacemaker or Corosync runs
+  ansible.builtin.shell: |
+    for unit in pacemaker.service corosync.service; do
+      if systemctl --quiet is-active $unit && [ "$(systemctl show --value --property=Id $unit)" = $unit ]; then echo $unit; fi
+    done
+  register: systole_others
+  changed_when: false
+  check_mode: false
+
+- name: Check that neither does
+  ansible.builtin.assert:
+    that: systole_others.stdout_lines | length == 0
+    fail_msg: >-
+      {{ systole_others.stdout_lines | join(' and ') }} is active here. The role does not replace a running cluster:
+      use crm import pacemaker.
+    quiet: true
+
+- name: Update the lists of packages
+  ansible.builtin.command: apt-get update
+  changed_when: false
+  when: systole_update_package_lists and (systole_packages + systole_extra_packages) | length > 0
+
 # An upgrade replaces the daemon's file, so a daemon whose file is deleted is an old one.
 - name: Find out what is installed and what runs
   ansible.builtin.shell: |

@@ -8,12 +8,28 @@
       ansible.builtin.include_tasks: packages.yml
       when: systole_pending and not systole_running
 
-    - name: Install the agents and the services
-      ansible.builtin.command:
-        argv: "{{ systole_apt + ['--no-upgrade'] + systole_extra_packages }}"
+    # Debian would start them on every node, where the cluster would find them running several times.
+    - name: Install the agents and the services, without starting them
+      ansible.builtin.shell: |
+        set -eu
+        policy=/usr/sbin/policy-rc.d
+        if [ ! -e $policy ]; then
+          trap 'rm -f $policy' EXIT
+          trap 'exit 1' HUP INT TERM
+          printf '#!/bin/sh\nexit 101\n' >$policy
+          chmod +x $policy
+        fi
+        {{ (systole_apt + ['--no-upgrade'] + systole_extra_packages) | map('quote') | join(' ') }}
       environment: {DEBIAN_FRONTEND: noninteractive}
       when: systole_extra_pending
       changed_when: true
+
+    - name: Keep the cluster's services from starting at boot
+      ansible.builtin.systemd:
+        name: "{{ item }}"
+        enabled: false
+      loop: "{{ systole_disabled_units }}"
+      when: not (ansible_check_mode and systole_extra_pending)  # The units may not be there yet.
 
     - name: Distribute the key
       ansible.builtin.import_tasks: key.yml
@@ -40,6 +56,9 @@
       ansible.builtin.debug:
         msg: >-
           {{ (['install Systole'] if systole_pending else []) + (['install extra packages'] if systole_extra_pending else [])
-             + (['restart the node'] if systole_outdated else []) + ([] if systole_running else ['start the node']) }}
+             + (['reload corosync.conf'] if systole_to_reload else []) + (['restart the node'] if systole_outdated else [])
+             + ([] if systole_running else ['start the node']) }}
       changed_when: true
-      when: ansible_check_mode and (systole_pending or systole_extra_pending or systole_outdated or not systole_running)
+      when:
+        - ansible_check_mode
+        - systole_pending or systole_extra_pending or systole_to_reload or systole_outdated or not systole_running

@@ -11,12 +11,26 @@
     backup: true
   register: systole_written
 
+# An earlier run may have ended between writing and reloading.
+- name: Ask the running nodes whether they have loaded it
+  ansible.builtin.command: systole crm cluster health --output-as=json
+  register: systole_health
+  when: systole_running
+  check_mode: false
+  changed_when: false
+  failed_when: false
+
+- name: Remember whether this node has to load it
+  ansible.builtin.set_fact:
+    systole_to_reload: >-
+      {{ systole_running and (systole_written.changed or 'conf-not-loaded' in
+         (systole_health.stdout | default('{"findings": []}', true) | from_json).findings | map(attribute='kind', default='')) }}
+
 - name: Have the running nodes load it
   vars:
     systole_changed_running: >-
-      {{ ansible_play_batch | map('extract', hostvars) | selectattr('systole_running') | selectattr('systole_written.changed')
-         | map(attribute='inventory_hostname') | list }}
-  when: systole_changed_running and not ansible_check_mode
+      {{ ansible_play_batch | map('extract', hostvars) | selectattr('systole_to_reload') | map(attribute='inventory_hostname') | list }}
+  when: systole_changed_running | length > 0 and not ansible_check_mode
   block:
     - name: Reload corosync.conf
       ansible.builtin.command: systole crm cluster reload
@@ -36,7 +50,7 @@
     - name: Check that the cluster has taken it
       ansible.builtin.assert:
         that: systole_reload.rc == 0
-        fail_msg: "The previous file is back in place. {{ systole_reload.stderr }}"
+        fail_msg: "The cluster has refused the file. Where this run has changed it, the previous one is back. {{ systole_reload.stderr }}"
         quiet: true
 
 - name: Start the node, now and at boot

@@ -10,6 +10,9 @@
       ansible.builtin.import_tasks: packages.yml
       when: systole_pending
 
+    - name: Wait until the other nodes can take over
+      ansible.builtin.import_tasks: dispensable.yml
+
     - name: Move the resources away, and restart the node
       ansible.builtin.systemd:
         name: systole

@@ -1,5 +1,15 @@
-systole_apt: [apt-get, install, --yes, --no-install-recommends, -o, "Dpkg::Options::=--force-confold"]
+systole_apt: [apt-get, install, --yes, --no-remove, --no-install-recommends, -o, "Dpkg::Options::=--force-confold"]
 systole_package_directory: /var/cache/systole-packages
 systole_key: /etc/corosync/authkey
 systole_conf: /etc/corosync/corosync.conf
 systole_node_ids: "{{ groups[systole_group] | map('extract', hostvars) | map(attribute='systole_node_id', default=0) | list }}"
+# A message about a refused line may repeat the line.
+systole_secret: '(?i)((?:pass|secret|token|key|community)[\w-]*=)(?:"[^"]*"|\S+)'
+systole_masked: '\1******'
+# Of the prediction in dispensable.yml.
+systole_services: >-
+  {{ (systole_whatif.stdout | from_json).service | default([])
+     | rejectattr('id', 'in', systole_may_stop + systole_devices.stdout_lines) | list }}
+systole_lost_services: >-
+  {{ (systole_services | selectattr('before') | rejectattr('after') | list
+      + systole_services | selectattr('promoted-before') | rejectattr('promoted-after') | list) | map(attribute='id') | unique | list }}
