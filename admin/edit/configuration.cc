@@ -181,7 +181,11 @@ std::vector<pugi::xml_node> Configuration::objects() const {
   }
   std::vector<std::tuple<int, std::string, pugi::xml_node>> keyed_objects;
   keyed_objects.reserve(found.size());
-  for (const auto object : found) keyed_objects.emplace_back(place_of(object), object_id(object), object);
+  for (const auto object : found) {
+    const Kind* kind = kind_of(object);
+    const bool order_counts = kind != nullptr && kind->attribute_set;
+    keyed_objects.emplace_back(place_of(object), order_counts ? "" : object_id(object), object);
+  }
   std::ranges::stable_sort(keyed_objects, [](const auto& a, const auto& b) {
     return std::get<0>(a) != std::get<0>(b) ? std::get<0>(a) < std::get<0>(b)
                                             : natural_less(std::get<1>(a), std::get<1>(b));

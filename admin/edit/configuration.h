@@ -27,7 +27,7 @@ class Configuration {
   pugi::xml_node make_section(std::string_view name);
 
   // Every object, members of containers too, in the order of `show`: by kind, then by id (numbers within ids
-  // as numbers).
+  // as numbers). Sets of properties and of defaults keep their order, because the first one wins.
   std::vector<pugi::xml_node> objects() const;
   // By id; nodes also by name; "fencing_topology"; "KIND:ID" where a node or a user has the name of
   // another object. Null when there is none.

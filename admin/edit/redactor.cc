@@ -80,6 +80,20 @@ void Redactor::redact_tree(pugi::xml_node tree) {
   });
 }
 
+void Redactor::redact_repetitions(pugi::xml_node tree) const {
+  const std::vector<std::string_view> secrets(known_.begin(), known_.end());
+  const auto clean = [&](auto holder) {
+    const std::string kept = without_values(holder.value(), secrets, kObscured);
+    if (kept != holder.value()) holder.set_value(kept.c_str());
+  };
+  walk(tree, [&](pugi::xml_node element) {
+    for (const char* name : {"value", "description", "exit-reason", "options", "run-command"})
+      clean(element.attribute(name));
+    for (const auto child : element.children())
+      if (child.type() == pugi::node_comment) clean(child);
+  });
+}
+
 std::string Redactor::redact_text(std::string text) {
   return without_inline(without_values(std::move(text), {known_.begin(), known_.end()}, kObscured),
                         TextKind::kProse);

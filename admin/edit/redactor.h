@@ -24,6 +24,8 @@ class Redactor {
 
   // Hides the secrets of a CIB or a patch in place, and remembers them for redact_text().
   void redact_tree(pugi::xml_node tree);
+  // Hides the remembered secrets where a CIB has them again: in other parameters, in messages, in comments.
+  void redact_repetitions(pugi::xml_node tree) const;
   // Hides the remembered secrets, password=VALUE and its like, and the password of a URL.
   std::string redact_text(std::string text);
   bool is_secret(std::string_view name) const;

@@ -68,6 +68,7 @@ void add_secure_digests(pugi::xml_node history, pugi::xml_node primitive, const 
 void redact_for_replay(Redactor& redactor, cib::Document& input, LocalTime now) {
   const cib::Document original = input.clone();
   redactor.redact_tree(input.root());
+  redactor.redact_repetitions(input.root());
   cib::rules::Resolver with_secrets(original.root(), now), without(input.root(), now);
   constexpr const char* kHistories = "status/node_state/lrm/lrm_resources/lrm_resource";
   const pugi::xpath_node_set before = original.root().select_nodes(kHistories),

@@ -44,7 +44,8 @@ std::vector<std::string> keep_pairs(pugi::xml_node old, pugi::xml_node owner, co
 
 }  // namespace
 
-bool is_agents_property_set(pugi::xml_node object) {
+bool is_agents_object(pugi::xml_node object) {
+  if (name_of(object) == "rsc_location") return attr(object, "id").starts_with("drbd-fence-by-");
   return name_of(object) == "cluster_property_set" && object.child("nvpair") &&
          !object.find_child([](pugi::xml_node pair) {
            return cib::find_option(cib::OptionScope::kCluster, attr(pair, "name")) != nullptr;
@@ -62,12 +63,27 @@ std::vector<std::string> keep_node_attributes(const Configuration& before, const
   return kept;
 }
 
+std::vector<std::string> keep_parameters(pugi::xml_node resource, const Configuration& after,
+                                         const std::set<std::string_view>& names) {
+  const pugi::xml_node now = after.find_resource(attr(resource, "id"));
+  if (!now || attr(now, "type") != attr(resource, "type")) return {};
+  auto kept = keep_pairs(resource, now, [&](std::string_view name) { return names.contains(name); });
+  for (std::string& name : kept) name = fmt::format("parameter {} of {}", name, attr(resource, "id"));
+  return kept;
+}
+
 void keep_cluster_properties(const Configuration& before, const Configuration& after) {
-  keep_pairs(before.section("crm_config"), after.section("crm_config"), [](std::string_view name) {
+  const auto is_clusters = [](std::string_view name) {
     const cib::Option* option = cib::find_option(cib::OptionScope::kCluster, name);
-    return name == "cluster-name" ||
-           (option != nullptr && option->support == cib::OptionSupport::kSetByCluster);
-  });
+    return option != nullptr && option->support == cib::OptionSupport::kSetByCluster;
+  };
+  for (const pugi::xml_node set : elements(after.section("crm_config")))
+    for (const pugi::xml_node pair : set.children("nvpair"))
+      if (const std::string_view name = attr(pair, "name");
+          is_clusters(name) && !before.property(name).empty())
+        set_attr(pair, "value", before.property(name));
+  keep_pairs(before.section("crm_config"), after.section("crm_config"),
+             [&](std::string_view name) { return name == "cluster-name" || is_clusters(name); });
 }
 
 }  // namespace systole::crm

@@ -6,6 +6,7 @@ from harness import Cluster, expect, main, wait_for
 
 CONFIGURATION = """property stonith-enabled=false
 primitive web ocf:heartbeat:Dummy params fake=hunter2-hunter2 op monitor interval=10s
+primitive copy ocf:heartbeat:Dummy params state=/run/copy-hunter2-hunter2
 primitive db ocf:pacemaker:Stateful op monitor interval=9s role=Promoted op monitor interval=11s role=Unpromoted
 clone dbs db meta promotable=true
 location near web 100: n2
@@ -33,7 +34,8 @@ def configuration_as_code(suite, lab, cluster):
         expect(predicted["changed"] and "<primitive" not in shell(lab, "cibadmin -Q"), predicted)
         expect(any(step["resource"] == "web" and step["to"] == "n2" for step in predicted["transition"]), predicted)
         expect(apply(lab, CONFIGURATION)["changes"] == predicted["changes"], "the changes are not the predicted ones")
-        cluster.wait("n1", lambda v: v.running_on("web") == ["n2"] and v.root.find(".//*[@role='Promoted']") is not None, 30, "all run")
+        cluster.wait("n1", lambda v: v.running_on("web") == ["n2"] and v.root.find(".//*[@role='Promoted']") is not None,
+                     30, "all run")
     with suite.step("applying it again makes no new version, also after an agent has written its state"):
         shell(lab, "crm_attribute -N n2 -n data-status -v SYNC; crm_attribute -s db_replication -n db_REPL_INFO -v n1 2>&1")
         before = shell(lab, "cibadmin -Q -n | grep -o ' epoch=\"[0-9]*'")
@@ -43,14 +45,16 @@ def configuration_as_code(suite, lab, cluster):
 
 
 def failures(suite, lab):
-    lab.write("n1", "/srv/tell", "#!/bin/sh\necho $CRM_notify_node $CRM_notify_rsc $CRM_notify_task $CRM_notify_rc >>/srv/told\n", 0o755)
+    lab.write("n1", "/srv/tell", "#!/bin/sh\necho $CRM_notify_node $CRM_notify_rsc $CRM_notify_task $CRM_notify_rc >>/srv/told\n",
+              0o755)
     with suite.step("a resource that is declared failed on another node is recovered, and crm_mon's external agent hears it all"):
         shell(lab, "touch /srv/told; crm_resource --wait; crm_mon -d -p /run/mon.pid -E /srv/tell --output-to /srv/status")
         wait_for(lambda: lab.exec("n1", "test", "-s", "/srv/status").returncode == 0, 30, "crm_mon's first status")
         shell(lab, "crm_resource --fail -r web -N n2; crm_resource --wait")
         expect(shell(lab, "crm_failcount -G -q -r web -N n2; crm_resource -W -Q -r web") == "1\nn2\n", shell(lab, "crm_mon -1f"))
         wanted = "n2 web asyncmon 1\nn2 web stop 0\nn2 web start 0\n"
-        wait_for(lambda: shell(lab, "cat /srv/told").startswith(wanted), 30, "the notifications", last=lambda: shell(lab, "cat /srv/told"))
+        wait_for(lambda: shell(lab, "cat /srv/told").startswith(wanted), 30, "the notifications",
+                 last=lambda: shell(lab, "cat /srv/told"))
         shell(lab, "kill $(cat /run/mon.pid)")
     with suite.step("a promoted instance that is declared failed is demoted before it is stopped"):
         node = shell(lab, "crm_resource -W -r dbs | sed -n 's/.*: \\(n.\\) Promoted/\\1/p'").strip()
@@ -62,7 +66,8 @@ def failures(suite, lab):
         expect(done.returncode != 0 and "web is not running there" in done.stderr, done.stderr)
     with suite.step("crm_mon lists a degraded monitor, which is not counted as a failure"):
         for node in lab.names:
-            lab.exec(node, "sh", "-ec", "d=/usr/lib/ocf/resource.d/trial; mkdir -p $d; cat >$d/Weak; chmod +x $d/Weak", input=WEAK, check=True)
+            lab.exec(node, "sh", "-ec", "d=/usr/lib/ocf/resource.d/trial; mkdir -p $d; cat >$d/Weak; chmod +x $d/Weak",
+                     input=WEAK, check=True)
         shell(lab, "crm -F configure primitive weak ocf:trial:Weak op monitor interval=2s 2>&1; crm_resource --wait")
         wait_for(lambda: 'op_key="weak_monitor_2000"' in shell(lab, "crm_mon --output-as=xml"), 30, "the degraded monitor")
         expect("returned 'ok (degraded)'" in (said := shell(lab, "crm_mon -1f")) and "weak: migration" not in said, said)
@@ -73,7 +78,8 @@ def report(suite, lab):
     with suite.step("a report has each node's part, without the secret"):
         shell(lab, "cd /srv; echo fake is hunter2-hunter2 >extra; crm_report -f '1 hour ago' -t now -n n2 -u root -e /srv/rsh"
                    " -p fake -l /srv/extra -d --dest all 2>&1")
-        expect(shell(lab, "cat /srv/asked; cat /srv/all/nodes/n2/logs/_srv_extra") == "root@n2\nfake is ******\n", "n2's part is wrong")
+        expect(shell(lab, "cat /srv/asked; cat /srv/all/nodes/n2/logs/_srv_extra") == "root@n2\nfake is ******\n",
+               "n2's part is wrong")
     with suite.step("its inputs lead to the decisions that the originals led to"):
         dc = shell(lab, "crmadmin -D -q").strip()
         compared = lab.exec(dc, "sh", "-ec", """cd /srv; crm_report -S -p fake -d one >&2; crm_report --sos-mode --features >&2

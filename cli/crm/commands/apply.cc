@@ -10,6 +10,7 @@
 #include "admin/edit/runtime_state.h"
 #include "admin/language/xml.h"
 #include "admin/session/host.h"
+#include "admin/state/directors.h"
 #include "base/text.h"
 #include "cli/crm/commit.h"
 #include "report/format/json_line.h"
@@ -44,56 +45,127 @@ std::optional<ApplyRequest> parse_apply(const Words& args) {
   return request.file.empty() ? std::nullopt : std::optional(request);
 }
 
-// The change that makes `live` equal to the text. `kept` names what stays although the text lacks it.
+// What the difference of the objects does not tell.
+struct Remarks {
+  Words kept;                           // What stays although the file lacks it.
+  std::vector<ObjectChange> reordered;  // Sections whose sets change their order.
+};
+
+// The nodes lose what the file does not give them. One that it does not list has no attributes there.
+void strip_nodes(const Configuration& after, const std::vector<Object>& objects, bool prune) {
+  for (pugi::xml_node node : after.section("nodes").children("node")) {
+    bool listed = false, described = false;
+    for (const Object& object : objects) {
+      if (name_of(object.node()) != "node" || after.find_node(object_id(object.node())) != node) continue;
+      listed = true;
+      described = described || object.node().attribute("description");
+    }
+    if (!described) node.remove_attribute("description");
+    for (const pugi::xml_node set : elements(node))
+      if (!listed && (prune || (set.child("nvpair") && !set.child("rule")))) node.remove_child(set);
+  }
+}
+
+// Of two sets with the same option the first wins, so they get the order of the file.
+std::vector<ObjectChange> order_sets(const Configuration& after, const std::vector<Object>& objects) {
+  std::map<std::string_view, Words> by_section;
+  for (const Object& object : objects) {
+    if (!object.kind->attribute_set) continue;
+    Words& ids = by_section[object.kind->section];
+    if (std::ranges::count(ids, object_id(object.node())) == 0) ids.push_back(object_id(object.node()));
+  }
+  std::vector<ObjectChange> reordered;
+  for (const auto& [name, wanted] : by_section) {
+    pugi::xml_node section = after.section(name);
+    Words present;
+    for (const pugi::xml_node set : elements(section))
+      if (std::ranges::count(wanted, object_id(set)) > 0) present.push_back(object_id(set));
+    if (present == wanted) continue;
+    for (const std::string& id : wanted)
+      section.append_move(section.find_child_by_attribute("id", id.c_str()));
+    const std::string what = fmt::format("order of the sets in {}: ", name);
+    reordered.push_back({.object = std::string(name),
+                         .before = what + join(present, " "),
+                         .after = what + join(wanted, " ")});
+  }
+  return reordered;
+}
+
+// A constraint goes with the resource that it names. If the file has the constraint and lacks the resource,
+// that shows when the file is put on the result once more.
+Notes undefined_references(const Change& change, const std::vector<Object>& objects) {
+  const cib::Document again = change.copy.mine.clone();
+  Configuration configuration(again.root());
+  const auto put = put_objects(configuration, objects, Configuration::Put::kReplace, nullptr);
+  Notes notes = put ? dangling_references(configuration, true)
+                    : Notes{{Note::Severity::kError, Note::Kind::kReference, "", put.error().message}};
+  std::erase_if(notes, [](const Note& note) { return note.severity < Note::Severity::kError; });
+  for (Note& note : notes) note.severity = Note::Severity::kRefusal;
+  return notes;
+}
+
+Words keep_runtime_state(const Configuration& before, const Configuration& after) {
+  Words kept = keep_node_attributes(before, after);
+  for (const DirectorResource& director :
+       director_resources(before, {}).value_or(std::vector<DirectorResource>()))
+    std::ranges::move(keep_parameters(director.primitive, after, {"drain", "evict", "revision"}),
+                      std::back_inserter(kept));
+  return kept;
+}
+
+// The change that makes `live` equal to the text.
 Result<Change> change_to(Shell& shell, cib::Document live, const std::string& text,
-                         const ApplyRequest& request, Words& kept) {
-  PutObjects put{read_objects(text, request.xml),
-                 Configuration::Put::kReplace,
-                 {},
-                 Definitions::From::kFile,
-                 request.delete_running || shell.options().force};
+                         const ApplyRequest& request, Remarks& remarks) {
+  Operation operation(PutObjects{read_objects(text, request.xml),
+                                 Configuration::Put::kReplace,
+                                 {},
+                                 Definitions::From::kFile,
+                                 request.delete_running || shell.options().force});
+  PutObjects& put = std::get<PutObjects>(operation);
+  const std::vector<Object>& objects = put.read.objects;
   std::set<std::string> named;
-  for (const Object& object : put.read.objects) named.insert(replacement_key(object.node()));
+  for (const Object& object : objects) named.insert(replacement_key(object.node()));
   // Most likely the program that was to write it has failed.
   if (named.empty() && put.read.errors.empty())
     return fail(Errc::kInvalidArgument, "{} defines nothing; to delete the whole configuration, use `erase`",
                 request.file);
+  Words spared;
   for (const pugi::xml_node object : Configuration(live.root()).objects()) {
     if (name_of(object) == "node") continue;
-    if (request.prune || named.contains(replacement_key(object)) || !is_agents_property_set(object))
-      put.replaced.push_back(replacement_key(object));
-    else
-      kept.push_back(fmt::format("set of properties {}", attr(object, "id")));
+    const bool stays = !request.prune && !named.contains(replacement_key(object)) && is_agents_object(object);
+    (stays ? spared : put.replaced).push_back(replacement_key(object));
   }
-  auto change = prepare(shell, std::move(live), Operation(std::move(put)));
+  auto change = prepare(shell, std::move(live), operation);
   if (!change || refuses(change->notes)) return change;
+  std::ranges::move(undefined_references(*change, objects), std::back_inserter(change->notes));
   const Configuration before(change->copy.base.root()), after = change->configuration();
-  // A node that the file does not list has no attributes there.
-  for (pugi::xml_node node : after.section("nodes").children("node")) {
-    if (named.contains(replacement_key(node))) continue;
-    for (const pugi::xml_node set : elements(node))
-      if (request.prune || (set.child("nvpair") && !set.child("rule"))) node.remove_child(set);
-  }
-  if (!request.prune) std::ranges::move(keep_node_attributes(before, after), std::back_inserter(kept));
+  for (const std::string& id : spared)
+    if (const pugi::xml_node object = after.find(id))
+      remarks.kept.push_back((name_of(object) == "rsc_location" ? "constraint " : "set of properties ") + id);
+  strip_nodes(after, objects, request.prune);
+  if (!request.prune) std::ranges::move(keep_runtime_state(before, after), std::back_inserter(remarks.kept));
+  remarks.reordered = order_sets(after, objects);
   keep_cluster_properties(before, after);
   // Other ids of the parts of an object are no reason for a new version.
-  if (object_changes(change->copy.base, change->copy.mine).empty())
+  if (remarks.reordered.empty() && object_changes(change->copy.base, change->copy.mine).empty())
     change->copy.mine = change->copy.base.clone();
   return change;
 }
 
-std::string outcome_json(const WorkingCopy& copy, const ApplyRequest& request, const Words& kept,
+std::string outcome_json(const WorkingCopy& copy, const ApplyRequest& request, const Remarks& remarks,
                          bool predictable, WallTime now) {
   const auto definition = [](const std::string& text) {
     return text.empty() ? cli::OrderedJson() : cli::OrderedJson(text);
   };
   cli::OrderedJson json{{"changed", copy.changed()}, {"dry_run", request.dry_run}};
-  json["changes"] = cli::json_array(object_changes(copy.base, copy.mine), [&](const ObjectChange& change) {
+  std::vector<ObjectChange> changes = object_changes(copy.base, copy.mine);
+  changes.insert(changes.end(), remarks.reordered.begin(), remarks.reordered.end());
+  json["changes"] = cli::json_array(changes, [&](const ObjectChange& change) {
     return cli::OrderedJson{{"object", change.object},
                             {"before", definition(change.before)},
                             {"after", definition(change.after)}};
   });
-  json["kept"] = kept;
+  json["kept"] = remarks.kept;
   json["transition"] = nullptr;
   if (predictable)
     json["transition"] = cli::json_array(forecast(copy.base, copy.mine, now), [](const ForecastStep& step) {
@@ -107,13 +179,14 @@ std::string outcome_json(const WorkingCopy& copy, const ApplyRequest& request, c
 }
 
 std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyRequest& request,
-                         const Words& kept) {
+                         const Remarks& remarks) {
   const auto info = shell.cluster_info();
   const WallTime now = shell.context().now();
   const bool partial = info && info->partial_view;
-  if (request.json) return outcome_json(copy, request, kept, has_status(copy.mine) && !partial, now);
-  std::string text = copy.changed() ? preview_text(copy.base, copy.mine, now, partial) + '\n' : "";
-  for (const std::string& what : kept)
+  if (request.json) return outcome_json(copy, request, remarks, has_status(copy.mine) && !partial, now);
+  std::string text = cli::printable_lines(difference_text(remarks.reordered));
+  if (copy.changed()) text += preview_text(copy.base, copy.mine, now, partial) + '\n';
+  for (const std::string& what : remarks.kept)
     text += fmt::format("Kept, although the file lacks it: {}\n", cli::printable(what));
   if (!copy.changed()) return text + "unchanged: the cluster already has this configuration\n";
   return text + (request.dry_run ? "would change: nothing was committed\n"
@@ -135,9 +208,9 @@ bool run_apply(Shell& shell, const Invocation& call) {
     return shell.error("there are changes that are not committed: use `commit` or `refresh` first");
   const auto text = request->file == "-" ? shell.context().console->input() : cli::read_file(request->file);
   if (!text) return shell.error(text.error());
-  Words kept;
+  Remarks remarks;
   auto change = shell.fresh_document().and_then(
-      [&](cib::Document live) { return change_to(shell, std::move(live), *text, *request, kept); });
+      [&](cib::Document live) { return change_to(shell, std::move(live), *text, *request, remarks); });
   if (!change) return shell.error(change.error());
   if (!shell.report(change->notes)) {
     if (std::ranges::any_of(change->notes, [](const Note& note) { return note.kind == Note::Kind::kActive; }))
@@ -147,7 +220,7 @@ bool run_apply(Shell& shell, const Invocation& call) {
   }
   WorkingCopy& copy = change->copy;
   // Before the commit, after which the copy no longer has the difference.
-  const std::string outcome = outcome_text(shell, copy, *request, kept);
+  const std::string outcome = outcome_text(shell, copy, *request, remarks);
   const Scrutiny scrutiny{shell.options().force || shell.options().relaxed, shell.options().check};
   if (copy.changed() && !(request->dry_run ? would_commit(shell, copy, scrutiny)
                                            : commit_copy(shell, copy, scrutiny.force, scrutiny.deep)))

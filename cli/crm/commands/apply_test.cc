@@ -72,6 +72,51 @@ TEST_F(ApplyTest, WhatAgentsAndTheClusterHaveWrittenStaysUnlessItIsPruned) {
   EXPECT_THAT(shown(), Not(HasSubstr("freeze")));
 }
 
+TEST_F(ApplyTest, DrbdsFenceAndADrainStay) {
+  const std::string file = std::string(kFile) + "primitive lb ocf:systole:ldirectord params configfile=/a\n";
+  console_.input_text = file;
+  run_ok("-F configure apply -");
+  run_ok("configure location drbd-fence-by-handler-r0-g g rule -inf: #uname ne node1");
+  run_ok("-F resource param lb set drain 192.0.2.7");
+  const std::string said = apply(file);
+  for (const char* part : {"constraint drbd-fence-by-handler-r0-g", "parameter drain of lb", "unchanged: "})
+    EXPECT_THAT(said, HasSubstr(part));
+  console_.input_text = file;
+  run_ok("-F configure apply --prune -");
+  for (const char* part : {"drbd-fence", "drain"}) EXPECT_THAT(shown(), Not(HasSubstr(part)));
+}
+
+TEST_F(ApplyTest, AFileMustDefineWhatItNames) {
+  const std::string constraint = "colocation together inf: c g\n";
+  apply(kFile + ("primitive c ocf:heartbeat:Dummy\n" + constraint));
+  const std::string before = document_->serialize();
+  EXPECT_THAT(apply(kFile + constraint, "", 1), HasSubstr("together"));
+  EXPECT_EQ(document_->serialize(), before);
+}
+
+TEST_F(ApplyTest, TheOrderOfSetsCounts) {
+  const std::string a = "op_defaults a: timeout=20s\n", b = "op_defaults b: timeout=90s\n";
+  apply(kFile + a + b);
+  EXPECT_THAT(apply(kFile + b + a), HasSubstr("+ order of the sets in op_defaults: b a"));
+  EXPECT_STREQ(document_->section("op_defaults").first_child().attribute("id").value(), "b");
+  EXPECT_THAT(apply(shown()), HasSubstr("unchanged: "));
+}
+
+TEST_F(ApplyTest, ASavedFileDoesNotBringBackWhatTheClusterHasSetSince) {
+  apply(kFile);
+  run_ok("-F configure property dc-version=1");
+  const std::string saved = shown();
+  run_ok("-F configure property dc-version=2");
+  EXPECT_THAT(apply(saved), HasSubstr("unchanged: "));
+}
+
+TEST_F(ApplyTest, ANodeLosesItsDescription) {
+  apply(std::string(kFile) + "node node2 description=spare\n");
+  EXPECT_THAT(shown(), HasSubstr("spare"));
+  apply(kFile);
+  EXPECT_THAT(shown(), Not(HasSubstr("spare")));
+}
+
 TEST_F(ApplyTest, ADryRunTellsTheDifferenceAndCommitsNothing) {
   const std::string before = document_->serialize();
   EXPECT_THAT(apply(kFile, "--dry-run"), HasSubstr("+ group g a b"));

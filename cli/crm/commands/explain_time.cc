@@ -110,13 +110,24 @@ std::optional<WallTime> named_month_time(std::string_view text, WallTime now, Lo
                        now, zone, edge);
 }
 
+// "2h", or in words: "2 hours".
+std::optional<Milliseconds> read_age(std::string_view text) {
+  static constexpr std::pair<std::string_view, std::int64_t> kUnits[] = {
+      {"second", 1}, {"minute", 60}, {"hour", 3600}, {"day", 86400}, {"week", 7 * 86400}};
+  const auto words = split<std::string_view>(text, " ");
+  const auto count = words.size() == 2 ? number_from<std::uint32_t>(words[0]) : std::nullopt;
+  for (const auto& [unit, seconds] : kUnits)
+    if (count && (words[1] == unit || words[1] == std::string(unit) + 's')) return Seconds(*count * seconds);
+  return cib::parse_duration(text);
+}
+
 }  // namespace
 
 Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime (*zone)(WallTime),
                                  TimeEdge edge) {
   if (text == "now") return now;
   if (text.ends_with(" ago")) {
-    const auto age = cib::parse_duration(text.substr(0, text.size() - 4));
+    const auto age = read_age(text.substr(0, text.size() - 4));
     if (age && age->count() < to_ms(now.time_since_epoch())) return now - *age;
   }
   auto second = unix_time(text);
@@ -124,7 +135,7 @@ Result<WallTime> parse_past_time(std::string_view text, WallTime now, LocalTime 
   if (!second) second = named_month_time(text, now, zone, edge);
   if (second) return *second + Milliseconds(edge == TimeEdge::kEnd ? 999 : 0);
   return fail(Errc::kInvalidArgument,
-              "--at: \"{}\" is not a time. Examples: 02:14, \"yesterday 23:10\", \"2026-03-01 02:14:30\", "
+              "\"{}\" is not a time. Examples: 02:14, \"yesterday 23:10\", \"2026-03-01 02:14:30\", "
               "\"Mar 1 02:14:30\", \"2h ago\"",
               text);
 }
@@ -144,7 +155,9 @@ Result<std::optional<WallTime>> take_time_option(Words& words, WallTime now) {
     end = word + 1;
   }
   words.erase(option, end);
-  return parse_past_time(text, now).map([](WallTime at) { return std::optional(at); });
+  const auto at = parse_past_time(text, now);
+  if (!at) return fail(at.error().code, "--at: {}", at.error().message);
+  return std::optional(*at);
 }
 
 }  // namespace systole::crm

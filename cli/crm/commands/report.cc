@@ -52,7 +52,7 @@ Result<ReportRequest> parse_report(const Words& args) {
     else if (word == "-u")
       request.user = args[++i];
     else if (word == "-X")
-      request.remote_shell.insert(request.remote_shell.end(), {"-o", args[++i]});
+      request.remote_shell.insert(request.remote_shell.begin() + 1, {"-o", args[++i]});  // The first wins.
     else if (takes_value)
       (word == "-p" ? request.patterns : request.logs).push_back(args[++i]);
     else if (word == "-S")
@@ -183,10 +183,17 @@ class ReportCollector {
               {Errc::kIo, "name a shorter period"});
       found.resize(kMostInputs);
     }
+    const auto read = [](const fs::path& path) { return cli::read_file(path).and_then(cib::parse_saved); };
+    // A value that is known as a secret only from one input is hidden in the others too.
+    for (const auto& [written, path] : found) {
+      const auto document = read(path);
+      if (!document) continue;
+      redactor_.declare(shell_.private_parameters(document->section("resources")));
+      redactor_.redact_tree(document->root());
+    }
     for (const auto& [written, path] : found) {
       const std::string name = "pengine/" + path.filename().string();
-      auto input = cli::read_file(path).and_then(cib::parse_saved).and_then([&](cib::Document document) {
-        redactor_.declare(shell_.private_parameters(document.section("resources")));
+      auto input = read(path).and_then([&](cib::Document document) {
         redact_for_replay(redactor_, document, local_time(shell_.context().now()));
         return cib::bzip2(document.serialize(true));
       });
