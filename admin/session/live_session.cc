@@ -368,21 +368,33 @@ class LiveSession : public Session {
   std::string last_patch() const override { return last_patch_; }
 
  private:
-  // The daemon evaluates no expensive XPath, so it is sent the effect that the change has on a copy.
+  // The daemon evaluates no expensive XPath, so it is sent the effect that the change has on a copy. That
+  // holds only for the version of the copy.
   Result<std::string> change_by_patch(cib::Op op, bool dry_run) {
-    const auto before = document();
     auto decoded = decode_xml(std::move(op.xml));
-    if (!before || !decoded) return fail(before ? decoded.error() : before.error());
+    if (!decoded) return decoded;
     op.xml = std::move(*decoded);
-    cib::Document after = before->clone();
-    if (const auto applied = cib::apply(after, op); !applied) return fail(applied.error());
-    // Who wrote, and which version results, is the daemon's to say.
-    after.root().remove_attributes();
-    for (const pugi::xml_attribute each : before->root().attributes()) after.root().append_copy(each);
-    cib::Op patch;
-    patch.kind = cib::Op::Kind::kPatch;
-    patch.xml = cib::diff(*before, after, false);
-    return patch.xml.empty() ? std::string() : cib(std::move(patch), dry_run);
+    constexpr int kAttempts = 20;
+    for (int attempt = 1;; ++attempt) {
+      const auto before = document();
+      if (!before) return fail(before.error());
+      cib::Document after = before->clone();
+      if (const auto applied = cib::apply(after, op); !applied) return fail(applied.error());
+      for (const char* daemons : {"cib-last-written", "update-origin", "update-client", "update-user"}) {
+        if (const pugi::xml_attribute old = before->root().attribute(daemons))
+          after.root().attribute(daemons).set_value(old.value());
+        else
+          after.root().remove_attribute(daemons);
+      }
+      cib::Op patch;
+      patch.kind = cib::Op::Kind::kPatch;
+      patch.xml = cib::diff(*before, after, true);
+      if (patch.xml.empty()) return std::string();
+      auto done = cib(std::move(patch), dry_run);
+      const bool overtaken =
+          !done && (done.error().code == Errc::kOld || done.error().code == Errc::kConflict);
+      if (!overtaken || attempt == kAttempts) return done;
+    }
   }
 
   static bool down(const Error& error) {

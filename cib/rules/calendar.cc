@@ -116,6 +116,7 @@ std::optional<Date> read_date(std::string_view text, Seconds utc_offset) {
   while (digits < text.size() && text[digits] >= '0' && text[digits] <= '9') ++digits;
   if (digits < 4 || !number(text, 4, year)) return std::nullopt;
   std::int64_t base = 0;
+  bool exists = true;
   if (!text.empty() && text.front() == '-') text.remove_prefix(1);
   if (!text.empty() && text.front() == 'W') {
     text.remove_prefix(1);
@@ -126,6 +127,7 @@ std::optional<Date> read_date(std::string_view text, Seconds utc_offset) {
     const std::int64_t fourth = days_from_civil(year, 1, 4);
     const std::int64_t monday = fourth - ((fourth % 7 + 7 + 3) % 7);
     base = (monday + (week - 1) * 7 + weekday - 1) * 86400;
+    exists = civil_from(base).week == week;
   } else {
     std::size_t run = 0;
     while (run < text.size() && text[run] >= '0' && text[run] <= '9') ++run;
@@ -133,12 +135,14 @@ std::optional<Date> read_date(std::string_view text, Seconds utc_offset) {
       int yearday = 1;
       number(text, 3, yearday);
       base = (days_from_civil(year, 1, 1) + yearday - 1) * 86400;
+      exists = civil_from(base).year == year;
     } else {
       if (!number(text, 2, month)) month = 1;
       if (!text.empty() && text.front() == '-') text.remove_prefix(1);
       if (!number(text, 2, day)) day = 1;
       if (month < 1 || month > 12 || day < 1 || day > 31) return std::nullopt;
       base = days_from_civil(year, month, day) * 86400;
+      exists = civil_from(base).month == month;
     }
   }
   std::int64_t clock = 0, zone = 0;
@@ -150,7 +154,7 @@ std::optional<Date> read_date(std::string_view text, Seconds utc_offset) {
       if (!parse_clock(text, clock, zone)) return std::nullopt;
     }
   }
-  return Date{base + clock - zone, zone};
+  return Date{base + clock - zone, zone, exists};
 }
 
 std::optional<CalendarDuration> read_duration(std::string_view text) {

@@ -23,6 +23,7 @@ Civil civil_from(std::int64_t seconds);
 struct Date {
   std::int64_t seconds = 0;  // Since the epoch.
   std::int64_t zone = 0;     // Of the text, in seconds east of UTC.
+  bool exists = true;        // False for 30 February and its like, which count on into what follows.
 };
 // As in Pacemaker a time without zone is local, and a day without time begins in UTC.
 std::optional<Date> read_date(std::string_view text, Seconds utc_offset);

@@ -51,8 +51,17 @@ int query_lines(Context& context, Answer& answer, Session& session, const Parsed
   if (!node) return answer.fail(node.error());
   auto found = session.attributes(name, *node);
   if (!found) return answer.fail(found.error());
-  if (const Pattern pattern(parsed.value("pattern")); parsed.has("pattern"))
+  if (found->empty() || name.empty()) {
+    const auto document = session.document();
+    if (!document) return answer.fail(document.error());
+    std::ranges::move(transient_attributes(*document, name, *node, "utilization"),
+                      std::back_inserter(*found));
+  }
+  if (const Pattern pattern(parsed.value("pattern")); parsed.has("pattern")) {
+    if (!pattern.valid())
+      return answer.usage(fmt::format("\"{}\" is not a regular expression", parsed.value("pattern")));
     std::erase_if(*found, [&](const AttributeValue& a) { return !pattern.matches(a.name); });
+  }
   if (found->empty())
     return answer.fail(exit_status::kConfig,
                        fmt::format("no node attribute {} on {}", parsed.value("pattern", name),

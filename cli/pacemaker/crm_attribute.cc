@@ -5,7 +5,6 @@
 #include "admin/session/nvpairs.h"
 #include "cli/pacemaker/option_lists.h"
 #include "cli/tool/attributes.h"
-#include "cli/tool/option_guard.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -68,6 +67,8 @@ Result<AttributeCommand> common_command(const Parsed& parsed) {
   command.node = parsed.value("node", parsed.value("old-uname"));
   command.id = parsed.value("id");
   command.quiet = is_quiet(parsed);
+  command.guarded = true;
+  command.force = parsed.has("force");
   if (parsed.has("default")) command.otherwise = parsed.value("default");
   if (parsed.has("update")) {
     command.verb = Verb::kSet;
@@ -88,19 +89,6 @@ std::string promotion_name(const Context& context, const std::string& resource) 
   const bool own_instance = resource == context.variable("OCF_RESOURCE_INSTANCE");
   const bool anonymous = own_instance && !is_true(context.variable("OCF_RESKEY_CRM_meta_globally_unique"));
   return "master-" + (anonymous ? resource.substr(0, colon) : resource);
-}
-
-// Runs the command, unless it sets an option to a bad value.
-int run_guarded(Context& context, Answer& answer, const Parsed& parsed, const AttributeCommand& command) {
-  if (command.verb == Verb::kSet && !command.utilization && !command.name.empty()) {
-    const auto scope = command.scope == "crm_config"     ? cib::OptionScope::kCluster
-                       : command.scope == "rsc_defaults" ? cib::OptionScope::kResource
-                       : command.scope == "op_defaults"  ? cib::OptionScope::kOperation
-                                                         : cib::OptionScope::kNode;
-    const auto allowed = guard_option(context, scope, command.name, command.value, parsed.has("force"));
-    if (!allowed) return answer.fail(allowed.error());
-  }
-  return run_attribute(context, answer, command);
 }
 
 Result<std::string> scope_of(const Parsed& parsed, const AttributeCommand& command) {
@@ -125,6 +113,7 @@ Result<std::string> standby_scope(const Context& context, const std::string& giv
   const auto node = given.empty() ? default_node(context, **session) : node_name(**session, given);
   const auto document = (*session)->document();
   if (!node || !document) return fail(node ? document.error() : node.error());
+  if (const auto known = transient_place(*document, *node, false); !known) return fail(known.error());
   const auto place = node_place(*document, *node, false);
   const bool permanent = place && !find_pairs(*document, *place, "standby").empty();
   return permanent && transient_attributes(*document, "standby", *node).empty() ? "nodes" : "status";
@@ -159,7 +148,7 @@ int run_crm_attribute(Context& context) {
   if (command->name.empty() && command->pattern.empty() &&
       (command->verb != Verb::kGet || parsed.has("name")))
     return answer.usage("needs the attribute's --name");
-  return run_guarded(context, answer, parsed, *command);
+  return run_attribute(context, answer, *command);
 }
 
 int run_crm_standby(Context& context) {
@@ -174,7 +163,7 @@ int run_crm_standby(Context& context) {
   if (!command) return answer.fail(command.error());
   command->name = "standby";
   command->otherwise = command->otherwise.value_or("off");
-  if (!command->scope.empty()) return run_guarded(context, answer, parsed, *command);
+  if (!command->scope.empty()) return run_attribute(context, answer, *command);
   if (command->verb == Verb::kDelete) {
     Answer first(context, Parsed());
     AttributeCommand transient = *command;
@@ -185,7 +174,7 @@ int run_crm_standby(Context& context) {
   const auto scope = command->verb == Verb::kGet ? standby_scope(context, command->node) : "nodes";
   if (!scope) return answer.fail(scope.error());
   command->scope = *scope;
-  return run_guarded(context, answer, parsed, *command);
+  return run_attribute(context, answer, *command);
 }
 
 int run_crm_master(Context& context) {
@@ -205,7 +194,7 @@ int run_crm_master(Context& context) {
   if (!command) return answer.fail(command.error());
   command->name = promotion_name(context, resource);
   if (command->scope.empty()) command->scope = "nodes";
-  return run_guarded(context, answer, parsed, *command);
+  return run_attribute(context, answer, *command);
 }
 
 }  // namespace systole::cli

@@ -82,6 +82,7 @@ Result<void> choose_sections(const Parsed& parsed, StatusOptions& options) {
   for (const auto& [key, value] : parsed.given) {
     Result<void> done;
     if (key == "fence-history") done = choose_fence_history(options, value);
+    if (key == "hide-headers") done = choose_section(options, "summary", false);
     if (const auto found = kIncludes.find(key); found != kIncludes.end())
       done = choose_section(options, found->second, true);
     if (key == "include" || key == "exclude")
@@ -91,8 +92,7 @@ Result<void> choose_sections(const Parsed& parsed, StatusOptions& options) {
   }
   const StatusOptions& o = options;
   if (!o.fencing_failed && !o.fencing_pending && !o.fencing_succeeded) options.fence_history = 0;
-  options.header = !parsed.has("hide-headers") &&
-                   (o.stack || o.dc || o.times || o.counts || o.options || o.maintenance_notice);
+  options.header = o.stack || o.dc || o.times || o.counts || o.options || o.maintenance_notice;
   return {};
 }
 

@@ -6,6 +6,7 @@
 #include "base/text.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
+#include "report/status/cluster_view.h"
 
 namespace systole::cli {
 namespace {
@@ -78,7 +79,7 @@ int print_daemon(const Context& context, Answer& answer, bool quiet) {
   return answer.finish();
 }
 
-int print_nodes(Answer& answer, Session& session, const Parsed& parsed) {
+int print_nodes(Answer& answer, Session& session, const Parsed& parsed, WallTime now) {
   const auto types = split(parsed.value("nodes"), ",");
   for (const std::string& type : types)
     if (type != "all" && type != "cluster" && type != "remote" && type != "guest")
@@ -86,10 +87,12 @@ int print_nodes(Answer& answer, Session& session, const Parsed& parsed) {
   const auto document = session.document();
   if (!document) return answer.fail(document.error());
   const pugi::xml_node list = add(answer.root(), "nodes");
-  for (const pugi::xml_node node : document->section("nodes").children("node")) {
-    const std::string name = printable(node.attribute("uname").value()),
-                      id = printable(node.attribute("id").value());
-    const char* type = std::string_view(node.attribute("type").value()) == "remote" ? "remote" : "cluster";
+  const ClusterView view = view_cluster(*document, now);
+  for (const NodeView& node : view.nodes) {
+    const std::string name = printable(node.name), id = printable(node.id);
+    const char* type = node.kind == NodeView::Kind::kRemote  ? "remote"
+                       : node.kind == NodeView::Kind::kGuest ? "guest"
+                                                             : "cluster";
     const auto names_it = [&](const std::string& given) { return given == "all" || given == type; };
     if (!types.empty() && std::ranges::none_of(types, names_it)) continue;
     answer.text(parsed.has("bash-export") ? fmt::format("export {}={}\n", name, id)
@@ -120,7 +123,7 @@ int run_crmadmin(Context& context) {
                      : context.session();
   if (!session) return answer.fail(session.error());
   if (*timeout > Milliseconds(0)) (*session)->set_timeout(**timeout);
-  if (command == "nodes") return print_nodes(answer, **session, parsed);
+  if (command == "nodes") return print_nodes(answer, **session, parsed, context.now());
   const auto info = (*session)->info();
   if (!info) return answer.fail(info.error());
   const bool quiet = parsed.has("quiet");

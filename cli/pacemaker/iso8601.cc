@@ -112,7 +112,7 @@ int run_iso8601(Context& context) {
   if (parsed.has("now") || parsed.has("date")) {
     date = parsed.has("now") ? Date{epoch_seconds(context.now()), zone.count()}
                              : cib::rules::read_date(parsed.value("date"), zone);
-    if (!date) return not_understood(answer, parsed.value("date"));
+    if (!date || !date->exists) return not_understood(answer, parsed.value("date"));
     print_item(answer, "date", parsed.has("now") ? "Current date/time" : "Date", date_text(*date, parsed));
   }
   if (parsed.has("duration")) {
@@ -126,7 +126,8 @@ int run_iso8601(Context& context) {
   }
   if (parsed.has("period")) {
     const auto period = read_period(parsed.value("period"), zone);
-    if (!period) return not_understood(answer, parsed.value("period"));
+    if (!period || !period->first.exists || !period->second.exists)
+      return not_understood(answer, parsed.value("period"));
     const std::string start = date_text(period->first, parsed), end = date_text(period->second, parsed);
     const pugi::xml_node element = add(answer.root(), "period");
     set_text(add(element, "start"), start);

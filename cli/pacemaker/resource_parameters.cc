@@ -11,11 +11,17 @@
 namespace systole::cli {
 namespace {
 
+std::string set_option(const ResourceCall& call) {
+  return call.parsed.last_of({"meta", "utilization", "element"});
+}
+bool is_meta(const ResourceCall& call) { return set_option(call) == "meta"; }
+
 PairPlace place_of(const ResourceCall& call, pugi::xml_node resource) {
   const std::string id = resource.attribute("id").value();
-  const char* tag = call.parsed.has("utilization") ? "utilization"
-                    : call.parsed.has("meta")      ? "meta_attributes"
-                                                   : "instance_attributes";
+  const std::string set = set_option(call);
+  const char* tag = set == "utilization" ? "utilization"
+                    : set == "meta"      ? "meta_attributes"
+                                         : "instance_attributes";
   return {"resources",
           fmt::format("/cib/configuration/resources//*[@id={}]", xpath_literal(id)),
           resource.name(),
@@ -43,18 +49,21 @@ int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node 
 }
 
 // Where a meta attribute has to be changed to hold for `resource`: a clone's child leaves it to the clone,
-// and members that have a value of their own would override their container's. With --force only there.
+// and children that have a value of their own would override their container's. With --force only there.
 std::vector<pugi::xml_node> holders_of(const ResourceCall& call, const cib::Document& document,
                                        pugi::xml_node resource, const std::string& name) {
-  if (!call.parsed.has("meta") || call.force || call.parsed.has("set-name") || call.parsed.has("nvpair"))
+  if (!is_meta(call) || call.force || call.parsed.has("set-name") || call.parsed.has("nvpair"))
     return {resource};
   const auto has_own = [&](pugi::xml_node each) {
     return !find_pairs(document, place_of(call, each), name).empty();
   };
   if (is_clone(resource.parent()) && !has_own(resource)) resource = resource.parent();
   std::vector<pugi::xml_node> holders{resource};
-  for (const pugi::xpath_node& inside : resource.select_nodes(".//group | .//primitive"))
-    if (has_own(inside.node())) holders.push_back(inside.node());
+  for (const pugi::xml_node child : resource.children()) {
+    if (!is_resource(child) || !has_own(child)) continue;
+    if (is_clone(resource)) holders.clear();
+    holders.push_back(child);
+  }
   return holders;
 }
 
@@ -62,11 +71,12 @@ std::vector<pugi::xml_node> holders_of(const ResourceCall& call, const cib::Docu
 std::vector<pugi::xml_node> with_dependents(const ResourceCall& call, const cib::Document& document,
                                             pugi::xml_node resource) {
   std::vector<pugi::xml_node> all{resource};
-  if (!call.parsed.has("recursive") || !call.parsed.has("meta")) return all;
+  if (!call.parsed.has("recursive") || !is_meta(call)) return all;
   for (std::size_t next = 0; next < all.size(); ++next) {
     for (const pugi::xml_node colocation : document.section("constraints").children("rsc_colocation")) {
       const pugi::xml_node dependent = find_resource(document, colocation.attribute("rsc").value());
-      if (dependent && find_resource(document, colocation.attribute("with-rsc").value()) == all[next] &&
+      const pugi::xml_node primary = find_resource(document, colocation.attribute("with-rsc").value());
+      if (dependent && (primary == all[next] || (is_clone(primary) && primary == all[next].parent())) &&
           cib::parse_score(colocation.attribute("score").value()) > 0 &&
           std::ranges::count(all, dependent) == 0)
         all.push_back(dependent);
@@ -78,7 +88,7 @@ std::vector<pugi::xml_node> with_dependents(const ResourceCall& call, const cib:
 // Tries `edit` on a copy, and asks the agents of running resources about the result.
 Result<void> guard_parameters(const ResourceCall& call, const cib::Document& document,
                               const std::function<void(Session&)>& edit) {
-  if (call.force || call.parsed.has("meta") || call.session.place() != Session::Place::kLive) return {};
+  if (call.force || is_meta(call) || call.session.place() != Session::Place::kLive) return {};
   cib::Document changed = document.clone();
   edit(*memory_session(changed, call.context.paths, call.context.name));
   cib::Document after = document.clone();  // Without the session's marks on <cib>, which ACLs may forbid.
@@ -115,8 +125,8 @@ int set_parameter(const ResourceCall& call, const cib::Document& document, pugi:
                   const std::string& name) {
   if (!call.parsed.has("parameter-value"))
     return call.answer.usage("--set-parameter needs --parameter-value");
-  const bool meta = call.parsed.has("meta");
-  if (!call.parsed.has("utilization") && (meta || agent_part(document, resource, "class") == "stonith")) {
+  const bool meta = is_meta(call);
+  if (set_option(call) != "utilization" && (meta || agent_part(document, resource, "class") == "stonith")) {
     const auto allowed =
         guard_option(call.context, meta ? cib::OptionScope::kResource : cib::OptionScope::kFencing, name,
                      call.parsed.value("parameter-value"), call.force);
@@ -152,13 +162,13 @@ int element_attribute(const ResourceCall& call, const cib::Document& document, p
                       const std::string& command) {
   const std::string name = call.parsed.value(command);
   if (command.starts_with("get-")) {
-    const pugi::xml_attribute attribute = resource.attribute(name.c_str());
-    if (!attribute && command == "get-property")
+    const std::string value = agent_part(document, resource, name.c_str());
+    if (value.empty() && command == "get-property")
       return call.answer.fail(exit_status::kNoSuch,
                               fmt::format("{} has no attribute {}", call.resource, name));
-    return print_value(call, name, attribute ? std::optional<std::string>(attribute.value()) : std::nullopt);
+    return print_value(call, name, value.empty() ? std::nullopt : std::optional(value));
   }
-  if (name.empty() || name == "id" || xml_id(name) != name)
+  if (name == "id" || xml_id(name) != name)
     return call.answer.usage(fmt::format("\"{}\" is no attribute that can be changed", name));
   const bool sets = command.starts_with("set-");
   if (sets && !call.parsed.has("parameter-value"))
@@ -194,7 +204,8 @@ int resource_parameters(const ResourceCall& call, const std::string& command) {
   if (!resource) return call.not_found();
   const std::string name = call.parsed.value(command);
   if (command == "delete") return erase_resource(call, resource);
-  if (call.parsed.has("element") || command.ends_with("-property"))
+  if (name.empty()) return call.answer.usage("--" + command + " needs a name");
+  if (set_option(call) == "element" || command.ends_with("-property"))
     return element_attribute(call, *document, resource, command);
   if (command == "get-parameter") return get(call, *document, resource, name);
   if (command == "set-parameter") return set_parameter(call, *document, resource, name);

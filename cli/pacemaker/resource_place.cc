@@ -167,8 +167,6 @@ int clear(const ResourceCall& call, const cib::Document& document, const std::st
     if (node.empty()) node = location.child("rule").child("expression").attribute("value").value();
     if (!call.node.empty() && !same_node_name(node, call.node) && !(preferred && call.force && !id.empty()))
       continue;
-    const std::string_view role = location.attribute("role").value();
-    if (call.parsed.has("promoted") && role != "Promoted" && role != "Master") continue;
     if (call.parsed.has("expired") && !expired(location, call.context.now())) continue;
     ids.push_back(name);
   }

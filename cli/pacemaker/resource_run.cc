@@ -60,7 +60,9 @@ int run(const ResourceCall& call, const std::string& command, AgentCall agent, c
   const std::string task = command == "validate"      ? "validate-all"
                            : command == "force-check" ? "monitor"
                                                       : command.substr(std::string_view("force-").size());
-  const auto ran = run_agent(call.context, agent, task, cib::parse_duration(call.parsed.value("timeout")));
+  auto timeout = cib::parse_duration(call.parsed.value("timeout"));
+  if (timeout == Milliseconds(0)) timeout.reset();
+  const auto ran = run_agent(call.context, agent, task, timeout);
   if (!ran) return call.answer.fail(ran.error());
   add_run(action, *ran);
   if (call.answer.xml()) return call.answer.finish(ran->code);

@@ -142,9 +142,12 @@ int last(Answer& answer, Session& session, const Parsed& parsed) {
   const auto info = session.info();
   const auto events = session.fence_history();
   if (!info || !events) return answer.fail(info ? events.error() : info.error());
-  const ClusterInfo::Node* node = parsed.has("as-node-id") ? info->find(leading_number<std::uint32_t>(given))
-                                                           : info->find(node_name(session, given));
-  const std::int64_t when = node == nullptr ? 0 : last_fenced(events_of(*events, node->name));
+  std::string node = node_name(session, given);  // The history may know a node that has been removed.
+  if (parsed.has("as-node-id")) {
+    const ClusterInfo::Node* known = info->find(leading_number<std::uint32_t>(given));
+    node = known == nullptr ? "" : known->name;
+  }
+  const std::int64_t when = node.empty() ? 0 : last_fenced(events_of(*events, node));
   answer.text(when == 0 ? fmt::format("Node {} has never been fenced\n", printable(given))
                         : fmt::format("Node {} last fenced at: {}\n", printable(given), ctime_text(when)));
   if (when > 0) {

@@ -5,6 +5,7 @@
 #include "admin/session/nvpairs.h"
 #include "base/pattern.h"
 #include "cli/tool/exit_codes.h"
+#include "cli/tool/option_guard.h"
 
 namespace systole::cli {
 namespace {
@@ -17,11 +18,16 @@ class Run {
       : context_(context), answer_(answer), command_(command), session_(session) {}
 
   int run() {
+    if (!command_.name.empty() && !command_.pattern.empty())
+      return answer_.usage("--name and --pattern cannot be used together");
     const auto found = kept_by_daemon() ? from_daemon() : from_document();
     if (!found) return answer_.fail(found.error());
-    if (command_.verb == Verb::kSet && command_.pattern.empty()) return answer_.finish(store(command_.name));
+    if (command_.verb == Verb::kSet && command_.pattern.empty())
+      return answer_.finish(guard(command_.name).and_then([&] { return store(command_.name); }));
     if (!command_.name.empty() && found->size() > 1 && !transient()) return several(*found);
     if (command_.verb == Verb::kGet) return query(*found);
+    for (const Pair& pair : *found)
+      if (const auto allowed = guard(pair.name); !allowed) return answer_.fail(allowed.error());
     for (const Pair& pair : *found) {
       const auto done = command_.verb == Verb::kSet ? store(pair.name) : erase(pair);
       if (!done) return answer_.fail(done.error());
@@ -32,11 +38,12 @@ class Run {
  private:
   bool transient() const { return command_.scope == "status"; }
 
+  bool is_plain() const { return !command_.utilization && command_.set.empty() && command_.id.empty(); }
+
   // The daemon dampens and counts plain values. It takes an empty one for a deletion, and knows no sets.
   bool kept_by_daemon() const {
-    const bool plain = !command_.utilization && command_.set.empty() && command_.id.empty() &&
-                       (command_.verb != Verb::kSet || !command_.value.empty());
-    return transient() && plain && session_.place() == Session::Place::kLive;
+    return transient() && is_plain() && (command_.verb != Verb::kSet || !command_.value.empty()) &&
+           session_.place() == Session::Place::kLive;
   }
 
   Result<std::vector<Pair>> matching(std::vector<Pair> pairs) const {
@@ -76,14 +83,43 @@ class Run {
     return matching(find_pairs(*document_, place_, command_.name, command_.set, command_.id));
   }
 
+  // Refuses to set an option to a value that it does not take.
+  Result<void> guard(const std::string& name) const {
+    if (command_.verb != Verb::kSet || command_.utilization || !command_.guarded) return {};
+    const auto scope = command_.scope == "crm_config"     ? cib::OptionScope::kCluster
+                       : command_.scope == "rsc_defaults" ? cib::OptionScope::kResource
+                       : command_.scope == "op_defaults"  ? cib::OptionScope::kOperation
+                                                          : cib::OptionScope::kNode;
+    return guard_option(context_, scope, name, command_.value, command_.force);
+  }
+
   Result<void> store(const std::string& name) {
+    if (kept_by_daemon())
+      return session_.set_attribute(command_.node, name, command_.value, command_.delay, command_.is_private);
+    if (transient() && session_.place() == Session::Place::kLive && is_plain()) return store_empty(name);
     // "NAME++" counts as "++" does.
     const std::string after_name = command_.value.starts_with(name) ? command_.value.substr(name.size()) : "";
-    const std::string value = increment_of(after_name).value_or(command_.value);
-    if (kept_by_daemon())
-      return session_.set_attribute(command_.node, name, value, command_.delay, command_.is_private);
-    return set_pair(session_, *document_, place_, name, value, command_.set, command_.id)
-        .map([](const Pair&) {});
+    return store_in_cib(name, increment_of(after_name).value_or(command_.value), command_.set);
+  }
+
+  // A value that the daemon has, or still dampens, would come back in place of the empty one.
+  Result<void> store_empty(const std::string& name) {
+    const auto old = session_.attributes(name, command_.node);
+    if (!old) return fail(old.error());
+    const bool is_private = old->empty() ? command_.is_private : old->front().is_private;
+    if (!old->empty()) {
+      if (old->front().value.empty()) return {};
+      const auto emptied =
+          session_.delete_attribute_later(command_.node, name, Milliseconds(0)).and_then([&] {
+            return from_document();
+          });
+      if (!emptied) return fail(emptied.error());
+    }
+    return store_in_cib(name, "", is_private ? std::string(cib::kPrivateSet) + place_.parent_id : "");
+  }
+
+  Result<void> store_in_cib(const std::string& name, const std::string& value, const std::string& set) {
+    return set_pair(session_, *document_, place_, name, value, set, command_.id).map([](const Pair&) {});
   }
 
   Result<void> erase(const Pair& pair) {

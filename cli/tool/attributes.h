@@ -19,7 +19,8 @@ struct AttributeCommand {
   std::string pattern;      // A POSIX regular expression of names. A query without it and `name` is for all.
   Milliseconds delay{0};    // status only: dampening.
   bool is_private = false;  // status only: a new attribute is for agents alone.
-  bool utilization = false, quiet = false;
+  bool guarded = false;     // An option is not set to a value that it does not take, unless `force`.
+  bool utilization = false, quiet = false, force = false;
 };
 int run_attribute(Context& context, Answer& answer, const AttributeCommand& command);
 

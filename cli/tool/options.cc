@@ -303,7 +303,8 @@ OptionGroup output_options(char quiet) {
           {{"output-as", 0, Option::Takes::kValue, "FORMAT", "text, xml or none"},
            {"output-to", 0, Option::Takes::kValue, "FILE", "Write to this file instead of standard output"},
            {"text-fancy", 0, Option::Takes::kNothing, "", "No effect: text has only one form"},
-           {"quiet", quiet, Option::Takes::kNothing, "", "Print only the value that was asked for"},
+           {"quiet", quiet, Option::Takes::kNothing, "",
+            "Print less: of a value only the value, of a change nothing"},
            {"verbose", 'V', Option::Takes::kNothing, "", "Print more detail, where there is any"}}};
 }
 

@@ -24,12 +24,12 @@ std::string event_remark(const FenceEvent& event) {
 }
 
 std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
-                                                 std::string_view node) {
+                                                 std::string_view node, const char* sets) {
   std::vector<AttributeValue> found;
   for (const pugi::xml_node state : document.section("status").children("node_state")) {
     const std::string uname = state.attribute("uname").value();
     if (node != "*" && uname != node) continue;
-    for (const pugi::xml_node set : state.child("transient_attributes").children("instance_attributes")) {
+    for (const pugi::xml_node set : state.child("transient_attributes").children(sets)) {
       const bool is_private = std::string_view(set.attribute("id").value()).starts_with(cib::kPrivateSet);
       for (const pugi::xml_node pair : set.children("nvpair")) {
         if (!name.empty() && name != pair.attribute("name").value()) continue;

@@ -151,6 +151,7 @@ std::string event_remark(const FenceEvent& event);
 
 // Of the status section: all transient attributes named `name` (empty: all) of `node` ("*": all).
 std::vector<AttributeValue> transient_attributes(const cib::Document& document, std::string_view name,
-                                                 std::string_view node);
+                                                 std::string_view node,
+                                                 const char* sets = "instance_attributes");
 
 }  // namespace systole::cli

@@ -41,7 +41,9 @@ StatusData gather(const StatusInput& input, const StatusOptions& options) {
   }
   std::ranges::move(degraded_monitors(*input.document, data.view), std::back_inserter(data.view.failures));
   drop_idle_probes(data.view.history);
-  narrow_view(data.view, *input.document, options.only_node, options.only_resource);
+  // The one line for monitoring judges the whole cluster.
+  if (options.format != StatusFormat::kSimple)
+    narrow_view(data.view, *input.document, options.only_node, options.only_resource);
   // Programs that read the tree expect the whole history in it.
   const bool tree = options.format == StatusFormat::kXml || options.format == StatusFormat::kLegacyXml ||
                     options.format == StatusFormat::kJson;

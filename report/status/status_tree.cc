@@ -302,7 +302,8 @@ class Tree {
   }
 
   void fencing() {
-    if (o_.fence_history == 0) return;
+    const bool of_file = !data_.input->info && data_.fencing.empty();
+    if (o_.fence_history == 0 || (of_file && o_.format != StatusFormat::kJson)) return;
     xml_node list = add(root_, "fence_history");
     set(list, "status", 0);
     for (const FenceEvent& e : data_.fencing) {

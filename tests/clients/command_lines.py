@@ -7,6 +7,7 @@ A line begins with a mark that says what must equal Pacemaker's:
   ?   the exit code and the CIB afterwards; the output is for people
 
 A following line `= CODE reason` records an intended difference: only our exit code is checked, and it must be CODE.
+Where that is 0, the command line checks its own effect.
 All output of --output-as=xml must be valid. Standard error is for people, and is never compared.
 """
 import dataclasses
@@ -18,7 +19,8 @@ from xml.etree import ElementTree
 LINES = pathlib.Path(__file__).resolve().parent / "lines"
 WORK = "/srv/lines"  # On the node's disk.
 # What differs from one run or product to the next.
-_TIMES = re.compile(r"\w{3} \w{3} +\d+ \d\d:\d\d:\d\d 20[2-9]\d|20[2-9]\d-\d\d-\d\d \d\d:\d\d:\d\d(?: ?[+-]\d\d:\d\d|Z)?(?= *['\"]|$)")
+_TIMES = re.compile(r"\w{3} \w{3} +\d+ \d\d:\d\d:\d\d 20[2-9]\d"
+                    r"|20[2-9]\d-\d\d-\d\d \d\d:\d\d:\d\d(?: ?[+-]\d\d:\d\d|Z)?(?= *['\"]|$)")
 _VARYING = {"pacemaker-result": ("request", "api-version"), "ticket_state": ("last-granted",)}
 _OWN_PROPERTIES = ("have-watchdog", "dc-version", "cluster-infrastructure", "cluster-name", "dc-deadtime", "last-lrm-refresh",
                    "load-threshold")
@@ -101,7 +103,8 @@ def run(lab, lines, live):
     for number, line in enumerate(lines):
         result = f"{WORK}/{number}"
         script += [f"cd /; rm -rf /tmp/here; mkdir /tmp/here; cd /tmp/here; cp {WORK}/cluster.xml /tmp/cib.xml",
-                   f"timeout 90 bash -c {shlex.quote(line.command)} >{result}.out 2>{result}.err </dev/null; echo $? >{result}.code",
+                   f"timeout 90 bash -c {shlex.quote(line.command)} >{result}.out 2>{result}.err </dev/null;"
+                   f" echo $? >{result}.code",
                    f"{'cibadmin -Q' if live else 'cat /tmp/cib.xml'} >{result}.cib"]
     (directory / "script").write_text("\n".join(script) + "\n")
     lab.exec("n1", "bash", f"{WORK}/script", check=True, timeout=900)

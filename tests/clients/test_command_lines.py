@@ -5,6 +5,7 @@ import contextlib
 import difflib
 import os
 import pathlib
+import re
 import subprocess
 import tempfile
 
@@ -48,11 +49,14 @@ def differences(line, ours, theirs):
     if line.own_code is not None:
         return "" if ours.code == line.own_code else f"the exit code is {ours.code}: {ours.errors}"
     mine = ours.compared(line)
-    if any(mine == other.compared(line) for other in theirs.values()):
+    # A release that does not know an option is no reference for it.
+    if any(mine == other.compared(line) for other in theirs.values()
+           if not re.search("Unknown option|unrecognized option", other.errors)):
         return ""
     text = [f"ours said: {ours.errors.strip()}"] if ours.errors else []
     for release, other in theirs.items():
-        text += [f"{release}: {other.errors.strip()}", *list(difflib.unified_diff(other.compared(line), mine, n=1, lineterm=""))[2:]]
+        text += [f"{release}: {other.errors.strip()}",
+                 *list(difflib.unified_diff(other.compared(line), mine, n=1, lineterm=""))[2:]]
     return "\n     ".join(text)
 
 

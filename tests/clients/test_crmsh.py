@@ -66,7 +66,8 @@ def debians_crmsh(suite, release, version):
             expect("Systole" in (said := site.ok("cibadmin --version")), said)
             expect(site.run("command -v corosync fence_legacy")[1] == "", "Corosync's or Pacemaker's programs are visible")
         if version == 5:
-            site.lab.exec("n1", "sh", "-c", "cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl", input=SYSTEMCTL, check=True)
+            site.lab.exec("n1", "sh", "-c", "cat >/usr/local/bin/systemctl; chmod +x /usr/local/bin/systemctl",
+                          input=SYSTEMCTL, check=True)
         run_steps(suite, site, f"crmsh {version}", "", version)
 
 

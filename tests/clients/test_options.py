@@ -15,7 +15,8 @@ from drop_in import expect, main
 from harness import Failed, binaries
 from lab import packages, releases
 
-PROGRAMS = ("attrd_updater", "cibadmin", "crm_attribute", "crm_diff", "crm_error", "crm_mon", "crm_node", "crm_resource", "crm_rule",
+PROGRAMS = ("attrd_updater", "cibadmin", "crm_attribute", "crm_diff", "crm_error", "crm_mon", "crm_node", "crm_resource",
+            "crm_rule",
             "crm_shadow", "crm_simulate", "crm_ticket", "crm_verify", "crmadmin", "iso8601", "pacemakerd", "stonith_admin")
 SCRIPTS = ("cibsecret", "crm_failcount", "crm_report", "crm_standby")  # They have only --help. That of crm_master lists nothing.
 OF_EVERY_TOOL = ("--help", "--version", "--verbose", "--quiet", "--output-as", "--output-to")
@@ -37,7 +38,8 @@ class Option:
 def options_in(text):
     found = []
     refused = False
-    for match in re.finditer(r"^(\S.*):$|^ {1,6}(?=-)(?:(-[^-\s])(?:, )?)?(--[\w-]+)?([=\[ ][A-Za-z]|[=\[])?\S*\s+(.*)", text, re.M):
+    for match in re.finditer(r"^(\S.*):$|^ {1,6}(?=-)(?:(-[^-\s])(?:, )?)?(--[\w-]+)?([=\[ ][A-Za-z]|[=\[])?\S*\s+(.*)",
+                             text, re.M):
         if match[1]:
             refused = match[1] == "Not offered"
         elif match[2] or match[3]:
@@ -81,7 +83,8 @@ def fault(tool, option, own, used):
     mine = next((each for each in own if (each.name == option.name if option.name else each.letter == option.letter)), None)
     if mine is None:  # Another name of one of ours is not in the help.
         return "" if option.name in used else "it is missing"
-    if option.letter not in ("", mine.letter) and not (option.name == "--quiet" and ours(tool, option.letter, "-$").returncode == 0):
+    if (option.letter not in ("", mine.letter)
+            and not (option.name == "--quiet" and ours(tool, option.letter, "-$").returncode == 0)):
         return f"its letter is {mine.letter or 'missing'}"
     if mine.refused:
         done = ours(tool, mine.name, *["x"] * mine.takes_value)

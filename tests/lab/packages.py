@@ -14,7 +14,8 @@ from . import releases
 # Set -> (its packages, how the names of their needed dependencies begin). The whole names differ between Debian's releases.
 # Of those dependencies only what this host lacks is unpacked, with what it needs in turn.
 SETS = {
-    "crmsh": (["crmsh", "python3-pycurl"], ("gawk", "python3", "libcurl")),  # With another release's Python, fence agents need its pycurl.
+    # With another release's Python, fence agents need its pycurl.
+    "crmsh": (["crmsh", "python3-pycurl"], ("gawk", "python3", "libcurl")),
     "pcs": (["pcs"], ("python3-",)),
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
     "prometheus": (["prometheus"], ()),
