@@ -63,6 +63,8 @@ class Merge {
     const auto in_base = keyed(base), in_mine = keyed(mine), in_live = keyed(live);
     for (const auto& [key, old] : in_base)
       if (!at(in_mine, key)) removed(old, at(in_live, key));
+    // First, because what is added is placed by its neighbours.
+    reorder(in_base, in_mine, in_live, live);
     pugi::xml_node before;  // The nearest neighbour in front that is also live: what is added goes behind it.
     for (const auto& [key, now] : in_mine) {
       auto there = at(in_live, key);
@@ -72,7 +74,6 @@ class Merge {
         there = added(now, there, live, before, in_mine.size() > 1);
       if (there) before = there;
     }
-    reorder(in_base, in_mine, in_live, live);
   }
 
  private:

@@ -101,6 +101,24 @@ std::string meaning(const Configuration& configuration) {
   return join(lines, "\n");
 }
 
+// Whatever is deleted, added and reordered at once.
+TEST(MergeProperty, WithoutAnotherEditorEveryOrderOfMembersIsKept) {
+  const auto with_members = [](const std::string& members) {
+    std::string xml = "<configuration><resources><group id='g'>";
+    for (const char member : members) xml += fmt::format("<primitive id='{}'/>", member);
+    return std::move(*cib::parse_xml(xml + "</group></resources></configuration>"));
+  };
+  const auto base = with_members("abc");
+  std::string all = "abcxy";
+  do {
+    for (std::size_t count = 1; count <= all.size(); ++count) {
+      const auto mine = with_members(all.substr(0, count)), live = with_members("abc");
+      ASSERT_TRUE(merge_configuration(base.first_child(), mine.first_child(), live.first_child()).empty());
+      ASSERT_EQ(cib::to_xml(live.first_child()), cib::to_xml(mine.first_child()));
+    }
+  } while (std::ranges::next_permutation(all).found);
+}
+
 TEST(MergeProperty, WhoCommitsFirstMakesNoDifference) {
   const auto base = base_document();
   int clean = 0, conflicting = 0;
