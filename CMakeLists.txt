@@ -12,6 +12,8 @@ include(cmake/options.cmake)
 # Without a build type or flags, CMake would not optimise.
 if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS)
   set(CMAKE_CXX_FLAGS "-O2 -g1")
+elseif(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CXX_FLAGS MATCHES "-O")
+  message(WARNING "CXXFLAGS has no -O option, so the programs will not be optimised. Add -O2.")
 endif()
 
 find_package(Threads REQUIRED)

@@ -27,7 +27,7 @@ BuildRequires:  pkgconfig(protobuf-lite), pkgconfig(pugixml), pkgconfig(sqlite3)
 %{?with_snmp:BuildRequires: pkgconfig(netsnmp)}
 %{?with_web:BuildRequires: /usr/bin/esbuild, pam-devel}
 Requires(post,preun): systemd
-Recommends:     iputils, nftables, openssh-clients, resource-agents
+Recommends:     fence-agents-ipmilan, iputils, nftables, openssh-clients, resource-agents
 
 %description
 Systole keeps services running on a group of servers. It does the work of
@@ -38,6 +38,7 @@ be installed beside them, and starts nothing by itself.
 Summary:        Pacemaker, Corosync and crmsh command names for Systole
 Requires:       %{name} = %{version}-%{release}
 Conflicts:      corosync, crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker-schemas
+Provides:       pacemaker
 
 %description compat
 This package installs Systole's tools under the names that administrators and
@@ -47,6 +48,7 @@ scripts know: crm, crm_mon, cibadmin, corosync-quorumtool and the others.
 Summary:        Pacemaker and crmsh command names for Systole, beside Corosync
 Requires:       %{name} = %{version}-%{release}, corosync
 Conflicts:      crmsh, ldirectord, pacemaker, pacemaker-cli, pacemaker-schemas, %{name}-compat
+Provides:       pacemaker
 
 %description pacemaker
 This package is systole-compat without the names of Corosync's tools. It is for
@@ -110,6 +112,7 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
 fi
 
 %files -f systole.files
+%license LICENSE NOTICE
 %doc %{_docdir}/%{name}
 %dir %{_datadir}/systole
 %dir %{_datadir}/systole/alerts
@@ -126,10 +129,12 @@ fi
 %dir %{_libexecdir}/pacemaker
 %dir %{_prefix}/lib/ocf/resource.d/pacemaker
 
+%if %{with corosync}
 %files pacemaker -f pacemaker.files
 %dir %{_datadir}/pacemaker
 %dir %{_libexecdir}/pacemaker
 %dir %{_prefix}/lib/ocf/resource.d/pacemaker
+%endif
 
 %files qnetd -f qnetd.files
 %license LICENSE NOTICE
