@@ -8,6 +8,7 @@
 #include "cib/document/agent_limits.h"
 #include "cib/document/check.h"
 #include "cib/document/configuration_index.h"
+#include "cib/document/values.h"
 #include "cib/schema/schema.h"
 #include "pengine/analysis/verify.h"
 
@@ -54,6 +55,30 @@ Notes false_fence_devices(const cib::Document& document) {
             {Severity::kError, Note::Kind::kReference, object_id(topology),
              fmt::format("fencing_topology: {} is not a fence device; name a primitive of class stonith",
                          id)});
+  return notes;
+}
+
+// Of two sets that always apply, the one that ranks lower has no say in an option that both have.
+Notes overridden_options(const cib::Document& document) {
+  Notes notes;
+  for (const char* section : {"crm_config", "rsc_defaults", "op_defaults"}) {
+    std::vector<pugi::xml_node> sets = elements(document.section(section));
+    std::erase_if(sets, [](pugi::xml_node set) { return set.child("rule"); });
+    std::ranges::stable_sort(sets, std::greater(), [](pugi::xml_node set) {
+      return std::pair(attr(set, "id") == "cib-bootstrap-options", cib::parse_score(attr(set, "score")));
+    });
+    std::map<std::string_view, pugi::xml_node> winners;
+    for (const pugi::xml_node set : sets)
+      for (const pugi::xml_node pair : set.children("nvpair")) {
+        if (!pair.attribute("value")) continue;
+        const pugi::xml_node winner = winners.try_emplace(attr(pair, "name"), pair).first->second;
+        if (winner.parent() != set && attr(winner, "value") != attr(pair, "value"))
+          notes.push_back(
+              {Severity::kWarning, Note::Kind::kOption, object_id(set),
+               fmt::format("{} in {} has no effect, because the set {} has it too and comes first",
+                           attr(pair, "name"), object_id(set), object_id(winner.parent()))});
+      }
+  }
   return notes;
 }
 
@@ -112,6 +137,7 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
   if (deep) {
     append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
     append(notes, new_notes(&old, after, false_fence_devices));
+    append(notes, new_notes(&old, after, overridden_options));
     append(notes,
            new_notes(&old, after, [](const cib::Document& each) { return check_rule_dates(in(each)); }));
     append(notes, check_metadata(workspace, in(old), in(after)));

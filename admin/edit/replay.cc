@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "admin/edit/fit.h"
 #include "admin/language/xml.h"
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
@@ -69,6 +70,11 @@ void redact_for_replay(Redactor& redactor, cib::Document& input, LocalTime now) 
   const cib::Document original = input.clone();
   redactor.redact_tree(input.root());
   redactor.redact_repetitions(input.root());
+  // The scheduler takes only a value that is masked whole for unchanged.
+  walk(input.section("resources"), [](pugi::xml_node element) {
+    if (name_of(element) == "nvpair" && attr(element, "value").find(kObscured) != std::string_view::npos)
+      set_attr(element, "value", kObscured);
+  });
   cib::rules::Resolver with_secrets(original.root(), now), without(input.root(), now);
   constexpr const char* kHistories = "status/node_state/lrm/lrm_resources/lrm_resource";
   const pugi::xpath_node_set before = original.root().select_nodes(kHistories),

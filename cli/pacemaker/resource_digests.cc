@@ -70,8 +70,7 @@ int resource_digests(const ResourceCall& call, const std::string& /*command*/) {
                                   .child("lrm_resources")
                                   .find_child_by_attribute("id", call.resource.c_str())
                                   .find_child_by_attribute("id", (call.resource + "_last_0").c_str());
-  DigestInput open =
-      selected(all, last.attribute("op-secure-params").as_string("passwd password user"), false);
+  DigestInput open = selected(all, last.attribute("op-secure-params").value(), false);
   const bool device = agent_part(*document, primitive, "class") == "stonith";
   std::erase_if(open, [&](const auto& each) {
     return each.first == "CRM_meta_timeout" || (device && each.first.starts_with("pcmk_"));

@@ -4,6 +4,7 @@
 #include "admin/session/document_session.h"
 #include "admin/session/nvpairs.h"
 #include "cib/document/values.h"
+#include "cib/rules/resolver.h"
 #include "cli/pacemaker/crm_resource.h"
 #include "cli/tool/exit_codes.h"
 #include "cli/tool/option_guard.h"
@@ -40,9 +41,25 @@ int print_value(const ResourceCall& call, const std::string& name, const std::op
   return call.answer.finish();  // Also without a value, as in Pacemaker: agents look at the output only.
 }
 
+// Rules are evaluated for that node. Empty if the resource runs on none, or on several.
+std::string only_node_of(const ResourceCall& call, const cib::Document& document) {
+  const ClusterView view = view_cluster(document, call.context.now());
+  std::set<std::string> nodes;
+  for (const pengine::ResourceStatus* instance : call.instances(view))
+    nodes.insert(instance->nodes.begin(), instance->nodes.end());
+  return nodes.size() == 1 ? *nodes.begin() : "";
+}
+
 int get(const ResourceCall& call, const cib::Document& document, pugi::xml_node resource,
         const std::string& name) {
   const PairPlace place = place_of(call, resource);
+  if (place.set_tag != "utilization") {
+    cib::rules::Resolver resolver(document.root(), local_time(call.context.now()));
+    const std::string node = only_node_of(call, document);
+    const auto values = is_meta(call) ? resolver.meta(resource, node) : resolver.parameters(resource, node);
+    const auto found = values.find(name);
+    return print_value(call, name, found == values.end() ? std::nullopt : std::optional(found->second));
+  }
   for (const Found& found : effective_pairs(document, resource, place.set_tag.c_str()))
     if (found.name == name) return print_value(call, name, found.value);
   return print_value(call, name, std::nullopt);
@@ -208,6 +225,12 @@ int resource_parameters(const ResourceCall& call, const std::string& command) {
   if (set_option(call) == "element" || command.ends_with("-property"))
     return element_attribute(call, *document, resource, command);
   if (command == "get-parameter") return get(call, *document, resource, name);
+  const auto pairs = find_pairs(*document, place_of(call, resource), name, call.parsed.value("set-name"),
+                                call.parsed.value("nvpair"));
+  if (pairs.size() > 1)
+    return call.answer.fail(exit_status::kMultiple,
+                            fmt::format("{} has {} in {} sets: choose one by --set-name or --nvpair",
+                                        call.resource, name, pairs.size()));
   if (command == "set-parameter") return set_parameter(call, *document, resource, name);
   return erase_parameter(call, *document, resource, name);
 }

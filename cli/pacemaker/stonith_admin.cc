@@ -7,6 +7,7 @@
 #include "admin/session/node_names.h"
 #include "admin/session/secret_files.h"
 #include "base/text.h"
+#include "cli/tool/exit_codes.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
 #include "cli/tools.h"
@@ -257,7 +258,13 @@ int run_stonith_admin(Context& context) {
   if (command == "query") return answer.finish(query_device(session, parsed.value("query"), *timeout));
   if (command == "confirm")
     return answer.finish(session.confirm_off(node_name(session, parsed.value("confirm"))));
-  if (command != "metadata") return answer.finish(fence(context, session, parsed, command));
+  if (command != "metadata") {
+    const auto done = fence(context, session, parsed, command);
+    if (done || done.error().code != Errc::kIo) return answer.finish(done);
+    const auto devices = session.fence_devices(node_name(session, parsed.value(command)));
+    return devices && devices->empty() ? answer.fail(exit_status::kNoSuch, done.error().message)
+                                       : answer.finish(done);
+  }
   const auto xml = session.agent_metadata("stonith", "", parsed.value("agent"));
   if (!xml) return answer.fail(xml.error());
   set_text(add(answer.root(), "metadata"), *xml);

@@ -10,15 +10,7 @@ import time
 from servers import NETWORK, PATIENCE, ROOT, TESTBEDS, run, servers
 from test_real_servers import build_packages, expect, main, page, scratch_directory, wait_for
 
-CONFIGURATION = """{% for node in groups.cluster %}
-primitive fence-{{ node }} stonith:fence_ipmilan params pcmk_host_list={{ node }} ip=10.77.0.20{{ node[1:] }} \\
-    username=admin password=secret lanplus=1 cipher=3 op start timeout=120s
-{% endfor %}
-primitive address ocf:heartbeat:IPaddr2 params ip=10.77.0.100 op monitor interval=10s
-primitive nginx systemd:nginx op monitor interval=60s timeout=100s op start timeout=100s op stop timeout=100s
-group web address nginx
-rsc_defaults resource-stickiness=100
-"""
+CONFIGURATION = (ROOT / "packaging/ansible/cluster.crm").read_text()
 # Prints the time of each answer, and the node that gave it.
 CLIENT = f"""
 import time, urllib.request
@@ -39,8 +31,10 @@ class Control:
         self.lab, self.directory = lab, scratch_directory()
         self.key = pathlib.Path(os.environ.get("VMLAB_STATE", "/run/vmlab"), lab.name, "share", "key")
         (self.directory / "cluster.crm").write_text(CONFIGURATION)
-        self.inventory = (ROOT / "packaging/ansible/inventory.yml").read_text().replace("192.0.2.", f"{NETWORK}1")
-        (self.directory / "inventory.yml").write_text(self.inventory)
+        inventory = (ROOT / "packaging/ansible/inventory.yml").read_text()
+        for example, ours in (("192.0.2.200", "100"), ("192.0.2.10", "20"), ("192.0.2.", "1")):
+            inventory = inventory.replace(example, NETWORK + ours)
+        (self.directory / "inventory.yml").write_text(inventory)
 
     def provide(self, suffix=""):
         """The packages beside the inventory, with `suffix` added to their version."""
@@ -121,7 +115,7 @@ def set_up(suite, lab, control):
     with suite.step("a configuration that the cluster refuses fails the run, and the reason has no password"):
         with control.configured(CONFIGURATION + "primitive odd stonith:fence_ipmilan params password=secret op\n"):
             _, said = control.play(fails=True)
-        expect("line 9" in said, said)
+        expect("fence_ipmilan params password=******" in said, said)
     with suite.step("a corosync.conf that the cluster refuses fails the run, and the previous one is back"):
         conf = lab.output("n2", "cat /etc/corosync/corosync.conf")
         _, said = control.play(fails=True, systole_totem={"token": "soon"})

@@ -26,7 +26,9 @@ struct ApplyRequest {
 
 std::optional<ApplyRequest> parse_apply(const Words& args) {
   ApplyRequest request;
-  for (const std::string& word : args) {
+  for (std::size_t i = 0; i < args.size(); ++i) {
+    std::string word = args[i];
+    if (word == "--output-as" && i + 1 < args.size()) word += '=' + args[++i];
     if (word == "--dry-run")
       request.dry_run = true;
     else if (word == "--prune")
@@ -35,7 +37,7 @@ std::optional<ApplyRequest> parse_apply(const Words& args) {
       request.delete_running = true;
     else if (word == "--output-as=json" || word == "--output-as=text")
       request.json = word.ends_with("json");
-    else if (word == "xml" && &word == &args.front() && args.size() > 1)
+    else if (word == "xml" && i == 0 && args.size() > 1)
       request.xml = true;
     else if (!request.file.empty() || (word.starts_with('-') && word != "-"))
       return std::nullopt;

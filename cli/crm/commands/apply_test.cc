@@ -96,7 +96,7 @@ TEST_F(ApplyTest, AFileMustDefineWhatItNames) {
 
 TEST_F(ApplyTest, TheOrderOfSetsCounts) {
   const std::string a = "op_defaults a: timeout=20s\n", b = "op_defaults b: timeout=90s\n";
-  apply(kFile + a + b);
+  EXPECT_THAT(apply(kFile + a + b), HasSubstr("timeout in b has no effect, because the set a has it too"));
   EXPECT_THAT(apply(kFile + b + a), HasSubstr("+ order of the sets in op_defaults: b a"));
   EXPECT_STREQ(document_->section("op_defaults").first_child().attribute("id").value(), "b");
   EXPECT_THAT(apply(shown()), HasSubstr("unchanged: "));

@@ -28,7 +28,7 @@ std::string usual_time(std::string time) {
   if (time.starts_with('-')) return time.substr(1) + " ago";
   if (time == "today") return "00:00";
   if (time == "yesterday") return "yesterday 00:00";
-  std::ranges::replace(time, '/', '-');
+  if (time.find('/') == 4) std::ranges::replace(time, '/', '-');
   const std::string day = time.substr(0, time.find_first_of(" T"));
   if (const auto parts = split(day, "-"); parts.size() == 3)
     return fmt::format("{}-{:0>2}-{:0>2}{}", parts[0], parts[1], parts[2], time.substr(day.size()));
@@ -79,6 +79,7 @@ Result<Period> period_of(const ReportRequest& request, WallTime now) {
                                     TimeEdge::kBegin);
   const auto to = request.to.empty() ? now + Seconds(1) : parse_past_time(usual_time(request.to), now);
   if (!from || !to) return fail(from ? to.error() : from.error());
+  if (*to < *from) return fail(Errc::kInvalidArgument, "the period ends before it begins");
   return Period{*from, *to};
 }
 

@@ -6,6 +6,12 @@
     fail_msg: Each host of the group {{ systole_group }} needs a systole_node_id, a positive number that no other has.
     quiet: true
 
+- name: Check that there is something to install
+  ansible.builtin.assert:
+    that: (systole_package_files + systole_packages) | length > 0
+    fail_msg: systole_package_files and systole_packages are both empty. Are the .deb files where the inventory looks for them?
+    quiet: true
+
 - name: Check that the package files have their usual names
   ansible.builtin.assert:
     that: systole_package_files | map('basename') | reject('match', '[^_]+_[^_]+_[^_]+[.]deb$') | list | length == 0
