@@ -145,8 +145,8 @@ def upgrade(suite, lab, control):
         expect(all(lab.output(name, "dpkg-query -W systole").endswith("+1") for name in lab.names), "a node has the old package")
         expect(all(old != new for old, new in zip(before, daemons(lab))), "a daemon was not restarted")
         expect(not lab.power_requests(), f"fenced: {lab.power_requests()}")
-        # Two moves differ on a shared machine, so only a pause of more than two counts as longer than one.
-        expect(1 <= len(gaps) <= len(lab.names) and max(*gaps, other) <= 2 * max(moves), "a pause was longer than a move")
+        # Two moves differ on a shared machine, by up to a half.
+        expect(1 <= len(gaps) <= len(lab.names) and max(*gaps, other) <= 1.5 * max(moves), "a pause was longer than a move")
 
 
 def under_systemd(suite, lab):

@@ -76,8 +76,8 @@ def failures(suite, lab):
 def report(suite, lab):
     lab.write("n1", "/srv/rsh", REMOTE_SHELL, 0o755)
     with suite.step("a report has each node's part, without the secret"):
-        shell(lab, "cd /srv; echo fake is hunter2-hunter2 >extra; crm_report -f '1 hour ago' -t now -n n2 -u root -e /srv/rsh"
-                   " -p fake -l /srv/extra -d --dest all 2>&1")
+        shell(lab, "cd /srv; echo fake is hunter2-hunter2 >extra\n"
+                   "crm_report -f '1 hour ago' -t now -n n2 -u root -e /srv/rsh -p fake -l /srv/extra -d --dest all 2>&1")
         expect(shell(lab, "cat /srv/asked; cat /srv/all/nodes/n2/logs/_srv_extra") == "root@n2\nfake is ******\n",
                "n2's part is wrong")
     with suite.step("its inputs lead to the decisions that the originals led to"):
@@ -92,6 +92,15 @@ def report(suite, lab):
         expect("Recover" in compared, compared)
 
 
+def secret_and_shutdown(suite, lab, cluster):
+    with suite.step("a secret can be stored without a change of the CIB"):
+        said = shell(lab, "cibsecret -C set copy fake hidden >&2; cibsecret -C get copy fake; cibadmin -Q | grep -c lrm:// || true")
+        expect(said == "hidden\n0\n", said)
+    with suite.step("pacemakerd takes its node out of the cluster"):
+        lab.exec("n2", "sh", "-ec", "pacemakerd --shutdown 2>&1", check=True)
+        cluster.wait("n1", lambda v: v.online == ["n1"] and v.running_on("web") == ["n1"], 30, "n2 has left")
+
+
 def automation(suite):
     with suite.laboratory(2, two_node=True) as lab:
         cluster = Cluster(lab)
@@ -99,6 +108,7 @@ def automation(suite):
         configuration_as_code(suite, lab, cluster)
         failures(suite, lab)
         report(suite, lab)
+        secret_and_shutdown(suite, lab, cluster)
 
 
 if __name__ == "__main__":

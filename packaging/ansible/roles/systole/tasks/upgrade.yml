@@ -13,10 +13,22 @@
     - name: Wait until the other nodes can take over
       ansible.builtin.import_tasks: dispensable.yml
 
-    - name: Move the resources away, and restart the node
+    - name: Move the resources away, and stop the node
       ansible.builtin.systemd:
         name: systole
-        state: restarted
+        state: stopped
+
+    # Nothing starts while a node that has just joined is probed, so an earlier return would prolong the move.
+    - name: Wait until they run on the other nodes
+      ansible.builtin.command: systole crm_resource --wait --timeout={{ systole_wait_seconds | int }}s
+      delegate_to: "{{ groups[systole_group] | reject('eq', inventory_hostname) | first | default(inventory_hostname) }}"
+      changed_when: false
+      failed_when: false  # The node is needed all the more then, and the last task fails.
+
+    - name: Start the node
+      ansible.builtin.systemd:
+        name: systole
+        state: started
 
     - name: Wait until the cluster is healthy again
       ansible.builtin.import_tasks: healthy.yml
