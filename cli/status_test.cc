@@ -57,7 +57,7 @@ TEST_F(Status, ShowsAWaitingFencingRequestAndKeepsPacemakersXml) {
   EXPECT_TRUE(has(shown(StatusFormat::kText),
                   "Pending Fencing Actions:\n  * turn off of node1 pending: origin=controller on node2 (" +
                       words + ")\n"));
-  EXPECT_TRUE(has(shown(StatusFormat::kXml), R"(status="pending" exit-reason=")" + words + "\" />"));
+  EXPECT_TRUE(has(shown(StatusFormat::kXml), R"(status="pending" exit-reason=")" + words + "\"/>"));
   EXPECT_TRUE(has(shown(StatusFormat::kJson), R"("time_left_ms": 2000)"));
 }
 

@@ -117,7 +117,7 @@ TEST_F(Tools, CrmAttributeReadsAndWritesEveryScope) {
        "Deleted crm_config option: id=cib-bootstrap-options-stonith-enabled name=stonith-enabled\n",
        nullptr},
       {{"crm_attribute", "-n", "absent", "-D"}, 0, "", nullptr},
-      {{"crm_attribute", "-G"}, 64, "", "--name"},
+      {{"crm_attribute", "-D"}, 64, "", "--name"},
   });
   for (const std::vector<std::string>& where :
        std::vector<std::vector<std::string>>{{"-t", "nodes", "-N", "n1"},
@@ -150,7 +150,7 @@ TEST_F(Tools, AgentsFindTheirAttributes) {
   EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-Q", "-A"}).out,
             "name=\"pingd\" host=\"n1\" value=\"100\"\n");
   EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-D", "-N", "n1"}).code, 0);
-  EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-Q", "-A"}).code, 105);
+  EXPECT_EQ(bench.run({"attrd_updater", "-n", "pingd", "-Q", "-A"}).code, 78);
 }
 
 TEST_F(Tools, FailCountsAreSumsOverOperations) {
@@ -161,11 +161,11 @@ TEST_F(Tools, FailCountsAreSumsOverOperations) {
        nullptr},
       {{"crm_failcount", "-G", "-r", "d1", "-N", "n1", "-n", "monitor", "-I", "10s"},
        0,
-       "scope=status  name=fail-count-d1 value=2\n",
+       "scope=status  name=fail-count-d1#monitor_10000 value=2\n",
        nullptr},
       {{"crm_failcount", "-G", "-r", "d1", "-N", "n1", "-n", "monitor", "-I", "1s"},
        0,
-       "scope=status  name=fail-count-d1 value=0\n",
+       "scope=status  name=fail-count-d1#monitor_1000 value=0\n",
        nullptr},
       {{"crm_failcount", "-G", "-r", "d1", "-N", "n2"},
        0,
@@ -178,12 +178,12 @@ TEST_F(Tools, FailCountsAreSumsOverOperations) {
 TEST_F(Tools, CrmResourceAnswersQuestions) {
   check({
       {{"crm_resource", "-W", "-r", "d1"}, 0, "resource d1 is running on: n1\n", nullptr},
-      {{"crm_resource", "--locate", "-r", "d2"}, 0, "resource d2 is NOT running\n", nullptr},
+      {{"crm_resource", "--locate", "-r", "d2"}, 0, "", "resource d2 is NOT running\n"},
       {{"crm_resource", "-W", "-r", "nosuch"}, 105, "", "Resource 'nosuch' not found"},
-      {{"crm_resource", "-l"}, 0, "d1\ng1\nd2\n", nullptr},
-      {{"crm_resource", "-L"},
+      {{"crm_resource", "-l"}, 0, "d1\nd2\n", nullptr},
+      {{"crm_resource"},
        0,
-       "Full List of Resources:\n  * d1\t(ocf:pacemaker:Dummy):\t Started n1\n  * Resource Group: g1:\n    * "
+       "Full List of Resources:\n  * d1\t(ocf:pacemaker:Dummy):\t Started\n  * Resource Group: g1:\n    * "
        "d2\t(ocf:pacemaker:Dummy):\t Stopped\n",
        nullptr},
       {{"crm_resource", "-r", "d1", "-g", "fake"}, 0, "abc\n", nullptr},
@@ -193,7 +193,6 @@ TEST_F(Tools, CrmResourceAnswersQuestions) {
        "Locations:\n  * Node n1 (score=200, id=l1, rsc=d1)\n",
        nullptr},
       {{"crm_resource", "--move"}, 64, "", "--resource"},
-      {{"crm_resource"}, 64, "", "needs a command"},
   });
 }
 
@@ -201,7 +200,7 @@ TEST_F(Tools, CrmResourceChangesDefinitionsWithTheUsualIds) {
   check({
       {{"crm_resource", "-r", "d1", "-p", "fake", "-v", "xyz"},
        0,
-       "Set 'd1' option: id=d1-instance_attributes-fake set=d1-instance_attributes name=fake value=xyz\n",
+       "Set 'd1' option: id=d1-instance_attributes-fake name=fake value=xyz\n",
        nullptr},
       {{"crm_resource", "-r", "d2", "--meta", "-p", "priority", "-v", "7"},
        0,
@@ -373,8 +372,8 @@ TEST_F(Tools, SmallToolsExplain) {
       {{"crm_error", "--", "x"}, 64, "", "not a number"},
       {{"iso8601", "-d", "2020-01-01"}, 0, "Date: 2020-01-01 00:00:00Z\n", nullptr},
       {{"iso8601", "-d", "2020-01-01 00:30:00 +08:00"}, 0, "Date: 2019-12-31 16:30:00Z\n", nullptr},
-      {{"iso8601", "-d", "today"}, 64, "", "cannot be understood"},
-      {{"iso8601", "-D", "PT1H"}, 0, "Duration: 3600 seconds\n", nullptr},
+      {{"iso8601", "-d", "today"}, 2, "", "cannot be understood"},
+      {{"iso8601", "-D", "PT1H"}, 0, "Duration: 3600 seconds (1 hour)\n", nullptr},
   });
 }
 

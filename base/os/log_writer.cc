@@ -275,9 +275,11 @@ Logger::SubjectSink LogWriter::sink() const {
   return [states = states_](Level level, std::string_view subsystem, std::string_view message,
                             const LogSubject& subject) {
     const std::string text = fmt::format("[{}] {}: {}", subsystem, level_name(level), message);
+    Line line("", to_spdlog(level), text);  // Once, so that all targets have the same time.
     for (const auto& state : states) {
       const std::string fields = state->takes_fields ? journal_fields(level, subsystem, subject) : "";
-      state->take(Line(fields, to_spdlog(level), text));
+      line.logger_name = fields;
+      state->take(line);
     }
   };
 }

@@ -115,14 +115,14 @@ Remaining: n2 capacity: cpu=2
     <capacity node="n2" comment="Original">
       <cpu>2</cpu>
     </capacity>
-    <node_weight function="pcmk__primitive_assign" node="n1" score="0" id="db" />
-    <node_weight function="pcmk__primitive_assign" node="n2" score="0" id="db" />
+    <node_weight function="pcmk__primitive_assign" node="n1" score="0" id="db"/>
+    <node_weight function="pcmk__primitive_assign" node="n2" score="0" id="db"/>
     <utilization resource="db" node="n1" function="pcmk__finalize_assignment">
       <cpu>2</cpu>
     </utilization>
-    <node_weight function="pcmk__primitive_assign" node="n1" score="0" id="web" />
-    <node_weight function="pcmk__primitive_assign" node="n2" score="0" id="web" />
-    <utilization resource="web" node="n2" function="pcmk__finalize_assignment" />
+    <node_weight function="pcmk__primitive_assign" node="n1" score="0" id="web"/>
+    <node_weight function="pcmk__primitive_assign" node="n2" score="0" id="web"/>
+    <utilization resource="web" node="n2" function="pcmk__finalize_assignment"/>
     <capacity node="n1" comment="Remaining">
       <cpu>2</cpu>
     </capacity>
@@ -137,18 +137,18 @@ TEST_F(CrmSimulate, WritesModificationsAsXml) {
   EXPECT_EQ(part({"-q", "1", "-w", "0", "-u", "n2", "-d", "n1", "-g", "T", "-b", "T", "-r", "T", "-e", "T"},
                  "modifications"),
             R"(  <modifications quorum="1" watchdog="0">
-    <modify_node action="Online" node="n2" />
-    <modify_node action="Offline" node="n1" />
-    <modify_ticket action="Granting" ticket="T" />
-    <modify_ticket action="Revoking" ticket="T" />
-    <modify_ticket action="Standby" ticket="T" />
-    <modify_ticket action="Activating" ticket="T" />
+    <modify_node action="Online" node="n2"/>
+    <modify_node action="Offline" node="n1"/>
+    <modify_ticket action="Granting" ticket="T"/>
+    <modify_ticket action="Revoking" ticket="T"/>
+    <modify_ticket action="Standby" ticket="T"/>
+    <modify_ticket action="Activating" ticket="T"/>
   </modifications>
 )");
   EXPECT_EQ(part({"-i", "db_monitor_10000@n1=7"}, "modifications"), R"(  <modifications>
-    <inject_spec spec="db_monitor_10000@n1=7" />
-    <inject_attr name="fail-count-db#monitor_10000" value="value++" node_path="/node_state" cib_node="1" />
-    <inject_attr name="last-failure-db#monitor_10000" value="1700000000" node_path="/node_state" cib_node="1" />
+    <inject_spec spec="db_monitor_10000@n1=7"/>
+    <inject_attr name="fail-count-db#monitor_10000" value="value++" node_path="/node_state" cib_node="1"/>
+    <inject_attr name="last-failure-db#monitor_10000" value="1700000000" node_path="/node_state" cib_node="1"/>
   </modifications>
 )");
 }
@@ -156,13 +156,13 @@ TEST_F(CrmSimulate, WritesModificationsAsXml) {
 TEST_F(CrmSimulate, WritesTheTransitionAsXml) {
   const std::vector<std::string> failing{"-F", "web_start_0@n2=1"};
   EXPECT_EQ(part(failing, "actions"), R"(  <actions>
-    <rsc_action action="start" resource="web" node="n2" />
+    <rsc_action action="start" resource="web" node="n2"/>
   </actions>
 )");
   EXPECT_EQ(part(failing, "transition"), R"(  <transition>
-    <rsc_action resource="web" op="start" node="n2" />
-    <inject_attr name="fail-count-web#start_0" value="value++" node_path="/node_state" cib_node="2" />
-    <inject_attr name="last-failure-web#start_0" value="1700000000" node_path="/node_state" cib_node="2" />
+    <rsc_action resource="web" op="start" node="n2"/>
+    <inject_attr name="fail-count-web#start_0" value="value++" node_path="/node_state" cib_node="2"/>
+    <inject_attr name="last-failure-web#start_0" value="1700000000" node_path="/node_state" cib_node="2"/>
   </transition>
 )");
   EXPECT_NE(

@@ -95,10 +95,11 @@ TEST_F(ApplyTest, AFileMustDefineWhatItNames) {
 }
 
 TEST_F(ApplyTest, TheOrderOfSetsCounts) {
-  const std::string a = "op_defaults a: timeout=20s\n", b = "op_defaults b: timeout=90s\n";
-  EXPECT_THAT(apply(kFile + a + b), HasSubstr("timeout in b has no effect, because the set a has it too"));
-  EXPECT_THAT(apply(kFile + b + a), HasSubstr("+ order of the sets in op_defaults: b a"));
-  EXPECT_STREQ(document_->section("op_defaults").first_child().attribute("id").value(), "b");
+  const std::string a = "op_defaults short: timeout=20s\n", b = "op_defaults long: timeout=90s\n";
+  EXPECT_THAT(apply(kFile + a + b),
+              HasSubstr("timeout in long has no effect, because the set short has it too"));
+  EXPECT_THAT(apply(kFile + b + a), HasSubstr("+ order of the sets in op_defaults: long short"));
+  EXPECT_STREQ(document_->section("op_defaults").first_child().attribute("id").value(), "long");
   EXPECT_THAT(apply(shown()), HasSubstr("unchanged: "));
 }
 
