@@ -6,6 +6,7 @@
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/fencing_paths.h"
 #include "report/format/output.h"
+#include "report/status/cluster_view.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {

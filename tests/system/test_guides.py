@@ -56,7 +56,8 @@ def guides(suite):
                 continue
             with suite.step(f"the commands of {guide.name} succeed"):
                 copy = f"/run/lab/{guide.stem}.xml"
-                for text in (f"cibadmin -Q >{copy}; export CIB_file={copy}; crm configure delete --force web\n{script}", *commands):
+                for text in (f"cd /srv; cibadmin -Q >{copy}; export CIB_file={copy}; crm configure delete --force web\n{script}",
+                             *commands):
                     done = lab.exec("n1", "sh", "-ec", text, timeout=120)
                     expect(done.returncode == 0, f"{text}\nexited with {done.returncode}:\n{done.stdout}{done.stderr}")
 
