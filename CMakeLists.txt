@@ -52,6 +52,6 @@ if(NOT SYSTOLE_FUZZ)
   # The least that a node of a laboratory runs.
   add_custom_target(node)
   add_dependencies(node systoled systole systole-keygen agent_IPaddr2)
-  add_dependencies(programs node systole-qnetd mkqdisk)
+  add_dependencies(programs node systole-qnetd systole-remote mkqdisk)
   include(cmake/install.cmake)
 endif()

@@ -16,4 +16,6 @@ foreach(type Dummy HealthCPU Stateful SysInfo attribute controld ping)
   endforeach()
 endforeach()
 
+configure_file(scripts/remote ${agents_dir}/pacemaker/remote COPYONLY)
+
 subdirectories(alerts fence lvs vrrp)

@@ -1,7 +1,11 @@
 protocol(controller_messages FILE messages.proto)
+protocol(remote_messages FILE remote.proto)
+target_link_libraries(remote_messages PUBLIC controller_messages)
 compile_apart(bus_test.cc records/results.cc records/node_states_test.cc)
 component(controller
   TESTS testing/test_cluster.cc
-  DIRECTORIES . records attributes local dc fencing alerts inputs availability access api
+  DIRECTORIES . records attributes local remote dc fencing alerts inputs availability access api
   USES ipc stonith lrmd pengine cib membership base
-  LINKS controller_messages ZLIB::ZLIB)
+  LINKS controller_messages remote_messages ZLIB::ZLIB)
+
+fuzzer(remote_fuzz SOURCES testing/remote_fuzz.cc USES controller)

@@ -16,10 +16,6 @@ std::uint32_t milliseconds(std::int64_t value) {
 
 bool is_infinite(const std::string& offset) { return offset == "INFINITY" || offset == "+INFINITY"; }
 
-std::string target_of(const pengine::Action& action) {
-  return action.router_node.empty() ? action.node : action.router_node;
-}
-
 }  // namespace
 
 std::string action_attribute(const pengine::Action& action, std::string_view name) {
@@ -37,7 +33,7 @@ wire::Action to_wire(const pengine::Action& action, NodeId target, const pengine
   wire::Action w;
   w.set_id(action.id);
   w.set_node(raw(target));
-  w.set_node_name(target_of(action));
+  w.set_node_name(action.node);
   w.set_task(action.task);
   w.set_key(action.key);
   w.set_resource(action.resource);
@@ -83,6 +79,23 @@ bool starts_late(const pengine::Action& action) {
   return action.kind == pengine::Action::Kind::kResource && action.task != "cancel" &&
          action_number(action, "CRM_meta_interval", 0) > 0 &&
          Milliseconds(action_number(action, "CRM_meta_start_delay", 0)) > kLongestAwaitedDelay;
+}
+
+bool is_connection(const wire::Action& action) {
+  return action.type() == "remote" && action.provider() == "pacemaker" && action.agent_class() == "ocf";
+}
+
+bool is_misrouted(const wire::Action& action) {
+  const auto meant = action.meta().find("CRM_meta_on_node");
+  return meant != action.meta().end() && meant->second != action.node_name();
+}
+
+wire::ActionResult not_connected(const std::string& transition_key) {
+  wire::ActionResult result;
+  result.set_transition_key(transition_key);
+  result.set_rc(ocf::kGenericError);
+  result.set_status(static_cast<int>(lrmd::OpStatus::kNotConnected));
+  return result;
 }
 
 bool is_notification(const pengine::Action& action, std::string_view type) {

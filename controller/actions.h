@@ -15,13 +15,15 @@ namespace systole::controller {
 
 namespace wire {
 class Action;  // controller/messages.pb.h
+class ActionResult;
 }
 
 // An attribute of a graph's action; empty when absent.
 std::string action_attribute(const pengine::Action& action, std::string_view name);
 std::int64_t action_number(const pengine::Action& action, std::string_view name, std::int64_t otherwise);
 
-// What is sent to `target` for a resource's action, a cancellation, an erasure, or a shutdown.
+// What is sent to `target`, which may pass it on to a remote node, for a resource's action, a cancellation,
+// an erasure, or a shutdown.
 wire::Action to_wire(const pengine::Action& action, NodeId target, const pengine::Graph& graph,
                      std::uint64_t activation);
 // How long its result may take after it was sent: its own timeout, its start delay and cluster-delay.
@@ -41,6 +43,14 @@ Recorded to_recorded(const wire::Action& action, const lrmd::OpResult& result);
 // its first run: a transition that waited for that would keep the DC from reacting to anything else.
 bool starts_late(const wire::Action& action);
 bool starts_late(const pengine::Action& action);
+
+// Whether it is of an ocf:pacemaker:remote resource, which the daemon implements itself.
+bool is_connection(const wire::Action& action);
+
+// Whether a DC of an earlier release has addressed an action for a remote node to the member of its
+// connection.
+bool is_misrouted(const wire::Action& action);
+wire::ActionResult not_connected(const std::string& transition_key);
 
 // Whether it calls an agent with a notification of this type, "pre" or "post".
 bool is_notification(const pengine::Action& action, std::string_view type);

@@ -88,24 +88,7 @@ Node::State::State(Parts p)
               [this](const stonith::Request& request) {
                 for (const auto& observer : fence_order_observers) observer(request);
               }}),
-      runner(parts.ports, log, parts.paths.started(), parts.self, name, replica, executor, fencer,
-             {[this](cib::Op op, cib::Replica::Done done) { replica.submit(std::move(op), std::move(done)); },
-              [this](const wire::ActionResult& result) {
-                wire::Message message;
-                *message.mutable_result() = result;
-                if (const auto sent = send(message); !sent)
-                  log.error("a result is lost: {}", sent.error().message);
-              },
-              [this](const wire::Waiting& waiting) {
-                wire::Message message;
-                *message.mutable_waiting() = waiting;
-                if (const auto sent = send(message); !sent)
-                  log.warning("Could not tell the DC that an action is waiting: {}", sent.error().message);
-              },
-              [this] { return joining.attributes(); },
-              [this](const Recorded& op) {
-                for (const auto& observer : operation_observers) observer(op);
-              }}),
+      runner(parts.ports, log, parts.paths.started(), name, executor, runner_effects()),
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),
       clocks(log),
@@ -188,6 +171,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   replica.on_view(view, majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
   dampener.on_view(view);
+  end_view_of_connections();
   for (const auto& observer : view_observers) observer(view);
 }
 
@@ -233,6 +217,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
     configure_parts();
     engine.on_synced(view, joined);
     joining.report_if_asked();
+    if (!joined.empty()) connections.report_again();
     for (const auto& [id, unused] : waiting_idle) ask_idle(id);
   });
 }
@@ -249,15 +234,18 @@ void Node::State::on_change(const cib::Change& change) {
   joining.on_change(change);
   if (change.op != nullptr && change.op->client == clients::kCleanup) {
     std::vector<std::string> forgotten;
-    for (const auto& [resource, whole] : erased_histories(change.patch, parts.self.node)) {
+    for (const auto& [resource, whole] :
+         erased_histories(change.patch, std::to_string(raw(parts.self.node)))) {
       if (whole) forgotten.push_back(resource);
       runner.failures_erased(resource);
     }
     runner.cleanup(forgotten, parts.local_now());
+    connections.on_cleanup(change.patch);
   }
   if (change.op != nullptr && change.op->when != WallTime{} && change.op->origin != name &&
       parts.config.find(change.op->origin) != nullptr)
     clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
+  if (change.op != nullptr && change.op->client == clients::kFencing) connections.on_fencing();
   if (change.configuration) configure_parts();
   dampener.on_cib_change();
   if (engine.acting() && change.op != nullptr && change.op->client == clients::kResult)
@@ -329,6 +317,7 @@ std::string Node::State::dc_name() const {
 
 void Node::State::leave_ring() {
   fencer.on_quorum(false);  // It has no say any more: others take over what it is at.
+  connections.close_all();
   watchdog.leave(runner.anything_active());
   parts.membership->leave();
 }
@@ -362,6 +351,7 @@ Result<void> Node::start() {
   handler.space = [&s] { s.bus.on_space(); };
   handler.transitional = [&s](const membership::View& surviving) {
     s.watchdog.on_transitional(surviving);
+    s.end_view_of_connections();
     s.replica.on_transitional(surviving);
     for (const auto& observer : s.view_end_observers) observer();
   };
@@ -471,7 +461,7 @@ void Node::cleanup(const Cleanup& what, std::function<void(Result<void>)> done) 
 
 Result<void> Node::declare_failed(const std::string& resource) {
   if (!state_->replica.synced()) return fail(Errc::kUnavailable, "the cluster is just forming: try again");
-  return state_->runner.declare_failed(resource);
+  return state_->runner.declare_failed(resource, "Declared failed with crm_resource --fail");
 }
 
 void Node::recheck() {

@@ -16,6 +16,7 @@
 #include "base/ports.h"
 #include "cib/journal/journal.h"
 #include "cib/replica/replica.h"
+#include "controller/remote/link.h"
 #include "controller/ring_changes.h"
 #include "lrmd/executor.h"
 #include "membership/config/config.h"
@@ -74,6 +75,7 @@ class Node {
     std::function<bool(const std::vector<std::string>&)> lacks_carrier;
     std::function<void()> stopped;  // The orderly shutdown is complete: the program may exit.
     stonith::LocalWatchdog watchdog;
+    Dialer* dialer = nullptr;  // Null: connections to remote nodes fail.
   };
   explicit Node(Parts parts);
   ~Node();
@@ -143,6 +145,7 @@ class Node {
   // For the local API: a message to the receivers of every member, in total order. Old daemons ignore it.
   Result<void> share(const std::string& message);
   void on_shared(std::function<void(NodeId sender, ByteView message)> receiver);
+  void on_remote_request(RemoteRequests handler);
   NodeLife self() const;
   const Paths& paths() const;
   const stonith::Fallback* fallback() const;  // Watchdog fencing; may be null.

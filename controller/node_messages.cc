@@ -3,70 +3,10 @@
 #include "controller/actions.h"
 #include "controller/node_state.h"
 #include "controller/records/cleanup.h"
+#include "controller/records/history_changes.h"
 #include "controller/records/node_states.h"
 
 namespace systole::controller {
-namespace {
-
-// What a batch of actions changes in the document before any of them has run. Every member makes the same.
-class Beginning {
- public:
-  explicit Beginning(const wire::ActionBatch& batch) : batch_(batch) {
-    status_ = change_.append_child("status");
-  }
-  void begins(const wire::Action& action, const std::string& key) {
-    const Recorded op = pending(action, key, batch_.now_ms() / 1000);
-    const std::vector<Entry> entries = history_entries(op);
-    if (entries.empty()) return;
-    const std::string id = std::to_string(action.node());
-    pugi::xml_node state = status_.find_child_by_attribute("node_state", "id", id.c_str());
-    if (!state) {
-      state = status_.append_child("node_state");
-      state.append_attribute("id") = id.c_str();
-      state.append_attribute("uname") = action.node_name().c_str();
-    }
-    append_history(state, id, op.resource, op.kind, entries);
-  }
-  void erases(const wire::Action& action, bool whole_resource) {
-    std::string path =
-        fmt::format("/cib/status/node_state[@id='{}']/lrm/lrm_resources/lrm_resource[@id='{}']",
-                    action.node(), action.resource());
-    if (!whole_resource) {
-      path += fmt::format("/lrm_rsc_op[@id='{}']",
-                          operation_key(action.resource(), action.task(), action.interval_ms()));
-    }
-    paths_ += (paths_.empty() ? "" : " | ") + path;
-  }
-  void apply(cib::Replica& replica, const Logger& log) {
-    cib::Op op;
-    op.user = "hacluster";
-    op.client = clients::kPending;
-    if (!paths_.empty()) {
-      op.kind = cib::Op::Kind::kDeleteAll;
-      op.xpath = paths_;
-      report(replica.apply_local(op), log);
-    }
-    if (!status_.first_child()) return;
-    op.kind = cib::Op::Kind::kModify;
-    op.section = "status";
-    op.xpath.clear();
-    op.xml = cib::to_xml(status_);
-    op.allow_create = true;
-    report(replica.apply_local(op), log);
-  }
-
- private:
-  static void report(const Result<cib::Applied>& applied, const Logger& log) {
-    if (!applied) log.error("Could not record pending actions: {}", applied.error().message);
-  }
-  const wire::ActionBatch& batch_;
-  pugi::xml_document change_;
-  pugi::xml_node status_;
-  std::string paths_;
-};
-
-}  // namespace
-
 void Node::State::on_message(NodeId sender, ByteView bytes) {
   wire::Message message;
   if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
@@ -74,6 +14,9 @@ void Node::State::on_message(NodeId sender, ByteView bytes) {
     return;
   }
   if (!message.history().empty()) return replica.on_shared(sender, as_bytes(message.history()));
+  if (message.barrier() != 0 && sender == parts.self.node) {
+    if (const auto waiting = barriers.extract(message.barrier())) waiting.mapped()();
+  }
   if (message.has_attributes()) return dampener.on_message(sender, message.attributes());
   if (!message.shared().empty()) {
     for (const auto& receiver : shared_receivers) receiver(sender, as_bytes(message.shared()));
@@ -113,18 +56,20 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
     return;
   }
   runner.heard_of_dc(WallTime(Milliseconds(batch.now_ms())));
-  Beginning beginning(batch);
+  Beginning beginning;
   bool told_to_go = false;
   for (const wire::Action& action : batch.actions()) {
     const bool mine = NodeId{action.node()} == parts.self.node;
     const std::string key = transition_key(action, static_cast<int>(batch.transition()), batch.uuid());
+    const std::string id = std::to_string(action.node());
     switch (action.kind()) {
       case wire::Action::CANCEL:
-        beginning.erases(action, false);
+        beginning.erases(id, action.resource(),
+                         operation_key(action.resource(), action.task(), action.interval_ms()));
         if (mine) runner.cancel(action);
         break;
       case wire::Action::DELETE:
-        beginning.erases(action, true);
+        beginning.erases(id, action.resource());
         if (mine) runner.erase(action.resource());
         break;
       case wire::Action::SHUTDOWN:
@@ -135,13 +80,22 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
         told_to_go = told_to_go || mine;
         break;
       default:
-        beginning.begins(action, key);
-        if (mine) runner.perform(action, key, batch.now_ms() / 1000);
+        beginning.begins(id, pending(action, key, batch.now_ms() / 1000));
+        if (mine && !is_misrouted(action)) runner.perform(action, key, batch.now_ms() / 1000);
+        if (mine && is_misrouted(action)) refuse_misrouted(action, key);
     }
   }
-  beginning.apply(replica, log);
+  for (const cib::Op& op : beginning.ops())
+    if (const auto applied = replica.apply_local(op); !applied)
+      log.error("Could not record pending actions: {}", applied.error().message);
+  connections.perform(batch, parts.self.node);
   engine.on_delivered(batch);
   if (told_to_go) shutdown.leave();
+}
+
+void Node::State::refuse_misrouted(const wire::Action& action, const std::string& key) {
+  log.error("Refusing {}, which is meant for a remote node: the DC runs an earlier release", action.key());
+  runner_effects().unrecorded(not_connected(key));
 }
 
 void Node::State::on_cleanup(NodeId sender, const wire::Cleanup& what) {
@@ -170,6 +124,7 @@ void Node::on_shared(std::function<void(NodeId, ByteView)> receiver) {
 void Node::on_operation(std::function<void(const Recorded&)> observer) {
   state_->operation_observers.push_back(std::move(observer));
 }
+void Node::on_remote_request(RemoteRequests handler) { state_->remote_requests = std::move(handler); }
 NodeLife Node::self() const { return state_->parts.self; }
 const Paths& Node::paths() const { return state_->parts.paths; }
 const stonith::Fallback* Node::fallback() const { return &state_->watchdog; }

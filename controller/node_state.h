@@ -1,5 +1,5 @@
-// Node::State: the wiring of one node, see node.h. In a header only because node.cc (wiring) and
-// node_messages.cc (what controllers say to each other) share it.
+// Node::State: the wiring of one node, see node.h. In a header only because node.cc (wiring),
+// node_actions.cc (that of actions) and node_messages.cc (what controllers say to each other) share it.
 #pragma once
 
 #include <map>
@@ -18,6 +18,7 @@
 #include "controller/local/runner.h"
 #include "controller/majority.h"
 #include "controller/node.h"
+#include "controller/remote/connections.h"
 #include "controller/ring_changes.h"
 #include "controller/shutdown.h"
 #include "stonith/power/early_query.h"
@@ -43,6 +44,7 @@ struct Node::State {
   // From other controllers, and from this one: the same on every member.
   void on_message(NodeId sender, ByteView bytes);
   void on_actions(NodeId sender, const wire::ActionBatch& batch);
+  void refuse_misrouted(const wire::Action& action, const std::string& key);
   void on_cleanup(NodeId sender, const wire::Cleanup& what);
   void on_idle_query(NodeId sender, const wire::IdleQuery& query);
   void on_idle_reply(const wire::IdleReply& reply);
@@ -53,6 +55,9 @@ struct Node::State {
   void configure_parts();  // From the CIB.
   void tell_nodelist();
   stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
+  Runner::Effects runner_effects();                    // node_actions.cc
+  Connection::Parts connection_parts();                // node_actions.cc
+  void end_view_of_connections();                      // node_actions.cc
   void answer_idle();
   void ask_idle(std::uint64_t id);
 
@@ -69,6 +74,7 @@ struct Node::State {
   lrmd::Executor executor;
   stonith::Fencer fencer;
   Runner runner;
+  Connections connections{connection_parts()};
   RingChanges ring_changes;
   Clocks clocks;
   Dampener dampener;
@@ -85,6 +91,7 @@ struct Node::State {
   std::uint64_t next_id = 1;                                    // Of what this node asks the others.
   std::map<std::uint64_t, std::function<void()>> waiting_idle;  // Ours.
   std::map<std::uint64_t, std::function<void(Result<void>)>> waiting_cleanup;  // Ours.
+  std::map<std::uint64_t, std::function<void()>> barriers;  // Connection::Parts::when_all_know
   std::vector<std::pair<NodeId, std::uint64_t>> idle_queries;                  // Of all, answered by the DC.
 
   std::vector<std::function<void(const cib::Change&)>> change_observers;
@@ -98,6 +105,7 @@ struct Node::State {
   std::vector<std::function<void(const stonith::Request&)>> fence_order_observers;
   std::vector<std::function<void(const membership::Silence&)>> silence_observers;
   std::vector<std::function<void(NodeId, ByteView)>> shared_receivers;
+  RemoteRequests remote_requests;
 };
 
 }  // namespace systole::controller

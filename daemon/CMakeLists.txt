@@ -3,10 +3,12 @@ component(daemon_parts
           privileges.cc node_services.cc service_notifier.cc startup.cc worker_scheduler.cc
   TESTS agent_environment_test.cc config_reader_test.cc director_reader_test.cc folders_test.cc identity_test.cc last_word_test.cc
         privileges_test.cc service_notifier_test.cc startup_test.cc worker_scheduler_test.cc
-  DIRECTORIES alerts archive nodes watchdog
+  DIRECTORIES alerts archive nodes remote watchdog
   USES qdevice controller ipc stonith lrmd pengine cib membership base)
 
 # systoled wires the modules to real ports, and does nothing else.
 program(systoled SOURCES systoled_main.cc USES daemon_parts $<TARGET_NAME_IF_EXISTS:membership_corosync>)
+program(systole-remote SOURCES remote/remote_main.cc USES daemon_parts)
+add_dependencies(systole-remote systole-execd systole-unit)
 program(systole-alert SOURCES alerts/alert_main.cc)
 add_dependencies(systoled systole-alert systole-execd systole-unit)

@@ -31,6 +31,8 @@
 #include "daemon/node_services.h"
 #include "daemon/nodes/node_list.h"
 #include "daemon/privileges.h"
+#include "daemon/remote/keys.h"
+#include "daemon/remote/tls_links.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
 #include "daemon/watchdog/linux_watchdog.h"
@@ -120,6 +122,7 @@ class Daemon {
   std::unique_ptr<WorkerScheduler> scheduler_;
   std::unique_ptr<ConfigReader> config_reader_;
   Carriers carriers_;
+  TlsDialer dialer_{runtime_, *files_, remote_key_path()};
   NodeLife self_;
   std::unique_ptr<controller::Node> node_;
   std::unique_ptr<controller::Service> service_;
@@ -241,6 +244,7 @@ void Daemon::start_node() {
   parts.zone = local_time;
   parts.lacks_carrier = std::bind_front(&Carriers::all_lost, &carriers_);
   parts.watchdog = watchdog_;
+  parts.dialer = &dialer_;
   parts.ring_host.load = [this](ConfigReader::Done done) { config_reader_->read(std::move(done)); };
   parts.ring_host.digest = setup_.digest;
   parts.ring_host.configured = [this](const membership::ClusterConfig& config) {

@@ -36,8 +36,12 @@ std::string common_name(const SSL* ssl) {
 }  // namespace
 
 struct Channel::State : std::enable_shared_from_this<State> {
-  State(tcp::socket s, Handler h)
-      : socket(std::move(s)), handler(std::move(h)), finish_timer(socket.get_executor()) {}
+  State(tcp::socket s, Handler h, Limits limits)
+      : socket(std::move(s)),
+        handler(std::move(h)),
+        finish_timer(socket.get_executor()),
+        reader(limits.frame),
+        most_unsent(limits.unsent) {}
 
   void start(asio::ssl::context* context, Side side);
   void ready(const std::string& certified);
@@ -55,7 +59,8 @@ struct Channel::State : std::enable_shared_from_this<State> {
   std::unique_ptr<asio::ssl::stream<tcp::socket&>> tls;
   Handler handler;
   asio::steady_timer finish_timer;
-  ipc::FrameReader reader{kMaxFrame};
+  ipc::FrameReader reader;
+  std::size_t most_unsent;
   std::array<char, 16384> buffer{};
   std::deque<std::string> unsent;
   std::size_t unsent_bytes = 0;
@@ -140,7 +145,10 @@ void Channel::State::close(const std::string& why) {
 }
 
 Channel::Channel(tcp::socket socket, asio::ssl::context* tls, Side side, Handler handler)
-    : state_(std::make_shared<State>(std::move(socket), std::move(handler))) {
+    : Channel(std::move(socket), tls, side, std::move(handler), {kMaxFrame, kMaxUnsent}) {}
+
+Channel::Channel(tcp::socket socket, asio::ssl::context* tls, Side side, Handler handler, Limits limits)
+    : state_(std::make_shared<State>(std::move(socket), std::move(handler), limits)) {
   state_->start(tls, side);
 }
 
@@ -156,7 +164,7 @@ void Channel::send(const google::protobuf::MessageLite& message) {
   if (!bytes) return;
   state_->unsent_bytes += bytes->size();
   state_->unsent.push_back(std::move(*bytes));
-  if (state_->unsent_bytes > kMaxUnsent) {
+  if (state_->unsent_bytes > state_->most_unsent) {
     asio::post(state_->socket.get_executor(),
                [s = state_] { s->close("it does not read the messages sent to it"); });
     return;

@@ -28,7 +28,12 @@ class Channel {
   };
   enum class Side { kServer, kClient };
   // `tls`: null for plain text; outlives the channel. Starts at once.
+  struct Limits {
+    std::size_t frame, unsent;  // Bytes. A peer that sends more at once, or leaves more unread, is dropped.
+  };
   Channel(boost::asio::ip::tcp::socket socket, boost::asio::ssl::context* tls, Side side, Handler handler);
+  Channel(boost::asio::ip::tcp::socket socket, boost::asio::ssl::context* tls, Side side, Handler handler,
+          Limits limits);
   ~Channel();  // Closes; no callback after it.
   Channel(const Channel&) = delete;
   Channel& operator=(const Channel&) = delete;

@@ -416,6 +416,7 @@ std::string reason_text(const Reason& r) {
     case Cause::kNodeKind:
       if (r.id == "cluster-node")
         return "a remote or guest node's connection and container run on cluster nodes only";
+      if (r.id == "release") return "the node runs an earlier release, which cannot connect to remote nodes";
       if (r.id == "bundle")
         return fmt::format("the node belongs to {}: only that bundle's resource runs there", r.other);
       return r.score > 0 ? "it belongs to this guest node" : "it belongs to other guest nodes";

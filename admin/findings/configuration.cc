@@ -242,9 +242,11 @@ Findings unsupported_findings(const cib::Document& document) {
     const std::string id = primitive.attribute("id").value();
     findings.push_back(
         {Finding::Grade::kWrong, "config",
-         printable(id + " needs a remote or guest node, which is not supported: what runs there would "
-                        "be unmanaged, and might be started a second time"),
-         "keep this cluster on Pacemaker, or stop and delete that resource there first",
+         printable(
+             id +
+             " needs a remote or guest node, which cannot be taken over from pacemaker-remote: what runs "
+             "there would be unmanaged, and might be started a second time"),
+         "stop and delete that resource first, and configure it again once the host runs systole-remote",
          Finding::Kind::kUnsupported, id});
   }
   return findings;

@@ -145,8 +145,6 @@ class ConfigurationCheck {
 
   void check_node(pugi::xml_node node) {
     const std::string_view name = node.attribute("uname").value();
-    if (std::string_view(node.attribute("type").value()) == "remote")
-      add(name, {ProblemKind::kNotImplemented, "remote nodes are not implemented: it never comes online"});
     check_sets(name, node, "instance_attributes", OptionScope::kNode);
   }
 
@@ -159,8 +157,7 @@ class ConfigurationCheck {
       check_sets(id, resource, "instance_attributes", OptionScope::kFencing);
     for (const pugi::xml_node op : index_.operations(resource)) check_operation(id, op);
     if (std::string_view(resource.name()) == "bundle" && resource.child("primitive")) {
-      add(id, {ProblemKind::kNotImplemented,
-               "a primitive in a bundle is not implemented: it needs a guest node, and never starts"});
+      add(id, {ProblemKind::kNotImplemented, "a primitive in a bundle is not implemented: it never starts"});
     }
   }
 
@@ -187,10 +184,6 @@ class ConfigurationCheck {
                fmt::format("resource class {} is not implemented: the resource cannot run; use an ocf, "
                            "systemd or lsb agent",
                            agent_class)});
-    }
-    if (agent_class == "ocf" && index_.agent_part(resource, "provider") == "pacemaker" &&
-        index_.agent_part(resource, "type") == "remote") {
-      add(id, {ProblemKind::kNotImplemented, "remote nodes are not implemented: it never comes online"});
     }
   }
 

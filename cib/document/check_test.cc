@@ -66,7 +66,7 @@ TEST_F(ConfigCheck, EachKindOfOptionIsJudged) {
       {kResource, "resource-stickiness", "inf", Kind::kBadValue, "INFINITY"},
       {kResource, "priority", "1.0", std::nullopt, ""},
       {kResource, "clone-max", "-1", Kind::kBadValue, "0 or more"},
-      {kResource, "remote-node", "g1", Kind::kNotImplemented, "guest"},
+      {kResource, "remote-node", "g1", std::nullopt, ""},
       {kResource, "rack", "2", std::nullopt, ""},
       {kOperation, "timeout", "1.5s", Kind::kBadValue, "duration"},
       {kOperation, "record-pending", "false", Kind::kNotImplemented, "always recorded"},
@@ -95,10 +95,9 @@ TEST_F(ConfigCheck, FeaturesThatAreNotImplementedAreNamed) {
            R"(<bundle id="b"><docker image="i"/>)" +
                dummy("inside") + "</bundle>",
            R"(<alerts><alert id="mail" path="/bin/true"/></alerts><acls><acl_role id="reader"/></acls>)");
-  EXPECT_THAT(
-      messages(document),
-      testing::ElementsAre(StartsWith("t: resource class upstart"), StartsWith("u: resource class upstart"),
-                           StartsWith("far: remote nodes"), StartsWith("b: a primitive in a bundle")));
+  EXPECT_THAT(messages(document), testing::ElementsAre(StartsWith("t: resource class upstart"),
+                                                       StartsWith("u: resource class upstart"),
+                                                       StartsWith("b: a primitive in a bundle")));
 }
 
 TEST_F(ConfigCheck, CloneOptionsBelongOnTheClone) {

@@ -25,7 +25,6 @@ constexpr Option missing(Option option, std::string_view harmless = {}) {
   return option;
 }
 
-constexpr std::string_view kNoRemotes = "remote and guest nodes never come online";
 constexpr std::string_view kFixedJoin = "a joining node has 20 s to report its resources";
 constexpr std::string_view kOneAttempt = "the action is tried once";
 
@@ -44,6 +43,8 @@ constexpr Option kClusterOptions[] = {
     {"fence-reaction", kChoice, "stop",
      "What a node does on learning of its own fencing: stop its resources and leave, or reboot at once",
      "stop panic"},
+    {"fence-remote-without-quorum", kBoolean, "false",
+     "Whether a partition without quorum may fence remote nodes"},
     {"maintenance-mode", kBoolean, "false",
      "Whether the cluster neither starts, stops nor monitors resources"},
     {"migration-limit", kInteger, "-1", "Most live migrations at once on a node; -1: no limit"},
@@ -119,7 +120,6 @@ constexpr Option kClusterOptions[] = {
     missing({"election-timeout", kDuration, "2min", "the DC is the member with the lowest node id"}),
     missing({"expected-quorum-votes", kCount, "",
              "votes are configured in corosync.conf; this counts only if that file has no nodelist"}),
-    missing({"fence-remote-without-quorum", kBoolean, "false", kNoRemotes}, "false"),
     missing({"is-managed-default", kBoolean, "", "set is-managed in rsc_defaults"}, "true"),
     missing(
         formerly("crmd-finalization-timeout", {"join-finalization-timeout", kDuration, "30min", kFixedJoin})),
@@ -158,6 +158,11 @@ constexpr Option kResourceOptions[] = {
     formerly("master-max", {"promoted-max", kCount, "1", "Promoted instances of a clone"}),
     formerly("master-node-max", {"promoted-node-max", kCount, "1", "Promoted instances on one node"}),
     {"provides", kChoice, "", "Whether a fencing device unfences nodes", "unfencing"},
+    {"remote-addr", kText, "", "Address or host name of its guest node; by default the node's name"},
+    {"remote-allow-migrate", kBoolean, "true", "Whether the connection to its guest node may migrate"},
+    {"remote-connect-timeout", kDuration, "60s", "How long its guest node may take to accept the connection"},
+    {"remote-node", kText, "", "Name of the guest node that runs inside it"},
+    {"remote-port", kCount, "3121", "TCP port of systole-remote in its guest node"},
     {"requires", kChoice, "", "What it needs in order to start; the default depends on class and fencing",
      "nothing quorum fencing unfencing"},
     {"resource-stickiness", kScore, "", "Preference for its current node; by default 1 in clones, else 0",
@@ -165,11 +170,6 @@ constexpr Option kResourceOptions[] = {
     {"target-role", kChoiceAnyCase, "Started", "The role that the cluster keeps it in",
      "Started Stopped Promoted Unpromoted Master Slave default"},
 
-    missing({"remote-addr", kText, "", kNoRemotes}),
-    missing({"remote-allow-migrate", kBoolean, "true", kNoRemotes}),
-    missing({"remote-connect-timeout", kDuration, "60s", kNoRemotes}),
-    missing({"remote-node", kText, "", kNoRemotes}),
-    missing({"remote-port", kCount, "3121", kNoRemotes}),
     missing({"restart-type", kChoice, "ignore", "use a mandatory order constraint", "ignore restart"},
             "ignore"),
 };

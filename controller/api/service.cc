@@ -83,6 +83,7 @@ void Service::State::observe() {
   node.on_change([weak](const cib::Change& change) {
     const auto self = weak.lock();
     if (!self) return;
+    self->for_remotes.reset();
     if (change.configuration || change.op == nullptr)
       for (auto& entry : self->subscribers)
         for (Subscriber& subscriber : entry.second) self->update_event_rights(subscriber);
@@ -104,6 +105,10 @@ void Service::State::observe() {
       for (const NodeLife& member : view.members) event.add_items(std::to_string(raw(member.node)));
     });
   });
+  node.on_remote_request(
+      [weak](const std::string& remote, const std::string& request, const RemoteAnswer& answer) {
+        if (const auto self = weak.lock(); self && !self->over) self->remote_request(remote, request, answer);
+      });
   node.on_view_end([weak] {
     if (const auto self = weak.lock()) self->wiring.on_view_end();
   });

@@ -3,6 +3,7 @@
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
 #include "controller/records/node_states.h"
+#include "controller/records/remote_states.h"
 
 namespace systole::controller {
 
@@ -160,6 +161,7 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
     case ipc::FenceRequest::CONFIRM:
       // One that was taken out of corosync.conf after it was lost has yet to be confirmed.
       if (node.config().find(body.target()) == nullptr &&
+          !is_remote_node(node.cib().document(), body.target()) &&
           raw(known_life(node.cib().document(), body.target()).node) == 0) {
         return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
       }

@@ -138,6 +138,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void share_inputs(const ipc::InputRequest& body, const MemberPoll::Respond& respond);
   void availability(const ipc::AvailabilityRequest& body, const Reply& reply);
   void directors(const ipc::DirectorRequest& body, const Reply& reply);
+  void remote_request(const std::string& remote, const std::string& bytes, const RemoteAnswer& answer);
   void observe();
   void count_joins(const membership::View& view);
   template <typename Wanted, typename Fill>
@@ -154,6 +155,7 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   WiringWatch wiring;
   DownHosts down_hosts;
   std::map<Connection, std::vector<Subscriber>> subscribers;
+  std::optional<cib::Document> for_remotes;  // remote_view(), until the next change.
   std::vector<Reply> stopping;
   std::map<NodeId, unsigned> joins;  // Into the view, since this node's start.
   membership::View last_view;

@@ -10,6 +10,7 @@
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "controller/records/remote_states.h"
 #include "controller/records/results.h"
 
 namespace systole::controller {
@@ -51,7 +52,10 @@ Engine::Engine(Ports ports, Logger log, NodeLife self, const membership::Cluster
                effects_.send, effects_.fence,
                [this](const std::string& target) { return alive_ && effects_.withdraw_fencing(target); },
                effects_.local_now, [this] { return next_activation(); }, [this] { poke(); },
-               [this] { recheck("a node has yet to be fenced"); }}),
+               [this] { recheck("a node has yet to be fenced"); },
+               [this](const std::string& guest) {
+                 confirm_down(guest, known_life(replica_.document(), guest));
+               }}),
       reporter_(log_, self, replica, scheduler,
                 {[this](cib::Op op, const char* what, bool wait) { submit(std::move(op), what, wait); },
                  [this] { return acting_; }, effects_.local_now}) {
@@ -254,8 +258,10 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
       !mutation("older-life-confirmed"))
     return;
   tokens_.note_fencing();
-  graces_.note_fenced(request.life.node);
-  effects_.keep_out(request.life.node, {});
+  if (raw(request.life.node) != 0) {
+    graces_.note_fenced(request.life.node);
+    effects_.keep_out(request.life.node, {});
+  }
   fencing_.succeeded(request.target, request.life);
   if (acting_) confirm_down(request.target, request.life);
 }
@@ -264,14 +270,20 @@ void Engine::confirm_down(const std::string& target, const NodeLife& life) {
   const auto* node = config_.find(target);
   // Taken out of corosync.conf meanwhile: it is confirmed all the same, as long as the document knows it.
   const NodeId id = node != nullptr ? node->id : known_life(replica_.document(), target).node;
-  if (raw(id) == 0 || !needs_confirmation(replica_.document(), life, target)) return;
+  std::optional<cib::Op> down;
+  if (node == nullptr && is_remote_node(replica_.document(), target))
+    down = remote_fenced(replica_.document(), target, raw(life.incarnation),
+                         epoch_seconds(ports_.clock->wall()));
+  else if (raw(id) != 0 && needs_confirmation(replica_.document(), life, target))
+    down = confirmed_down(replica_.document(), target, id);
+  if (!down) return;
   log_.about(target).notice("{} is confirmed down", target);
   for (cib::Op& mark : NotificationLedger::fenced(target, replica_.document()))
     submit(std::move(mark), "the notifications that are owed");
   // No plan has recorded them if an administrator has fenced the node, and its history is about to be erased.
   if (auto records = record_failed_stops(replica_.document(), {target}))
     submit(std::move(*records), "the stops that have failed");
-  submit(confirmed_down(replica_.document(), target, id), "a node's fencing", true);
+  submit(std::move(*down), "a node's fencing", true);
 }
 
 // --- When to plan -----------------------------------------------------------------------------------------
@@ -535,12 +547,14 @@ void Engine::on_results(const cib::Op& op) {
     stop_failures_.revise(false, ports_.clock->wall());
   std::set<std::string> keys;
   bool unexpected = false;
+  const pugi::xml_node remote = change.child("node_state");  // Those of members come in a <status>.
   for (const pugi::xpath_node& found : change.select_nodes("//lrm_rsc_op")) {
     const pugi::xml_node entry = found.node();
     const std::string key = entry.attribute("transition-key").value();
     // One operation may leave two entries.
     if (!keys.insert(key).second) continue;
-    if (!runner_.on_result(key, entry.attribute("rc-code").as_int(-1),
+    if ((remote && !runner_.awaits(key, remote.attribute("uname").value())) ||
+        !runner_.on_result(key, entry.attribute("rc-code").as_int(-1),
                            entry.attribute("op-status").as_int(-1), entry.attribute("exit-reason").value()))
       unexpected = true;
   }

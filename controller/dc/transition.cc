@@ -97,7 +97,7 @@ std::vector<int> Transition::next() {
     const int i = *it;
     if (priority_of(i) < abort_priority_) break;  // All after it are no higher.
     const pengine::Action& a = action(i);
-    if (a.kind == pengine::Action::Kind::kPseudo) {
+    if (a.kind == pengine::Action::Kind::kPseudo && a.task != "stonith") {
       ready_.erase(it);
       progress(i) = Progress::kSucceeded;
       release(i);

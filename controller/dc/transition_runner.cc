@@ -29,6 +29,10 @@ std::string make_uuid(Random& random) {
   return text;
 }
 
+bool is_routed(const pengine::Action& action) {
+  return !action.router_node.empty() && action.router_node != action.node;
+}
+
 std::string quoted(const std::string& text) {
   // XPath 1.0 has no escapes in strings: what holds both kinds of quotes cannot be an id anyway.
   return text.find('\'') == std::string::npos ? "'" + text + "'" : "\"" + text + "\"";
@@ -181,28 +185,38 @@ void TransitionRunner::send(wire::ActionBatch batch) {
     }
   };
   wire::ActionBatch some;
-  for (wire::Action& action : *batch.mutable_actions()) {
-    shutdown = shutdown || action.kind() == wire::Action::SHUTDOWN;
-    size += action.ByteSizeLong();
-    some.add_actions()->Swap(&action);
-    if (some.actions_size() == kBatch || size >= kBatchBytes) send_some(some);
+  const auto count = [&] { return some.actions_size() + some.remote_actions_size(); };
+  for (const bool remote : {false, true}) {
+    for (wire::Action& action : *(remote ? batch.mutable_remote_actions() : batch.mutable_actions())) {
+      shutdown = shutdown || action.kind() == wire::Action::SHUTDOWN;
+      size += action.ByteSizeLong();
+      (remote ? some.add_remote_actions() : some.add_actions())->Swap(&action);
+      if (count() == kBatch || size >= kBatchBytes) send_some(some);
+    }
   }
-  if (some.actions_size() > 0) send_some(some);
+  if (count() > 0) send_some(some);
 }
 
 // Nobody has heard of them: they failed nowhere.
 void TransitionRunner::give_up(const wire::ActionBatch& unsent) {
   transition_->abort(Transition::kAbortAll, "the ring accepts no messages");
-  for (const wire::Action& action : unsent.actions()) {
-    const int index = transition_->index_of(action.id());
-    if (const auto timer = patience_.extract(index)) ports_.timers->cancel(timer.mapped());
-    transition_->confirm(index, false);
+  for (const auto* actions : {&unsent.actions(), &unsent.remote_actions()}) {
+    for (const wire::Action& action : *actions) {
+      const int index = transition_->index_of(action.id());
+      if (const auto timer = patience_.extract(index)) ports_.timers->cancel(timer.mapped());
+      transition_->confirm(index, false);
+    }
   }
 }
 
 void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
   const pengine::Action& action = transition_->graph().actions[static_cast<std::size_t>(index)];
   if (action.kind == pengine::Action::Kind::kCluster) return dispatch_event(index, batch);
+  if (action.kind == pengine::Action::Kind::kPseudo) {
+    effects_.guest_is_down(action.node);
+    transition_->confirm(index, true);
+    return;
+  }
   const auto target = member(action.router_node.empty() ? action.node : action.router_node);
   if (!target) {
     log_.about(action.node, action.resource)
@@ -210,8 +224,10 @@ void TransitionRunner::dispatch(int index, wire::ActionBatch& batch) {
     transition_->confirm(index, false);
     return;
   }
-  const std::uint64_t token = action.task == "start" ? effects_.next_activation() : 0;
-  const wire::Action& sent = *batch.add_actions() = to_wire(action, *target, transition_->graph(), token);
+  wire::Action& sent = *(is_routed(action) ? batch.add_remote_actions() : batch.add_actions()) =
+      to_wire(action, *target, transition_->graph(), 0);
+  if (action.task == "start" || (action.task == "migrate_from" && is_connection(sent)))
+    sent.set_activation(effects_.next_activation());
   log_.about(action.node, action.resource)
       .info("{}{} on {}", action.task == "cancel" ? "cancelling " : "", action.key, action.node);
   // An older daemon answers a late start only when it has run.
@@ -395,10 +411,10 @@ void TransitionRunner::out_of_patience(int index) {
     op.status = static_cast<int>(lrmd::OpStatus::kTimedOut);
     op.rc = ocf::kGenericError;
     op.exit_reason = "the node did not answer";
-    follow_known(op, node_state(replica_.document(), *target));
+    follow_known(op, node_state(replica_.document(), std::string_view(action.node)));
     pugi::xml_document change;
     pugi::xml_node state = change.append_child("status").append_child("node_state");
-    const std::string id = std::to_string(raw(*target));
+    const std::string id = is_routed(action) ? action.node : std::to_string(raw(*target));
     state.append_attribute("id") = id.c_str();
     append_history(state, id, op.resource, op.kind, history_entries(op));
     cib::Op update;
@@ -441,8 +457,10 @@ bool TransitionRunner::fences(const std::string& xml) const {
 
 bool TransitionRunner::runs_agent_at(std::string_view patch) const {
   return std::ranges::any_of(patience_, [&](const auto& awaited) {
-    const auto node = member(transition_->graph().actions[static_cast<std::size_t>(awaited.first)].node);
-    return node && patch.find(fmt::format("/node_state[@id='{}']", raw(*node))) != std::string_view::npos;
+    const std::string& name = transition_->graph().actions[static_cast<std::size_t>(awaited.first)].node;
+    const auto node = member(name);
+    const std::string id = node ? std::to_string(raw(*node)) : name;
+    return patch.find(fmt::format("/node_state[@id='{}']", id)) != std::string_view::npos;
   });
 }
 
@@ -482,6 +500,12 @@ int TransitionRunner::in_flight(const TransitionKey& key) const {
   if (key.uuid != uuid_ || !transition_ || key.transition != transition_->id()) return -1;
   const int index = transition_->index_of(key.action);
   return index >= 0 && transition_->in_flight(index) ? index : -1;
+}
+
+bool TransitionRunner::awaits(const std::string& transition_key, std::string_view node) const {
+  const auto key = parse_transition_key(transition_key);
+  const int index = key ? in_flight(*key) : -1;
+  return index >= 0 && transition_->graph().actions[static_cast<std::size_t>(index)].node == node;
 }
 
 void TransitionRunner::on_waiting(const wire::Waiting& waiting) {

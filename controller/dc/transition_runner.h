@@ -36,6 +36,7 @@ class TransitionRunner {
     std::function<std::uint64_t()> next_activation;
     std::function<void()> finished;  // Nothing is in flight any more; may be said again.
     std::function<void()> retry_fencing;
+    std::function<void(const std::string& guest)> guest_is_down;  // Its container has stopped.
   };
   // Absent nodes that may be about to join, by name. Until each has had its time or is fenced, no resource is
   // touched: the plan takes for lost what they may still run.
@@ -72,6 +73,7 @@ class TransitionRunner {
 
   bool on_result(const std::string& transition_key, int rc, int status,
                  std::string_view exit_reason = {});  // False: not an action in flight.
+  bool awaits(const std::string& transition_key, std::string_view node) const;  // From that node.
   void on_waiting(const wire::Waiting& waiting);
   void on_delivered(const wire::ActionBatch& batch);
 

@@ -2,12 +2,8 @@
 
 #include "base/mutation.h"
 #include "base/ocf.h"
-#include "cib/document/fail_counts.h"
 #include "controller/actions.h"
-#include "controller/records/attributes.h"
 #include "controller/records/configured.h"
-#include "controller/records/node_states.h"
-#include "controller/records/properties.h"
 
 namespace systole::controller {
 namespace {
@@ -16,7 +12,7 @@ constexpr Milliseconds kFirstRetry{50};
 constexpr Milliseconds kRetryMost{5000};
 constexpr const char* kNoTransition = "00000000-0000-0000-0000-000000000000";  // Asked by this node itself.
 
-bool is_device(const wire::Action& a) { return a.agent_class() == "stonith"; }
+bool is_built_in(const wire::Action& a) { return a.agent_class() == "stonith" || is_connection(a); }
 
 bool changes_state(const std::string& task) {
   return task == "start" || task == "stop" || task == "promote" || task == "demote" || task == "migrate_to" ||
@@ -43,17 +39,12 @@ Milliseconds later(unsigned refusals) {
 
 }  // namespace
 
-Runner::Runner(Ports ports, Logger log, const std::string& started, NodeLife self, std::string name,
-               const cib::Replica& replica, lrmd::Executor& executor, stonith::Fencer& fencer,
-               Effects effects)
+Runner::Runner(Ports ports, Logger log, const std::string& started, std::string name,
+               lrmd::Executor& executor, Effects effects)
     : ports_(ports),
       log_(std::move(log)),
-      self_(self),
       name_(std::move(name)),
-      id_(std::to_string(raw(self.node))),
-      replica_(replica),
       executor_(executor),
-      fencer_(fencer),
       effects_(std::move(effects)),
       started_(*ports.files, started, log_),
       reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }) {}
@@ -106,8 +97,9 @@ void Runner::withdraw(const std::string& resource, const std::string& task) {
 // had.
 Milliseconds Runner::missing_time(const wire::Action& action) const {
   const wire::Action* started = action.task() == "stop" ? started_.find(action.resource()) : nullptr;
-  if (started == nullptr || started->timeout_ms() <= action.timeout_ms() ||
-      ConfiguredResources(replica_.document().section("resources")).has(action.resource()))
+  const cib::Document* document = effects_.document();
+  if (started == nullptr || started->timeout_ms() <= action.timeout_ms() || document == nullptr ||
+      ConfiguredResources(document->section("resources")).has(action.resource()))
     return Milliseconds::zero();
   return Milliseconds(started->timeout_ms() - action.timeout_ms());
 }
@@ -127,7 +119,7 @@ void Runner::run(const wire::Action& action, const std::string& key) {
   auto job = std::make_shared<InFlight>(InFlight{action, key, ++asked_});
   job->was_active = may_be_active(action.resource());
   in_flight_[id_of(action)] = job;
-  if (is_device(action)) return run_device(job);
+  if (is_built_in(action)) return run_device(job);
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
   if (is_probe(action) || changes_state(action.task()))
     job->accepts =
@@ -157,12 +149,12 @@ void Runner::run_device(const InFlightPtr& job) {
     ports_.timers->post([done] { done(ocf::kNotRunning, ""); });
     return;
   }
-  fencer_.device_operation(action.resource(), action.task(), Milliseconds(action.timeout_ms()), done);
+  effects_.built_in(action, done);
 }
 
 void Runner::start_recurring(const wire::Action& action, const std::string& key) {
   const OpId id = id_of(action);
-  if (is_device(action)) {
+  if (is_built_in(action)) {
     ports_.timers->cancel(watched_[id].timer);
     watched_[id] = {action, key, 0, ++device_calls_, -1, false, 0};
     if (action.start_delay_ms() == 0) return watch_device(id);
@@ -204,11 +196,20 @@ void Runner::watch_device(const OpId& id) {
   const wire::Action& action = found->second.action;
   const int call_id = found->second.call_id;
   const Time asked = ports_.clock->now();
-  fencer_.device_operation(
-      action.resource(), "monitor", Milliseconds(action.timeout_ms()),
-      [this, id, call_id, asked, alive = alive_.watch()](int rc, const std::string& reason) {
-        if (alive) device_watched(id, call_id, rc, reason, asked);
-      });
+  effects_.built_in(action,
+                    [this, id, call_id, asked, alive = alive_.watch()](int rc, const std::string& reason) {
+                      if (alive) device_watched(id, call_id, rc, reason, asked);
+                    });
+}
+
+bool Runner::monitor_now(const std::string& resource) {
+  bool any = false;
+  for (const auto& [id, watched] : watched_) {
+    if (std::get<0>(id) != resource) continue;
+    any = true;
+    watch_device(id);
+  }
+  return any;
 }
 
 void Runner::device_watched(const OpId& id, int call_id, int rc, const std::string& reason, Time asked) {
@@ -217,6 +218,7 @@ void Runner::device_watched(const OpId& id, int call_id, int rc, const std::stri
   Watched& w = found->second;
   const Time now = ports_.clock->now();
   const Duration next = std::max(Duration::zero(), Milliseconds(w.action.interval_ms()) - (now - asked));
+  ports_.timers->cancel(w.timer);
   w.timer = ports_.timers->after(next, [this, id] { watch_device(id); });
   if (w.reported && w.last_rc == rc) return;
   w.reported = true;
@@ -285,10 +287,20 @@ void Runner::erase(const std::string& resource) {
 
 void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
   for (const std::string& resource : resources) history_.erase(resource);
-  left_alone_.cleaned_up(resources, replica_.document(), now);
+  if (const cib::Document* document = effects_.document()) left_alone_.cleaned_up(resources, *document, now);
 }
 
-Result<void> Runner::declare_failed(const std::string& resource) {
+void Runner::start_over() {
+  for (const auto& [resource, ids] : std::map(recurring_)) {
+    for (const auto& [unused, task, interval] : ids) history_.erase_operation(resource, task, interval);
+    cancel_recurring(resource);
+  }
+  for (std::deque<Finished>* unrecorded : {&sent_, &waiting_})
+    for (const Finished& f : std::exchange(*unrecorded, {}))
+      if (f.failure && f.op.interval_ms > 0) history_.erase_failure(f.op.resource);
+}
+
+Result<void> Runner::declare_failed(const std::string& resource, const std::string& reason) {
   const wire::Action* started = started_.find(resource);
   if (started == nullptr) return fail(Errc::kNotFound, "{} is not running there", resource);
   for (const auto& [id, unused] : in_flight_) {
@@ -300,10 +312,10 @@ Result<void> Runner::declare_failed(const std::string& resource) {
   action.set_interval_ms(0);
   Recorded op = pending(action, to_string(TransitionKey{0, 0, ocf::kOk, kNoTransition}),
                         epoch_seconds(ports_.clock->wall()));
-  op.call_id = is_device(action) ? ++device_calls_ : executor_.take_call_id();
+  op.call_id = is_built_in(action) ? ++device_calls_ : executor_.take_call_id();
   op.rc = ocf::kGenericError;
   op.status = static_cast<int>(lrmd::OpStatus::kDone);
-  op.exit_reason = "Declared failed with crm_resource --fail";
+  op.exit_reason = reason;
   finish(action, std::move(op), false);
   return {};
 }
@@ -392,8 +404,9 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   const bool bad = has_failed(op);
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   if (executed) note_activity(action, op);
-  op.idle_since_boot =
-      op.task == "monitor" && is_inconclusive(op) && started_.is_idle_since_boot(op.resource);
+  // Without the CIB it is not known what was left to an administrator.
+  op.idle_since_boot = op.task == "monitor" && is_inconclusive(op) && effects_.document() != nullptr &&
+                       started_.is_idle_since_boot(op.resource);
   const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started =
@@ -499,7 +512,7 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   }
   const wire::Action* action = started_.find(left.back());
   left.pop_back();
-  if (action == nullptr || is_device(*action)) return stop_last(std::move(left), deadline, done);
+  if (action == nullptr || is_built_in(*action)) return stop_last(std::move(left), deadline, done);
   lrmd::Operation stop = to_operation(*action, "");
   stop.task = "stop";
   stop.interval = stop.start_delay = Milliseconds(0);
@@ -518,14 +531,17 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
 
 void Runner::look_for_leftovers() {
   if (started_.unseen().empty()) return;
-  const ConfiguredResources configured(replica_.document().section("resources"));
+  const cib::Document* document = effects_.document();
+  const ConfiguredResources configured(document != nullptr ? document->section("resources")
+                                                           : pugi::xml_node());
   for (const std::string& resource : std::set(started_.unseen())) {
     if (configured.has(resource)) continue;
     wire::Action probe = *started_.find(resource);
-    log_.notice(
-        "A previous incarnation of this daemon started {}, which is no longer configured; check whether it "
-        "is still running",
-        resource);
+    if (document != nullptr)
+      log_.notice(
+          "A previous incarnation of this daemon started {}, which is no longer configured; check whether it "
+          "is still running",
+          resource);
     probe.set_task("monitor");
     probe.set_interval_ms(0);
     probe.set_start_delay_ms(0);
@@ -554,21 +570,25 @@ void Runner::flush() {
     waiting_.pop_front();
   }
   if (sent_.empty()) return;
-  effects_.submit(to_change(sent_), [this, alive = alive_.watch()](const Result<cib::Applied>& applied) {
-    if (alive) flushed(applied);
+  std::vector<HistoryUpdate> updates;
+  updates.reserve(sent_.size());
+  for (const Finished& f : sent_) updates.push_back({f.op, history_.entries(f.op), f.failure});
+  effects_.record(updates, [this, alive = alive_.watch()](const Result<void>& recorded) {
+    if (alive) flushed(recorded);
   });
 }
 
-void Runner::flushed(const Result<cib::Applied>& applied) {
-  if (applied) {
+void Runner::flushed(const Result<void>& recorded) {
+  if (recorded) {
     refusals_ = 0;
     together_ = std::min(kTogether, together_ * 2);
     sent_.clear();
     return post_flush();
   }
-  const bool for_ever = applied.error().code != Errc::kUnavailable && applied.error().code != Errc::kTimeout;
+  const bool for_ever =
+      recorded.error().code != Errc::kUnavailable && recorded.error().code != Errc::kTimeout;
   log_.warning("Could not record the results of {} operations; retrying: {}", sent_.size(),
-               applied.error().message);
+               recorded.error().message);
   // One that the document has no room for must not keep the others from being recorded.
   if (for_ever && sent_.size() == 1) sent_.swap(waiting_);
   if (for_ever) together_ = std::max<std::size_t>(1, together_ / 2);
@@ -578,48 +598,6 @@ void Runner::flushed(const Result<cib::Applied>& applied) {
   ports_.timers->after(later(refusals_++), [this, alive = alive_.watch()] {
     if (alive) flush();
   });
-}
-
-cib::Op Runner::to_change(const std::deque<Finished>& results) const {
-  pugi::xml_document change;
-  pugi::xml_node status = change.append_child("status");
-  pugi::xml_node state = status.append_child("node_state");
-  state.append_attribute("id") = id_.c_str();
-  state.append_attribute("uname") = name_.c_str();
-  std::map<std::string, std::string> counts;
-  const pugi::xml_node known = effects_.attributes();
-  const pugi::xml_node histories =
-      node_state(replica_.document(), self_.node).child("lrm").child("lrm_resources");
-  for (const Finished& f : results) {
-    const std::vector<Entry> entries = history_.entries(f.op);
-    const pugi::xml_node resource = append_history(state, id_, f.op.resource, f.op.kind, entries);
-    const pugi::xml_node present =
-        histories.find_child_by_attribute("lrm_resource", "id", f.op.resource.c_str());
-    blank_stale_attributes(resource, present);
-    const std::int64_t lock = std::max(lock_of(resource), lock_of(present));
-    // One without entries is out of date.
-    const std::int64_t after = entries.empty() ? lock : lock_after(f.op, lock);
-    if (after != lock) set_lock(resource, after);
-    if (!f.failure) continue;
-    const std::string name = cib::kFailCount + f.failure->suffix;
-    auto [count, fresh] = counts.try_emplace(name);
-    if (fresh) {
-      count->second = find_pair(known, name).attribute("value").value();
-    }
-    count->second = count_up(count->second, f.failure->fatal);
-    append_attribute(state, id_, name, count->second);
-    append_attribute(state, id_, cib::kLastFailure + f.failure->suffix, std::to_string(f.op.changed));
-  }
-  cib::Op op;
-  op.kind = cib::Op::Kind::kModify;
-  op.section = "status";
-  op.xml = cib::to_xml(status);
-  op.allow_create = true;
-  op.user = "hacluster";
-  op.client = clients::kResult;
-  op.origin = name_;
-  op.when = ports_.clock->wall();
-  return op;
 }
 
 }  // namespace systole::controller

@@ -1,5 +1,6 @@
-// Runner: this node's hands. It performs what action messages ask of this node, through the executor or, for
-// fencing devices, the fencer; keeps this node's history; and gets results into the document.
+// Runner: a node's hands, on a member and on a remote node. It performs what action messages ask of the node,
+// through the executor or, for fencing devices and connections, the daemon itself; keeps the node's history;
+// and gets results into the document.
 //
 // Results that wait together go as one change; one change is under way at a time, and is submitted again
 // until it is applied. The same action asked for again while it is under way (a new DC, a new plan) is not
@@ -18,33 +19,36 @@
 #include "base/local_time.h"
 #include "base/log.h"
 #include "base/ports.h"
-#include "cib/replica/replica.h"
+#include "cib/document.h"
 #include "controller/local/left_alone.h"
 #include "controller/local/reload_rules.h"
 #include "controller/local/started.h"
 #include "controller/messages.pb.h"
 #include "controller/records/results.h"
 #include "lrmd/executor.h"
-#include "stonith/fencer.h"
 
 namespace systole::controller {
 
 class Runner {
  public:
+  using BuiltInDone = std::function<void(int rc, const std::string& reason)>;
   struct Effects {
-    std::function<void(cib::Op, cib::Replica::Done)> submit;
+    // Errors other than kUnavailable and kTimeout would come again for the same results.
+    std::function<void(const std::vector<HistoryUpdate>&, std::function<void(const Result<void>&)>)> record;
     // The result of an action that leaves no history.
     std::function<void(const wire::ActionResult&)> unrecorded;
     // An action cannot begin yet.
     std::function<void(const wire::Waiting&)> waiting;
-    // This node's <transient_attributes>, with the fail counts so far.
-    std::function<pugi::xml_node()> attributes;
+    // Null on a remote node, which has no CIB.
+    std::function<const cib::Document*()> document;
+    // Runs the action's task for a fencing device or a connection, and answers on a later turn.
+    std::function<void(const wire::Action&, BuiltInDone)> built_in;
     // An operation has a result that history keeps. May be empty.
     std::function<void(const Recorded&)> finished = {};
   };
   // `started`: the folder of started.h.
-  Runner(Ports ports, Logger log, const std::string& started, NodeLife self, std::string name,
-         const cib::Replica& replica, lrmd::Executor& executor, stonith::Fencer& fencer, Effects effects);
+  Runner(Ports ports, Logger log, const std::string& started, std::string name, lrmd::Executor& executor,
+         Effects effects);
   ~Runner();
   Runner(const Runner&) = delete;
   Runner& operator=(const Runner&) = delete;
@@ -63,16 +67,24 @@ class Runner {
   void cleanup(const std::vector<std::string>& resources, LocalTime now);
   // Records a failure that no operation has found, so that the DC recovers the resource. kNotFound: it does
   // not run here. kConflict: its state is just being changed.
-  Result<void> declare_failed(const std::string& resource);
+  Result<void> declare_failed(const std::string& resource, const std::string& reason);
+  // Runs the recurring monitors of a fencing device or connection at once. False: it has none.
+  bool monitor_now(const std::string& resource);
+  // The way to the CIB was cut. Results that wait are dropped, for history() has them. Recurring operations
+  // end and leave the history, with failures that they have found meanwhile: an agent may have failed only
+  // because it could not reach the cluster. The DC asks for them again.
+  void start_over();
   // Its failures have been erased from the document: what fails still says so again.
   void failures_erased(const std::string& resource);
 
   // What an earlier life of this daemon started and the configuration no longer has is looked for here: no DC
-  // asks for it. If it runs, history says so, and it is an orphan like others. For each new configuration.
+  // asks for it. If it runs, history says so, and it is an orphan like others. For each new configuration. A
+  // remote node
+  // looks for all of it.
   void look_for_leftovers();
   // What is unmanaged or in maintenance may be started by hand, so until the next boot this node does not
   // vouch that it is idle. For each new configuration.
-  void note_left_alone(LocalTime now) { left_alone_.note(replica_.document(), now); }
+  void note_left_alone(LocalTime now) { left_alone_.note(*effects_.document(), now); }
 
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && started_.empty(); }
@@ -91,12 +103,12 @@ class Runner {
     wire::Action action;
     std::string key;           // Of the newest request for it.
     std::uint64_t number = 0;  // In their order.
-    int call_id = 0;           // The executor's; 0: it is a device's.
+    int call_id = 0;           // The executor's; 0: it is built in.
     bool was_active = false;   // The resource may have been active here when this was asked for.
     bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
-  // A device's recurring monitor.
+  // The recurring monitor of a device or a connection.
   struct Watched {
     wire::Action action;
     std::string key;
@@ -137,16 +149,12 @@ class Runner {
   void add_restart_records();
   void post_flush();
   void flush();
-  void flushed(const Result<cib::Applied>& applied);
-  cib::Op to_change(const std::deque<Finished>& results) const;
+  void flushed(const Result<void>& recorded);
 
   Ports ports_;
   Logger log_;
-  NodeLife self_;
-  std::string name_, id_;
-  const cib::Replica& replica_;
+  std::string name_;
   lrmd::Executor& executor_;
-  stonith::Fencer& fencer_;
   Effects effects_;
   LocalHistory history_;
   std::optional<std::pair<Time, WallTime>> dc_said_;  // When heard, and what the DC's clock showed.

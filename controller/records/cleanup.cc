@@ -133,10 +133,11 @@ std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wi
   return parts;
 }
 
-std::map<std::string, bool> erased_histories(std::string_view patch, NodeId node) {
+std::map<std::string, bool> erased_histories(std::string_view patch, std::string_view node_id) {
   constexpr std::string_view kHistory = "/lrm_resource[@id='";
-  const std::string here = fmt::format("/cib/status/node_state[@id='{}']/", raw(node));
+  const std::string here = fmt::format("/cib/status/node_state[@id='{}']/", node_id);
   std::map<std::string, bool> resources;
+  if (patch.find(here) == std::string_view::npos) return resources;
   pugi::xml_document diff;
   diff.load_buffer(patch.data(), patch.size());
   for (const pugi::xml_node change : diff.child("diff").children("change")) {

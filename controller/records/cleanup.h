@@ -21,7 +21,7 @@ class Cleanup;  // controller/messages.pb.h
 std::optional<cib::Op> cleanup_op(const cib::Document& document, const wire::Cleanup& what);
 // The same as messages of which each is short enough for the XPath that members make of it.
 std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wire::Cleanup& what);
-// Resources of whose history on `node` a change has erased something, by its patch. True: all of it.
-std::map<std::string, bool> erased_histories(std::string_view patch, NodeId node);
+// Resources of whose history on a node a change has erased something, by its patch. True: all of it.
+std::map<std::string, bool> erased_histories(std::string_view patch, std::string_view node_id);
 
 }  // namespace systole::controller

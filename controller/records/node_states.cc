@@ -5,6 +5,7 @@
 
 #include "base/mutation.h"
 #include "controller/records/properties.h"
+#include "controller/records/remote_states.h"
 
 namespace systole::controller {
 namespace {
@@ -179,6 +180,7 @@ bool needs_confirmation(const cib::Document& document, const NodeLife& fenced, c
   if (raw(known.incarnation) != 0 && known.incarnation != fenced.incarnation &&
       !mutation("older-life-confirmed"))
     return false;
+  if (state.attribute("remote_node").as_bool()) return !is_fenced_remote(state);
   return std::string_view(state.attribute("expected").value()) != "down" ||
          std::string_view(state.attribute("crmd").value()) != "offline" || state.first_child();
 }
@@ -199,6 +201,7 @@ cib::Op own_state(const std::string& name, const NodeLife& self, const char* fea
                                         {"join", "member"},
                                         {"expected", "member"},
                                         {"crm_feature_set", features},
+                                        {"connects", "true"},
                                         {"incarnation", incarnation_text(self)}}) {
     state.append_attribute(key) = value.c_str();
   }
@@ -232,6 +235,8 @@ NodeLife known_life(const cib::Document& document, const std::string& name) {
   const pugi::xml_node state = node_state(document, name);
   const auto id = parse_number(state.attribute("id").value());
   const auto incarnation = parse_number(state.attribute("incarnation").value());
+  if (state.attribute("remote_node").as_bool())
+    return {{}, Incarnation{state.attribute("incarnation").as_ullong()}};
   if (!id || *id <= 0 || *id > UINT32_MAX) return {};
   return {NodeId{static_cast<std::uint32_t>(*id)},
           Incarnation{static_cast<std::uint64_t>(incarnation.value_or(0))}};

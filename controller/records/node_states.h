@@ -56,9 +56,10 @@ bool needs_confirmation(const cib::Document& document, const NodeLife& fenced, c
 // `shutdown` of a node has been acted on: it leaves now, in good order.
 cib::Op leaving(const std::string& name, NodeId id);
 
-// A member's own node_state, whole. `features`: of the newest level of the protocol that it speaks.
-// `had_quorum`: it has been in a view with quorum in this life; if not, view_update() says when it is. `lrm`
-// and `attributes` are children (XML), possibly empty.
+// A member's own node_state, whole; `connects` in it says that it can hold connections to remote nodes.
+// `features`: of the newest level of the protocol that it speaks. `had_quorum`: it has been in a view with
+// quorum in this life; if not, view_update() says when it is. `lrm` and `attributes` are children (XML),
+// possibly empty.
 cib::Op own_state(const std::string& name, const NodeLife& self, const char* features, bool had_quorum,
                   const std::string& lrm, const std::string& attributes);
 
@@ -70,7 +71,7 @@ bool rewrites_history(std::string_view patch);
 // Nothing if it answers before this comes: kNotFound.
 cib::Op unresponsive(NodeId node);
 
-// The life that the document ascribes to a node; incarnation 0: not known.
+// The life that the document ascribes to a node; incarnation 0: not known. A remote node has the id 0.
 NodeLife known_life(const cib::Document& document, const std::string& name);
 
 }  // namespace systole::controller

@@ -341,8 +341,8 @@ TEST(Cleanup, ErasesHistoryAndCountsOfWhatIsAsked) {
   what.set_node("n2");
   const auto applied = cib::apply(d, cleanup_op(d, what).value());
   ASSERT_TRUE(applied);
-  EXPECT_EQ(erased_histories(applied->patch, NodeId{2}), (std::map<std::string, bool>{{"r", true}}));
-  EXPECT_TRUE(erased_histories(applied->patch, NodeId{1}).empty());
+  EXPECT_EQ(erased_histories(applied->patch, "2"), (std::map<std::string, bool>{{"r", true}}));
+  EXPECT_TRUE(erased_histories(applied->patch, "1").empty());
   EXPECT_FALSE(node_state(d, "n2").child("lrm").child("lrm_resources").first_child());
   EXPECT_FALSE(attribute_value(d, "n2", "fail-count-r#start_0", false));
   EXPECT_EQ(attribute_value(d, "n2", "x", false), "y");

@@ -11,7 +11,6 @@
 namespace systole::controller {
 namespace {
 
-constexpr std::string_view kPending = "-1";  // op-status
 constexpr const char* kLock = "shutdown-lock";
 constexpr const char* kRestartDigest = "op-restart-digest";
 constexpr const char* kStartedDigest = "op-started-digest";
@@ -63,11 +62,6 @@ Entry entry(const Recorded& op, std::string id) {
   if (!op.migrate_source.empty()) e.emplace_back("migrate_source", op.migrate_source);
   if (!op.migrate_target.empty()) e.emplace_back("migrate_target", op.migrate_target);
   return e;
-}
-
-std::string_view value(const Entry& entry, std::string_view name) {
-  const auto at = std::find_if(entry.begin(), entry.end(), [&](const auto& a) { return a.first == name; });
-  return at == entry.end() ? std::string_view() : at->second;
 }
 
 int expected_rc(const Recorded& op) {
@@ -160,12 +154,18 @@ std::string count_up(std::string_view value, bool fatal) {
   return count >= kInfinity ? "INFINITY" : std::to_string(count);
 }
 
-void LocalHistory::record(const Recorded& op) {
-  const std::vector<Entry> news = entries(op);
-  if (news.empty()) return;
-  Resource& resource = resources_[op.resource];
-  resource.kind = op.kind;
-  for (const Entry& e : news) resource.entries[e.front().second] = e;
+void LocalHistory::restore(const HistoryUpdate& update) {
+  if (update.entries.empty()) return;
+  Resource& resource = resources_[update.op.resource];
+  resource.kind = update.op.kind;
+  for (const Entry& e : update.entries) resource.entries[e.front().second] = update.op;
+}
+
+std::vector<HistoryUpdate> LocalHistory::all() const {
+  std::vector<HistoryUpdate> updates;
+  for (const auto& [name, resource] : resources_)
+    for (const auto& [id, op] : resource.entries) updates.push_back({op, {entry(op, id)}});
+  return updates;
 }
 
 std::vector<Entry> LocalHistory::entries(const Recorded& op) const {
@@ -175,10 +175,9 @@ std::vector<Entry> LocalHistory::entries(const Recorded& op) const {
   std::erase_if(entries, [&](const Entry& e) {
     const auto known = found->second.entries.find(e.front().second);
     if (known == found->second.entries.end()) return false;
-    const bool under_way = value(known->second, "op-status") == kPending &&
-                           value(known->second, "transition-key") != op.transition_key;
+    const bool under_way = known->second.pending() && known->second.transition_key != op.transition_key;
     // A recurring one keeps the call that it began with.
-    const bool newer = op.interval_ms == 0 && parse_number(value(known->second, "call-id")) > op.call_id;
+    const bool newer = op.interval_ms == 0 && known->second.call_id > op.call_id;
     return under_way || newer;
   });
   return entries;
@@ -206,12 +205,9 @@ void LocalHistory::erase_operation(const std::string& resource, const std::strin
 std::int64_t LocalHistory::last_change(const std::string& resource, int call_id) const {
   const auto found = resources_.find(resource);
   if (found == resources_.end()) return 0;
-  const auto number = [](const Entry& entry, std::string_view name) {
-    return parse_number(value(entry, name)).value_or(0);
-  };
   std::int64_t last = 0;
-  for (const auto& [id, entry] : found->second.entries) {
-    if (number(entry, "call-id") == call_id) last = std::max(last, number(entry, "last-rc-change"));
+  for (const auto& [id, op] : found->second.entries) {
+    if (op.call_id == call_id) last = std::max(last, op.changed);
   }
   return last;
 }
@@ -223,7 +219,7 @@ std::string LocalHistory::to_lrm(const std::string& node_id, pugi::xml_node know
   lrm.append_child("lrm_resources");
   for (const auto& [id, resource] : resources_) {
     std::vector<Entry> entries;
-    for (const auto& [unused, e] : resource.entries) entries.push_back(e);
+    for (const auto& [entry_id, op] : resource.entries) entries.push_back(entry(op, entry_id));
     append_history(document, node_id, id, resource.kind, entries);
   }
   for (const pugi::xml_node held : known.child("lrm_resources").children("lrm_resource")) {

@@ -96,11 +96,20 @@ std::optional<Failure> counts_as(const Recorded& op, bool start_fatal, bool stop
 // The value after one more failure. "INFINITY" stays so.
 std::string count_up(std::string_view value, bool fatal);
 
+// What an operation changes in the status of its node.
+struct HistoryUpdate {
+  Recorded op;
+  std::vector<Entry> entries;  // Those of history_entries() that nothing later hides.
+  std::optional<Failure> failure = {};
+};
+
 // What ran on this node, in this life, as the document should have it: lrm_resources of the node's own
 // node_state. Kept so that a node that comes out of another partition can say the truth.
 class LocalHistory {
  public:
-  void record(const Recorded& op);
+  void record(const Recorded& op) { restore({op, entries(op)}); }
+  void restore(const HistoryUpdate& update);
+  std::vector<HistoryUpdate> all() const;  // What restores it.
   // What the operation leaves, as history_entries() has it; but its result hides no later one of the
   // resource: neither one under way, which waited for it, nor a result that was recorded before.
   std::vector<Entry> entries(const Recorded& op) const;
@@ -119,7 +128,7 @@ class LocalHistory {
  private:
   struct Resource {
     ResourceKind kind;
-    std::map<std::string, Entry> entries;  // By id.
+    std::map<std::string, Recorded> entries;  // By id.
   };
   std::map<std::string, Resource> resources_;
 };

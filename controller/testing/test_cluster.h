@@ -16,26 +16,9 @@
 #include "base/lifetime.h"
 #include "controller/inputs/input_note.h"
 #include "controller/node.h"
+#include "controller/testing/test_ports.h"
 
 namespace systole::controller {
-
-// Events in order of time, then of asking.
-class TestLoop : public Clock, public Timers {
- public:
-  Time now() const override { return now_; }
-  WallTime wall() const override { return WallTime(Seconds(1'800'000'000)) + (now_ - Time{}); }
-  Id after(Duration delay, std::function<void()> fire) override;
-  void cancel(Id id) override;
-  void post(std::function<void()> task) override { after(Duration::zero(), std::move(task)); }
-  bool step();
-  void run_for(Duration span);
-
- private:
-  std::map<std::pair<Time, Id>, std::function<void()>> queue_;
-  std::map<Id, Time> when_;
-  Time now_{Seconds(1000)};
-  Id next_ = 1;
-};
 
 // A host's own clock: wrong by as much as a test says.
 class HostClock : public Clock {

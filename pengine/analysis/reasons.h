@@ -26,7 +26,8 @@ enum class Cause : std::uint8_t {
   kMultiple,      // Active on several nodes, multiple-active=stop_only.
   kExclusive,     // resource-discovery=exclusive names other nodes.
   kInstances,  // The clone's own limits: of `limit` an instance is there, or (id "clone-max") all are placed.
-  kNodeKind,   // Such a resource never runs on such a node; id: "cluster-node", "own-guest" or "bundle".
+  kNodeKind,   // Such a resource never runs on such a node; id: "cluster-node", "release", "own-guest" or
+               // "bundle".
   kPromotion,  // The agent's promotion score for this instance, or (other: the clone) what the clone is worth
                // there.
   kNewcomer,   // no-quorum-policy=freeze, and the node has had no quorum since it started.

@@ -36,7 +36,6 @@ struct Policy {
   Strategy strategy = Strategy::kDefault;
   std::string health_strategy = "none";
   bool symmetric = true, maintenance = false, stop_all = false;
-  bool remote_nodes = true;  // False if Systole is the DC: it cannot connect to them.
   bool stop_removed = true, cancel_removed = true, remove_after_stop = false;
   bool start_failure_fatal = true, probes = true;
   bool shutdown_lock = false;
@@ -59,6 +58,7 @@ struct Node {
   Kind kind = Kind::kCluster;
   bool listed = false;      // It has an entry in the nodes section.
   bool votes_only = false;  // type="ping": it runs nothing.
+  bool connects = true;     // False: it runs a release of Systole that has no remote nodes.
   ResourceId connection;    // Of a remote or guest node.
   ResourceId container;     // Of a guest node: the resource that it runs in.
   ResourceId bundle;        // Of a bundle's node.

@@ -195,8 +195,6 @@ Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId pa
   AttributeMap amounts;
   evaluate_sets(utilization, reading.rule_input(), amounts);
   definition.utilization = reading.utilization(amounts);
-  if (is_connection(definition.agent) && !reading.config.policy.remote_nodes)
-    definition.meta["target-role"] = "Stopped";
   settle_options(reading, definition);
   reading.subject.clear();
   return definition;

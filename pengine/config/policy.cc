@@ -67,7 +67,6 @@ void read_policy(Reading& reading) {
   policy.health_strategy = properties.text("node-health-strategy");
   policy.symmetric = properties.flag("symmetric-cluster");
   policy.maintenance = properties.flag("maintenance-mode") && !mutation("maintenance-ignored");
-  policy.remote_nodes = !properties.text("dc-version").ends_with("-systole");
   policy.stop_all = properties.flag("stop-all-resources");
   policy.stop_removed = properties.flag("stop-orphan-resources");
   policy.cancel_removed = properties.flag("stop-orphan-actions");

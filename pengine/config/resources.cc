@@ -51,7 +51,7 @@ class TreeReader {
     for (const pugi::xml_node set : xml.children("meta_attributes"))
       if (const pugi::xml_node pair = set.find_child_by_attribute("name", "remote-node"))
         name = pair.attribute("value").value();
-    if (!name.empty() && config_.policy.remote_nodes) add_node(config_, name, name, Node::Kind::kRemote);
+    if (!name.empty()) add_node(config_, name, name, Node::Kind::kRemote);
   }
 
   bool usable(pugi::xml_node xml) {
@@ -202,7 +202,7 @@ class TreeReader {
   void add_guest(ResourceId container) {
     const AttributeMap meta = config_.definition(container).meta;
     const std::string name(meta.get("remote-node"));
-    if (name.empty() || !config_.policy.remote_nodes) return;
+    if (name.empty()) return;
     const NodeId known = config_.find_node(name);
     if (config_.resource_ids.contains(name) || (known && config_[known].kind == Node::Kind::kCluster))
       return reading_.warning(fmt::format(

@@ -71,6 +71,22 @@ void lose_ticket(const Configuration& config, Observed& observed, const TicketDe
   }
 }
 
+// Whether a guest that is not connected may be healthy: its container runs, or has yet to be probed
+// somewhere.
+bool may_reconnect(const Configuration& config, const Observed& observed, NodeId guest) {
+  const ResourceId id = config[guest].container;
+  const ResourceState& container = observed[id];
+  if (!observed[guest].keeps_history || observed[guest].unclean || container.failed ||
+      observed[config[guest].connection].failed)
+    return false;
+  if (!container.active.empty()) return !observed[guest].shutting_down;
+  for (const NodeId host : config.nodes.ids())
+    if (config[host].kind == Node::Kind::kCluster && observed[host].online && !observed[host].unclean &&
+        !container.known.contains(host) && !never_sought(config, host)[id.index()])
+      return config.policy.probes;
+  return false;
+}
+
 }  // namespace
 
 void judge_connection(const Configuration& config, NodeId id, Observed& observed) {
@@ -110,6 +126,10 @@ void judge_absence(const Configuration& config, NodeId id, Observed& observed) {
   const Node& node = config[id];
   NodeState& state = observed.nodes[id];
   if (state.online || state.maintenance) return;
+  if (node.container && !state.active.empty() && may_reconnect(config, observed, id)) {
+    state.out_of_touch = true;
+    return;
+  }
   for (const ResourceId resource : state.active) {
     // A block waits for the administrator only as long as the node is there to be repaired.
     const bool left_blocked = node.kind == Node::Kind::kCluster && config.settings(resource).managed &&

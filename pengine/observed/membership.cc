@@ -144,7 +144,9 @@ NodeState read_node_state(const Configuration& config, NodeId id, pugi::xml_node
   if (fencing.unfencing) state.stale_unfencing = stale_unfencing(config, id);
   if (node.kind != Node::Kind::kCluster) {
     state.probes = !fencing.enabled || !cib::is_false(node.attributes.get("resource-discovery-enabled"));
-    state.was_fenced = is_nonzero(xml.attribute("node_fenced").value());
+    // One that has left in good order needs no fencing either.
+    state.was_fenced = is_nonzero(xml.attribute("node_fenced").value()) || xml.attribute("left").as_bool();
+    state.keeps_history = xml.attribute("remote-life");
     state.told_maintenance = is_nonzero(xml.attribute("node_in_maintenance").value());
     return state;
   }

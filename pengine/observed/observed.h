@@ -43,6 +43,7 @@ struct NodeState {
   bool expected_up = false, is_dc = false;
   bool had_quorum = true;         // Since it started.
   bool probes = true;             // False: a remote node with resource-discovery-enabled=false.
+  bool keeps_history = false;     // A remote or guest node that will tell what it runs once it is connected.
   bool was_fenced = false;        // A remote node that has been fenced and not connected since.
   bool told_maintenance = false;  // A remote node: what its connection was last told (node_in_maintenance).
   bool unfenced = false;          // #node-unfenced is set.

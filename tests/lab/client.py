@@ -42,18 +42,20 @@ def binaries():
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
              state_size=None, boot_delay=None, daemon=None, host_bits=200,
-             provider=None, software=None, links=None, release=None):
+             provider=None, software=None, links=None, release=None, remotes=0):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
     on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py.
-    Links: the networks that corosync.conf names; by default all."""
+    Links: the networks that corosync.conf names; by default all. Remotes: so many further hosts r1, r2… run systole-remote."""
     provider = provider or os.environ.get("SYSTOLE_LAB_PROVIDER", "ring")
     if provider not in ("ring", "corosync"):
         raise LabError(f"provider {provider} is not known: ring or corosync")
     if boot_delay is None:  # A Corosync must not be back before the others have lost it: docs/guide/providers.md.
         boot_delay = 1000 if provider == "ring" else 5000
-    if not 1 <= count <= 99 or not 1 <= nets <= 8:
+    if not 1 <= count <= count + remotes <= 99 or not 1 <= nets <= 8:
         raise LabError("a lab has 1 to 99 nodes and 1 to 8 networks")
     loopback = mode == "loopback"
+    if remotes and loopback:
+        raise LabError("a lab with remote nodes needs namespaces")
     if software and (loopback or provider == "corosync"):
         raise LabError(f"a {software} lab needs namespaces, and the provider ring")
     address = lambda net, i: f"127.{77 if net == 0 else 77 + net}.0.{i}" if loopback else f"10.77.{net}.{i}"
@@ -61,6 +63,8 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
              for i in range(1, count + 1)]
     host = {"name": HOST, "id": 0, "role": HOST, "addresses": [address(net, host_bits) for net in range(nets)]}
     bin_dir = binaries()
+    nodes += [{"name": f"r{i}", "id": count + i, "addresses": [address(net, count + i) for net in range(nets)],
+               "remote": [f"{files.LAB_BIN}/systole-remote"]} for i in range(1, remotes + 1)]
     return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
             "links": list(links or range(nets)), "software": software, "release": release, "layers": [], "hidden": [],
@@ -91,7 +95,7 @@ class Lab:
                 raise LabError(f"lab {name} is already up: ./dev cluster down --lab {name}")
             cls(name).down()
         modes = [mode] if mode != "auto" else (["root"] if os.geteuid() == 0 else []) + ["user", "loopback"]
-        if mode == "auto" and description.get("software"):
+        if mode == "auto" and (description.get("software") or description.get("remotes")):
             modes.remove("loopback")
         reasons = []
         for each in modes:
@@ -264,7 +268,11 @@ class Lab:
 
     @property
     def names(self):
-        return [node["name"] for node in self.lab["nodes"]]
+        return [node["name"] for node in self.lab["nodes"] if "remote" not in node]
+
+    @property
+    def remotes(self):
+        return [node["name"] for node in self.lab["nodes"] if "remote" in node]
 
     @property
     def loopback(self):

@@ -1,4 +1,5 @@
 """A node's disk: the folders that survive its power loss, and the configuration written into them."""
+import hashlib
 import os
 import shutil
 
@@ -42,13 +43,17 @@ def corosync_conf(lab):
     text = block("totem", pairs(totem)) + block("quorum", pairs(quorum))
     text += block("logging", ["to_stderr: yes", "to_logfile: no", "to_syslog: no", "timestamp: hires"])
     nodes = []
-    for node in lab["nodes"]:
+    for node in (each for each in lab["nodes"] if "remote" not in each):
         nodes.append("node {")
         nodes += [f"  ring{k}_addr: {node['addresses'][net]}" for k, net in enumerate(lab["links"])]
         nodes += [f"  name: {node['name']}", f"  nodeid: {node['id']}", "}"]
     if lab["provider"] == "corosync":
         text += block("systole", ["provider: corosync"])
     return text + block("nodelist", nodes)
+
+
+def has_remotes(lab):
+    return any("remote" in node for node in lab["nodes"])
 
 
 def make_disk(directory, lab, node, key):
@@ -72,5 +77,9 @@ def make_disk(directory, lab, node, key):
     hosts = "127.0.0.1 localhost\n" + "".join(f"{n['addresses'][0]} {n['name']}\n" for n in lab["nodes"])
     write(f"{directory}/hosts", hosts)
     write(f"{directory}/srv/index.html", f"<h1>{node['name']}</h1>\n")
+    if has_remotes(lab):
+        write(f"{directory}/corosync/remote-key", hashlib.sha256(key).digest())
+    if "remote" in node:
+        return
     write(f"{directory}/corosync/corosync.conf", corosync_conf(lab))
     write(f"{directory}/corosync/authkey", key, 0o400)

@@ -128,7 +128,8 @@ class Machine:
 class NamespaceMachine(Machine):
     def environment(self):
         path = _PATH.removeprefix(f"{files.LAB_BIN}:") if self.lab["software"] else _PATH
-        return {**base_environment(), "PATH": path, "SYSTOLE_LAB": self.lab["name"]}
+        key = {"PCMK_authkey_location": "/etc/corosync/remote-key"} if files.has_remotes(self.lab) else {}
+        return {**base_environment(), "PATH": path, "SYSTOLE_LAB": self.lab["name"], **key}
 
     def power_on(self):
         if self.on():
@@ -143,7 +144,8 @@ class NamespaceMachine(Machine):
         if control.recv(64) != b"plugged\n":
             os._exit(1)
         init.build_node(self.lab, self.node, self.disk, f"{self.directory}/shared")
-        first = init.Init(control, self.environment(), self.lab["daemon"], "/var/log/systole.log", self.lab["companion"])
+        first = init.Init(control, self.environment(), self.node.get("remote", self.lab["daemon"]), "/var/log/systole.log",
+                          None if "remote" in self.node else self.lab["companion"])
         first.answer({"ready": True})
         first.run()
 

@@ -85,7 +85,7 @@ class Suite:
     def show_logs(self):
         if self.lab is None or not self.lab.running():
             return
-        for node in self.lab.names:
+        for node in self.lab.names + getattr(self.lab, "remotes", []):
             for program in ("systole", "corosync"):
                 if lines := self.lab.log(node, program).splitlines()[-LOG_LINES:]:
                     print(f"---- {node}'s log of {program}\n" + "\n".join(lines), flush=True)

@@ -11,14 +11,13 @@ if [ "$OCF_RESKEY_fake" = typo ] && [ "$1" != stop ]; then echo "ocf-exit-reason
 /usr/lib/systole/agents/pacemaker/Dummy "$@" || exit
 if [ "$1" = monitor ] && [ -e /run/degraded ]; then echo "ocf-exit-reason:one disk left" >&2; exit 190; fi
 """
-PLACEHOLDER = '#!/bin/sh\n[ "$1" != meta-data ] || exec /usr/lib/systole/agents/pacemaker/Dummy "$@"\nexit 1\n'
 
 
 def install(lab):
     for node in lab.names:
         lab.exec(node, "sh", "-ec", "mount --no-mtab -t tmpfs tmpfs /usr/lib/ocf/resource.d; cd /usr/lib/ocf/resource.d; "
-                 'mkdir test pacemaker; printf %s "$1" >test/App; printf %s "$2" >pacemaker/remote; chmod +x */*',
-                 "sh", AGENT, PLACEHOLDER, check=True)
+                 'mkdir test; printf %s "$1" >test/App; chmod +x */*',
+                 "sh", AGENT, check=True)
 
 
 def findings(cluster, kind):
@@ -53,14 +52,6 @@ def services(suite):
                             ["crm_resource", "-r", "app", "-p", "fake", "-v", "typo"]):
                 done = lab.exec("n1", *command)
                 expect(done.returncode != 0 and "fake is mistyped" in done.stderr, done.stderr)
-        with suite.step("remote and guest nodes affect nothing else"):
-            cluster.crm("n1", "-F", "configure", "primitive", "far", "ocf:pacemaker:remote", "params", "server=127.0.0.9")
-            cluster.crm("n1", "-F", "resource", "meta", "app", "set", "remote-node", "guest")
-            cluster.load("n1", "primitive web ocf:pacemaker:Dummy", "location there web 100: far")
-            cluster.idle("n1")
-            expect(cluster.view("n1").running_on("web"), cluster.text("n1"))
-            log = lab.log("n1")
-            expect(not any(word in log for word in ("app_stop_0", "far_start_0", "fencing far", "guest_")), log)
         with suite.step("the log tells a cancelled monitor from a started one"):
             cluster.crm("n1", "maintenance", "on")
             cluster.idle("n1")

@@ -1,0 +1,88 @@
+#include "controller/access/remote_rights.h"
+
+#include "cib/document/path_cost.h"
+#include "controller/records/attributes.h"
+#include "controller/records/properties.h"
+#include "ipc/systole.pb.h"
+#include "lrmd/invocation.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr std::size_t kMostRemoteAttributes = 1000, kLongestRemoteName = 256, kLongestRemoteValue = 4096;
+constexpr std::uint32_t kLongestRemoteDelayMs = 60'000;  // The delay of an attribute holds for all nodes.
+
+Result<void> confine_attribute(const cib::Document& document, const std::string& node,
+                               ipc::AttributeRequest& body) {
+  using Body = ipc::AttributeRequest;
+  if (body.node().empty()) body.set_node(node);
+  if (body.name().starts_with("#digests")) return fail(Errc::kDenied, "may not read or change digests");
+  if (body.kind() == Body::QUERY || body.kind() == Body::WAITING) return {};
+  if (body.kind() != Body::SET && body.kind() != Body::DELETE)
+    return fail(Errc::kDenied, "may only set and delete attributes");
+  if (body.node() != node) return fail(Errc::kDenied, "may not change the attributes of another node");
+  if (body.permanent()) return fail(Errc::kDenied, "may not change the configuration: use --lifetime=reboot");
+  if (body.name().starts_with('#') && !body.name().starts_with("#health"))
+    return fail(Errc::kDenied, "may not change the cluster's own attributes");
+  if (body.dampen_ms() > kLongestRemoteDelayMs)
+    return fail(Errc::kDenied, "may not dampen an attribute for more than {} s",
+                kLongestRemoteDelayMs / 1000);
+  if (lrmd::printable(body.name(), kLongestRemoteName) != body.name() ||
+      lrmd::printable(body.value(), kLongestRemoteValue) != body.value())
+    return fail(Errc::kDenied, "may set only names of up to {} and values of up to {} bytes of text",
+                kLongestRemoteName, kLongestRemoteValue);
+  const pugi::xml_node present = node_state(document, std::string_view(node)).child("transient_attributes");
+  // Only an attribute that is there may wait, so that their number is bounded too.
+  if (!find_pair(present, body.name())) body.set_dampen_ms(0);
+  if (body.kind() == Body::SET && !find_pair(present, body.name()) &&
+      present.select_nodes("*/nvpair").size() >= kMostRemoteAttributes)
+    return fail(Errc::kDenied, "may not have more than {} attributes", kMostRemoteAttributes);
+  return {};
+}
+
+Result<void> confine_request(const cib::Document& document, const std::string& node, ipc::Request& request) {
+  if (!request.user().empty()) return fail(Errc::kDenied, "may not act as a user");
+  if (request.has_status()) return {};
+  if (request.has_attribute()) return confine_attribute(document, node, *request.mutable_attribute());
+  if (!request.has_cib())
+    return fail(Errc::kDenied, "may not make this request: run the command on a member");
+  if (request.cib().kind() != ipc::CibRequest::QUERY)
+    return fail(Errc::kDenied,
+                "may change only its own transient attributes: use --lifetime=reboot, or run the command on "
+                "a member");
+  if (!request.cib().xpath().empty() && !cib::is_cheap_path(request.cib().xpath()))
+    return fail(Errc::kDenied, "may not have a member evaluate this XPath");
+  return {};
+}
+
+}  // namespace
+
+Result<void> confine_to_remote(const cib::Document& document, const std::string& node,
+                               ipc::Request& request) {
+  const auto allowed = confine_request(document, node, request);
+  if (allowed) return {};
+  return fail(Errc::kDenied, "Permission denied: the remote node {} {}", node, allowed.error().message);
+}
+
+cib::Document remote_view(const cib::Document& document) {
+  cib::Document view = document.clone();
+  pugi::xml_node configuration = view.section("configuration");
+  for (const char* secret :
+       {"alerts", "../status/node_state/transient_attributes/*/nvpair[starts-with(@name, '#digests')]",
+        "resources//instance_attributes", "resources/bundle/*[@image]/@options",
+        "resources/bundle/*[@image]/@run-command"}) {
+    for (const pugi::xpath_node& found : configuration.select_nodes(secret)) {
+      if (found.attribute())
+        found.parent().remove_attribute(found.attribute());
+      else
+        found.parent().remove_child(found.node());
+    }
+  }
+  // A digest would confirm a guess.
+  for (const pugi::xpath_node& found : view.section("status").select_nodes(".//lrm_rsc_op"))
+    for (const char* digest : {"op-digest", "op-restart-digest", "op-started-digest"})
+      found.node().remove_attribute(digest);
+  return view;
+}
+
+}  // namespace systole::controller

@@ -1,0 +1,141 @@
+#include "controller/records/remote_states.h"
+
+#include "controller/records/attributes.h"
+#include "controller/records/history_changes.h"
+#include "controller/records/node_states.h"
+#include "controller/records/properties.h"
+
+namespace systole::controller {
+namespace {
+
+pugi::xml_node append_remote(pugi::xml_node parent, const std::string& name) {
+  pugi::xml_node state = parent.append_child("node_state");
+  state.append_attribute("id") = name.c_str();
+  state.append_attribute("uname") = name.c_str();
+  state.append_attribute("remote_node") = "true";
+  return state;
+}
+
+cib::Op remote_op(cib::Op::Kind kind, pugi::xml_node state, const char* client) {
+  return {.kind = kind,
+          .section = "status",
+          .xml = state ? cib::to_xml(state) : "",
+          .user = "hacluster",
+          .client = client};
+}
+
+cib::Op replacing(const cib::Document& document, pugi::xml_node state, const char* client) {
+  const bool known =
+      static_cast<bool>(node_state(document, std::string_view(state.attribute("uname").value())));
+  return remote_op(known ? cib::Op::Kind::kReplace : cib::Op::Kind::kCreate, state, client);
+}
+
+cib::Op guarded(const RemoteWriter& writer, cib::Op op) {
+  op.xpath = fmt::format("/cib/status/node_state[@id='{}'][@connection='{}']", writer.node, writer.token);
+  return op;
+}
+
+std::vector<cib::Op> without_shutdown(const cib::Document& document, const std::string& node) {
+  if (!attribute_value(document, node, "shutdown", false)) return {};
+  auto op = attribute_op(document, {}, node, "shutdown", "", false);
+  return op ? std::vector{std::move(*op)} : std::vector<cib::Op>();
+}
+
+}  // namespace
+
+bool is_remote_node(const cib::Document& document, const std::string& name) {
+  if (const pugi::xml_node state = node_state(document, std::string_view(name)))
+    return state.attribute("remote_node").as_bool();
+  return static_cast<bool>(document.section("resources").find_node([&](pugi::xml_node each) {
+    return name == each.attribute("id").value() &&
+           std::string_view(each.attribute("type").value()) == "remote";
+  }));
+}
+
+std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWriter& writer,
+                                  std::uint64_t life, const LocalHistory& history) {
+  const pugi::xml_node present = node_state(document, std::string_view(writer.node));
+  std::vector<cib::Op> ops = without_shutdown(document, writer.node);
+  pugi::xml_document change;
+  if (!document.section("nodes").find_child_by_attribute("uname", writer.node.c_str())) {
+    pugi::xml_node entry = change.append_child("node");
+    entry.append_attribute("id") = writer.node.c_str();
+    entry.append_attribute("uname") = writer.node.c_str();
+    entry.append_attribute("type") = "remote";
+    cib::Op& op = ops.emplace_back(remote_op(cib::Op::Kind::kModify, entry, clients::kController));
+    op.section = "nodes";
+    op.allow_create = true;
+  }
+  pugi::xml_node state = append_remote(change, writer.node);
+  state.append_attribute("in_ccm") = "true";
+  state.append_attribute("incarnation") = writer.token;
+  state.append_attribute("connection") = writer.token;
+  state.append_attribute("remote-life") = life;
+  const std::string lrm = history.to_lrm(writer.node, present.child("lrm"));
+  if (!present.child("lrm") || present.attribute("remote-life").as_ullong() != life) {
+    state.append_buffer(lrm.data(), lrm.size());
+    // Without a life it was fenced or has never been connected, and has only what was set for it since.
+    if (!present.attribute("remote-life")) state.append_copy(present.child("transient_attributes"));
+    ops.push_back(replacing(document, state, clients::kJoin));
+    return ops;
+  }
+  // Not as a whole, which would undo the change of an attribute that is under way.
+  state.append_attribute("left") = "false";
+  ops.push_back(remote_op(cib::Op::Kind::kModify, state, clients::kJoin));
+  cib::Op& replaced =
+      ops.emplace_back(guarded(writer, remote_op(cib::Op::Kind::kReplace, {}, clients::kJoin)));
+  replaced.xpath += "/lrm";
+  replaced.xml = lrm;
+  return ops;
+}
+
+cib::Op remote_results(const cib::Document& document, const RemoteWriter& writer,
+                       const std::vector<HistoryUpdate>& results) {
+  const pugi::xml_node present = node_state(document, std::string_view(writer.node));
+  pugi::xml_document change;
+  const pugi::xml_node state = append_remote(change, writer.node);
+  append_results(state, results, present.child("lrm").child("lrm_resources"),
+                 present.child("transient_attributes"));
+  return guarded(writer, remote_op(cib::Op::Kind::kModify, state, clients::kResult));
+}
+
+cib::Op remote_beginning(const RemoteWriter& writer, cib::Op of_beginning) {
+  if (of_beginning.kind != cib::Op::Kind::kModify) return of_beginning;
+  pugi::xml_document change;
+  change.load_string(of_beginning.xml.c_str());
+  return guarded(writer,
+                 remote_op(cib::Op::Kind::kModify, change.first_child().first_child(), clients::kPending));
+}
+
+std::vector<cib::Op> remote_disconnected(const cib::Document& document, const RemoteWriter& writer,
+                                         bool in_order) {
+  if (node_state(document, std::string_view(writer.node)).attribute("connection").as_ullong() != writer.token)
+    return {};
+  pugi::xml_document change;
+  pugi::xml_node state = append_remote(change, writer.node);
+  state.append_attribute("left") = in_order;
+  state.append_attribute("in_ccm") = "false";
+  state.append_attribute("connection") = "none";
+  std::vector<cib::Op> ops = without_shutdown(document, writer.node);
+  ops.push_back(guarded(writer, remote_op(cib::Op::Kind::kModify, state, clients::kPending)));
+  return ops;
+}
+
+bool is_fenced_remote(pugi::xml_node state) {
+  return state.attribute("node_fenced") && !state.attribute("remote-life");
+}
+
+std::optional<cib::Op> remote_fenced(const cib::Document& document, const std::string& name,
+                                     std::uint64_t fenced, std::int64_t now) {
+  const pugi::xml_node present = node_state(document, std::string_view(name));
+  if (present.attribute("incarnation").as_ullong() != fenced || is_fenced_remote(present))
+    return std::nullopt;
+  pugi::xml_document change;
+  pugi::xml_node state = append_remote(change, name);
+  state.append_attribute("in_ccm") = "false";
+  state.append_attribute("incarnation") = fenced;
+  state.append_attribute("node_fenced") = now;
+  return replacing(document, state, clients::kFencing);
+}
+
+}  // namespace systole::controller

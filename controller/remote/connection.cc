@@ -1,0 +1,412 @@
+#include "controller/remote/connection.h"
+
+#include "base/ocf.h"
+#include "controller/actions.h"
+#include "controller/records/attributes.h"
+#include "controller/records/history_changes.h"
+#include "controller/records/properties.h"
+#include "controller/remote/updates.h"
+#include "lrmd/invocation.h"
+
+namespace systole::controller {
+namespace {
+
+constexpr Seconds kTick{1};
+constexpr unsigned kAttemptTicks = 10;  // For one attempt, up to the node's state.
+constexpr unsigned kLeavingTicks = 2;   // By then the DC knows that the node shuts down.
+constexpr std::size_t kMostResults = 256;
+
+}  // namespace
+
+Connection::Connection(const Parts& parts, RemoteAddress address, std::uint64_t token, Duration timeout,
+                       Opened opened)
+    : parts_(parts),
+      log_(parts.log.about(address.node, address.node)),
+      address_(std::move(address)),
+      writer_{address_.node, token},
+      opened_(std::move(opened)) {
+  deadline_ = parts_.ports.timers->after(timeout, [this] { end(Phase::kLost, std::string(problem_)); });
+  tick_ = parts_.ports.timers->after(kTick, [this] { tick(); });
+  dial();
+}
+
+Connection::~Connection() {
+  for (const Timers::Id timer : {deadline_, retry_, tick_}) parts_.ports.timers->cancel(timer);
+  for (const std::string& key : std::set(awaited_))
+    answer(key, ocf::kGenericError, lrmd::OpStatus::kNotConnected);
+}
+
+void Connection::dial() {
+  silent_ticks_ = 0;
+  link_ = parts_.dialer->dial(address_, {[this] {
+                                           phase_ = Phase::kGreeted;
+                                           state_asked_ = true;
+                                           wire::ToRemote message;
+                                           message.mutable_hello()->set_oldest_version(kRemoteVersion);
+                                           message.mutable_hello()->set_newest_version(kRemoteVersion);
+                                           message.mutable_hello()->set_node(writer_.node);
+                                           message.mutable_hello()->set_token(writer_.token);
+                                           send(message);
+                                         },
+                                         [this](const std::string& bytes) {
+                                           if (const auto taken = receive(bytes); !taken)
+                                             broke(taken.error().message);
+                                         },
+                                         [this](const std::string& why) { broke(why); }});
+}
+
+// Silence is counted in ticks, so a time in which this member stood still is not held against the node.
+void Connection::tick() {
+  tick_ = parts_.ports.timers->after(kTick, [this] { tick(); });
+  messages_ = served_ = 0;
+  if (!link_) return;
+  const bool greeting = phase_ == Phase::kDialing || phase_ == Phase::kGreeted;
+  if (kTick * silent_ticks_++ >=
+      (greeting ? kTick * kAttemptTicks : std::max<Duration>(patience_, 2 * kTick)))
+    return broke(fmt::format("it has not answered for {} s", silent_ticks_ - 1));
+  if (greeting) return;
+  // The scheduler stops neither a guest's connection nor one in maintenance.
+  if (leaving_ && up() && ++leaving_ticks_ > kLeavingTicks && awaited_.empty() &&
+      !parts_.runs_managed(writer_.node)) {
+    say_goodbye([] {});
+    return end(Phase::kReleased, "the node shuts down");
+  }
+  wire::ToRemote message;
+  message.mutable_ping();
+  send(message);
+  serve_requests();
+}
+
+void Connection::broke(const std::string& why) {
+  if (up()) return end(Phase::kLost, why);
+  problem_ = why;
+  phase_ = Phase::kDialing;
+  link_.reset();
+  of_link_ = {};
+  requests_.clear();
+  unanswered_ = 0;
+  leaving_ = recording_results_ = false;
+  // It may still be booting.
+  retry_ = parts_.ports.timers->after(retry_after_, [this] { dial(); });
+  retry_after_ = std::min<Duration>(2 * retry_after_, kTick);
+}
+
+void Connection::end(Phase phase, const std::string& why) {
+  const bool was_up = std::exchange(phase_, phase) == Phase::kUp;
+  problem_ = fmt::format("{} {} (port {}): {}", was_up ? "Lost the connection to" : "Could not connect to",
+                         address_.host, address_.port, why);
+  link_.reset();
+  of_link_ = {};
+  for (const Timers::Id timer : {deadline_, retry_, tick_}) parts_.ports.timers->cancel(timer);
+  if (!was_up) return std::exchange(opened_, nullptr)(fail(Errc::kUnavailable, "{}", problem_));
+  if (released())
+    log_.notice("The connection to {} has ended: {}", writer_.node, why);
+  else
+    log_.warning("{}", problem_);
+  retry_ = parts_.ports.timers->after(Duration::zero(), [this] {
+    released() ? parts_.released(writer_.node) : parts_.lost(writer_.node, problem_);
+    // Afterwards, so that the DC is likely to know the cause when it plans again.
+    retry_ = parts_.ports.timers->after(Milliseconds(10), [this] {
+      for (const std::string& key : std::set(awaited_))
+        answer(key, ocf::kGenericError, lrmd::OpStatus::kNotConnected);
+    });
+  });
+}
+
+void Connection::send(const wire::ToRemote& message) {
+  if (link_) link_->send(message);
+}
+
+void Connection::say_goodbye(std::function<void()> done) {
+  wire::ToRemote message;
+  message.mutable_goodbye();
+  send(message);
+  if (link_) link_->finish();
+  // It is refused if the node was fenced or has a newer connection, and that is no failure.
+  submit_all(remote_disconnected(parts_.document(), writer_, up()),
+             [done = std::move(done)](const Result<void>&) { done(); });
+}
+
+// `done` gets the first error, after the last of them.
+void Connection::submit_all(std::vector<cib::Op> ops, std::function<void(const Result<void>&)> done) const {
+  struct Progress {
+    std::size_t left;
+    std::function<void(const Result<void>&)> done;
+    Result<void> outcome;
+  };
+  if (ops.empty()) return done({});
+  const auto progress = std::make_shared<Progress>(Progress{ops.size(), std::move(done), {}});
+  for (cib::Op& op : ops) {
+    parts_.submit(std::move(op), [progress](const Result<cib::Applied>& applied) {
+      if (!applied && progress->outcome) progress->outcome = fail(applied.error());
+      if (--progress->left == 0) progress->done(progress->outcome);
+    });
+  }
+}
+
+// --- From the node ---
+
+Result<void> Connection::receive(const std::string& bytes) {
+  silent_ticks_ = 0;
+  if (++messages_ > kMessagesPerSecond)
+    return fail(Errc::kParse, "it sent more than {} messages in a second", kMessagesPerSecond);
+  wire::FromRemote message;
+  if (!message.ParseFromString(bytes)) return fail(Errc::kParse, "it sent a malformed message");
+  if (message.has_state()) return on_state(message.state());
+  if (message.has_refusal())
+    return fail(Errc::kDenied, "it refuses: {}", lrmd::printable(message.refusal(), 300));
+  if (phase_ == Phase::kGreeted) return fail(Errc::kParse, "it did not begin with its state");
+  switch (message.body_case()) {
+    case wire::FromRemote::kResults:
+      return on_results(message.results());
+    case wire::FromRemote::kUnrecorded:
+      if (awaited_.erase(message.unrecorded().transition_key()) > 0) parts_.unrecorded(message.unrecorded());
+      break;
+    case wire::FromRemote::kWaiting:
+      message.mutable_waiting()->set_most_ms(
+          std::clamp<std::int64_t>(message.waiting().most_ms(), 0, to_ms(std::chrono::hours(24))));
+      if (awaited_.contains(message.waiting().transition_key())) parts_.waiting(message.waiting());
+      break;
+    case wire::FromRemote::kLeaving:
+      if (!std::exchange(leaving_, true) && up()) on_leaving();
+      break;
+    case wire::FromRemote::kRequest:
+      if (++unanswered_ > kMostRequests)
+        return fail(Errc::kParse, "it has more than {} requests under way", kMostRequests);
+      requests_.push_back(std::move(*message.mutable_request()));
+      serve_requests();
+      break;
+    case wire::FromRemote::kSuperseded:
+      if (!up()) return fail(Errc::kConflict, "another member has connected to it");
+      end(Phase::kReleased, "another member has connected to it");
+      break;
+    default:  // A pong, or what a later version adds.
+      break;
+  }
+  return {};
+}
+
+Result<void> Connection::on_state(const wire::FromRemote::State& state) {
+  if (!std::exchange(state_asked_, false)) return fail(Errc::kParse, "it sent its state unasked");
+  if (state.version() != kRemoteVersion)
+    return fail(Errc::kUnsupported, "it speaks version {} of the protocol", state.version());
+  if (static_cast<std::size_t>(state.history().updates_size()) > kMostHistory)
+    return fail(Errc::kParse, "its history has more than {} entries", kMostHistory);
+  // It lacks what is pending by now.
+  if (state.history().seen() != passed_on_ || beginning_ > 0) {
+    report_again();
+    return {};
+  }
+  const auto history = history_of(state);
+  if (!history) return fail(history.error());
+  if (!up()) phase_ = Phase::kRecording;
+  submit_all(remote_state(parts_.document(), writer_, state.life(), *history),
+             [this, alive = of_link_.watch()](const Result<void>& applied) {
+               if (alive) state_recorded(applied);
+             });
+  return {};
+}
+
+Result<LocalHistory> Connection::history_of(const wire::FromRemote::State& state) {
+  LocalHistory history;
+  std::set<std::string> failed;
+  for (auto& [resource, number] : last_ordered_) number = 0;
+  for (const wire::Update& each : state.history().updates()) {
+    const auto update = from_wire(each, writer_.node);
+    if (!update) return fail(update.error());
+    history.restore(*update);
+    last_ordered_.try_emplace(update->op.resource);
+    if (has_failed(update->op)) failed.insert(update->op.resource);
+  }
+  if (last_ordered_.size() > kMostHistory) return fail(Errc::kParse, "it has reported too many resources");
+  // What has failed and is missing in the CIB was cleaned up while the node could not be told.
+  const pugi::xml_node present = node_state(parts_.document(), std::string_view(writer_.node));
+  if (present.attribute("remote-life").as_ullong(~state.life()) != state.life()) return history;
+  wire::ToRemote message;
+  for (const std::string& resource : failed) {
+    if (present.child("lrm").child("lrm_resources").find_child_by_attribute("id", resource.c_str())) continue;
+    history.erase(resource);
+    message.mutable_cleanup()->add_histories(resource);
+  }
+  if (message.has_cleanup()) send(message);
+  return history;
+}
+
+void Connection::state_recorded(const Result<void>& applied) {
+  if (!applied && !up()) return broke("its state could not be recorded: " + applied.error().message);
+  if (!applied) {
+    log_.warning("Could not record the state of {}; retrying: {}", writer_.node, applied.error().message);
+    parts_.ports.timers->cancel(retry_);
+    retry_ = parts_.ports.timers->after(kTick, [this] { report_again(); });
+    return;
+  }
+  if (leaving_) on_leaving();
+  if (std::exchange(phase_, Phase::kUp) == Phase::kUp) return;
+  parts_.ports.timers->cancel(deadline_);
+  log_.notice("Connected to the remote node {}", writer_.node);
+  serve_requests();
+  std::exchange(opened_, nullptr)({});
+}
+
+Result<void> Connection::on_results(const wire::FromRemote::Updates& results) {
+  if (std::exchange(recording_results_, true) ||
+      static_cast<std::size_t>(results.updates_size()) > kMostResults)
+    return fail(Errc::kParse, "it sent too many results at once");
+  std::vector<HistoryUpdate> updates;
+  for (const wire::Update& each : results.updates()) {
+    auto update = from_wire(each, writer_.node);
+    if (!update) return fail(update.error());
+    const auto ordered = last_ordered_.find(update->op.resource);
+    if (ordered == last_ordered_.end()) continue;  // Such as a monitor of the last connection's time.
+    entries_.insert(operation_key(update->op.resource, update->op.task, update->op.interval_ms));
+    if (entries_.size() > 10 * kMostHistory) return fail(Errc::kParse, "it has reported too many operations");
+    // The CIB has a later action as pending, of which the node did not know yet.
+    if (ordered->second > results.seen())
+      std::erase_if(update->entries,
+                    [](const Entry& entry) { return entry.front().second.ends_with("_last_0"); });
+    updates.push_back(std::move(*update));
+  }
+  parts_.submit(remote_results(parts_.document(), writer_, updates),
+                [this, alive = of_link_.watch(), updates](const Result<cib::Applied>& applied) {
+                  if (!alive) return;
+                  recording_results_ = false;
+                  wire::ToRemote message;
+                  message.mutable_recorded();
+                  send(message);
+                  if (!applied) report_again();
+                  for (const HistoryUpdate& update : updates) {
+                    if (applied && !update.entries.empty())
+                      awaited_.erase(update.op.transition_key);
+                    else
+                      answer(update.op.transition_key, ocf::kGenericError, lrmd::OpStatus::kCancelled);
+                    parts_.finished(update.op);
+                  }
+                });
+  return {};
+}
+
+void Connection::on_leaving() {
+  log_.notice("The remote node {} asks to shut down", writer_.node);
+  auto op = attribute_op(parts_.document(), {}, writer_.node, "shutdown",
+                         std::to_string(epoch_seconds(parts_.ports.clock->wall())), false);
+  if (!op) return;
+  parts_.submit(std::move(*op), [this, alive = of_link_.watch()](const Result<cib::Applied>& applied) {
+    if (alive && !applied) report_again();
+  });
+}
+
+void Connection::serve_requests() {
+  while (up() && !requests_.empty() && served_ < kRequestsPerSecond) {
+    ++served_;
+    const wire::ApiMessage request = std::move(requests_.front());
+    requests_.pop_front();
+    parts_.request(writer_.node, request.message(),
+                   [this, alive = of_link_.watch(), id = request.id()](std::string response) {
+                     if (!alive) return;
+                     --unanswered_;
+                     wire::ToRemote message;
+                     message.mutable_answer()->set_id(id);
+                     message.mutable_answer()->set_message(std::move(response));
+                     send(message);
+                   });
+  }
+}
+
+// --- To the node ---
+
+void Connection::perform(wire::ToRemote::Orders orders) {
+  orders.set_number(++ordered_);
+  Beginning beginning;
+  for (const wire::ToRemote::Order& order : orders.orders()) {
+    const wire::Action& action = order.action();
+    awaited_.insert(order.transition_key());
+    std::uint64_t& last = last_ordered_[action.resource()];
+    if (action.kind() == wire::Action::CANCEL) {
+      beginning.erases(writer_.node, action.resource(),
+                       operation_key(action.resource(), action.task(), action.interval_ms()));
+    } else if (action.kind() == wire::Action::DELETE) {
+      beginning.erases(writer_.node, action.resource());
+    } else {
+      beginning.begins(writer_.node, pending(action, order.transition_key(), orders.now_ms() / 1000));
+      if (action.interval_ms() == 0 && is_recorded(action.task())) last = ordered_;
+    }
+  }
+  std::vector<cib::Op> ops = beginning.ops();
+  // Even orders that change nothing take this way, so that none overtakes another.
+  if (ops.empty()) ops.push_back({.kind = cib::Op::Kind::kModify, .xml = "<status><node_state/></status>"});
+  for (cib::Op& op : ops) {
+    op = remote_beginning(writer_, std::move(op));
+    op.of_dc = true;
+  }
+  ++beginning_;
+  submit_all(std::move(ops),
+             [this, alive = of_link_.watch(), views = views_, orders](const Result<void>& recorded) {
+               if (!alive) return;
+               if (!recorded || views != views_) return begun(orders, false);
+               // Fencing this member would not stop them, so they run only if the DC of every later view
+               // knows of them.
+               parts_.when_all_know([this, alive, views, orders] {
+                 if (alive) begun(orders, views == views_);
+               });
+             });
+}
+
+void Connection::begun(const wire::ToRemote::Orders& orders, bool recorded) {
+  --beginning_;
+  if (recorded) {
+    passed_on_ = orders.number();
+    wire::ToRemote message;
+    *message.mutable_orders() = orders;
+    send(message);
+  } else {
+    report_again();
+  }
+  for (const wire::ToRemote::Order& order : orders.orders()) {
+    if (!recorded)
+      answer(order.transition_key(), ocf::kGenericError, lrmd::OpStatus::kCancelled);
+    else if (order.action().kind() != wire::Action::RUN)
+      answer(order.transition_key(), order.action().expected_rc(), lrmd::OpStatus::kDone);
+  }
+}
+
+void Connection::answer(const std::string& key, int rc, lrmd::OpStatus status) {
+  if (awaited_.erase(key) == 0) return;
+  wire::ActionResult result;
+  result.set_transition_key(key);
+  result.set_rc(rc);
+  result.set_status(static_cast<int>(status));
+  parts_.unrecorded(result);
+}
+
+void Connection::cleanup(const std::map<std::string, bool>& erased) {
+  if (erased.empty() || !up()) return;
+  wire::ToRemote message;
+  for (const auto& [resource, whole] : erased) {
+    message.mutable_cleanup()->add_failures(resource);
+    if (whole) message.mutable_cleanup()->add_histories(resource);
+  }
+  send(message);
+}
+
+void Connection::report_again() {
+  if (!up() || std::exchange(state_asked_, true)) return;
+  wire::ToRemote message;
+  message.mutable_ask_state();
+  send(message);
+}
+
+// A host that is switched off closes nothing, and its services would wait until it has been silent for long
+// enough.
+void Connection::on_fencing() {
+  const pugi::xml_node state = node_state(parts_.document(), std::string_view(writer_.node));
+  if (up() && is_fenced_remote(state) && state.attribute("incarnation").as_ullong() == writer_.token)
+    end(Phase::kLost, "the node was fenced");
+}
+
+// The transition is abandoned.
+void Connection::on_view() {
+  ++views_;
+  awaited_.clear();
+}
+
+}  // namespace systole::controller

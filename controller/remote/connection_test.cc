@@ -1,0 +1,199 @@
+#include <gmock/gmock.h>
+
+#include "controller/remote/updates.h"
+#include "controller/testing/remote_pair.h"
+
+namespace systole::controller {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+class RemoteConnection : public testing::Test, protected RemotePair {
+ protected:
+  void perform(const std::string& task, Duration then = Milliseconds(50), std::uint32_t interval_ms = 0) {
+    first_->perform(order(task, ++actions_, interval_ms));
+    loop.run_for(then);
+  }
+  void send_result(const std::function<void(wire::Update&)>& change) {
+    wire::FromRemote message;
+    Recorded op = pending(order("start", 1).orders(0).action(), "1:1:0:dc", 0);
+    change(*message.mutable_results()->add_updates() = to_wire({op, history_entries(op)}));
+    inject(true, message.SerializeAsString());
+    loop.run_for(Milliseconds(20));
+  }
+
+  std::unique_ptr<Connection> first_ = connect(10);
+  int actions_ = 0;
+};
+
+TEST_F(RemoteConnection, AnActionIsPendingInTheCibBeforeItRuns) {
+  commit_takes = Milliseconds(100);
+  perform("start", Milliseconds(99));
+  EXPECT_THAT(ran, IsEmpty());
+  loop.run_for(Milliseconds(2));
+  EXPECT_EQ(entry("last_0"), "start -1");
+  loop.run_for(Milliseconds(200));
+  EXPECT_EQ(entry("last_0"), "start 0");
+}
+
+TEST_F(RemoteConnection, AnActionThatWasNotPendingInItsOwnViewDoesNotRun) {
+  perform("start", Milliseconds(1));
+  first_->on_view();
+  loop.run_for(Seconds(1));
+  EXPECT_THAT(ran, IsEmpty());
+  EXPECT_EQ(entry("last_0"), "");
+}
+
+TEST_F(RemoteConnection, ALateResultDoesNotHideTheNextPendingAction) {
+  commit_takes = Milliseconds(5);
+  agent_takes = Milliseconds(100);
+  perform("start", Milliseconds(105));
+  perform("stop", Milliseconds(50));
+  EXPECT_THAT(ran, ElementsAre("start", "stop"));
+  EXPECT_EQ(entry("last_0"), "stop -1");
+}
+
+TEST_F(RemoteConnection, TheNextConnectionGetsTheHistoryAndWhatEndsLater) {
+  agent_takes = Seconds(1);
+  perform("start");
+  const auto second = connect(11);
+  EXPECT_THAT(losses, ElementsAre("released"));
+  EXPECT_EQ(entry("last_0"), "start -1");
+  loop.run_for(Seconds(1));
+  EXPECT_EQ(entry("last_0"), "start 0");
+  EXPECT_THAT(ran, ElementsAre("start"));
+}
+
+TEST_F(RemoteConnection, AResultOfAnEarlierConnectionIsNotRecorded) {
+  perform("start", Milliseconds(5));
+  commit_takes = Seconds(1);  // The first member is slow to record it.
+  loop.run_for(Milliseconds(20));
+  commit_takes = Milliseconds(2);
+  const auto second = connect(11);
+  second->perform(order("stop", 2));
+  loop.run_for(Seconds(2));
+  EXPECT_EQ(entry("last_0"), "stop 0");
+}
+
+TEST_F(RemoteConnection, AnOlderTokenReplacesOnlyAConnectionThatIsSilent) {
+  EXPECT_THAT(connect(9)->problem(), HasSubstr("newer connection"));
+  EXPECT_THAT(connect(11, "r2")->problem(), HasSubstr("in use as the node r1"));
+  EXPECT_TRUE(first_->up());
+  cut = true;
+  loop.run_for(RemoteNode::kStaleAfter);
+  cut = false;
+  EXPECT_TRUE(connect(9)->up());
+}
+
+TEST_F(RemoteConnection, AMonitorThatFailedWithoutTheClusterIsForgotten) {
+  perform("start");
+  perform("monitor", Milliseconds(50), 1000);
+  EXPECT_EQ(entry("monitor_1000"), "monitor 0");
+  cut = true;
+  agent_exit = 1;
+  loop.run_for(Seconds(2));
+  cut = false;
+  const auto second = connect(11);
+  EXPECT_EQ(entry("last_0") + entry("monitor_1000") + entry("last_failure_0"), "start 0");
+}
+
+TEST_F(RemoteConnection, SilenceIsALossAndTheDcIsToldOfWhatWasUnderWay) {
+  first_->set_patience(Seconds(5));
+  cut = true;
+  perform("start", Seconds(4));
+  EXPECT_THAT(losses, IsEmpty());
+  loop.run_for(Seconds(3));
+  EXPECT_THAT(losses, ElementsAre(HasSubstr("not answered for 5 s")));
+  ASSERT_EQ(answers.size(), 1U);
+  EXPECT_EQ(answers[0].status(), static_cast<int>(lrmd::OpStatus::kNotConnected));
+  EXPECT_EQ(entry("last_0"), "start -1");
+}
+
+TEST_F(RemoteConnection, RequestsWaitForTheNextConnectionAndForTheirTurn) {
+  first_.reset();
+  unsigned answered = 0;
+  for (int i = 0; i < 300; ++i)
+    node->request("x", Seconds(30), [&](const auto& answer) { answered += answer == "to x" ? 1U : 0U; });
+  first_ = connect(11);
+  loop.run_for(Milliseconds(900));
+  EXPECT_EQ(answered, Connection::kRequestsPerSecond);
+  loop.run_for(Seconds(1));
+  EXPECT_EQ(answered, 300U);
+}
+
+TEST_F(RemoteConnection, AResultThatWasNotAskedForIsIgnored) {
+  send_result([](wire::Update&) {});
+  EXPECT_THAT(losses, IsEmpty());
+  EXPECT_EQ(entry("last_0"), "");
+}
+
+TEST_F(RemoteConnection, AResultThatCannotStandInTheCibEndsIt) {
+  perform("start");
+  send_result([](wire::Update& update) { update.set_task("a\x01"); });
+  EXPECT_THAT(losses, ElementsAre(HasSubstr("malformed")));
+}
+
+TEST_F(RemoteConnection, AnActionWaitsUntilAllMembersKnowOfIt) {
+  std::function<void()> known;
+  member.when_all_know = [&](std::function<void()> then) { known = std::move(then); };
+  perform("start");
+  first_->on_view();
+  known();
+  loop.run_for(Seconds(1));
+  EXPECT_THAT(ran, IsEmpty());
+}
+
+TEST_F(RemoteConnection, ARestartedDaemonReportsWhatItsPredecessorStarted) {
+  perform("start");
+  first_.reset();
+  restart();
+  first_ = connect(11);
+  loop.run_for(Milliseconds(500));
+  EXPECT_TRUE(first_->up());
+  EXPECT_EQ(entry("last_0"), "monitor 0");
+}
+
+TEST_F(RemoteConnection, ACleanupWithoutAConnectionHolds) {
+  agent_exit = 1;
+  perform("stop");
+  EXPECT_EQ(entry("last_failure_0"), "stop 0");
+  first_.reset();
+  ASSERT_TRUE(cib::apply(document, {.kind = cib::Op::Kind::kDeleteAll, .xpath = "//lrm_resource"}));
+  first_ = connect(11);
+  EXPECT_EQ(entry("last_failure_0") + entry("last_0"), "");
+}
+
+TEST_F(RemoteConnection, ANodeThatShutsDownIsReleasedOnceItRunsNothing) {
+  bool runs = true;
+  member.runs_managed = [&](const std::string&) { return runs; };
+  node->shutdown();
+  loop.run_for(Seconds(10));
+  EXPECT_FALSE(stopped);
+  runs = false;
+  loop.run_for(Seconds(2));
+  EXPECT_TRUE(stopped);
+  EXPECT_THAT(losses, ElementsAre("released"));
+  EXPECT_STREQ(state().attribute("left").value(), "true");
+}
+
+TEST_F(RemoteConnection, AFloodEndsIt) {
+  for (unsigned i = 0; i <= Connection::kMessagesPerSecond; ++i) inject(true, "");
+  loop.run_for(Milliseconds(1));
+  EXPECT_THAT(losses, ElementsAre(HasSubstr("messages in a second")));
+}
+
+TEST_F(RemoteConnection, AFencingCountsOnlyForTheConnectionThatItWasOrderedFor) {
+  perform("start");
+  EXPECT_FALSE(remote_fenced(document, "r1", 9, 1));
+  ASSERT_TRUE(cib::apply(document, *remote_fenced(document, "r1", 10, 1)));
+  EXPECT_EQ(entry("last_0"), "");
+  EXPECT_FALSE(remote_fenced(document, "r1", 10, 2));
+  first_->on_fencing();
+  loop.run_for(Milliseconds(1));
+  EXPECT_THAT(losses, ElementsAre(HasSubstr("was fenced")));
+}
+
+}  // namespace
+}  // namespace systole::controller

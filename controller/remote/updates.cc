@@ -1,0 +1,97 @@
+#include "controller/remote/updates.h"
+
+#include <algorithm>
+
+#include "lrmd/invocation.h"
+
+namespace systole::controller {
+namespace {
+
+// Names end up in XPath expressions, so they have no quotes.
+bool is_plain_word(std::string_view text, std::size_t most = 256) {
+  return text.size() <= most &&
+         std::ranges::none_of(text,
+                              [](char c) {
+                                return static_cast<unsigned char>(c) < ' ' || c == '\'' || c == '"' ||
+                                       c == '\x7f';
+                              }) &&
+         lrmd::printable(text, most) == text;
+}
+
+}  // namespace
+
+wire::Update to_wire(const HistoryUpdate& update) {
+  const Recorded& op = update.op;
+  wire::Update w;
+  w.set_resource(op.resource);
+  w.set_agent_class(op.kind.agent_class);
+  w.set_provider(op.kind.provider);
+  w.set_type(op.kind.type);
+  w.set_task(op.task);
+  w.set_interval_ms(static_cast<std::uint32_t>(op.interval_ms));
+  w.set_transition_key(op.transition_key);
+  w.set_digest(op.digest);
+  w.set_started_digest(op.started_digest);
+  if (op.restart) {
+    w.set_restart_parameters(op.restart->parameters);
+    w.set_restart_digest(op.restart->digest);
+  }
+  w.set_migrate_source(op.migrate_source);
+  w.set_migrate_target(op.migrate_target);
+  w.set_call_id(op.call_id);
+  w.set_rc(op.rc);
+  w.set_status(op.status);
+  w.set_exit_reason(op.exit_reason);
+  w.set_changed(op.changed);
+  w.set_exec_ms(op.exec_ms);
+  w.set_queue_ms(op.queue_ms);
+  w.set_shutdown_lock(op.shutdown_lock);
+  w.set_degraded(op.degraded);
+  for (const Entry& entry : update.entries) w.add_entries(entry.front().second);
+  w.set_counts(update.failure.has_value());
+  w.set_fatal(update.failure && update.failure->fatal);
+  return w;
+}
+
+Result<HistoryUpdate> from_wire(const wire::Update& w, const std::string& node) {
+  constexpr std::size_t kLongText = 4096;
+  constexpr std::int64_t kLatest = std::int64_t{1} << 33;
+  const auto words = {&w.resource(),       &w.agent_class(),    &w.provider(),      &w.type(),
+                      &w.task(),           &w.transition_key(), &w.digest(),        &w.started_digest(),
+                      &w.restart_digest(), &w.migrate_source(), &w.migrate_target()};
+  const auto numbers = {w.changed(), w.exec_ms(), w.queue_ms(), w.shutdown_lock()};
+  if (w.resource().empty() || w.task().empty() || !is_plain_word(w.restart_parameters(), kLongText) ||
+      !std::ranges::all_of(words, [](const std::string* word) { return is_plain_word(*word); }) ||
+      std::ranges::any_of(numbers, [](std::int64_t number) { return number < 0 || number > kLatest; }) ||
+      w.status() < static_cast<int>(lrmd::OpStatus::kPending) ||
+      w.status() > static_cast<int>(lrmd::OpStatus::kInvalid))
+    return fail(Errc::kParse, "it sent a malformed result");
+  Recorded op{.resource = w.resource(),
+              .kind = {w.agent_class(), w.provider(), w.type()},
+              .task = w.task(),
+              .interval_ms = w.interval_ms(),
+              .node = node,
+              .transition_key = w.transition_key(),
+              .digest = w.digest(),
+              .started_digest = w.started_digest(),
+              .migrate_source = w.migrate_source(),
+              .migrate_target = w.migrate_target(),
+              .call_id = w.call_id(),
+              .rc = w.rc(),
+              .status = w.status(),
+              .exit_reason = lrmd::printable(w.exit_reason(), kLongText),
+              .changed = w.changed(),
+              .exec_ms = w.exec_ms(),
+              .queue_ms = w.queue_ms(),
+              .shutdown_lock = w.shutdown_lock(),
+              .degraded = w.degraded()};
+  if (!w.restart_digest().empty()) op.restart = RestartRecord{w.restart_parameters(), w.restart_digest()};
+  HistoryUpdate update{op, history_entries(op)};
+  std::erase_if(update.entries, [&](const Entry& entry) {
+    return std::ranges::count(w.entries(), entry.front().second) == 0;
+  });
+  if (w.counts()) update.failure = counts_as(op, w.fatal(), w.fatal());
+  return update;
+}
+
+}  // namespace systole::controller

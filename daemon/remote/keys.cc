@@ -1,0 +1,62 @@
+#include "daemon/remote/keys.h"
+
+#include <openssl/hmac.h>
+
+#include <charconv>
+
+#include "base/check.h"
+#include "base/directories.h"
+#include "base/sha256.h"
+
+namespace systole::daemon {
+namespace {
+
+constexpr std::string_view kOwnKeyMark = "systole-remote-key ", kOwnKeyHeader = "systole-remote-key 1\n";
+constexpr std::size_t kShortestSharedKey = 16;
+
+}  // namespace
+
+std::string remote_key_path() {
+  const char* given = std::getenv("PCMK_authkey_location");
+  return given != nullptr && *given != '\0' ? given : SYSTOLE_SYSCONFDIR "/pacemaker/authkey";
+}
+
+Result<KeyFile> KeyFile::read(Files& files, const std::string& path) {
+  auto file = files.read(path).and_then(parse);
+  if (!file) return fail(file.error().code, "the key in {} cannot be used: {}", path, file.error().message);
+  return file;
+}
+
+Result<KeyFile> KeyFile::parse(Bytes content) {
+  KeyFile file;
+  const std::string text(content.begin(), content.end());
+  if (!text.starts_with(kOwnKeyMark)) {
+    if (content.size() < kShortestSharedKey)
+      return fail(Errc::kParse, "it has fewer than {} bytes", kShortestSharedKey);
+    file.shared_ = std::move(content);
+    return file;
+  }
+  bool whole = text.starts_with(kOwnKeyHeader) && text.size() >= kOwnKeyHeader.size() + 2 * file.own_.size();
+  for (std::size_t i = 0; whole && i < file.own_.size(); ++i) {
+    const char* digits = text.data() + kOwnKeyHeader.size() + 2 * i;
+    whole = std::from_chars(digits, digits + 2, file.own_.at(i), 16).ptr == digits + 2;
+  }
+  if (!whole) return fail(Errc::kParse, "it is damaged, or of a later release");
+  return file;
+}
+
+RemoteKey KeyFile::key_of(std::string_view node) const {
+  if (!is_shared()) return own_;
+  const std::string purpose = fmt::format("systole-remote 1 {}", node);
+  RemoteKey key{};
+  check(HMAC(EVP_sha256(), shared_.data(), static_cast<int>(shared_.size()), as_bytes(purpose).data(),
+             purpose.size(), key.data(), nullptr) != nullptr,
+        "OpenSSL computes an HMAC");
+  return key;
+}
+
+std::string KeyFile::own_file(std::string_view node) const {
+  return fmt::format("{}{}\n", kOwnKeyHeader, hex(key_of(node)));
+}
+
+}  // namespace systole::daemon

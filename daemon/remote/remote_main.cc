@@ -1,0 +1,173 @@
+// systole-remote: the daemon of a remote or guest node. Wires controller::RemoteNode to the real world.
+#include <utility>
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/signal_set.hpp>
+#include <csignal>
+#include <cstdio>
+
+#include "base/command_line.h"
+#include "base/os/log_writer.h"
+#include "base/text.h"
+#include "base/version.h"
+#include "controller/remote/remote_node.h"
+#include "daemon/agent_environment.h"
+#include "daemon/remote/keys.h"
+#include "daemon/remote/tls_links.h"
+#include "ipc/server.h"
+#include "ipc/systole.pb.h"
+#include "lrmd/remote_processes.h"
+
+namespace systole::daemon {
+namespace {
+
+struct RemoteOptions {
+  std::string address, helper, key_of;
+  unsigned port = controller::kRemotePort;
+};
+
+int refuse(const Error& error) {
+  std::fprintf(stderr, "systole-remote: %s\n", error.message.c_str());
+  return exit_code(error.code);
+}
+
+class RemoteDaemon {
+ public:
+  RemoteDaemon(const Paths& paths, Files& files, const Logger& log, lrmd::HelperHandle helper)
+      : log_(log),
+        environment_(paths, process_environment(), log.named("lrmd")),
+        processes_(
+            runtime_, helper,
+            [this] {
+              log_.critical(
+                  "The process helper has exited, so this node cannot start or stop resources; exiting");
+              end(1);
+            }),
+        node_({{&runtime_.clock(), &runtime_.timers(), random_.get(), nullptr, &files, &processes_},
+               log,
+               paths,
+               [this] { return environment_.current(); },
+               [this] { end(0); }}),
+        api_(runtime_, log.named("ipc"), {std::bind_front(&RemoteDaemon::pass_on, this), [](auto) {}}),
+        listener_(runtime_, files, remote_key_path(),
+                  std::bind_front(&controller::RemoteNode::accept, &node_)),
+        signals_(*static_cast<boost::asio::io_context*>(runtime_.io_context()), SIGTERM, SIGINT) {}
+
+  int run(const std::string& socket, const RemoteOptions& options) {
+    const auto port = api_.listen(socket).and_then(
+        [&] { return listener_.listen(options.address, static_cast<std::uint16_t>(options.port)); });
+    if (!port) return refuse(port.error());
+    log_.notice("Waiting for a member on port {}", *port);
+    signals_.async_wait([this](const boost::system::error_code&, int) {
+      signals_.async_wait([this](const boost::system::error_code&, int) {
+        log_.warning(
+            "Second shutdown request: leaving at once; resources keep running, and this node will be fenced");
+        end(1);
+      });
+      node_.shutdown();
+    });
+    runtime_.run();
+    return exit_;
+  }
+
+ private:
+  void end(int code) {
+    exit_ = code;
+    runtime_.stop();
+  }
+
+  void pass_on(ipc::Server::Connection from, const ipc::Peer& peer, const ipc::Request& request) {
+    const auto answer = [this, from, id = request.id()](ipc::Response response) {
+      response.set_id(id);
+      api_.send(from, response);
+    };
+    const auto failure = [](Errc code, const char* message) {
+      ipc::Response response;
+      response.set_error(static_cast<int>(code) + 1);
+      response.set_message(message);
+      return response;
+    };
+    if (!peer.unrestricted)
+      return answer(
+          failure(Errc::kDenied, "Permission denied: on a remote node only root and hacluster may ask"));
+    if (request.ByteSizeLong() > controller::kMostFromRemote / 2)
+      return answer(failure(Errc::kInvalidArgument, "the request is too large for a remote node"));
+    node_.request(
+        request.SerializeAsString(),
+        request.timeout_ms() == 0 ? Seconds(30) : Milliseconds(request.timeout_ms()),
+        [answer, failure](const std::optional<std::string>& bytes) {
+          ipc::Response response;
+          answer(bytes && response.ParseFromString(*bytes)
+                     ? response
+                     : failure(Errc::kUnavailable, "this remote node is not connected to the cluster"));
+        });
+  }
+
+  Logger log_;
+  std::unique_ptr<Random> random_ = system_random();
+  AgentEnvironment environment_;
+  AsioRuntime runtime_;
+  lrmd::RemoteProcesses processes_;
+  controller::RemoteNode node_;
+  ipc::Server api_;
+  TlsListener listener_;
+  boost::asio::signal_set signals_;
+  int exit_ = 0;
+};
+
+int start_remote(const RemoteOptions& options) {
+  const Paths paths = paths_from_environment();
+  const auto files = posix_files();
+  const auto key = KeyFile::read(*files, remote_key_path());
+  if (!key) return refuse(key.error());
+  if (!options.key_of.empty()) {
+    if (!key->is_shared())
+      return refuse({Errc::kInvalidArgument, "--print-key needs the shared key: run it on a member"});
+    return std::fputs(key->own_file(options.key_of).c_str(), stdout) < 0 || std::fflush(stdout) != 0 ? 1 : 0;
+  }
+  if (key->is_shared())
+    return refuse({Errc::kInvalidConfig, fmt::format("{} is the members' shared key. Replace it by what "
+                                                     "`systole-remote --print-key NODE` prints on a member",
+                                                     remote_key_path())});
+  const auto helper = ipc::make_room(paths.socket())
+                          .and_then([&] { return files->make_directory(paths.run, 0750); })
+                          .and_then([&] { return files->make_directory("/run/resource-agents", 01755); })
+                          .and_then([&] { return lrmd::start_process_helper(options.helper); });
+  if (!helper) return refuse(helper.error());
+  std::array<char, 256> host{};
+  (void)::gethostname(host.data(), host.size() - 1);
+  std::optional<LogWriter> writer;
+  try {
+    writer.emplace(LogTargets{paths.log, paths.log.empty()}, host.data());
+  } catch (const std::exception& e) {
+    return refuse({Errc::kIo, fmt::format("cannot open the log file {}: {}", paths.log, e.what())});
+  }
+  writer->start();
+  ::umask(0027);
+  std::signal(SIGPIPE, SIG_IGN);
+  return RemoteDaemon(paths, *files, Logger(writer->sink(), "remote"), *helper).run(paths.socket(), options);
+}
+
+}  // namespace
+}  // namespace systole::daemon
+
+int main(int argc, char** argv) {
+  systole::CommandLine app{"systole-remote: the daemon of a remote or guest node; runs in the foreground"};
+  systole::daemon::RemoteOptions options;
+  std::string port = std::to_string(options.port);
+  app.text("-a,--address", options.address, "Listen only on this address", {}, "PCMK_remote_address");
+  app.text("-p,--port", port, "Listen on this TCP port", {}, "PCMK_remote_port");
+  app.text("--print-key", options.key_of, "On a member: print the key of this remote node, and exit");
+  app.text("--helper", options.helper,
+           "The process helper's program (default: systole-execd beside this one)");
+  app.version("-$,--version", "Systole " SYSTOLE_VERSION);
+  if (const auto done = app.parse(argc, argv)) return *done;
+  options.port = systole::number_from<std::uint16_t>(port).value_or(0);
+  if (options.port == 0)
+    return systole::daemon::refuse(
+        {systole::Errc::kInvalidArgument, "the port must be a number from 1 to 65535"});
+  return systole::daemon::start_remote(options);
+}

@@ -1,0 +1,249 @@
+#!/usr/bin/env python3
+"""Remote and guest nodes, through the loss of the node, of its connection and of the member that holds it."""
+import pathlib
+import time
+
+from harness import FENCING, Cluster, expect, main, wait_for
+
+PATIENCE = 60
+# The service holds a lock that all hosts see, so a second copy is noticed whatever the cluster believes.
+SERVICE = """#!/bin/sh
+pid=/run/$OCF_RESOURCE_INSTANCE.pid lab=/run/lab/$OCF_RESOURCE_INSTANCE
+runs() { [ -s $pid ] && [ "$(cat /proc/$(cat $pid)/comm 2>/dev/null)" = sleep ]; }
+case $1 in
+start)
+  runs && exit 0
+  exec 9>>$lab.lock
+  flock -w 1 9 || echo twice >>$lab.starts
+  echo $OCF_RESKEY_CRM_meta_on_node >>$lab.starts
+  setsid sleep 1000 </dev/null >/dev/null 2>&1 &
+  echo $! >$pid
+  until runs; do sleep 0.01; done ;;
+stop) ! runs || kill $(cat $pid); rm -f $pid ;;
+monitor) runs || exit 7 ;;
+*) exit 3 ;;
+esac
+"""
+# A guest: systole-remote with processes and a /run/guest of its own, behind an address that moves with it.
+GUEST = """#!/bin/sh
+pid=/run/guest.pid
+runs() { [ -s $pid ] && [ "$(cat /proc/$(cat $pid)/comm 2>/dev/null)" = unshare ]; }
+case $1 in
+start)
+  ip address replace 10.77.0.150/24 dev eth0
+  rm -rf /run/guest /run/inside.pid
+  systole-remote --print-key guest >/run/guest.key
+  export SYSTOLE_RUN_DIR=/run/guest PCMK_authkey_location=/run/guest.key
+  setsid unshare --pid --fork --kill-child --mount-proc systole-remote </dev/null >>/var/log/guest.log 2>&1 &
+  echo $! >$pid
+  until runs; do sleep 0.01; done ;;
+stop) ! runs || kill -9 $(cat $pid); rm -f $pid; ip address del 10.77.0.150/24 dev eth0 2>/dev/null; exit 0 ;;
+monitor) runs || exit 7 ;;
+*) exit 3 ;;
+esac
+"""
+
+
+class Site:
+    def __init__(self, lab):
+        self.lab, self.cluster = lab, Cluster(lab)
+        for name in ("app", "inside"):
+            for kind in ("lock", "starts"):
+                pathlib.Path(lab.shared(f"{name}.{kind}")).touch()
+        for node in lab.names + lab.remotes:
+            self.install(node)
+        self.cluster.wait_online(*lab.names, seconds=PATIENCE)
+        self.cluster.load("n1", "property dc-deadtime=1s")
+
+    def install(self, node):
+        self.lab.exec(node, "sh", "-ec", 'd=/usr/lib/ocf/resource.d/trial; mkdir -p $d; printf %s "$1" >$d/Service; '
+                      'printf %s "$2" >$d/Guest; chmod +x $d/*', "sh", SERVICE, GUEST, check=True)
+
+    def starts(self, service="app"):
+        found = pathlib.Path(self.lab.shared(f"{service}.starts")).read_text().split()
+        expect("twice" not in found, f"{service} was active twice: {found}")
+        return found
+
+    def shell(self, node, command):
+        return self.lab.exec(node, "sh", "-ec", command, check=True).stdout
+
+    def settled(self, resource, node):
+        """The member that holds the connection of `node`, once `resource` runs there and the cluster is idle."""
+        self.cluster.wait_running(resource, node, seconds=PATIENCE, asking="n1")
+        self.cluster.idle("n1")
+        return self.cluster.view("n1").running_on(node)[0] if node not in self.lab.names else node
+
+    def times_fenced(self, node):
+        return self.lab.log("n1").count(f"{node} is confirmed down")
+
+
+def promoted(view):
+    return [node.get("name") for node in view.root.iterfind(".//resource[@role='Promoted']/node")]
+
+
+def ordinary_work(suite, site):
+    lab, cluster = site.lab, site.cluster
+    with suite.step("a remote node with a key of its own runs a service, and the primary of a promotable one"):
+        expect("is the members' shared key" in lab.log("r1"), lab.log("r1"))
+        lab.write("r1", "/etc/corosync/remote-key", site.shell("n1", "systole-remote --print-key r1"))
+        lab.start("r1")
+        cluster.load("n1", FENCING.format(nodes="n1 n2 n3 r1"),
+                     "primitive r1 ocf:pacemaker:remote op monitor interval=60s timeout=4s", "location through r1 100: n2",
+                     "primitive app ocf:trial:Service op monitor interval=1s", "location home app 1000: r1",
+                     "primitive db ocf:pacemaker:Stateful op monitor interval=1s role=Promoted op monitor interval=2s",
+                     "clone dbs db meta promotable=true notify=true", "location lead dbs rule role=Promoted 1000: #kind eq remote")
+        cluster.wait("n1", lambda v: promoted(v) == ["r1"] and v.running_on("app") == ["r1"], PATIENCE, "both run on r1")
+        expect(site.settled("app", "r1") == "n2" and not cluster.view("n1").failures, cluster.text("n1"))
+    with suite.step("its programs know their node and set its attributes"):
+        said = site.shell("r1", "crm_node -n; attrd_updater -n rack -U 7; crm_attribute -l reboot -n rack -G -q; crm_mon -1 | grep -c db")
+        expect(said.split()[:2] == ["r1", "7"] and site.shell("n3", "crm_attribute -l reboot -N r1 -n rack -G -q") == "7\n", said)
+    with suite.step("they cannot act for another node, change the configuration, fence, or read parameters"):
+        for command in ("attrd_updater -N n1 -n rack -U 1", "crm_attribute -n maintenance-mode -v true", "stonith_admin -B n1",
+                        "crm_resource -C -r app", "crm_standby -N n1 -v on"):
+            done = lab.exec("r1", "sh", "-c", command)
+            expect(done.returncode != 0 and "the remote node r1 may" in done.stderr, f"{command}: {done.stderr}")
+        expect("pcmk_host_list" not in (cib := site.shell("r1", "cibadmin -Q")) and 'id="app"' in cib, cib)
+    with suite.step("a service that fails there is counted and restarted, and a cleanup forgets that"):
+        before = site.starts()
+        site.shell("r1", "kill $(cat /run/app.pid)")
+        wait_for(lambda: site.starts() == before + ["r1"], PATIENCE, "the restart")
+        expect(site.settled("app", "r1") and site.shell("n1", "crm_failcount -G -q -r app -N r1") == "1\n", cluster.text("n1"))
+        site.shell("n1", "crm_resource -C -r app; crm_resource --wait")
+        expect(not cluster.view("n1").failures and site.starts() == before + ["r1"], cluster.text("n1"))
+
+
+def moves(suite, site):
+    lab, cluster = site.lab, site.cluster
+    before, promotions = site.starts(), lab.log("r1").count("promote of db")
+
+    def undisturbed():
+        expect(site.starts() == before and lab.log("r1").count("promote of db") == promotions, lab.log("r1"))
+        expect(promoted(view := cluster.view("n1")) == ["r1"] and not view.failures and not site.times_fenced("r1"), cluster.text("n1"))
+
+    with suite.step("the connection migrates, and nothing on the node is restarted"):
+        site.shell("n1", "crm_resource -r r1 -M -N n3; crm_resource --wait")
+        expect(site.settled("app", "r1") == "n3", cluster.text("n1"))
+        undisturbed()
+    with suite.step("when its member loses power, another one connects, and nothing on the node is restarted"):
+        lab.kill("n3")
+        cluster.wait("n1", lambda v: v.running_on("r1") in (["n1"], ["n2"]), PATIENCE, "the new connection")
+        site.shell("n1", "crm_resource -r r1 -U; crm_resource --wait")
+        undisturbed()
+        cluster.wait("n1", lambda v: "n3" in v.online, PATIENCE, "n3 is back")
+        site.install("n3")
+    with suite.step("the node's monitors run again afterwards"):
+        site.settled("app", "r1")
+        site.shell("r1", "kill $(cat /run/app.pid)")
+        wait_for(lambda: site.starts() == before + ["r1"], PATIENCE, "the restart")
+        site.shell("n1", "crm_resource --wait; crm_resource -C; crm_resource --wait")
+
+
+def losses(suite, site):
+    lab, cluster = site.lab, site.cluster
+
+    def recovers(lose):
+        count, before = site.times_fenced("r1"), site.starts()
+        began = time.monotonic()
+        lose()
+        wait_for(lambda: len(site.starts()) > len(before), PATIENCE, "the service's next start")
+        print(f"     started again after {time.monotonic() - began:.1f} s", flush=True)
+        expect(site.times_fenced("r1") == count + 1, "r1 was not fenced once before that")
+        cluster.wait("n1", lambda v: len(promoted(v)) == 1 and v.running_on("app"), PATIENCE, "a primary")
+        lab.heal()
+        wait_for(lambda: lab.status()["daemons"].get("r1"), PATIENCE, "r1's boot")
+        site.install("r1")
+        for member in lab.names:  # It has a new network card.
+            site.shell(member, "ip neighbour flush all")
+        site.shell("n1", "crm_resource -C -r r1")
+        site.settled("app", "r1")
+
+    cluster.load("n1", "primitive r1 ocf:pacemaker:remote params reconnect_interval=10min op monitor interval=60s timeout=4s")
+    site.settled("app", "r1")
+    with suite.step("a node whose daemon dies is fenced before its service starts elsewhere"):
+        recovers(lambda: lab.kill_daemon("r1"))
+    with suite.step("so is a node that is cut off, and goes on running"):
+        recovers(lambda: lab.cut("r1"))
+    with suite.step("standby moves its service away, and back"):
+        site.shell("n1", "crm -w node standby r1")
+        expect(site.starts()[-1] in lab.names, cluster.text("n1"))
+        site.shell("n1", "crm -w node online r1")
+        site.settled("app", "r1")
+    with suite.step("an administrator's fencing is not repeated"):
+        recovers(lambda: site.shell("n1", "stonith_admin --reboot r1"))
+        expect(site.shell("n1", "stonith_admin -H r1 | grep -c r1") == "3\n", site.shell("n1", "stonith_admin -H r1"))
+    with suite.step("a node that shuts down hands its service over, and is not fenced"):
+        count = site.times_fenced("r1")
+        cluster.load("n1", "primitive r1 ocf:pacemaker:remote op monitor interval=60s timeout=4s op start timeout=2s")
+        site.settled("app", "r1")
+        expect(lab.stop("r1") == 0, lab.log("r1"))
+        cluster.wait_running("app", *lab.names, seconds=PATIENCE, asking="n1")
+        cluster.idle("n1")
+        expect(site.times_fenced("r1") == count and site.starts()[-1] in lab.names, cluster.text("n1"))
+    with suite.step("a wrong key is named, and affects no service"):
+        before = site.starts()
+        lab.write("r1", "/etc/corosync/remote-key", site.shell("n1", "systole-remote --print-key r2"))
+        lab.start("r1")
+        site.shell("n1", "crm resource meta app set resource-stickiness INFINITY; crm_resource -C -r r1; crm_resource --wait")
+        expect("does not have the key of r1" in cluster.text("n1") and site.starts() == before, cluster.text("n1"))
+
+
+def unreachable(suite):
+    with suite.laboratory(2, token=3000, two_node=True, remotes=1) as lab:
+        site = Site(lab)
+        with suite.step("a node that has never answered, and has no fencing device, holds up no service"):
+            site.cluster.load("n1", FENCING.format(nodes="n1 n2"), "primitive app ocf:trial:Service op monitor interval=1s",
+                              "location home app 10: n2")
+            site.settled("app", "n2")
+            site.cluster.load("n1", "primitive far ocf:pacemaker:remote params server=10.77.0.3 port=9 op start timeout=1s",
+                              "primitive inside ocf:trial:Service", "location there inside 100: far")
+            site.cluster.wait_running("inside", "n1", "n2", seconds=PATIENCE, asking="n1")
+            wait_for(lambda: "far could not be fenced" in lab.log("n1"), PATIENCE, "the attempt to fence it")
+            expect(site.starts() == ["n2"], lab.log("n1"))
+        with suite.step("once it is confirmed to be off, the cluster stops trying to fence it"):
+            site.shell("n1", "stonith_admin --confirm far; crm_resource --wait")
+            expect(site.times_fenced("far") == 1, lab.log("n1"))
+
+
+def remote_node(suite):
+    with suite.laboratory(3, token=3000, remotes=1) as lab:
+        site = Site(lab)
+        ordinary_work(suite, site)
+        moves(suite, site)
+        losses(suite, site)
+
+
+def guest_node(suite):
+    with suite.laboratory(3, token=3000, remotes=1) as lab:
+        site = Site(lab)
+        cluster = site.cluster
+        with suite.step("a guest node runs a service"):
+            cluster.load("n1", FENCING.format(nodes="n1 n2 n3"), "location host vm 100: n2",
+                         "primitive vm ocf:trial:Guest op monitor interval=60s meta remote-node=guest remote-addr=10.77.0.150",
+                         "primitive inside ocf:trial:Service op monitor interval=1s",
+                         "location only inside rule -inf: #uname ne guest")
+            cluster.wait_running("inside", "guest", seconds=PATIENCE, asking="n1")
+            cluster.idle("n1")
+        with suite.step("a refresh, and a restart of its host's daemon, leave it running"):
+            site.shell("n1", "crm_resource --refresh -N n2; crm_resource --wait; crm maintenance on; crm_resource --wait")
+            lab.stop("n2")
+            lab.start("n2")
+            cluster.wait("n1", lambda v: "n2" in v.online, PATIENCE, "n2 is back")
+            site.shell("n1", "crm_resource --wait; crm maintenance off; crm_resource --wait")
+            cluster.wait_running("inside", "guest", seconds=PATIENCE, asking="n1")
+            expect(site.starts("inside") == ["guest"] and lab.log("n2").count("start of vm") == 1, cluster.text("n1"))
+        with suite.step("when it dies, its container is restarted once, and then its service"):
+            site.shell("n2", "kill -9 $(cat /run/guest.pid)")
+            wait_for(lambda: site.starts("inside") == ["guest"] * 2, PATIENCE, "the second start")
+            cluster.idle("n1")
+            expect(lab.log("n2").count("start of vm") == 2 and not site.times_fenced("n2"), cluster.text("n1"))
+        with suite.step("when its host is cut off, that is fenced, and the guest starts on another"):
+            lab.cut("n2")
+            wait_for(lambda: site.starts("inside") == ["guest"] * 3, PATIENCE, "the third start")
+            expect(site.times_fenced("n2") == 1, cluster.text("n1"))
+        with suite.step("stopping the container stops the service first"):
+            site.shell("n1", "crm resource stop vm; crm_resource --wait")
+            expect(lab.log("n1").index("inside_stop_0 on guest") < lab.log("n1").rindex("vm_stop_0"), lab.log("n1"))
+
+
+if __name__ == "__main__":
+    main("remote", remote_node, guest_node, unreachable)
