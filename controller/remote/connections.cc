@@ -38,7 +38,7 @@ void Connections::reply(Runner::BuiltInDone done, int rc, std::string reason) co
 
 void Connections::operate(const wire::Action& action, Runner::BuiltInDone done) {
   const std::string &node = action.resource(), &task = action.task();
-  if (task == "start" || task == "migrate_from") return open(action, std::move(done));
+  if (task == "start" || task == "migrate_from") return establish(action, std::move(done));
   if (task == "stop") return stop(node, std::move(done));
   if (task == "migrate_to") {
     close(node);
@@ -55,7 +55,7 @@ void Connections::operate(const wire::Action& action, Runner::BuiltInDone done) 
   reply(std::move(done), ocf::kGenericError, connection.problem());
 }
 
-void Connections::open(const wire::Action& action, Runner::BuiltInDone done) {
+void Connections::establish(const wire::Action& action, Runner::BuiltInDone done) {
   const std::string& node = action.resource();
   if (const auto found = held_.find(node); found != held_.end() && found->second.connection->up())
     return reply(std::move(done), ocf::kOk);

@@ -34,7 +34,7 @@ class Connections {
     std::unique_ptr<Connection> connection;
     Runner::BuiltInDone opening;  // Who waits for it.
   };
-  void open(const wire::Action& action, Runner::BuiltInDone done);
+  void establish(const wire::Action& action, Runner::BuiltInDone done);
   void stop(const std::string& node, Runner::BuiltInDone done);
   void close(const std::string& node);
   void reply(Runner::BuiltInDone done, int rc, std::string reason = {}) const;

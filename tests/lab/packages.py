@@ -18,6 +18,7 @@ SETS = {
     "crmsh": (["crmsh", "python3-pycurl"], ("gawk", "python3", "libcurl")),
     "pcs": (["pcs"], ("python3-",)),
     "pacemaker": (["pacemaker", "pacemaker-cli-utils", "pacemaker-common", "pacemaker-resource-agents", "corosync"], ("lib",)),
+    "pacemaker-remote": (["pacemaker-remote"], ("lib",)),
     "prometheus": (["prometheus"], ()),
     "exim": (["exim4-daemon-light"], ("lib",)),  # Installed, it would replace this host's mail server.
 }

@@ -95,7 +95,8 @@ def ordinary_work(suite, site):
         cluster.wait("n1", lambda v: promoted(v) == ["r1"] and v.running_on("app") == ["r1"], PATIENCE, "both run on r1")
         expect(site.settled("app", "r1") == "n2" and not cluster.view("n1").failures, cluster.text("n1"))
     with suite.step("its programs know their node and set its attributes"):
-        said = site.shell("r1", "crm_node -n; attrd_updater -n rack -U 7; crm_attribute -l reboot -n rack -G -q; crm_mon -1 | grep -c db")
+        said = site.shell("r1", "crm_node -n; attrd_updater -n rack -U 7;"
+                                " crm_attribute -l reboot -n rack -G -q; crm_mon -1 | grep -c db")
         expect(said.split()[:2] == ["r1", "7"] and site.shell("n3", "crm_attribute -l reboot -N r1 -n rack -G -q") == "7\n", said)
     with suite.step("they cannot act for another node, change the configuration, fence, or read parameters"):
         for command in ("attrd_updater -N n1 -n rack -U 1", "crm_attribute -n maintenance-mode -v true", "stonith_admin -B n1",
@@ -118,7 +119,8 @@ def moves(suite, site):
 
     def undisturbed():
         expect(site.starts() == before and lab.log("r1").count("promote of db") == promotions, lab.log("r1"))
-        expect(promoted(view := cluster.view("n1")) == ["r1"] and not view.failures and not site.times_fenced("r1"), cluster.text("n1"))
+        expect(promoted(view := cluster.view("n1")) == ["r1"] and not view.failures and not site.times_fenced("r1"),
+               cluster.text("n1"))
 
     with suite.step("the connection migrates, and nothing on the node is restarted"):
         site.shell("n1", "crm_resource -r r1 -M -N n3; crm_resource --wait")
