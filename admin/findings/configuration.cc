@@ -111,7 +111,9 @@ std::vector<std::pair<std::string, std::string>> starts_after_promotion(pugi::xm
 }  // namespace
 
 Findings unfenceable_node_findings(const cib::Document& document, LocalTime now) {
-  const auto nodes = document.section("nodes").select_nodes("node[not(@type='remote')]");
+  // A guest node has no connection resource, and needs no device.
+  const auto nodes = document.section("nodes").select_nodes(
+      "node[not(@type='remote') or @uname = ../../resources//primitive[@type='remote']/@id]");
   if (nodes.size() < 2 || !cib::ClusterProperties(document.root(), now).flag("stonith-enabled")) return {};
   const pugi::xml_node status = document.section("status");
   const bool watchdogs =

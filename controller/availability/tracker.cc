@@ -16,7 +16,19 @@ using Trigger = Episode::Trigger;
 
 constexpr std::size_t kLongestText = 256;  // Bytes of an exit reason or an attribute's name.
 
-NodeId id_of(pugi::xml_node state) { return NodeId{state.attribute("id").as_uint()}; }
+// A remote node has no number, and gets one from its name.
+NodeId id_of(pugi::xml_node state) {
+  const std::string_view id = state.attribute("id").value();
+  if (id.empty() || parse_number(id)) return NodeId{state.attribute("id").as_uint()};
+  std::uint32_t hash = 2166136261U;  // FNV-1a
+  for (const char c : id) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619U;
+  return NodeId{hash};
+}
+pugi::xml_node state_of(const cib::Document& document, NodeId node) {
+  return document.section("status").find_child([node](pugi::xml_node state) {
+    return std::string_view(state.name()) == "node_state" && id_of(state) == node;
+  });
+}
 bool has_value(pugi::xml_node element, const char* name, std::string_view value) {
   return value == element.attribute(name).value();
 }
@@ -57,6 +69,7 @@ Tracker::Tracker(Inputs inputs, const membership::View& view, std::int64_t now)
     const NodeId node = id_of(state);
     if (raw(node) == 0) continue;
     read_node(node, now);
+    if (state.attribute("remote_node").as_bool()) continue;
     const NodeLife described{node, Incarnation{state.attribute("incarnation").as_ullong()}};
     if (std::ranges::count(members_, described) == 0) on_departure(node, now, now);
   }
@@ -79,6 +92,8 @@ void Tracker::on_change(const cib::Change& change, std::int64_t now) {
   xml.load_buffer(change.op->xml.data(), change.op->xml.size());
   const pugi::xml_node holder = xml.child("status") ? xml.child("status") : xml;
   if (client == clients::kAttributes) return on_attributes(holder, now);
+  // A remote node's history may be replaced alone.
+  if (client == clients::kJoin && holder.child("lrm")) return read_node(id_of(holder.child("lrm")), now);
   for (const pugi::xml_node state : holder.children("node_state")) {
     if (client == clients::kJoin) {
       read_node(id_of(state), now);
@@ -153,7 +168,7 @@ void Tracker::on_operation(const Place& place, pugi::xml_node lrm_rsc_op, std::i
 
 // What the history does not mention keeps its state until it is probed.
 void Tracker::read_node(NodeId node, std::int64_t now) {
-  const pugi::xml_node state = node_state(inputs_.document(), node);
+  const pugi::xml_node state = state_of(inputs_.document(), node);
   for (const pugi::xml_node resource : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
     const History history = read_history(resource);
     if (!history.probed) continue;
@@ -178,7 +193,7 @@ void Tracker::on_view(const membership::View& view, std::int64_t now) {
 }
 
 void Tracker::on_departure(NodeId node, std::int64_t now, std::int64_t last_alive) {
-  const pugi::xml_node state = node_state(inputs_.document(), node);
+  const pugi::xml_node state = state_of(inputs_.document(), node);
   const bool clean = has_value(state, "expected", "down");
   if (has_value(state, "crmd", "online"))  // Otherwise it has been fenced, or went earlier.
     episode_.note(now, clean ? Trigger::kAdministrator : Trigger::kNodeLoss,
@@ -272,7 +287,7 @@ std::string Tracker::key_of(const std::string& history_id) const {
 }
 
 std::string Tracker::name_of(NodeId node) const {
-  const pugi::xml_attribute name = node_state(inputs_.document(), node).attribute("uname");
+  const pugi::xml_attribute name = state_of(inputs_.document(), node).attribute("uname");
   return name ? name.value() : fmt::format("node{}", raw(node));
 }
 

@@ -39,6 +39,16 @@ void note_touched(Situation& s, const Simulation& done) {
       s.touched.insert(base_id(step.resource));
 }
 
+// What runs in a guest ends with its container, without a stop of its own.
+void note_reset_guests(Situation& s, const Plan& plan) {
+  for (const Action& fencing : plan.graph.actions) {
+    if (fencing.task != "stonith" || fencing.kind != Action::Kind::kPseudo) continue;
+    for (const Decision& decision : plan.decisions)
+      if (decision.from == fencing.node && !decision.resource.empty())
+        s.touched.insert(base_id(decision.resource));
+  }
+}
+
 // A member that no other can fence does it `by_itself`. It goes down, and nobody can confirm that.
 std::set<std::string> unfenceable(Situation& s, const Plan& plan, LocalTime now,
                                   std::set<std::string>& by_itself) {
@@ -135,6 +145,7 @@ void settle(Situation& s, LocalTime now, const Votes& votes, int most) {
       if (step.kind != SimulatedStep::Kind::kAttribute) s.steps.push_back(step);
     if (stuck) return;
     note_touched(s, done);
+    note_reset_guests(s, plan);
     s.doubts.places |= done.failed > 0 || changes_scores(s.document, plan);
     s.document = std::move(done.after);
     finish_shutdowns(s, done);

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Remote and guest nodes, through the loss of the node, of its connection and of the member that holds it."""
+import json
 import pathlib
+import re
 import time
 
 from harness import FENCING, Cluster, expect, main, wait_for
@@ -109,6 +111,7 @@ def ordinary_work(suite, site):
         site.shell("r1", "kill $(cat /run/app.pid)")
         wait_for(lambda: site.starts() == before + ["r1"], PATIENCE, "the restart")
         expect(site.settled("app", "r1") and site.shell("n1", "crm_failcount -G -q -r app -N r1") == "1\n", cluster.text("n1"))
+        expect("failed on r1" in (said := site.shell("n1", "crm availability")), said)
         site.shell("n1", "crm_resource -C -r app; crm_resource --wait")
         expect(not cluster.view("n1").failures and site.starts() == before + ["r1"], cluster.text("n1"))
 
@@ -161,6 +164,18 @@ def losses(suite, site):
 
     cluster.load("n1", "primitive r1 ocf:pacemaker:remote params reconnect_interval=10min op monitor interval=60s timeout=4s")
     site.settled("app", "r1")
+    with suite.step("what-if predicts that the loss of the node moves its service and its primary"):
+        predicted = json.loads(cluster.crm("n1", "whatif", "r1 dies", "--output-as=json").stdout)
+        after = {service["id"]: service for service in predicted["service"]}
+        expect(after["app"]["after"] in lab.names and after["db"]["promoted-after"] in lab.names, predicted)
+    with suite.step("health names a remote node that no device can fence"):
+        said = site.shell("n1", "cibadmin -Q | sed 's/n3 r1/n3/' >/run/x.xml\n"
+                                "CIB_file=/run/x.xml crm whatif 'r1 dies' 2>&1 || true")
+        expect("r1 cannot be fenced" in said, said)
+        cluster.load("n1", FENCING.format(nodes="n1 n2 n3"))
+        expect("no device can fence r1" in (said := cluster.crm("n1", "cluster", "health", check=False).stdout), said)
+        cluster.load("n1", FENCING.format(nodes="n1 n2 n3 r1"))
+        cluster.idle("n1")
     with suite.step("a node whose daemon dies is fenced before its service starts elsewhere"):
         recovers(lambda: lab.kill_daemon("r1"))
     with suite.step("so is a node that is cut off, and goes on running"):
@@ -233,7 +248,8 @@ def guest_node(suite):
             site.shell("n1", "crm_resource --wait; crm maintenance off; crm_resource --wait")
             cluster.wait_running("inside", "guest", seconds=PATIENCE, asking="n1")
             expect(site.starts("inside") == ["guest"] and lab.log("n2").count("start of vm") == 1, cluster.text("n1"))
-        with suite.step("when it dies, its container is restarted once, and then its service"):
+        with suite.step("when it dies, its container is restarted once, and then its service, as what-if predicts"):
+            expect(re.search(r"inside +restart", said := cluster.crm("n1", "whatif", "guest dies").stdout), said)
             site.shell("n2", "kill -9 $(cat /run/guest.pid)")
             wait_for(lambda: site.starts("inside") == ["guest"] * 2, PATIENCE, "the second start")
             cluster.idle("n1")
