@@ -66,11 +66,11 @@ void Node::State::on_actions(NodeId sender, const wire::ActionBatch& batch) {
       case wire::Action::CANCEL:
         beginning.erases(id, action.resource(),
                          operation_key(action.resource(), action.task(), action.interval_ms()));
-        if (mine) runner.cancel(action);
+        if (mine && !is_misrouted(action)) runner.cancel(action);
         break;
       case wire::Action::DELETE:
         beginning.erases(id, action.resource());
-        if (mine) runner.erase(action.resource());
+        if (mine && !is_misrouted(action)) runner.erase(action.resource());
         break;
       case wire::Action::SHUTDOWN:
         if (const auto applied = replica.apply_local(leaving(action.node_name(), NodeId{action.node()}));

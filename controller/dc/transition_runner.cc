@@ -411,7 +411,8 @@ void TransitionRunner::out_of_patience(int index) {
     op.status = static_cast<int>(lrmd::OpStatus::kTimedOut);
     op.rc = ocf::kGenericError;
     op.exit_reason = "the node did not answer";
-    follow_known(op, node_state(replica_.document(), std::string_view(action.node)));
+    follow_known(op, is_routed(action) ? node_state(replica_.document(), std::string_view(action.node))
+                                       : node_state(replica_.document(), *target));
     pugi::xml_document change;
     pugi::xml_node state = change.append_child("status").append_child("node_state");
     const std::string id = is_routed(action) ? action.node : std::to_string(raw(*target));

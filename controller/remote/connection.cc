@@ -358,9 +358,8 @@ void Connection::begun(const wire::ToRemote::Orders& orders, bool recorded) {
     wire::ToRemote message;
     *message.mutable_orders() = orders;
     send(message);
-  } else {
-    report_again();
   }
+  if (!recorded || state_wanted_) report_again();
   for (const wire::ToRemote::Order& order : orders.orders()) {
     if (!recorded)
       answer(order.transition_key(), ocf::kGenericError, lrmd::OpStatus::kCancelled);
@@ -389,7 +388,9 @@ void Connection::cleanup(const std::map<std::string, bool>& erased) {
 }
 
 void Connection::report_again() {
-  if (!up() || std::exchange(state_asked_, true)) return;
+  // The answer would lack what is about to be passed on.
+  state_wanted_ = beginning_ > 0;
+  if (!up() || state_wanted_ || std::exchange(state_asked_, true)) return;
   wire::ToRemote message;
   message.mutable_ask_state();
   send(message);

@@ -105,7 +105,7 @@ class Connection {
   std::set<std::string> entries_;  // The keys of all operations of which it has sent results.
   unsigned leaving_ticks_ = 0;
   std::set<std::string> awaited_;  // Transition keys for which the DC waits.
-  bool state_asked_ = false, recording_results_ = false, leaving_ = false;
+  bool state_wanted_ = false, state_asked_ = false, recording_results_ = false, leaving_ = false;
 
   std::deque<wire::ApiMessage> requests_;
   std::size_t unanswered_ = 0;

@@ -145,6 +145,19 @@ TEST_F(RemoteConnection, AnActionWaitsUntilAllMembersKnowOfIt) {
   EXPECT_THAT(ran, IsEmpty());
 }
 
+TEST_F(RemoteConnection, TheStateIsNotAskedForWhileAnActionWaits) {
+  std::function<void()> known;
+  member.when_all_know = [&](std::function<void()> then) { known = std::move(then); };
+  perform("start");
+  state().remove_attribute("in_ccm");
+  first_->report_again();
+  loop.run_for(Milliseconds(500));
+  EXPECT_FALSE(state().attribute("in_ccm"));
+  known();
+  loop.run_for(Milliseconds(50));
+  EXPECT_TRUE(state().attribute("in_ccm").as_bool());
+}
+
 TEST_F(RemoteConnection, ARestartedDaemonReportsWhatItsPredecessorStarted) {
   perform("start");
   first_.reset();

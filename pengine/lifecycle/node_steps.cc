@@ -24,7 +24,13 @@ bool is_cut_off(const Cluster& cluster, const Placement& placement, Lifecycles& 
     return cluster.observed[at.node].online && !cluster.observed[at.node].unclean;
   };
   if (!state.managed || (!state.failed && std::ranges::any_of(state.active, works))) return false;
-  if (!cluster.observed[node].active.empty()) return true;
+  const NodeState& remote = cluster.observed[node];
+  // It has left in good order, with what the cluster does not manage.
+  if (remote.keeps_history && remote.was_fenced)
+    return std::ranges::any_of(remote.active, [&](ResourceId id) { return cluster.observed[id].managed; });
+  if (!remote.active.empty()) return true;
+  // It was connected, and a refresh has erased what ran there.
+  if (remote.keeps_history && has_unknown_resources(cluster, placement, lifecycles, node)) return true;
   if (state.active.empty() || cluster.observed[node].was_fenced) return false;
   return state.failed || has_unknown_resources(cluster, placement, lifecycles, node);
 }

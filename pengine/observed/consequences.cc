@@ -74,15 +74,13 @@ void lose_ticket(const Configuration& config, Observed& observed, const TicketDe
 // Whether a guest that is not connected may be healthy: its container runs, or has yet to be probed
 // somewhere.
 bool may_reconnect(const Configuration& config, const Observed& observed, NodeId guest) {
-  const ResourceId id = config[guest].container;
-  const ResourceState& container = observed[id];
-  if (!observed[guest].keeps_history || observed[guest].unclean || container.failed ||
-      observed[config[guest].connection].failed)
-    return false;
-  if (!container.active.empty()) return !observed[guest].shutting_down;
+  const ResourceState& container = observed[config[guest].container];
+  if (!observed[guest].keeps_history || observed[guest].unclean || container.failed) return false;
+  if (!container.active.empty())
+    return !observed[guest].shutting_down && !observed[config[guest].connection].failed;
   for (const NodeId host : config.nodes.ids())
     if (config[host].kind == Node::Kind::kCluster && observed[host].online && !observed[host].unclean &&
-        !container.known.contains(host) && !never_sought(config, host)[id.index()])
+        !container.known.contains(host))
       return config.policy.probes;
   return false;
 }

@@ -221,6 +221,35 @@ def unreachable(suite):
             expect(site.times_fenced("far") == 1, lab.log("n1"))
 
 
+def out_of_reach(suite):
+    with suite.laboratory(2, token=3000, two_node=True, remotes=1) as lab:
+        site = Site(lab)
+        lab.write("r1", "/etc/corosync/remote-key", site.shell("n1", "systole-remote --print-key r1"))
+        lab.start("r1")
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2 r1"), "primitive app ocf:trial:Service", "location home app 1000: r1",
+                          "primitive r1 ocf:pacemaker:remote op start timeout=2s op monitor interval=60s timeout=4s")
+        with suite.step("a node in maintenance can stop its daemon, and is not fenced although its service runs on"):
+            site.settled("app", "r1")
+            site.shell("n1", "crm -w node maintenance r1")
+            expect(lab.stop("r1") == 0, lab.log("r1"))
+            wait_for(lambda: len(site.cluster.view("n1").failures) == 2, PATIENCE, "a failed connection from each member")
+            site.cluster.idle("n1")
+            expect(not site.times_fenced("r1") and site.starts() == ["r1"], site.cluster.text("n1"))
+        with suite.step("its next daemon finds the service running"):
+            lab.start("r1")
+            site.shell("n1", "crm_resource -C -r r1; crm_resource --wait; crm -w node ready r1")
+            expect(site.settled("app", "r1") and site.starts() == ["r1"], site.cluster.text("n1"))
+        with suite.step("while it is lost and cannot be fenced, not even a refresh starts its service elsewhere"):
+            site.cluster.load("n1", FENCING.format(nodes="n1 n2"))
+            site.cluster.idle("n1")
+            lab.kill_daemon("r1")
+            wait_for(lambda: "r1 could not be fenced" in lab.log("n1"), PATIENCE, "the attempt to fence it")
+            site.shell("n1", "crm_resource --refresh")
+            seen = lab.log("n1").count("r1 could not be fenced")
+            wait_for(lambda: lab.log("n1").count("r1 could not be fenced") >= seen + 2, PATIENCE, "two more attempts")
+            expect(site.starts() == ["r1"], site.cluster.text("n1"))
+
+
 def remote_node(suite):
     with suite.laboratory(3, token=3000, remotes=1) as lab:
         site = Site(lab)
@@ -234,14 +263,16 @@ def guest_node(suite):
         site = Site(lab)
         cluster = site.cluster
         with suite.step("a guest node runs a service"):
-            cluster.load("n1", FENCING.format(nodes="n1 n2 n3"), "location host vm 100: n2",
+            cluster.load("n1", FENCING.format(nodes="n1 n2 n3"), "location host vm resource-discovery=exclusive 100: n2",
+                         "location spare vm resource-discovery=exclusive 0: n3",
                          "primitive vm ocf:trial:Guest op monitor interval=60s meta remote-node=guest remote-addr=10.77.0.150",
                          "primitive inside ocf:trial:Service op monitor interval=1s",
                          "location only inside rule -inf: #uname ne guest")
             cluster.wait_running("inside", "guest", seconds=PATIENCE, asking="n1")
             cluster.idle("n1")
         with suite.step("a refresh, and a restart of its host's daemon, leave it running"):
-            site.shell("n1", "crm_resource --refresh -N n2; crm_resource --wait; crm maintenance on; crm_resource --wait")
+            site.shell("n1", "crm_resource --refresh -N n2; crm_resource --wait; crm_resource --refresh -r vm\n"
+                             "crm_resource --wait; crm maintenance on; crm_resource --wait")
             lab.stop("n2")
             lab.start("n2")
             cluster.wait("n1", lambda v: "n2" in v.online, PATIENCE, "n2 is back")
@@ -264,4 +295,4 @@ def guest_node(suite):
 
 
 if __name__ == "__main__":
-    main("remote", remote_node, guest_node, unreachable)
+    main("remote", remote_node, guest_node, unreachable, out_of_reach)
