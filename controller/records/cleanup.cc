@@ -137,7 +137,8 @@ std::vector<wire::Cleanup> guest_cleanups(const cib::Document& document, const w
   std::vector<wire::Cleanup> parts;
   if (what.failures_only() || what.resource().empty()) return parts;
   const pugi::xml_node resource = find_by_id(document.section("resources"), what.resource());
-  for (const pugi::xpath_node& name : resource.select_nodes(".//nvpair[@name='remote-node' and @value!='']/@value"))
+  for (const pugi::xpath_node& name :
+       resource.select_nodes(".//nvpair[@name='remote-node' and @value!='']/@value"))
     parts.emplace_back(what).set_resource(name.attribute().value());
   return parts;
 }
