@@ -117,6 +117,52 @@ TEST_F(RareOptions, WithoutQuorumARemoteNodeIsFencedOnlyOnRequest) {
   EXPECT_THAT(plan().fence, ElementsAre("far"));
 }
 
+TEST_F(RareOptions, AClearedFailureDoesNotComeBackWithTheConnection) {
+  resources_ = primitive("far", set("instance_attributes", {{"reconnect_interval", "50s"}}), kRemote);
+  membership_["far"] = R"(remote_node="true")";
+  ran("far", "n2", "migrate_from", {.rc = 1, .more = R"(migrate_source="n1" migrate_target="n2")"});
+  ran("far", "n2", "stop");
+  ran("far", "n1", "start", {.time = 990});
+  EXPECT_THAT(plan().fence, IsEmpty());
+}
+
+TEST_F(RareOptions, AnExpiredFailedStartIsNotTakenForTheSuccessOfAnOlderMonitor) {
+  resources_ = primitive("a", meta({{"failure-timeout", "50"}}) + op(R"(name="monitor" interval="10")"));
+  ran("a", "n1", "monitor", {.interval = 10'000});
+  ran("a", "n1", "start", {.rc = 1});
+  EXPECT_THAT(nodes_of("a", "start"), testing::SizeIs(1));
+}
+
+TEST_F(RareOptions, WithoutQuorumNothingIsAskedOfARemoteNodeThatThisPartitionDoesNotHold) {
+  resources_ += primitive("b") + primitive("far", "", kRemote);
+  membership_["far"] = R"(remote_node="true")";
+  quorate_ = false;
+  EXPECT_THAT(nodes_of("a", "monitor"), ElementsAre("n1", "n2", "n3"));
+  ran("far", "n3", "start");
+  ran("a", "far", "start");
+  ran("b", "n1", "start");
+  membership_["n3"] = kLost;
+  for (const Action& action : plan().graph.actions) EXPECT_NE(action.node, "far") << action.key;
+  EXPECT_THAT(nodes_of("b", "stop"), ElementsAre("n1"));
+}
+
+TEST_F(RareOptions, AfterARestartOfAllMembersARemoteNodeThatCannotBeReachedIsFenced) {
+  resources_ += primitive("far", "", kRemote);
+  for (const char* member : {"n1", "n2", "n3"}) {
+    ran("far", member, "start", {.rc = 1});
+    ran("far", member, "stop");
+    attributes_[member] = {{"fail-count-far#start_0", "INFINITY"}};
+  }
+  const auto fenced = [this] {
+    std::string text = xml();
+    return plan_of(text.insert(text.find("</nodes>"), R"(<node id="far" uname="far" type="remote"/>)")).fence;
+  };
+  EXPECT_THAT(plan().fence, IsEmpty()) << "it has never been connected";
+  EXPECT_THAT(fenced(), ElementsAre("far"));
+  properties_ = {{"startup-fencing", "false"}};
+  EXPECT_THAT(fenced(), IsEmpty());
+}
+
 TEST_F(RareOptions, PromotedNodeMaxLimitsThePromotionsOnOneNode) {
   membership_["n2"] = membership_["n3"] = kGone;
   attributes_["n1"] = {{"master-a:0", "5"}, {"master-a:1", "5"}, {"master-a:2", "5"}};

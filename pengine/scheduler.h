@@ -53,6 +53,8 @@ struct Action {
   bool can_fail = false;  // CRM_meta_can_fail
   // Of fencing: the priority-fencing-delay that `node`, if it still runs, applies before it fences a member.
   Milliseconds rival_delay{0};
+  // In a bundle with a primitive. Of a container: its guest node. Of a connection: where the container runs.
+  std::string replica_node, replica_host;
   bool operator==(const Action&) const = default;
 };
 struct Synapse {

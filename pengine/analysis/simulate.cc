@@ -406,10 +406,17 @@ void inject_node(cib::Document& document, const std::string& node, bool up, bool
 }
 
 Result<std::vector<SimulatedStep>> inject_op(cib::Document& document, const InjectedOp& op, WallTime now) {
-  const pugi::xml_node primitive = document.section("resources").find_node([&](pugi::xml_node n) {
+  pugi::xml_node primitive = document.section("resources").find_node([&](pugi::xml_node n) {
     return std::string_view(n.name()) == "primitive" &&
            op.resource.substr(0, op.resource.find(':')) == n.attribute("id").value();
   });
+  // A bundle's container has no element, so its agent is taken from its history.
+  for (const pugi::xml_node bundle : document.section("resources").children("bundle")) {
+    if (primitive || !op.resource.starts_with(fmt::format("{}-", bundle.attribute("id").value()))) continue;
+    primitive = document.section("status").find_node([&](pugi::xml_node n) {
+      return std::string_view(n.name()) == "lrm_resource" && op.resource == n.attribute("id").value();
+    });
+  }
   if (!primitive) return fail(Errc::kNotFound, "resource {} is not configured", op.resource);
   Record r{op.resource,
            op.resource,

@@ -6,6 +6,7 @@
 #include <numeric>
 #include <set>
 #include "cib/rules/properties.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::pengine {
 namespace {
@@ -146,6 +147,9 @@ class Surveyor {
       if (std::string_view(state.attribute("crmd").value()) == "offline" || !state) continue;
       nodes_.emplace_back(node.attribute("uname").value());
     }
+    for (const NodeStatus& node : cluster_status(base_.document, now_).nodes)
+      if (node.kind == NodeStatus::Kind::kRemote && node.online)
+        remotes_.insert(nodes_.emplace_back(node.name));
     independent_ =
         cib::ClusterProperties(base_.document.root(), now_).text("placement-strategy") == "default";
     Components components(base_.document);
@@ -194,12 +198,17 @@ class Surveyor {
     for (std::size_t i = 0; i < n; ++i) job(i);
   }
 
+  void lose(Situation& s, const std::string& node) const {
+    if (!remotes_.contains(node) || !fail_remote_node(s, node, now_)) fail_node(s, node, options_.votes);
+  }
+
   Outcome run(Situation& s) {
     settle(s, now_, options_.votes);
     Outcome out;
     std::map<std::string, Service> now;
     for (Service& service : services_of(s.document, now_)) now.emplace(service.id, std::move(service));
     for (const Service& was : expected_) {
+      if (was.connects) continue;  // It is no service, and what ran through it is named.
       const auto is = now.find(was.id);
       if (is == now.end() || is->second.nodes.empty())
         out.lost.insert(was.id);
@@ -304,7 +313,7 @@ class Surveyor {
         row_ = resource_row(base_);
         return;
       }
-      fail_node(after_node_[i], nodes_[i], options_.votes);
+      lose(after_node_[i], nodes_[i]);
       of_node[i] = run(after_node_[i]);
     });
     for (std::size_t i = 0; i < nodes_.size(); ++i) {
@@ -334,8 +343,8 @@ class Surveyor {
     std::vector<Outcome> out(pairs.size());
     each(pairs.size(), [&](std::size_t k) {
       Situation s = base_.copy();
-      fail_node(s, nodes_[pairs[k].first], options_.votes);
-      fail_node(s, nodes_[pairs[k].second], options_.votes);
+      lose(s, nodes_[pairs[k].first]);
+      lose(s, nodes_[pairs[k].second]);
       out[k] = run(s);
     });
     for (std::size_t k = 0; k < pairs.size(); ++k) {
@@ -356,7 +365,7 @@ class Surveyor {
       if (fencing_.possible(node, {device})) return;
       Situation s = base_.copy();
       s.failed_devices.insert(device);
-      fail_node(s, node, options_.votes);
+      lose(s, node);
       out[k] = run(s);
     });
     for (std::size_t k = 0; k < out.size(); ++k) {
@@ -433,6 +442,7 @@ class Surveyor {
   Survey result_;
   std::vector<Service> expected_;
   std::vector<std::string> nodes_;
+  std::set<std::string> remotes_;  // Of those.
   std::vector<Target> targets_;
   std::map<std::string, std::vector<const Target*>> columns_;  // Component: its resources.
   std::vector<const Target*> alone_;

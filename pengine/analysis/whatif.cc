@@ -23,6 +23,7 @@ void gather(const ResourceStatus& r, const std::set<std::string>& alive,
   Service& s = out[base_id(r.id)];
   s.id = base_id(r.id);
   s.blocked = s.blocked || r.blocked;
+  s.connects = r.agent == "ocf:pacemaker:remote";
   for (const std::string& node : r.nodes) {
     if (!alive.contains(node) || (r.failed && !r.failure_ignored && failures.contains({s.id, node})))
       continue;
@@ -248,6 +249,18 @@ std::vector<Service> services_of(const cib::Document& document, LocalTime now) {
     out.push_back(std::move(service));
   }
   return out;
+}
+
+bool fail_remote_node(Situation& s, const std::string& node, LocalTime now) {
+  const ClusterStatus status = cluster_status(s.document, now);
+  const auto found = std::ranges::find(status.nodes, node, &NodeStatus::name);
+  if (found == status.nodes.end() || found->kind == NodeStatus::Kind::kMember) return false;
+  const bool guest = found->kind == NodeStatus::Kind::kGuest;
+  fail_resource(s, services_of(s.document, now), guest ? found->container : node, "", false, now);
+  if (!guest)
+    for (const std::string& member : living_nodes(s.document))
+      s.failing.push_back({node, "start", member, 0, 1});
+  return true;
 }
 
 const char* fate_name(Fate fate) {

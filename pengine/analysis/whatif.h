@@ -59,11 +59,14 @@ void settle(Situation& s, LocalTime now, const Votes& votes = {}, int most = 20)
 
 // Node failures and the like on a document. Quorum and DC follow.
 void fail_node(Situation& s, const std::string& node, const Votes& votes);
+// The cluster learns of it from the connection, or of a guest from its container. False: it is a member.
+bool fail_remote_node(Situation& s, const std::string& node, LocalTime now);
 // Where one configured primitive is: its instances that work, on nodes that live.
 struct Service {
   std::string id;
   std::vector<std::string> nodes, promoted;  // Sorted.
   bool blocked = false;
+  bool connects = false;  // To a remote or guest node.
 };
 std::vector<Service> services_of(const cib::Document& document, LocalTime now);
 

@@ -90,30 +90,11 @@ bool one_of(const std::string& word, std::initializer_list<const char*> list) {
   return std::find(list.begin(), list.end(), word) != list.end();
 }
 
-// The cluster learns of it from the connection, or of a guest from its container. False: it is a member.
-bool fail_remote_node(Scene& scene, const std::string& node) {
-  const pugi::xml_node resources = scene.s.document.section("resources");
-  const pugi::xml_node provider = resources.find_node([&](pugi::xml_node n) {
-    const auto is = [&](const char* name, std::string_view value) {
-      return n.attribute(name).value() == value;
-    };
-    return (is("id", node) && is("type", "remote")) || (is("name", "remote-node") && is("value", node));
-  });
-  if (!provider) return false;
-  const bool guest = std::string_view(provider.name()) == "nvpair";
-  fail_resource(scene.s, services_of(scene.s.document, scene.now),
-                guest ? provider.parent().parent().attribute("id").value() : node, "", false, scene.now);
-  if (!guest)
-    for (const std::string& member : living_nodes(scene.s.document))
-      scene.s.failing.push_back({node, "start", member, 0, 1});
-  return true;
-}
-
 // Empty: not a thing that a node does.
 std::string node_event(Scene& scene, const std::string& node, const std::string& verb) {
   cib::Document& d = scene.s.document;
   if (one_of(verb, {"dies", "fails", "crashes", "die", "fail", "down"})) {
-    if (!fail_remote_node(scene, node)) fail_node(scene.s, node, scene.votes);
+    if (!fail_remote_node(scene.s, node, scene.now)) fail_node(scene.s, node, scene.votes);
     return fmt::format("node {} dies", node);
   }
   if (one_of(verb, {"leaves", "stops", "shutdown"})) {

@@ -166,6 +166,7 @@ class Notifier {
 
   NodeId if_reachable(NodeId node) const {
     const NodeState& there = stages_.cluster.observed[node];
+    if (there.holder_lost && !in_graph(transition_.of[config_[node].connection].start)) return {};
     return there.online && !there.unclean ? node : NodeId();
   }
 

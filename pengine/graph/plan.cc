@@ -49,6 +49,7 @@ class ActionWriter {
     const ResourceState& state = cluster_.observed[step.resource];
     if (step.verb == Verb::kStop && state.locked_to == step.node) action.shutdown_lock = state.locked_at;
     action.earliest_stamp = earliest_stamp(step);
+    name_replica(step.resource, action);
     if (options_.attributes) action.attributes = resource_attributes(stages_, step, variables_).release();
     return action;
   }
@@ -61,6 +62,17 @@ class ActionWriter {
       action.attributes =
           notice_attributes(stages_, vertex.source.resource, vertex.notice, variables_).release();
     return action;
+  }
+
+  void name_replica(ResourceId id, Action& action) const {
+    const Configuration& config = cluster_.config;
+    if (config[id].replica < 0) return;
+    const Replica& replica = config[config[id].top].replicas[static_cast<std::size_t>(config[id].replica)];
+    if (!replica.node) return;
+    if (id == replica.container) action.replica_node = config[replica.node].name;
+    if (const NodeId host =
+            id == replica.connection ? container_host(stages_, replica.node, false) : NodeId())
+      action.replica_host = config[host].name;
   }
 
   void route(NodeId node, bool downward, Action& action) const {

@@ -31,7 +31,11 @@ bool is_cut_off(const Cluster& cluster, const Placement& placement, Lifecycles& 
   if (!remote.active.empty()) return true;
   // It was connected, and a refresh has erased what ran there.
   if (remote.keeps_history && has_unknown_resources(cluster, placement, lifecycles, node)) return true;
-  if (state.active.empty() || cluster.observed[node].was_fenced) return false;
+  if (remote.was_fenced) return false;
+  // It has been connected at some time, and all members have restarted since. It may have run on.
+  if (state.active.empty())
+    return cluster.config[node].listed && cluster.config.policy.fencing.at_startup &&
+           !state.fail_counts.empty() && has_unknown_resources(cluster, placement, lifecycles, node);
   return state.failed || has_unknown_resources(cluster, placement, lifecycles, node);
 }
 

@@ -59,7 +59,14 @@ class UpkeepPlanner {
     return std::ranges::any_of(
         steps, [&](StepId s) { return agenda_.steps[s].node == node && agenda_.in_graph(s); });
   }
-  bool reachable(NodeId node) const { return is_reachable(cluster_, placement_, lifecycles_, node); }
+  bool reachable(NodeId node) const {
+    const NodeState& state = cluster_.observed[node];
+    const ResourceId connection = cluster_.config[node].connection;
+    if (connection && (!state.online || state.holder_lost) &&
+        !agenda_.in_graph(lifecycles_.of[connection].start))
+      return false;
+    return is_reachable(cluster_, placement_, lifecycles_, node);
+  }
 
   // Recurring operations end with the connection to their node.
   bool reconnects() const {

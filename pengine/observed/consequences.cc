@@ -92,6 +92,9 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
   NodeState& state = observed.nodes[id];
   const ResourceState& connection = observed[node.connection];
   state.online = !connection.active.empty() && !connection.failed;
+  state.holder_lost = state.online && std::ranges::none_of(connection.active, [&](const Activity& at) {
+                        return observed[at.node].online;
+                      });
   state.shutting_down |= is_to_stay_stopped(config, observed, node.connection);
   state.maintenance |= std::ranges::any_of(connection.active, [&](const Activity& at) {
     return !config.settings(node.connection).managed || observed[at.node].maintenance;

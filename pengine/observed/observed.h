@@ -36,6 +36,7 @@ struct NodeState {
   // A remote node that is not connected while resources may be active there. It is not unclean as long as its
   // connection can be started: that will tell their state.
   bool out_of_touch = false;
+  bool holder_lost = false;  // It counts as online, but the node that holds its connection is not.
   // It asked to leave; or it is a remote or guest node whose connection is to stay stopped.
   bool shutting_down = false;
   bool standby = false, standby_on_fail = false;  // The second implies the first.

@@ -100,6 +100,8 @@ class Fold {
   void forget(const Entry& entry) {
     if (entry.recurring()) drop_recurring(entry);
     if (entry.probe()) state_.role = state_.active() ? state_.role : Role::kUnknown;
+    // A monitor's entry from before says nothing: the start has taken the place of the stop between them.
+    if (entry.task == Task::kStart && state_.active()) change_life(Role::kUnknown);
   }
 
   void drop_recurring(const Entry& entry) {

@@ -109,7 +109,9 @@ Setting Recorder::setting(NodeId node, const History& history) const {
           .resource = history.owner,
           .node = node,
           .tally = tally(node, history.owner),
-          .may_expire = may_expire(history.owner),
+          // Once it has been cleared, a failure does not come back because its node is connected again.
+          .may_expire = may_expire(history.owner) || (tally(node, history.owner).count == 0 &&
+                                                      std::ranges::none_of(entries_, &Entry::last_failure)),
           .stop_blocks = limited,
           .doomed = is_doomed(node, history.owner),
           .suspect = is_suspect(node, history)};

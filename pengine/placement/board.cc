@@ -156,6 +156,7 @@ void Board::report(ResourceId primitive) {
                              .node = node,
                              .score = -kInfinity,
                              .id = bundled ? "bundle" : ""});
+    account.terms.back().other = config()[node].bundle;
   }
 }
 

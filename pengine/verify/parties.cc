@@ -30,6 +30,9 @@ NodeId host_of(const Timeline& timeline, NodeId node, bool later) {
 
 bool is_within_reach(const Timeline& timeline, const Tenure& tenure) {
   const NodeState& node = timeline.observed[tenure.node];
+  if (node.holder_lost && std::ranges::count(timeline.deeds(timeline.config[tenure.node].connection),
+                                             Task::kStart, &Deed::task) == 0)
+    return false;
   return timeline.observed[tenure.resource].managed && node.online && !node.unclean;
 }
 

@@ -71,6 +71,14 @@ bool Timeline::is_held(ResourceId id, NodeId node, Level level) const {
   return at->failure && observed.failures[at->failure].operation == "demote";
 }
 
+bool Timeline::is_reset(NodeId node) const {
+  const ResourceId container = config[node].container;
+  if (!container || migrates(container)) return static_cast<bool>(fencings_[node]);
+  return std::ranges::any_of(observed[container].active, [&](const Activity& at) {
+    return fencings_[at.node] || find(container, Task::kStop, at.node);
+  });
+}
+
 void Timeline::add_tenures(ResourceId id, Level level, std::vector<Tenure>& out) const {
   for (const Activity& at : observed[id].active)
     if (is_held(id, at.node, level)) out.push_back({id, at.node, level, {}, {}});
@@ -79,7 +87,7 @@ void Timeline::add_tenures(ResourceId id, Level level, std::vector<Tenure>& out)
     if (deed.task != (level == Level::kActive ? Task::kStart : Task::kPromote)) continue;
     // To ask again for what is under way begins nothing.
     const bool repeats = is_held(id, deed.node, level) && !find(id, Task::kStop, deed.node) &&
-                         !find(id, opposite(deed.task), deed.node);
+                         !find(id, opposite(deed.task), deed.node) && !is_reset(deed.node);
     if (!repeats) out.push_back({id, deed.node, level, deed.action, {}});
   }
 }

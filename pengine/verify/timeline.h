@@ -60,6 +60,7 @@ class Timeline {
   const Graph& graph;
 
  private:
+  bool is_reset(NodeId node) const;  // It is fenced, or its container ends.
   void add_arrival(ResourceId id, const Deed& arrival, std::vector<Tenure>& out) const;
   bool is_held(ResourceId id, NodeId node, Level level) const;
   bool is_done_before(ActionId first, ActionId action);
