@@ -1,5 +1,5 @@
-# What `cmake --install` installs; docs/guide/building.md has the layout. The components are the packages: systole, qnetd and
-# compat. compat takes the names of Pacemaker's tools, so it is installed only when asked for.
+# What `cmake --install` installs; docs/guide/building.md has the layout. The components are the packages: systole, qnetd,
+# compat and remote. compat takes the names of Pacemaker's tools and remote is a part of systole, so both must be asked for.
 
 set(private_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/bin)  # Programs find each other and ../agents here (base/paths.cc).
 set(agents_dir ${CMAKE_INSTALL_LIBEXECDIR}/systole/agents)
@@ -10,6 +10,7 @@ set(packaging_dir ${PROJECT_SOURCE_DIR}/packaging)
 set(in_systole COMPONENT systole)
 set(in_qnetd COMPONENT qnetd)
 set(in_compat COMPONENT compat EXCLUDE_FROM_ALL)
+set(in_remote COMPONENT remote EXCLUDE_FROM_ALL)
 
 install(CODE "
   set(PROGRAMS [[${private_dir}]])
@@ -57,10 +58,13 @@ function(install_printed component path program option)
   cmake_path(GET path FILENAME name)
   cmake_path(GET path PARENT_PATH directory)
   set(file ${CMAKE_BINARY_DIR}/man/${name})
-  add_custom_command(OUTPUT ${file}
-    COMMAND ${CMAKE_CROSSCOMPILING_EMULATOR} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${program} ${option} > ${file}
-    DEPENDS ${all_programs} VERBATIM)
-  target_sources(man PRIVATE ${file})
+  get_target_property(printed man SOURCES)
+  if(NOT file IN_LIST printed)
+    add_custom_command(OUTPUT ${file}
+      COMMAND ${CMAKE_CROSSCOMPILING_EMULATOR} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${program} ${option} > ${file}
+      DEPENDS ${all_programs} VERBATIM)
+    target_sources(man PRIVATE ${file})
+  endif()
   install(FILES ${file} DESTINATION ${directory} ${in_${component}})
   foreach(link ${ARGN})
     install_step(compat install_link ${directory}/${link} ${path})
@@ -88,24 +92,41 @@ endfunction()
 
 # systole: a cluster node.
 foreach(program ${all_programs})
-  if(program MATCHES "^agent_")
-    install(TARGETS ${program} RUNTIME DESTINATION ${agents_dir}/systole ${in_systole})
-  elseif(NOT program STREQUAL systole-qnetd)
-    install(TARGETS ${program} RUNTIME DESTINATION ${private_dir} ${in_systole})
+  set(components systole)
+  if(program MATCHES "^(agent_IPaddr2|systole|systole-(bundle|execd|remote|unit))$")
+    list(APPEND components remote)
   endif()
+  foreach(component ${components})
+    if(program MATCHES "^agent_")
+      install(TARGETS ${program} RUNTIME DESTINATION ${agents_dir}/systole ${in_${component}})
+    elseif(NOT program STREQUAL systole-qnetd)
+      install(TARGETS ${program} RUNTIME DESTINATION ${private_dir} ${in_${component}})
+    endif()
+  endforeach()
 endforeach()
-file(GLOB agent_scripts ${PROJECT_SOURCE_DIR}/agents/scripts/*)
-foreach(provider pacemaker systole)
-  install(PROGRAMS ${agent_scripts} DESTINATION ${agents_dir}/${provider} ${in_systole})
-  list(FILTER agent_scripts EXCLUDE REGEX "/remote$")  # The daemon knows it only as ocf:pacemaker:remote.
+
+# What a member and a remote node both have.
+get_directory_property(tools DIRECTORY cli DEFINITION names)
+foreach(component systole remote)
+  file(GLOB agent_scripts ${PROJECT_SOURCE_DIR}/agents/scripts/*)
+  foreach(provider pacemaker systole)
+    install(PROGRAMS ${agent_scripts} DESTINATION ${agents_dir}/${provider} ${in_${component}})
+    list(FILTER agent_scripts EXCLUDE REGEX "/remote$")  # The daemon knows it only as ocf:pacemaker:remote.
+  endforeach()
+  foreach(tool ${tools})
+    install_step(${component} install_link ${private_dir}/${tool} ${private_dir}/systole)
+  endforeach()
+  install(PROGRAMS ${PROJECT_SOURCE_DIR}/daemon/remote/systole-in-bundle DESTINATION ${private_dir} ${in_${component}})
+  install_step(${component} install_link ${sbin_dir}/systole ${private_dir}/systole)
+  install(FILES ${packaging_dir}/man/systole.8 DESTINATION ${man_dir} ${in_${component}})
+  install_command(${component} systole-remote systole-remote)
+  install_service(${component} systole-remote)
 endforeach()
 
 file(GLOB alert_agents ${PROJECT_SOURCE_DIR}/agents/alerts/alert_*)
 install(PROGRAMS ${alert_agents} DESTINATION ${CMAKE_INSTALL_DATADIR}/systole/alerts ${in_systole})
 
-get_directory_property(tools DIRECTORY cli DEFINITION names)
 foreach(tool ${tools})
-  install_step(systole install_link ${private_dir}/${tool} ${private_dir}/systole)
   if(tool MATCHES "^systole-")
     install_command(systole ${tool} ${tool})
   elseif(tool STREQUAL dlm_stonith)  # DLM's own package has that name in the public directory.
@@ -119,8 +140,6 @@ foreach(tool ${tools})
 endforeach()
 install_step(systole install_link ${private_dir}/corosync-keygen ${private_dir}/systole-keygen)
 install_command(systole systoled systoled)
-install_command(systole systole-remote systole-remote)
-install_service(systole systole-remote)
 install_command(systole systole-keygen systole-keygen corosync-keygen.8)
 install_command(systole systole-mkqdisk mkqdisk mkqdisk.8)
 install_compat_command(corosync-keygen)
@@ -148,9 +167,8 @@ set(schemas 1.0 1.1 1.2 1.3 2.0 2.1 2.2 2.3 2.4 2.5 2.6 2.7 2.8 2.9 2.10 3.0 3.1
 list(TRANSFORM schemas REPLACE ".+" "pacemaker-\\0.rng")
 install_printed(compat ${CMAKE_INSTALL_DATADIR}/pacemaker/systole.rng cibadmin --print-schema ${schemas})
 
-install_step(systole install_link ${sbin_dir}/systole ${private_dir}/systole)
 install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME systole ${in_systole})
-install(FILES ${packaging_dir}/man/systole.8 ${packaging_dir}/man/systole-crm.8 DESTINATION ${man_dir} ${in_systole})
+install(FILES ${packaging_dir}/man/systole-crm.8 DESTINATION ${man_dir} ${in_systole})
 install_service(systole systole)
 install_step(systole install_configured ${packaging_dir}/systemd/systole.tmpfiles.in lib/tmpfiles.d/systole.conf)
 install(DIRECTORY ${packaging_dir}/examples ${PROJECT_SOURCE_DIR}/docs/guide ${PROJECT_SOURCE_DIR}/docs/reference

@@ -49,6 +49,8 @@ wire::Action to_wire(const pengine::Action& action, NodeId target, const pengine
   w.set_activation(activation);
   if (action.task == "stop") w.set_shutdown_lock(action.shutdown_lock);
   w.set_earliest_stamp(action.earliest_stamp);
+  w.set_replica_node(action.replica_node);
+  w.set_replica_host(action.replica_host);
   for (const auto& [name, value] : action.attributes) {
     (std::string_view(name).starts_with(kMeta) ? *w.mutable_meta() : *w.mutable_parameters())[name] = value;
   }
@@ -154,6 +156,7 @@ lrmd::Operation to_operation(const wire::Action& action, const std::string& key)
   op.meta = {action.meta().begin(), action.meta().end()};
   op.transition_key = key;
   op.activation = action.activation();
+  op.replica_node = action.replica_node();
   return op;
 }
 

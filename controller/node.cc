@@ -440,8 +440,7 @@ void Node::cleanup(const Cleanup& what, std::function<void(Result<void>)> done) 
   whole.set_failures_only(what.failures_only);
   whole.set_operation(what.operation);
   whole.set_interval_ms(static_cast<std::uint32_t>(what.interval.count()));
-  std::vector<wire::Cleanup> parts = guest_cleanups(s.replica.document(), whole);
-  std::ranges::move(cleanup_parts(s.replica.document(), whole), std::back_inserter(parts));
+  std::vector<wire::Cleanup> parts = cleanup_parts(s.replica.document(), whole);
   // Answered with the last of them, by what went wrong first.
   const auto answer = [left = std::make_shared<std::size_t>(parts.size()),
                        outcome = std::make_shared<Result<void>>(),

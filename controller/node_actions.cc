@@ -85,11 +85,18 @@ Connection::Parts Node::State::connection_parts() {
     return std::ranges::any_of(pengine::cluster_status(replica.document(), parts.local_now()).resources,
                                runs);
   };
+  made.member = name;
+  made.power = early_query_effects();
+  // As with members: one that is absent may be switched off, and with swapped outlets another would read as
+  // off.
+  made.power.enabled = [this, of_members = made.power.enabled] {
+    return of_members() && !has_absent_remote(replica.document());
+  };
   made.unrecorded = own.unrecorded;
   made.waiting = own.waiting;
   made.finished = own.finished;
-  made.request = [this](const std::string& node, const std::string& request, RemoteAnswer answer) {
-    if (remote_requests) remote_requests(node, request, std::move(answer));
+  made.request = [this](const RemoteAddress& from, const std::string& request, RemoteAnswer answer) {
+    if (remote_requests) remote_requests(from, request, std::move(answer));
   };
   made.lost = [this](const std::string& node, const std::string& why) {
     // It cannot be declared failed during its stop or its migration, and then that is no loss.

@@ -9,6 +9,8 @@ component(daemon_parts
 # systoled wires the modules to real ports, and does nothing else.
 program(systoled SOURCES systoled_main.cc USES daemon_parts $<TARGET_NAME_IF_EXISTS:membership_corosync>)
 program(systole-remote SOURCES remote/remote_main.cc USES daemon_parts)
-add_dependencies(systole-remote systole-execd systole-unit)
+program(systole-bundle SOURCES remote/bundle_main.cc USES lrmd_agents)
+configure_file(remote/systole-in-bundle ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/systole-in-bundle COPYONLY)
+add_dependencies(systole-remote systole-bundle systole-execd systole-unit)
 program(systole-alert SOURCES alerts/alert_main.cc)
 add_dependencies(systoled systole-alert systole-execd systole-unit)

@@ -31,7 +31,6 @@
 #include "daemon/node_services.h"
 #include "daemon/nodes/node_list.h"
 #include "daemon/privileges.h"
-#include "daemon/remote/keys.h"
 #include "daemon/remote/tls_links.h"
 #include "daemon/service_notifier.h"
 #include "daemon/startup.h"
@@ -41,6 +40,7 @@
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/process_helper.h"
+#include "lrmd/remote_keys.h"
 #include "lrmd/remote_processes.h"
 #include "membership/corosync/corosync_access.h"
 #include "membership/corosync/corosync_node.h"
@@ -122,7 +122,7 @@ class Daemon {
   std::unique_ptr<WorkerScheduler> scheduler_;
   std::unique_ptr<ConfigReader> config_reader_;
   Carriers carriers_;
-  TlsDialer dialer_{runtime_, *files_, remote_key_path()};
+  TlsDialer dialer_{runtime_, *files_, lrmd::remote_key_path()};
   NodeLife self_;
   std::unique_ptr<controller::Node> node_;
   std::unique_ptr<controller::Service> service_;

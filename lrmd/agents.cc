@@ -32,6 +32,9 @@ bool is_address_agent(const AgentId& agent) {
 }
 
 std::vector<std::string> ocf_places(const AgentId& agent, const Paths& paths) {
+  // The daemon implements it, and ours only describes it. Pacemaker installs a placeholder of this name too.
+  if (agent.provider == "pacemaker" && agent.type == "remote")
+    return {paths.own_agents + "/pacemaker/remote"};
   std::vector<std::string> places{paths.ocf_root + "/resource.d/" + agent.provider + "/" + agent.type,
                                   paths.own_agents + "/" + agent.provider + "/" + agent.type};
   if (is_address_agent(agent)) places.push_back(paths.own_agents + "/systole/IPaddr2");
@@ -111,9 +114,6 @@ Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& 
   if (!is_plain_name(agent.type) || (agent.agent_class == "ocf" && !is_plain_name(agent.provider))) {
     return fail(Errc::kInvalidArgument, "{} is not a valid agent name", to_string(agent));
   }
-  // Pacemaker installs a placeholder of this name, whose probe and stop always fail.
-  if (agent.agent_class == "ocf" && agent.provider == "pacemaker" && agent.type == "remote")
-    return fail(Errc::kNotFound, "{} cannot be run: remote nodes are not implemented", to_string(agent));
   const auto places = places_of(agent, paths);
   if (places.empty()) {
     return fail(

@@ -60,6 +60,7 @@ struct Operation {
   std::map<std::string, std::string> meta;        // "CRM_meta_…" variables, full names.
   std::string transition_key;                     // Passed through to results.
   std::uint64_t activation = 0;  // Fencing token of this activation; OCF_RESKEY_CRM_meta_activation. 0: none.
+  std::string replica_node{};    // Of a bundle's container: the guest node that it is to become.
 };
 
 struct OpResult {

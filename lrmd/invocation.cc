@@ -96,6 +96,8 @@ Result<ProcessSpec> ocf_invocation(const Operation& op, const std::string& progr
   Environment e = ocf_environment(op.agent, op.resource, paths, node_name, inherited);
   if (auto added = add_meta(op, e); !added) return fail(added.error());
   if (auto added = add_parameters(op, e); !added) return fail(added.error());
+  if (op.task == "start" && !op.replica_node.empty())
+    return to_spec({paths.tools + "/systole-bundle", op.replica_node, program, op.task}, e);
   return to_spec({program, op.task}, e);
 }
 

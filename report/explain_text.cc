@@ -95,7 +95,7 @@ class ExplanationPrinter {
     const NodeVerdict& v = n.verdict;
     std::vector<std::string> out;
     if (v.state != State::kUsable) out.emplace_back(node_state_text(v.state));
-    if (!v.allowed)
+    if (!v.allowed && std::ranges::count(n.reasons, Cause::kNodeKind, &Reason::cause) == 0)
       out.emplace_back(
           e_.symmetric
               ? "the node belongs to a bundle, and no constraint allows it there"
@@ -143,16 +143,15 @@ class ExplanationPrinter {
       for (const NodeExplanation& n : i.nodes)
         if (n.here) say("Why", {n.verdict.node}, score_of(n), lines(i.placement, n));
       if (i.placement.promotable && !i.placement.to.empty()) promotion(i);
-      if (!many()) elsewhere({&i});
+      if (!many() || !is_instance(i)) elsewhere({&i});
     }
     if (many()) collective();
   }
 
   // Of a clone it is told once why no instance is on a node, not instance by instance.
-  bool many() const {
-    if (e_.instances.size() < 2) return false;
-    const InstanceExplanation& first = e_.instances.front();
-    return first.placement.resource != first.placement.configured;
+  bool many() const { return e_.instances.size() > 1 && is_instance(e_.instances.front()); }
+  static bool is_instance(const InstanceExplanation& i) {
+    return i.placement.resource != i.placement.configured;
   }
 
   // Instances that are nowhere and are to stay so.
@@ -169,7 +168,7 @@ class ExplanationPrinter {
     std::vector<std::string> done;
     for (const InstanceExplanation& i : e_.instances) {
       const std::string& id = i.placement.configured;
-      if (std::find(done.begin(), done.end(), id) != done.end()) continue;
+      if (!is_instance(i) || std::find(done.begin(), done.end(), id) != done.end()) continue;
       done.push_back(id);
       std::vector<const InstanceExplanation*> all;
       for (const InstanceExplanation& other : e_.instances)
@@ -417,6 +416,7 @@ std::string reason_text(const Reason& r) {
       if (r.id == "cluster-node")
         return "a remote or guest node's connection and container run on cluster nodes only";
       if (r.id == "release") return "the node runs an earlier release, which cannot connect to remote nodes";
+      if (r.id == "bundle" && r.other.empty()) return "it runs only inside the containers of its bundle";
       if (r.id == "bundle")
         return fmt::format("the node belongs to {}: only that bundle's resource runs there", r.other);
       return r.score > 0 ? "it belongs to this guest node" : "it belongs to other guest nodes";

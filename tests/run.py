@@ -3,7 +3,8 @@
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
   default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core
-  further parts   unit servers fencing lvs clients migration storage corosync web differential asan tsan deadlines mutants fuzz
+  further parts   unit servers fencing lvs clients migration storage corosync web remote differential asan tsan deadlines
+                  mutants fuzz
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
@@ -24,8 +25,8 @@ from tools.jobs import CORES, ROOT, Job, Runner, Stage
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "browser",
            "readme", "asan-core"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
-NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "differential", "asan", "tsan",
-         "deadlines", "mutants", "fuzz", *BUILDS]
+NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "remote", "differential",
+         "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -116,6 +117,7 @@ class Plan:
     def sim(self) -> None:
         program, seeds = "build/release/bin/systole-sim", int(os.environ.get("SYSTOLE_SIM_SEEDS", "120"))
         jobs = [Job("sim-seeds", [program, "--twice", "--first", "1", "--seeds", str(seeds)]),
+                Job("sim-remote", [program, "--twice", "--profile", "remote", "--first", "1", "--seeds", str(seeds // 4)]),
                 Job("sim-large", [program, "--seed", LARGE_SEED])]
         self.add("sim", jobs, self.programs(), background=True)
 
@@ -141,6 +143,9 @@ def plan_parts(parts: list[str]) -> Plan:
     for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "storage", "web"):
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
+    if "remote" in parts:
+        ordinary = [] if "system" in parts else ["tests/system/test_bundles.py", "tests/system/test_remote_nodes.py"]
+        plan.real("remote", scripts_in("remote") + ordinary, at_once=CORES)
     if "corosync" in parts:
         paths = [path for path in scripts_in("system") + scripts_in("fencing") if not path.endswith(WITHOUT_PROVIDER)]
         plan.real("corosync", paths, "corosync-", CORES + 1, SYSTOLE_LAB_PROVIDER="corosync")

@@ -8,6 +8,7 @@
 #include "pengine/analysis/fencing_paths.h"
 #include "pengine/analysis/watchdogs.h"
 #include "report/format/output.h"
+#include "report/status/cluster_view.h"
 #include "report/status/resource_tree.h"
 
 namespace systole::cli {
@@ -232,23 +233,40 @@ std::vector<std::string> lock_manager_users(const cib::Document& document) {
   return ids;
 }
 
-Findings unsupported_findings(const cib::Document& document) {
+Findings remote_findings(const cib::Document& document, WallTime now) {
   cib::ConfigurationIndex index(document.section("configuration"));
+  std::optional<ClusterView> view;
   Findings findings;
   for (const pugi::xml_node primitive : primitives_in(document.section("resources"))) {
+    const auto value = [&](const char* set, std::string_view name) {
+      const auto pairs = index.pairs(primitive, set);
+      const auto found = std::ranges::find(pairs, name, &cib::ConfigurationIndex::Pair::name);
+      return std::string(found == pairs.end() ? "" : found->value);
+    };
+    const bool bundled = std::string_view(primitive.parent().name()) == "bundle";
     const bool is_remote = index.agent_part(primitive, "type") == std::string_view("remote") &&
                            index.agent_part(primitive, "provider") == std::string_view("pacemaker");
-    if (!is_remote && !has_pair(index, primitive, "meta_attributes", "remote-node") &&
-        std::string_view(primitive.parent().name()) != "bundle")
-      continue;
-    const std::string id = primitive.attribute("id").value();
+    const std::string id = (bundled ? primitive.parent() : primitive).attribute("id").value();
+    const std::string node = is_remote ? id : value("meta_attributes", "remote-node");
+    if (node.empty() && !bundled) continue;
+    const std::string address =
+        is_remote ? value("instance_attributes", "server") : value("meta_attributes", "remote-addr");
+    const std::string needs =
+        bundled ? fmt::format("the image of {} needs no change", id)
+                : fmt::format("the host {} needs the package systole-remote and the key of {}",
+                              address.empty() ? node : address, node);
+    if (!view) view = view_cluster(document, now);
+    const ResourceView* resource = find_view(view->resources, id);
+    const bool down = resource != nullptr && resource->disabled && !resource->active();
+    const std::string problem = down ? fmt::format("{} is stopped, and {}", id, needs)
+                                     : fmt::format(
+                                           "{} needs a remote or guest node, which cannot be taken over from "
+                                           "pacemaker-remote while it runs",
+                                           id);
     findings.push_back(
-        {Finding::Grade::kWrong, "config",
-         printable(
-             id +
-             " needs a remote or guest node, which cannot be taken over from pacemaker-remote: what runs "
-             "there would be unmanaged, and might be started a second time"),
-         "stop and delete that resource first, and configure it again once the host runs systole-remote",
+        {down ? Finding::Grade::kNote : Finding::Grade::kWrong, "config", printable(problem),
+         printable(down ? "start it after the import; the guide on remote nodes has the steps"
+                        : fmt::format("stop it first with `crm resource stop {}`; {}", id, needs)),
          Finding::Kind::kUnsupported, id});
   }
   return findings;

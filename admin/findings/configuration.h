@@ -21,7 +21,7 @@ Findings new_configuration_findings(const cib::Document& before, const cib::Docu
 
 // The primitives that need DLM, and so Corosync.
 std::vector<std::string> lock_manager_users(const cib::Document& document);
-// What works under Pacemaker, and would come to harm here: remote nodes.
-Findings unsupported_findings(const cib::Document& document);
+// Of Pacemaker's CIB: what its remote nodes, guests and bundles need. It is wrong unless they are stopped.
+Findings remote_findings(const cib::Document& document, WallTime now);
 
 }  // namespace systole::cli

@@ -23,8 +23,12 @@ using ServiceStates = std::map<std::string, ServiceState>;
 void add_states(const pengine::ResourceStatus& resource, bool wants_primary, ServiceStates& states) {
   if (resource.orphaned || resource.agent.starts_with("stonith:") || resource.agent == "ocf:pacemaker:remote")
     return;
-  for (const auto& child : resource.children)
-    add_states(child, wants_primary || (resource.promotable && !resource.kept_unpromoted), states);
+  const bool is_replica = resource.kind == pengine::ResourceStatus::Kind::kPrimitive;
+  for (const auto& child : resource.children) {
+    const bool is_shell = is_replica && child.agent != resource.agent;  // Its container or address.
+    add_states(child, !is_shell && (wants_primary || (resource.promotable && !resource.kept_unpromoted)),
+               states);
+  }
   if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive) return;
   ServiceState& state = states[resource.id.substr(0, resource.id.find(':'))];
   state.wanted |= !resource.disabled && !resource.left_alone;
@@ -195,7 +199,8 @@ Findings side_effect_findings(const cib::Document& before, const cib::Document& 
 Findings survival_findings(const cib::Document& document, LocalTime now, const pengine::Votes& votes) {
   // Each failure takes some runs of the scheduler, and each run reads every resource on every node.
   constexpr std::size_t kMostWork = 50'000, kMostNamed = 10;
-  const std::size_t nodes = pengine::living_nodes(document).size(),
+  const std::size_t nodes = pengine::living_nodes(document).size() +
+                            document.section("nodes").select_nodes("node[@type='remote']").size(),
                     resources = primitives_in(document.section("resources")).size();
   if ((nodes + resources) * nodes * resources > kMostWork)
     return {{Finding::Grade::kNote, "failover",

@@ -23,7 +23,7 @@ bool is_online(pugi::xml_node state) {
   // Newer feature sets write the moment since when instead of true and online.
   const bool member = !in_ccm.empty() && in_ccm != "false" && in_ccm != "0";
   const bool controller = !crmd.empty() && crmd != "offline" && crmd != "0";
-  return member && controller;
+  return member && (controller || attr(state, "remote_node") == "true");
 }
 
 pugi::xml_node state_of_node(const cib::Document& document, string_view name) {

@@ -156,9 +156,6 @@ class ConfigurationCheck {
     if (index_.agent_part(resource, "class") == "stonith")
       check_sets(id, resource, "instance_attributes", OptionScope::kFencing);
     for (const pugi::xml_node op : index_.operations(resource)) check_operation(id, op);
-    if (std::string_view(resource.name()) == "bundle" && resource.child("primitive")) {
-      add(id, {ProblemKind::kNotImplemented, "a primitive in a bundle is not implemented: it never starts"});
-    }
   }
 
   // The scheduler reads these from the clone alone, not from what is inside it.

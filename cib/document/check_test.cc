@@ -96,8 +96,7 @@ TEST_F(ConfigCheck, FeaturesThatAreNotImplementedAreNamed) {
                dummy("inside") + "</bundle>",
            R"(<alerts><alert id="mail" path="/bin/true"/></alerts><acls><acl_role id="reader"/></acls>)");
   EXPECT_THAT(messages(document), testing::ElementsAre(StartsWith("t: resource class upstart"),
-                                                       StartsWith("u: resource class upstart"),
-                                                       StartsWith("b: a primitive in a bundle")));
+                                                       StartsWith("u: resource class upstart")));
 }
 
 TEST_F(ConfigCheck, CloneOptionsBelongOnTheClone) {

@@ -200,6 +200,10 @@ TEST_F(TrueAnswers, TheImportRefusesWhatItWouldDamage) {
     EXPECT_THAT(dry_run(primitive(type), 1), HasSubstr("ERROR: 1: r needs DLM"));
   for (const std::string& remote : {primitive("remote"), primitive("Dummy", "meta", "remote-node", "guest")})
     EXPECT_THAT(dry_run(remote, 1), HasSubstr("ERROR: 1: r needs a remote or guest node"));
+  EXPECT_THAT(dry_run(primitive("remote", "instance", "server", "192.0.2.7"), 1),
+              HasSubstr("the host 192.0.2.7 needs the package systole-remote"));
+  EXPECT_THAT(dry_run(primitive("remote", "meta", "target-role", "Stopped"), 0),
+              HasSubstr("the host r needs the package systole-remote"));
   std::ofstream(paths_.conf)
       << "totem {\nversion: 2\ncluster_name: c\n}\nnodelist {\nnode {\nname: node1\nnodeid: 1\nring0_addr: "
          "127.0.0.1\n}\n"

@@ -144,7 +144,8 @@ class CheckJudge {
             "fencing cleanup");
     if (untested)
       note(fmt::format("{} has neither status nor monitor, so it was not tested", device.id()),
-           "crm fencing check --fire " + shell_quoted(target.node()));
+           (target.remote() ? "stonith_admin --reboot " : "crm fencing check --fire ") +
+               shell_quoted(target.node()));
     const auto [first, added] = outlets_.try_emplace({device.id(), device.outlet()}, target.node());
     if (!added)
       wrong(fmt::format("{} uses outlet {} for both {} and {}", device.id(), device.outlet(), first->second,
@@ -174,7 +175,10 @@ FenceCheck as_read(FenceCheck check) {
 bool has_a_way(const FenceCheck::Target& target) { return target.fencing_ms() > 0; }
 
 std::string target_text(const FenceCheck& check, const FenceCheck::Target& target) {
-  std::string text = fmt::format("{}{}\n", target.node(), target.member() ? "" : " (not a member)");
+  std::string text = fmt::format("{}{}\n", target.node(),
+                                 !target.remote()  ? (target.member() ? "" : " (not a member)")
+                                 : target.member() ? " (remote node)"
+                                                   : " (remote node, not connected)");
   int number = 0;
   for (const FenceCheck::Level& level : target.levels()) {
     std::string label = fmt::format("level {}", ++number);
@@ -195,6 +199,9 @@ std::string target_text(const FenceCheck& check, const FenceCheck::Target& targe
     return printable_lines(text + fmt::format("  expected   no recovery: {}\n", why));
   if (!has_a_way(target))
     return printable_lines(text + "  worst case no recovery without stonith_admin --confirm\n");
+  if (target.remote())
+    return printable_lines(text + fmt::format("  worst case {} to fence, after its connection has failed\n",
+                                              tenths_text(target.fencing_ms())));
   return printable_lines(text +
                          fmt::format("  worst case {} until recovery starts: {} to notice, {} to fence\n",
                                      tenths_text(check.detection_ms() + target.fencing_ms()),
@@ -238,11 +245,13 @@ OrderedJson target_json(const FenceCheck& check, const FenceCheck::Target& targe
     return json_array(level.devices(), device_json);
   };
   return {{"name", target.node()},
-          {"member", target.member()},
+          {"member", target.member() && !target.remote()},
+          {"remote", target.remote()},
           {"fenceable_from", able},
           {"levels", json_array(target.levels(), level_json)},
           {"watchdog_ms", number_if(target.watchdog_ms() > 0, target.watchdog_ms())},
-          {"worst_case_ms", number_if(has_a_way(target), check.detection_ms() + target.fencing_ms())},
+          {"worst_case_ms",
+           number_if(has_a_way(target) && !target.remote(), check.detection_ms() + target.fencing_ms())},
           {"expected", expected_json(check, target)}};
 }
 

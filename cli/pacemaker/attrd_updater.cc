@@ -47,7 +47,7 @@ int query_lines(Context& context, Answer& answer, Session& session, const Parsed
   const std::string name = parsed.value("name");
   const auto node = parsed.has("all")    ? std::string("*")
                     : parsed.has("node") ? node_name(session, parsed.value("node"))
-                                         : default_node(context, session);
+                                         : attribute_node(context, session);
   if (!node) return answer.fail(node.error());
   auto found = session.attributes(name, *node);
   if (!found) return answer.fail(found.error());

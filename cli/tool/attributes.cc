@@ -185,12 +185,19 @@ Result<std::string> default_node(const Context& context, Session& session) {
   return session.local_node();
 }
 
+Result<std::string> attribute_node(const Context& context, Session& session) {
+  const std::string host = context.variable("OCF_RESKEY_CRM_meta_physical_host");
+  if (!host.empty() && context.variable("OCF_RESKEY_CRM_meta_container_attribute_target") == "host")
+    return host;
+  return default_node(context, session);
+}
+
 int run_attribute(Context& context, Answer& answer, const AttributeCommand& command) {
   auto session = context.session();
   if (!session) return answer.fail(session.error());
   const bool of_node = command.scope == "status" || command.scope == "nodes";
   const auto node = !of_node               ? std::string()
-                    : command.node.empty() ? default_node(context, **session)
+                    : command.node.empty() ? attribute_node(context, **session)
                                            : node_name(**session, command.node);
   if (!node) return answer.fail(node.error());
   AttributeCommand spelled = command;

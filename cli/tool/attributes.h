@@ -31,5 +31,7 @@ Result<void> check_wait(const Parsed& parsed);
 
 // The node meant without --node: the agent's, when called by one, or else this one.
 Result<std::string> default_node(const Context& context, Session& session);
+// The same, but inside a bundle with container-attribute-target=host the container's host.
+Result<std::string> attribute_node(const Context& context, Session& session);
 
 }  // namespace systole::cli

@@ -1,7 +1,9 @@
 #include "controller/access/remote_rights.h"
 
+#include "cib/document/configuration_index.h"
 #include "cib/document/path_cost.h"
 #include "controller/records/attributes.h"
+#include "controller/records/configured.h"
 #include "controller/records/properties.h"
 #include "ipc/systole.pb.h"
 #include "lrmd/invocation.h"
@@ -12,15 +14,50 @@ namespace {
 constexpr std::size_t kMostRemoteAttributes = 1000, kLongestRemoteName = 256, kLongestRemoteValue = 4096;
 constexpr std::uint32_t kLongestRemoteDelayMs = 60'000;  // The delay of an attribute holds for all nodes.
 
-Result<void> confine_attribute(const cib::Document& document, const std::string& node,
+Result<void> confine_on_host(const cib::Document& document, const std::string& replica,
+                             std::string_view name) {
+  const pugi::xml_node bundle =
+      document.section("resources")
+          .find_child_by_attribute(
+              "bundle", "id",
+              replica.substr(0, replica.rfind('-', replica.find_last_of("0123456789"))).c_str());
+  const pugi::xml_node primitive = bundle.child("primitive");
+  cib::ConfigurationIndex index(document.section("configuration"));
+  std::string_view target;
+  for (const pugi::xml_node owner :
+       {primitive, bundle, document.section("configuration").child("rsc_defaults")}) {
+    for (const auto& pair : index.pairs(owner, "meta_attributes"))
+      if (target.empty() && pair.name == "container-attribute-target") target = pair.value;
+  }
+  if (!primitive || target != "host")
+    return fail(Errc::kDenied,
+                "may change the attributes of its host only with container-attribute-target=host");
+  constexpr std::string_view kNames[] = {
+      "standby", "maintenance", "terminate", "shutdown", "resource-discovery-enabled", "site-name"};
+  constexpr std::string_view kPrefixes[] = {"#", "fail-count-", "last-failure-", "master-"};
+  const bool own_score =
+      without_instance(name) == fmt::format("master-{}", primitive.attribute("id").value());
+  if (!own_score &&
+      (std::ranges::count(kNames, name) > 0 ||
+       std::ranges::any_of(kPrefixes, [&](std::string_view prefix) { return name.starts_with(prefix); })))
+    return fail(Errc::kDenied, "may not change the cluster's own attributes of its host");
+  return {};
+}
+
+Result<void> confine_attribute(const cib::Document& document, const RemoteAddress& from,
                                ipc::AttributeRequest& body) {
   using Body = ipc::AttributeRequest;
+  const std::string& node = from.node;
   if (body.node().empty()) body.set_node(node);
   if (body.name().starts_with("#digests")) return fail(Errc::kDenied, "may not read or change digests");
   if (body.kind() == Body::QUERY || body.kind() == Body::WAITING) return {};
   if (body.kind() != Body::SET && body.kind() != Body::DELETE)
     return fail(Errc::kDenied, "may only set and delete attributes");
-  if (body.node() != node) return fail(Errc::kDenied, "may not change the attributes of another node");
+  if (body.node() == from.replica_host) {
+    if (auto allowed = confine_on_host(document, node, body.name()); !allowed) return allowed;
+  } else if (body.node() != node) {
+    return fail(Errc::kDenied, "may not change the attributes of another node");
+  }
   if (body.permanent()) return fail(Errc::kDenied, "may not change the configuration: use --lifetime=reboot");
   if (body.name().starts_with('#') && !body.name().starts_with("#health"))
     return fail(Errc::kDenied, "may not change the cluster's own attributes");
@@ -31,7 +68,8 @@ Result<void> confine_attribute(const cib::Document& document, const std::string&
       lrmd::printable(body.value(), kLongestRemoteValue) != body.value())
     return fail(Errc::kDenied, "may set only names of up to {} and values of up to {} bytes of text",
                 kLongestRemoteName, kLongestRemoteValue);
-  const pugi::xml_node present = node_state(document, std::string_view(node)).child("transient_attributes");
+  const pugi::xml_node present =
+      node_state(document, std::string_view(body.node())).child("transient_attributes");
   // Only an attribute that is there may wait, so that their number is bounded too.
   if (!find_pair(present, body.name())) body.set_dampen_ms(0);
   if (body.kind() == Body::SET && !find_pair(present, body.name()) &&
@@ -40,10 +78,11 @@ Result<void> confine_attribute(const cib::Document& document, const std::string&
   return {};
 }
 
-Result<void> confine_request(const cib::Document& document, const std::string& node, ipc::Request& request) {
+Result<void> confine_request(const cib::Document& document, const RemoteAddress& from,
+                             ipc::Request& request) {
   if (!request.user().empty()) return fail(Errc::kDenied, "may not act as a user");
   if (request.has_status()) return {};
-  if (request.has_attribute()) return confine_attribute(document, node, *request.mutable_attribute());
+  if (request.has_attribute()) return confine_attribute(document, from, *request.mutable_attribute());
   if (!request.has_cib())
     return fail(Errc::kDenied, "may not make this request: run the command on a member");
   if (request.cib().kind() != ipc::CibRequest::QUERY)
@@ -57,11 +96,11 @@ Result<void> confine_request(const cib::Document& document, const std::string& n
 
 }  // namespace
 
-Result<void> confine_to_remote(const cib::Document& document, const std::string& node,
+Result<void> confine_to_remote(const cib::Document& document, const RemoteAddress& from,
                                ipc::Request& request) {
-  const auto allowed = confine_request(document, node, request);
+  const auto allowed = confine_request(document, from, request);
   if (allowed) return {};
-  return fail(Errc::kDenied, "Permission denied: the remote node {} {}", node, allowed.error().message);
+  return fail(Errc::kDenied, "Permission denied: the remote node {} {}", from.node, allowed.error().message);
 }
 
 cib::Document remote_view(const cib::Document& document) {

@@ -50,9 +50,25 @@ void Alerts::on_view(const membership::View& view) {
 
 void Alerts::on_change(const cib::Change& change) {
   if (change.configuration) forget_removed();
+  compare_remote_nodes(change.op != nullptr);
   if (!selects_attributes(node_.cib().document())) return attributes_.reset();
   // What differs in a CIB that is taken over whole was reported where it changed.
   compare_attributes(change.op != nullptr && dc_of(node_.view()) == node_.self().node);
+}
+
+void Alerts::compare_remote_nodes(bool report) {
+  const cib::Document& document = node_.cib().document();
+  if (!document.section("alerts").child("alert")) return remote_nodes_.reset();
+  std::set<std::string> present;
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    if (state.attribute("remote_node").as_bool() && state.attribute("in_ccm").as_bool())
+      present.insert(state.attribute("uname").value());
+  const auto before = std::exchange(remote_nodes_, present);
+  if (!report || !before) return;
+  for (const std::string& name : *before)
+    if (!present.contains(name)) raise(node_event(name, NodeId{}, false));
+  for (const std::string& name : present)
+    if (!before->contains(name)) raise(node_event(name, NodeId{}, true));
 }
 
 void Alerts::compare_attributes(bool report) {

@@ -29,6 +29,7 @@ class Alerts {
 
   void on_view(const membership::View& view);
   void on_change(const cib::Change& change);
+  void compare_remote_nodes(bool report);
   void compare_attributes(bool report);
   void forget_removed();
   void raise(const AlertEvent& event);
@@ -39,6 +40,7 @@ class Alerts {
   AlertQueue queue_;
   std::uint64_t sequence_ = 0;
   std::map<NodeLife, std::string> members_;  // With their names, which a reload may remove.
+  std::optional<std::set<std::string>> remote_nodes_;  // The connected ones, while there is an alert.
   std::optional<Attributes> attributes_;     // While an alert selects attributes.
 };
 

@@ -106,7 +106,7 @@ void Service::State::observe() {
     });
   });
   node.on_remote_request(
-      [weak](const std::string& remote, const std::string& request, const RemoteAnswer& answer) {
+      [weak](const RemoteAddress& remote, const std::string& request, const RemoteAnswer& answer) {
         if (const auto self = weak.lock(); self && !self->over) self->remote_request(remote, request, answer);
       });
   node.on_view_end([weak] {

@@ -1,6 +1,7 @@
 // The local API's requests that change the daemon or the ring, or forget what is known of resources.
 #include "controller/api/service_state.h"
 #include "controller/records/properties.h"
+#include "controller/records/remote_states.h"
 #include "lrmd/invocation.h"
 #include "pengine/analysis/holdups.h"
 
@@ -97,7 +98,8 @@ void Service::State::cleanup(const ipc::CleanupRequest& body, const std::string&
       return reply(fail(Errc::kInvalidArgument, "{} is not an interval: 10s, 5min, 500ms…", body.interval()));
     what.interval = *interval;
   }
-  if (!what.node.empty() && node.config().find(what.node) == nullptr) {
+  if (!what.node.empty() && node.config().find(what.node) == nullptr &&
+      !is_remote_node(node.cib().document(), what.node)) {
     return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", what.node));
   }
   reply.arm();

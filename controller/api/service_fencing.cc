@@ -170,10 +170,16 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
         return reply(fail(Errc::kUnavailable,
                           "{} is still a member: if it is off, confirm it again once the others have noticed",
                           body.target()));
+      if (remote_nodes(node)[body.target()])
+        return reply(
+            fail(Errc::kUnavailable,
+                 "{} is still connected: if it is off, confirm it again once the cluster has noticed",
+                 body.target()));
       node.fencer().confirm(body.target(), user);
       break;
     case ipc::FenceRequest::FORECAST:
       *response.mutable_fence_check() = assemble_check(node, body.target(), {});
+      response.mutable_fence_check()->clear_remote_targets();
       for (ipc::FenceCheck::Target& target : *response.mutable_fence_check()->mutable_targets()) {
         // Whoever may read the status section may ask, so devices and their parameters are left out.
         target.clear_levels();
@@ -193,6 +199,7 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
       const auto events =
           body.kind() == ipc::FenceRequest::CHECK ? std::vector<ipc::FenceOutcome>() : fence_history.events();
       if (!body.target().empty() && node.config().find(body.target()) == nullptr &&
+          !is_remote_node(node.cib().document(), body.target()) &&
           std::ranges::count(events, body.target(), &ipc::FenceOutcome::target) == 0)
         return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", body.target()));
       Request request;

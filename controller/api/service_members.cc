@@ -4,6 +4,7 @@
 
 #include "controller/api/service_state.h"
 #include "controller/fencing/fence_check.h"
+#include "controller/records/remote_states.h"
 #include "lrmd/invocation.h"
 #include "lrmd/secrets/secret.h"
 
@@ -116,6 +117,9 @@ void Service::State::fail_resource(const ipc::ControlRequest& body, const std::s
   Request request;
   *request.mutable_control() = body;
   const std::string on = body.node().empty() ? node.name() : body.node();
+  if (is_remote_node(node.cib().document(), on))
+    return reply(fail(Errc::kUnsupported,
+                      "a resource on a remote or guest node cannot be declared failed: restart it instead"));
   if (node.config().find(on) == nullptr)
     return reply(fail(Errc::kNotFound, "there is no node {} in this cluster", on));
   request.mutable_control()->set_node(on);

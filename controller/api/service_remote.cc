@@ -5,13 +5,13 @@
 
 namespace systole::controller {
 
-void Service::State::remote_request(const std::string& remote, const std::string& bytes,
+void Service::State::remote_request(const RemoteAddress& from, const std::string& bytes,
                                     const RemoteAnswer& answer) {
   Request request;
   const bool understood = request.ParseFromString(bytes);
   constexpr Connection kNobody = 0;
   const Reply reply(shared_from_this(), kNobody, request);
-  reply.filter_with([remote, answer](Response& response) {
+  reply.filter_with([remote = from.node, answer](Response& response) {
     if (response.has_status()) {
       ipc::Status& status = *response.mutable_status();
       status.set_local_node(remote);
@@ -22,7 +22,7 @@ void Service::State::remote_request(const std::string& remote, const std::string
     answer(response.SerializeAsString());
   });
   if (!understood) return reply(fail(Errc::kParse, "the request is malformed"));
-  if (const auto allowed = confine_to_remote(node.cib().document(), remote, request); !allowed)
+  if (const auto allowed = confine_to_remote(node.cib().document(), from, request); !allowed)
     return reply(allowed);
   if (request.has_status()) return status({}, reply);
   if (request.has_attribute()) return attribute(request.attribute(), reply);

@@ -8,6 +8,7 @@
 #include "controller/fencing/detection.h"
 #include "controller/fencing/history_keeper.h"
 #include "controller/records/properties.h"
+#include "pengine/analysis/cluster_status.h"
 #include "stonith/requests/turns.h"
 #include "stonith/watchdog/fallback.h"
 
@@ -168,7 +169,7 @@ Milliseconds longest_by_devices(Node& node, const membership::ConfiguredNode& ta
     const stonith::Plan plan = fencer.plan(target.name, action, executor.name);
     if (plan.empty()) continue;
     sum += stonith::attempt_time(plan);
-    if (node.config().nodes.size() != 2) continue;
+    if (node.config().nodes.size() != 2 || target.id == NodeId{}) continue;
     const stonith::Forecast own = fencer.forecast(target.name), rival = fencer.forecast(executor.name);
     if (own.wait != stonith::Wait::kTurn && rival.wait != stonith::Wait::kTurn) {
       sum += 3 * std::max(own.most, rival.most);  // The second node's start, if it has to let one pass.
@@ -274,6 +275,15 @@ std::vector<std::string> timeout_conflicts(const stonith::Device& device, const 
   return found;
 }
 
+std::map<std::string, bool> remote_nodes(Node& node) {
+  std::map<std::string, bool> found;
+  const cib::Document& document = node.cib().document();
+  if (!document.section("resources").select_node(".//*[@type='remote']")) return found;
+  for (const pengine::NodeStatus& each : pengine::cluster_status(document, node.local_now()).nodes)
+    if (each.kind == pengine::NodeStatus::Kind::kRemote) found[each.name] = each.online && !each.unclean;
+  return found;
+}
+
 void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& request,
                   const MemberPoll::Respond& respond) {
   constexpr Seconds kDefaultLimit{20};
@@ -284,6 +294,9 @@ void read_devices(Node& node, const Clock& clock, const ipc::FenceRequest& reque
     if (request.target().empty() || request.target() == target.name)
       survey->add(target.name, node.fencer().plan(target.name, action), limit);
   }
+  for (const auto& [name, connected] : remote_nodes(node))
+    if (request.target().empty() || request.target() == name)
+      survey->add(name, node.fencer().plan(name, action), limit);
   survey->start();
 }
 
@@ -306,6 +319,15 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
     add_forecast(node, target, configured);
     target.set_fencing_ms(check_ms(longest_by_devices(node, configured, check.action())) +
                           target.watchdog_ms());
+  }
+  for (const auto& [name, connected] : remote_nodes(node)) {
+    if (!only.empty() && only != name) continue;
+    Check::Target& target = *check.add_remote_targets();
+    target.set_node(name);
+    target.set_remote(true);
+    target.set_member(connected);
+    add_levels(node, target, check.action(), answers);
+    target.set_fencing_ms(check_ms(longest_by_devices(node, {NodeId{}, name, {}}, check.action())));
   }
   return check;
 }

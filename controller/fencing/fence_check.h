@@ -22,4 +22,7 @@ bool quorum_outlasts(const membership::ConfiguredNode& lost, const std::vector<N
 std::vector<std::string> timeout_conflicts(const stonith::Device& device, const stonith::Step& step,
                                            const std::string& target, Milliseconds priority_delay);
 
+// The remote nodes, which need devices as members do, and whether each is connected.
+std::map<std::string, bool> remote_nodes(Node& node);
+
 }  // namespace systole::controller

@@ -88,7 +88,10 @@ void Runner::perform(wire::Action action, const std::string& key, std::int64_t n
 // The plan that wanted it is over, and its quorum may be: nobody waits for the result.
 void Runner::withdraw(const std::string& resource, const std::string& task) {
   const auto found = in_flight_.find({resource, task, 0});
-  if (found == in_flight_.end() || !executor_.withdraw(resource, found->second->call_id)) return;
+  if (found == in_flight_.end()) return;
+  // The stop ends the attempt to connect, and that is no failure.
+  found->second->dropped = is_connection(found->second->action);
+  if (!found->second->dropped && !executor_.withdraw(resource, found->second->call_id)) return;
   log_.info("Dropping {} of {}: it has not begun and is no longer needed", task, resource);
   in_flight_.erase(found);
 }
@@ -133,7 +136,7 @@ void Runner::run_device(const InFlightPtr& job) {
   const wire::Action& action = job->action;
   const Time asked = ports_.clock->now();
   const auto done = [this, job, asked, alive = alive_.watch()](int rc, const std::string& reason) {
-    if (!alive) return;
+    if (!alive || job->dropped) return;
     lrmd::OpResult result;
     result.call_id = ++device_calls_;
     result.rc = rc;

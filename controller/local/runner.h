@@ -106,6 +106,7 @@ class Runner {
     int call_id = 0;           // The executor's; 0: it is built in.
     bool was_active = false;   // The resource may have been active here when this was asked for.
     bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
+    bool dropped = false;      // It is built in, and its result is not to be recorded.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
   // The recurring monitor of a device or a connection.

@@ -133,16 +133,6 @@ std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wi
   return parts;
 }
 
-std::vector<wire::Cleanup> guest_cleanups(const cib::Document& document, const wire::Cleanup& what) {
-  std::vector<wire::Cleanup> parts;
-  if (what.failures_only() || what.resource().empty()) return parts;
-  const pugi::xml_node resource = find_by_id(document.section("resources"), what.resource());
-  for (const pugi::xpath_node& name :
-       resource.select_nodes(".//nvpair[@name='remote-node' and @value!='']/@value"))
-    parts.emplace_back(what).set_resource(name.attribute().value());
-  return parts;
-}
-
 std::map<std::string, bool> erased_histories(std::string_view patch, std::string_view node_id) {
   constexpr std::string_view kHistory = "/lrm_resource[@id='";
   const std::string here = fmt::format("/cib/status/node_state[@id='{}']/", node_id);

@@ -21,9 +21,6 @@ class Cleanup;  // controller/messages.pb.h
 std::optional<cib::Op> cleanup_op(const cib::Document& document, const wire::Cleanup& what);
 // The same as messages of which each is short enough for the XPath that members make of it.
 std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wire::Cleanup& what);
-// The same for the connections to the guests of what is refreshed. While the container is unknown, a guest
-// that still counts as connected would have its resources stopped before the probe has found it.
-std::vector<wire::Cleanup> guest_cleanups(const cib::Document& document, const wire::Cleanup& what);
 // Resources of whose history on a node a change has erased something, by its patch. True: all of it.
 std::map<std::string, bool> erased_histories(std::string_view patch, std::string_view node_id);
 

@@ -24,6 +24,8 @@ std::string_view without_instance(std::string_view id) { return id.substr(0, id.
 ConfiguredResources::ConfiguredResources(pugi::xml_node element) {
   for (const pugi::xpath_node& found : element.select_nodes("descendant-or-self::primitive"))
     primitives_.insert(found.node().attribute("id").value());
+  for (const pugi::xpath_node& found : element.select_nodes(".//nvpair[@name='remote-node']"))
+    primitives_.insert(found.node().attribute("value").value());
   for (const pugi::xpath_node& found : element.select_nodes("descendant-or-self::bundle"))
     bundles_.push_back(std::string(found.node().attribute("id").value()) + "-");
 }

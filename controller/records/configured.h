@@ -1,5 +1,6 @@
 // Which resources a part of a configuration has, as histories name them: primitives, the instances of clones
-// ("r:0"), and what a bundle stands for (its containers, their addresses and connections). Pure.
+// ("r:0"), the connections to guests, and what a bundle stands for (its containers, their addresses and
+// connections). Pure.
 #pragma once
 
 #include <pugixml.hpp>

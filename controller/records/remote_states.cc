@@ -52,6 +52,18 @@ bool is_remote_node(const cib::Document& document, const std::string& name) {
   }));
 }
 
+bool has_absent_remote(const cib::Document& document) {
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    if (!state.attribute("remote_node").as_bool() || state.attribute("in_ccm").as_bool()) continue;
+    const std::string_view name = state.attribute("uname").value();
+    if (document.section("resources").find_node([&](pugi::xml_node each) {
+          return name == each.attribute("id").value();
+        }))
+      return true;
+  }
+  return false;
+}
+
 std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWriter& writer,
                                   std::uint64_t life, const LocalHistory& history) {
   const pugi::xml_node present = node_state(document, std::string_view(writer.node));

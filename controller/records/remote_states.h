@@ -21,6 +21,9 @@ struct RemoteWriter {
 // Whether it has a state as such, or a connection resource has its name.
 bool is_remote_node(const cib::Document& document, const std::string& name);
 
+// Whether a remote node that has a connection resource was connected, and is no more.
+bool has_absent_remote(const cib::Document& document);
+
 // Replaces the history. The attributes stay while the daemon's life is the same, because its services have
 // run on; only `shutdown` is said again. The node also gets its entry in the nodes section.
 std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWriter& writer,

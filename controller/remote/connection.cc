@@ -65,6 +65,7 @@ void Connection::tick() {
       (greeting ? kTick * kAttemptTicks : std::max<Duration>(patience_, 2 * kTick)))
     return broke(fmt::format("it has not answered for {} s", silent_ticks_ - 1));
   if (greeting) return;
+  if (power_) power_->set_silent(silent_ticks_ > 1);
   // The scheduler stops neither a guest's connection nor one in maintenance.
   if (leaving_ && up() && ++leaving_ticks_ > kLeavingTicks && awaited_.empty() &&
       !parts_.runs_managed(writer_.node)) {
@@ -75,6 +76,15 @@ void Connection::tick() {
   message.mutable_ping();
   send(message);
   serve_requests();
+}
+
+void Connection::watch_power() {
+  if (!parts_.power.enabled || address_.is_guest) return;
+  power_.emplace(parts_.ports, log_, parts_.member, writer_.node, parts_.power, [this] {
+    parts_.ports.timers->post([this, alive = of_link_.watch()] {
+      if (alive && silent_ticks_ > 1) broke("it is silent, and its fencing devices read it as off");
+    });
+  });
 }
 
 void Connection::broke(const std::string& why) {
@@ -96,6 +106,7 @@ void Connection::end(Phase phase, const std::string& why) {
   problem_ = fmt::format("{} {} (port {}): {}", was_up ? "Lost the connection to" : "Could not connect to",
                          address_.host, address_.port, why);
   link_.reset();
+  power_.reset();
   of_link_ = {};
   for (const Timers::Id timer : {deadline_, retry_, tick_}) parts_.ports.timers->cancel(timer);
   if (!was_up) return std::exchange(opened_, nullptr)(fail(Errc::kUnavailable, "{}", problem_));
@@ -148,6 +159,7 @@ void Connection::submit_all(std::vector<cib::Op> ops, std::function<void(const R
 
 Result<void> Connection::receive(const std::string& bytes) {
   silent_ticks_ = 0;
+  if (power_) power_->set_silent(false);
   if (++messages_ > kMessagesPerSecond)
     return fail(Errc::kParse, "it sent more than {} messages in a second", kMessagesPerSecond);
   wire::FromRemote message;
@@ -244,6 +256,7 @@ void Connection::state_recorded(const Result<void>& applied) {
   if (std::exchange(phase_, Phase::kUp) == Phase::kUp) return;
   parts_.ports.timers->cancel(deadline_);
   log_.notice("Connected to the remote node {}", writer_.node);
+  watch_power();
   serve_requests();
   std::exchange(opened_, nullptr)({});
 }
@@ -300,7 +313,7 @@ void Connection::serve_requests() {
     ++served_;
     const wire::ApiMessage request = std::move(requests_.front());
     requests_.pop_front();
-    parts_.request(writer_.node, request.message(),
+    parts_.request(address_, request.message(),
                    [this, alive = of_link_.watch(), id = request.id()](std::string response) {
                      if (!alive) return;
                      --unanswered_;

@@ -15,6 +15,7 @@
 #include "controller/records/remote_states.h"
 #include "controller/remote.pb.h"
 #include "controller/remote/link.h"
+#include "controller/remote/power_watch.h"
 
 namespace systole::controller {
 
@@ -38,6 +39,8 @@ class Connection {
     std::function<void(const wire::Waiting&)> waiting;
     std::function<void(const Recorded&)> finished;
     RemoteRequests request;
+    std::string member;                  // This one's name.
+    stonith::EarlyQuery::Effects power;  // Empty: a silent node's devices are not asked.
     // Of a connection that was up. They come on a turn of their own.
     std::function<void(const std::string& node, const std::string& why)> lost;
     // It has ended without a fault: another member has connected, or the node has shut down.
@@ -70,6 +73,7 @@ class Connection {
 
   void dial();
   void tick();
+  void watch_power();
   void broke(const std::string& why);
   void end(Phase phase, const std::string& why);
   void send(const wire::ToRemote& message);
@@ -93,6 +97,7 @@ class Connection {
   std::string problem_ = "it does not answer";
   std::unique_ptr<Link> link_;
   Lifetime of_link_;
+  std::optional<PowerWatch> power_;  // While it is up.
   Timers::Id deadline_ = 0, retry_ = 0, tick_ = 0;
   Duration patience_ = Seconds(20), retry_after_ = Milliseconds(100);
   unsigned silent_ticks_ = 0, messages_ = 0, served_ = 0;  // The latter two since the last tick.

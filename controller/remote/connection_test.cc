@@ -111,6 +111,33 @@ TEST_F(RemoteConnection, SilenceIsALossAndTheDcIsToldOfWhatWasUnderWay) {
   EXPECT_EQ(entry("last_0"), "start -1");
 }
 
+TEST_F(RemoteConnection, SilenceEndsItEarlyOnlyIfADeviceThatReadOnNowReadsOff) {
+  using Power = stonith::EarlyQuery::Reading::Power;
+  Power reads = Power::kOn;
+  member.member = "n1";
+  member.power.enabled = [] { return true; };
+  member.power.switches = [](const std::string&) { return std::vector{stonith::PowerSwitch{"bmc"}}; };
+  member.power.ask = [&](const std::string&, const std::string&, Milliseconds, const auto& done) {
+    loop.after(Milliseconds(5), [&reads, done] { done({reads, ""}); });
+  };
+  std::uint64_t token = 10;
+  const auto is_lost = [&](Power before, Power after) {
+    cut = false;
+    reads = before;
+    first_.reset();
+    first_ = connect(++token);
+    loop.run_for(Seconds(3));
+    EXPECT_TRUE(first_->up());
+    reads = after;
+    cut = true;
+    loop.run_for(Seconds(3));
+    return !first_->up();
+  };
+  EXPECT_FALSE(is_lost(Power::kOn, Power::kOn));
+  EXPECT_FALSE(is_lost(Power::kOff, Power::kOff));
+  EXPECT_TRUE(is_lost(Power::kOn, Power::kOff));
+}
+
 TEST_F(RemoteConnection, RequestsWaitForTheNextConnectionAndForTheirTurn) {
   first_.reset();
   unsigned answered = 0;

@@ -10,6 +10,8 @@ namespace {
 
 Result<RemoteAddress> address_of(const wire::Action& action) {
   RemoteAddress address{action.resource(), action.resource()};
+  address.is_guest = action.meta().contains("CRM_meta_container");
+  address.replica_host = action.replica_host();
   const auto& given = action.parameters();
   for (const char* name : {"server", "addr"})
     if (const auto found = given.find(name); found != given.end() && !found->second.empty())
@@ -47,7 +49,7 @@ void Connections::operate(const wire::Action& action, Runner::BuiltInDone done) 
   if (task != "monitor")
     return reply(std::move(done), ocf::kUnimplemented, fmt::format("a connection has no action {}", task));
   const auto found = held_.find(node);
-  if (found == held_.end() || found->second.connection->released())
+  if (found == held_.end() || !found->second.was_up || found->second.connection->released())
     return reply(std::move(done), ocf::kNotRunning);
   Connection& connection = *found->second.connection;
   if (action.interval_ms() > 0) connection.set_patience(Milliseconds(action.timeout_ms()));
@@ -69,6 +71,7 @@ void Connections::establish(const wire::Action& action, Runner::BuiltInDone done
   held.connection = std::make_unique<Connection>(
       parts_, std::move(*address), action.activation(), Milliseconds(action.timeout_ms()),
       [&held](const Result<void>& opened) {
+        held.was_up = opened.has_value();
         // At once, so that a loss cannot come before it.
         std::exchange(held.opening, nullptr)(opened ? ocf::kOk : ocf::kGenericError,
                                              opened ? "" : opened.error().message);

@@ -33,6 +33,7 @@ class Connections {
   struct Held {
     std::unique_ptr<Connection> connection;
     Runner::BuiltInDone opening;  // Who waits for it.
+    bool was_up = false;
   };
   void establish(const wire::Action& action, Runner::BuiltInDone done);
   void stop(const std::string& node, Runner::BuiltInDone done);

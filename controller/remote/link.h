@@ -33,6 +33,8 @@ class Link {
 struct RemoteAddress {
   std::string node, host;  // `host`: a name or an address.
   std::uint16_t port = kRemotePort;
+  bool is_guest = false;
+  std::string replica_host{};  // Of a bundle's replica: the node that runs its container.
 };
 
 class Dialer {
@@ -43,6 +45,7 @@ class Dialer {
 
 // The local API for programs on remote nodes, as serialized ipc.Request and ipc.Response. Answered once.
 using RemoteAnswer = std::function<void(std::string response)>;
-using RemoteRequests = std::function<void(const std::string& node, const std::string& request, RemoteAnswer)>;
+using RemoteRequests =
+    std::function<void(const RemoteAddress& from, const std::string& request, RemoteAnswer)>;
 
 }  // namespace systole::controller

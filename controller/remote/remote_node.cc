@@ -243,6 +243,11 @@ void RemoteNode::shutdown() {
 void RemoteNode::go_on_leaving() {
   if (!leaving_) return;
   parts_.ports.timers->cancel(leave_);
+  // Stopping its container is how a lost guest is fenced, and the recovery waits for that.
+  if (parts_.ends_all) {
+    if (member_ == 0 || parts_.ports.clock->now() - heard_ > kStaleAfter) return parts_.stopped();
+    leave_ = parts_.ports.timers->after(Milliseconds(500), [this] { go_on_leaving(); });
+  }
   if (member_ != 0) {
     wire::FromRemote message;
     message.mutable_leaving();

@@ -27,6 +27,7 @@ class RemoteNode {
     Paths paths;
     std::function<lrmd::Environment()> environment;  // Of agents; may be empty.
     std::function<void()> stopped;                   // The program may exit.
+    bool ends_all = false;  // It is a container's first process, so all services end with it.
   };
   explicit RemoteNode(Parts parts);
   ~RemoteNode();

@@ -30,7 +30,7 @@ class RemotePair : public Dialer, public Processes {
     member.unrecorded = [this](const wire::ActionResult& result) { answers.push_back(result); };
     member.waiting = [](const wire::Waiting&) {};
     member.finished = [](const Recorded&) {};
-    member.request = [this](const std::string&, const std::string& request, const RemoteAnswer& answer) {
+    member.request = [this](const RemoteAddress&, const std::string& request, const RemoteAnswer& answer) {
       ++requests;
       answer("to " + request);
     };

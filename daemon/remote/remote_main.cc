@@ -15,10 +15,10 @@
 #include "base/version.h"
 #include "controller/remote/remote_node.h"
 #include "daemon/agent_environment.h"
-#include "daemon/remote/keys.h"
 #include "daemon/remote/tls_links.h"
 #include "ipc/server.h"
 #include "ipc/systole.pb.h"
+#include "lrmd/remote_keys.h"
 #include "lrmd/remote_processes.h"
 
 namespace systole::daemon {
@@ -50,9 +50,10 @@ class RemoteDaemon {
                log,
                paths,
                [this] { return environment_.current(); },
-               [this] { end(0); }}),
+               [this] { end(0); },
+               ::getpid() == 1}),
         api_(runtime_, log.named("ipc"), {std::bind_front(&RemoteDaemon::pass_on, this), [](auto) {}}),
-        listener_(runtime_, files, remote_key_path(),
+        listener_(runtime_, files, lrmd::remote_key_path(),
                   std::bind_front(&controller::RemoteNode::accept, &node_)),
         signals_(*static_cast<boost::asio::io_context*>(runtime_.io_context()), SIGTERM, SIGINT) {}
 
@@ -121,7 +122,7 @@ class RemoteDaemon {
 int start_remote(const RemoteOptions& options) {
   const Paths paths = paths_from_environment();
   const auto files = posix_files();
-  const auto key = KeyFile::read(*files, remote_key_path());
+  const auto key = lrmd::KeyFile::read(*files, lrmd::remote_key_path());
   if (!key) return refuse(key.error());
   if (!options.key_of.empty()) {
     if (!key->is_shared())
@@ -131,7 +132,7 @@ int start_remote(const RemoteOptions& options) {
   if (key->is_shared())
     return refuse({Errc::kInvalidConfig, fmt::format("{} is the members' shared key. Replace it by what "
                                                      "`systole-remote --print-key NODE` prints on a member",
-                                                     remote_key_path())});
+                                                     lrmd::remote_key_path())});
   const auto helper = ipc::make_room(paths.socket())
                           .and_then([&] { return files->make_directory(paths.run, 0750); })
                           .and_then([&] { return files->make_directory("/run/resource-agents", 01755); })
@@ -141,7 +142,8 @@ int start_remote(const RemoteOptions& options) {
   (void)::gethostname(host.data(), host.size() - 1);
   std::optional<LogWriter> writer;
   try {
-    writer.emplace(LogTargets{paths.log, paths.log.empty()}, host.data());
+    writer.emplace(LogTargets{paths.log, paths.log.empty() || std::getenv("PCMK_stderr") != nullptr},
+                   host.data());
   } catch (const std::exception& e) {
     return refuse({Errc::kIo, fmt::format("cannot open the log file {}: {}", paths.log, e.what())});
   }

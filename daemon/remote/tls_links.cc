@@ -11,7 +11,7 @@
 #include <boost/asio/ssl/context.hpp>
 
 #include "base/lifetime.h"
-#include "daemon/remote/keys.h"
+#include "lrmd/remote_keys.h"
 #include "qdevice/channel.h"
 
 namespace systole::daemon {
@@ -31,7 +31,7 @@ asio::io_context& loop_of(AsioRuntime& runtime) {
 class KeyedContext {
  public:
   // Nothing: the handshake is to fail.
-  using KeyFor = std::function<std::optional<RemoteKey>(std::string_view node)>;
+  using KeyFor = std::function<std::optional<lrmd::RemoteKey>(std::string_view node)>;
   KeyedContext(int version, std::string node, KeyFor key_for)
       : node_(std::move(node)), key_for_(std::move(key_for)) {
     SSL_CTX* native = context_.native_handle();
@@ -109,7 +109,8 @@ class ChannelLink : public Link {
 
 class DialedLink : public ChannelLink {
  public:
-  DialedLink(AsioRuntime& runtime, controller::RemoteAddress address, Result<RemoteKey> key, Events events)
+  DialedLink(AsioRuntime& runtime, controller::RemoteAddress address, Result<lrmd::RemoteKey> key,
+             Events events)
       : address_(std::move(address)),
         events_(std::move(events)),
         resolver_(loop_of(runtime)),
@@ -188,11 +189,15 @@ class DialedLink : public ChannelLink {
 }  // namespace
 
 std::unique_ptr<Link> TlsDialer::dial(const controller::RemoteAddress& address, Link::Events events) {
-  auto key = KeyFile::read(files_, key_path_).and_then([&](const KeyFile& file) -> Result<RemoteKey> {
-    if (file.is_shared()) return file.key_of(address.node);
-    return fail(Errc::kInvalidConfig,
-                "{} on this member is the key of one remote node, and not the shared one", key_path_);
-  });
+  auto key =
+      lrmd::KeyFile::read(files_, key_path_)
+          .and_then([&](const lrmd::KeyFile& file) -> Result<lrmd::RemoteKey> {
+            if (file.is_shared())
+              return (address.replica_host.empty() ? file : file.for_replicas_on(address.replica_host))
+                  .key_of(address.node);
+            return fail(Errc::kInvalidConfig,
+                        "{} on this member is the key of one remote node, and not the shared one", key_path_);
+          });
   return std::make_unique<DialedLink>(runtime_, address, std::move(key), std::move(events));
 }
 
@@ -229,7 +234,7 @@ TlsListener::TlsListener(AsioRuntime& runtime, Files& files, std::string key_pat
     : state_(std::make_shared<State>(
           runtime,
           [&files, path = std::move(key_path)](std::string_view node) {
-            const auto file = KeyFile::read(files, path);
+            const auto file = lrmd::KeyFile::read(files, path);
             // With the shared key it would let in every remote node under that node's own name.
             return file && !file->is_shared() ? std::optional(file->key_of(node)) : std::nullopt;
           },

@@ -4,7 +4,7 @@
 
 #include "controller/remote.pb.h"
 #include "controller/testing/test_ports.h"
-#include "daemon/remote/keys.h"
+#include "lrmd/remote_keys.h"
 
 namespace systole::daemon {
 namespace {
@@ -13,7 +13,7 @@ using testing::HasSubstr;
 
 constexpr std::string_view kSharedKey = "a shared key of some length";
 
-KeyFile shared_key() { return *KeyFile::parse(Bytes(kSharedKey.begin(), kSharedKey.end())); }
+lrmd::KeyFile shared_key() { return *lrmd::KeyFile::parse(Bytes(kSharedKey.begin(), kSharedKey.end())); }
 
 // What the member hears of a remote node with this key file, which answers with a message of `size` bytes.
 std::string heard_from(std::string_view key_file, std::size_t size = 3) {
@@ -63,12 +63,20 @@ TEST(RemoteKeys, AreDerivedAsInEveryRelease) {
             "systole-remote-key 1\nf6b8a69c0a9ea8e6f82324321bd7a35323b79b3b300688ebb2c7731dba794118\n");
 }
 
+TEST(RemoteKeys, AHostDerivesOnlyThoseOfItsOwnReplicas) {
+  const std::string text = shared_key().own_file("r1");
+  const lrmd::KeyFile own = *lrmd::KeyFile::parse(Bytes(text.begin(), text.end()));
+  EXPECT_EQ(own.for_replicas_on("r1").key_of("b-0"), shared_key().for_replicas_on("r1").key_of("b-0"));
+  EXPECT_NE(own.for_replicas_on("n1").key_of("b-0"), shared_key().for_replicas_on("n1").key_of("b-0"));
+  EXPECT_NE(own.for_replicas_on("r1").key_of("r2"), shared_key().key_of("r2"));
+}
+
 TEST(RemoteKeys, AShortOrDamagedFileIsRefused) {
   const std::string own = shared_key().own_file("r1");
   for (const std::string& text :
        {std::string("short"), own.substr(0, 40), "systole-remote-key 2" + own.substr(20),
         own.substr(0, 30) + "zz" + own.substr(32)})
-    EXPECT_FALSE(KeyFile::parse(Bytes(text.begin(), text.end()))) << text;
+    EXPECT_FALSE(lrmd::KeyFile::parse(Bytes(text.begin(), text.end()))) << text;
 }
 
 }  // namespace

@@ -54,6 +54,16 @@ Provides:       pacemaker
 This package is systole-compat without the names of Corosync's tools. It is for
 nodes that keep Corosync, as shared file systems need.
 
+%package remote
+Summary:        Remote node for Systole clusters
+Requires(post,preun): systemd
+Conflicts:      %{name}
+Recommends:     resource-agents
+
+%description remote
+A remote or guest node runs a cluster's resources without being a member. This
+package is the part of the package systole that such a node needs.
+
 %package qnetd
 Summary:        Quorum arbitrator for Systole clusters
 Requires(post,preun): systemd
@@ -75,7 +85,7 @@ cmake -B build -DCMAKE_INSTALL_PREFIX=%{_prefix} -DCMAKE_INSTALL_LIBEXECDIR=%{_l
 cmake --build build %{?_smp_mflags}
 
 %install
-for component in systole compat qnetd; do
+for component in systole compat qnetd remote; do
   DESTDIR=%{buildroot} cmake --install build --component $component
   # rpmbuild may compress the manual pages afterwards.
   sed -e 's/\.8$/.8*/' -e '\|^%{_docdir}/|d' build/install_manifest_$component.txt >$component.files
@@ -100,6 +110,14 @@ fi
 %preun
 if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
   systemctl disable --now systole-web.service systole-remote.service systole.service
+fi
+
+%post remote
+[ ! -d /run/systemd/system ] || systemctl daemon-reload
+
+%preun remote
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+  systemctl disable --now systole-remote.service
 fi
 
 %post qnetd
@@ -135,6 +153,13 @@ fi
 %dir %{_libexecdir}/pacemaker
 %dir %{_prefix}/lib/ocf/resource.d/pacemaker
 %endif
+
+%files remote -f remote.files
+%license LICENSE NOTICE
+%dir %{_libexecdir}/systole
+%dir %{_libexecdir}/systole/agents
+%dir %{_libexecdir}/systole/agents/*
+%dir %{_libexecdir}/systole/bin
 
 %files qnetd -f qnetd.files
 %license LICENSE NOTICE

@@ -19,7 +19,7 @@ from lab import packages  # noqa: E402
 from tools.results import WARNING  # noqa: E402
 
 INSTALL = "tests/testbeds/install-packages"
-PACKAGES = ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd"]
+PACKAGES = ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd", "systole-remote"]
 # Feature -> the packages that only it needs.
 OPTIONAL = {"COROSYNC": "libcfg-dev libcmap-dev libcpg-dev libquorum-dev libvotequorum-dev", "LDAP": "libldap-dev",
             "MYSQL": "libmariadb-dev", "PGSQL": "libpq-dev", "SNMP": "libsnmp-dev", "WEB": "esbuild libpam0g-dev"}
@@ -102,7 +102,7 @@ def source_package(suite):
             expect(not {"-O1", "-Werror"} & {*words}, words)
     with suite.step("the packages install and run, and lintian finds no error"):
         system.run(f"""{INSTALL} lintian; cd /packages; lintian --fail-on error ./*.changes
-            rm systole-pacemaker_*.deb  # It takes the place of systole-compat.
+            rm systole-pacemaker_*.deb systole-remote_*.deb  # They take the place of systole-compat and systole.
             DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ./*.deb >/dev/null
             readelf -d /usr/sbin/systoled | grep BIND_NOW; zgrep -c . /usr/share/man/man8/crm_mon.8.gz
             crm ra info ocf:systole:IPaddr2 | grep cidr_netmask""")
@@ -116,6 +116,9 @@ def rpm(suite):
     with suite.step("systole-pacemaker has Pacemaker's names and none of Corosync's"):
         listed = system.run("rpm -qlp build/packages/systole-pacemaker-*.rpm; rm build/packages/systole-pacemaker-*.rpm")
         expect("/usr/sbin/crm_mon" in listed and "corosync" not in listed, listed)
+    with suite.step("systole-remote has the remote node's daemon and not the member's"):
+        listed = system.run("rpm -qlp build/packages/systole-remote-[0-9]*.rpm; rm build/packages/systole-remote-*.rpm")
+        expect("/usr/sbin/systole-remote" in listed and "systoled" not in listed, listed)
     with suite.step("the packages install, make their users, and run from libexec"):
         system.run(f"""{INSTALL} systemd; rpm --install --force-debian --replacepkgs --nodeps build/packages/*.$(uname -m).rpm
             id hacluster systole-qnetd; test -d /var/lib/systole; zgrep -c . /usr/share/man/man8/crm_mon.8*

@@ -36,7 +36,7 @@ echo "n?,10.77.0.* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >/root/.ssh/known_h
 find /run/vmlab/share/ -maxdepth 1 -name '*.deb' -exec cp {} /root/ ';'
 systemctl start dbus ssh
 """
-CLUSTER_PACKAGES = ("systole systole-compat systole-pacemaker systole-qnetd crmsh ldirectord "
+CLUSTER_PACKAGES = ("systole systole-compat systole-pacemaker systole-qnetd systole-remote crmsh ldirectord "
                     "pacemaker pacemaker-cli-utils pacemaker-common pacemaker-resource-agents")
 
 

@@ -55,7 +55,7 @@ def build_packages():
                 run("bash", "-ec", command, cwd=clone, timeout=None)
         directory = clone / "build" / "packages"
     packages = {path.name.split("_")[0]: path for path in pathlib.Path(directory).resolve().glob("*.deb")}
-    expect(sorted(packages) == ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd"],
+    expect(sorted(packages) == ["systole", "systole-compat", "systole-pacemaker", "systole-qnetd", "systole-remote"],
            f"{directory} has {sorted(packages)}")
     return packages
 
@@ -73,12 +73,13 @@ def installed_with(*wanted):
 
 
 def packages(suite):
-    with suite.step("the README's build command writes four packages"):
+    with suite.step("the README's build command writes five packages"):
         built = build_packages()
     with suite.step("lintian finds no error"):
         run("lintian", "--fail-on", "error", *built.values(), timeout=None)
     with suite.step("only systole-compat and systole-pacemaker take names that Pacemaker, Corosync or crmsh can have"):
-        foreign = [path for name in ("systole", "systole-qnetd") for path in files_of(built[name]) if "systole" not in path]
+        foreign = [path for name in ("systole", "systole-qnetd", "systole-remote") for path in files_of(built[name])
+                   if "systole" not in path]
         expect(not foreign, f"not in Systole's own places: {foreign}")
         wanted = {f"/usr/sbin/{tool}" for tool in ("crm", "crm_mon", "cibadmin", "corosync-quorumtool", "corosync-keygen")}
         expect(wanted <= files_of(built["systole-compat"]), f"systole-compat lacks one of {wanted}")
@@ -174,6 +175,27 @@ def rebooted_nodes(suite):
                     lab.vmlab(action, name)
             serving("n1")
             expect(lab.output("n2", "crm_attribute --name last-change --query --quiet") == "kept", "the change is lost")
+
+
+def remote_host(suite):
+    with servers(suite, 2, [build_packages()[name] for name in ("systole", "systole-remote")]) as lab:
+        with suite.step("add-remote sets up a host that has only the package systole-remote, and can be repeated"):
+            lab.shell("n2", "dpkg -i systole-remote_*.deb")
+            lab.shell("n1", "dpkg -i systole_*.deb; systole crm cluster init -y; systole crm configure property stonith-enabled=false")
+            for _ in range(2):
+                expect("n2 is online" in (said := lab.output("n1", "systole crm cluster add-remote -y n2")), said)
+            expect(lab.unit("n2", "systole-remote", "UnitFileState") == "enabled", "the unit is not enabled")
+        with suite.step("it runs a systemd unit and a primary"):
+            lab.shell("n1", "systole crm configure load update - <<'END'\n"
+                            "primitive web systemd:nginx op start timeout=100s\nlocation there web 100: n2\n"
+                            "primitive db ocf:pacemaker:Stateful op start timeout=100s\nclone dbs db meta promotable=true\n"
+                            "location lead dbs role=Promoted 100: n2\nEND")
+            lab.wait("n1", lambda v: v.running_on("web") == ["n2"] == promoted(v), "both run on n2")
+            expect(lab.unit("n2", "nginx", "ActiveState") == "active", "nginx does not run on n2")
+        with suite.step("removing the package hands them over first"):
+            lab.shell("n2", "dpkg -r systole-remote")
+            expect(lab.unit("n2", "nginx", "ActiveState") == "inactive", "nginx still runs on n2")
+            lab.wait("n1", lambda v: v.running_on("web") == ["n1"] == promoted(v), "both run on n1")
 
 
 REDIS_CONF = "bind 0.0.0.0\nprotected-mode no\ndir /var/lib/redis\nlogfile /var/log/redis/cluster.log\n"
@@ -335,4 +357,4 @@ if __name__ == "__main__":
     if os.geteuid() != 0:
         main("servers", needs_root)
     main("servers", packages, another_prefix, readme_web_server, rebooted_nodes, redis_without_pacemakers_tools,
-         package_life_cycle, web_console_as_a_unit)
+         remote_host, package_life_cycle, web_console_as_a_unit)

@@ -9,7 +9,7 @@ import re
 from harness import FENCING, Cluster, expect, main
 
 GUIDES = sorted((pathlib.Path(__file__).resolve().parents[2] / "docs" / "guide").glob("*.md"))
-STATEMENT = re.compile(r"(primitive|group|clone|colocation|order|location|fencing_topology|property) ")
+STATEMENT = re.compile(r"(primitive|group|clone|bundle|colocation|order|location|fencing_topology|property) ")
 LIVE = re.compile(r"(crm (status|cluster (health|status|reload)|ra list|fencing check *(#|$)|history log)|"
                   r"stonith_admin --history|corosync-(quorumtool|cfgtool -s|cmapctl)$|cibadmin --modify|systole agent test ocf:)")
 NOT_INSTALLED = re.compile(r"systemd:|ocf:local:|booth-site|stonith:(external/|meatware|fence_sbd)|stonith-watchdog-timeout")

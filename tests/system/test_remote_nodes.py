@@ -1,94 +1,18 @@
 #!/usr/bin/env python3
 """Remote and guest nodes, through the loss of the node, of its connection and of the member that holds it."""
 import json
-import pathlib
 import re
 import time
 
-from harness import FENCING, Cluster, expect, main, wait_for
-
-PATIENCE = 60
-# The service holds a lock that all hosts see, so a second copy is noticed whatever the cluster believes.
-SERVICE = """#!/bin/sh
-pid=/run/$OCF_RESOURCE_INSTANCE.pid lab=/run/lab/$OCF_RESOURCE_INSTANCE
-runs() { [ -s $pid ] && [ "$(cat /proc/$(cat $pid)/comm 2>/dev/null)" = sleep ]; }
-case $1 in
-start)
-  runs && exit 0
-  exec 9>>$lab.lock
-  flock -w 1 9 || echo twice >>$lab.starts
-  echo $OCF_RESKEY_CRM_meta_on_node >>$lab.starts
-  setsid sleep 1000 </dev/null >/dev/null 2>&1 &
-  echo $! >$pid
-  until runs; do sleep 0.01; done ;;
-stop) ! runs || kill $(cat $pid); rm -f $pid ;;
-monitor) runs || exit 7 ;;
-*) exit 3 ;;
-esac
-"""
-# A guest: systole-remote with processes and a /run/guest of its own, behind an address that moves with it.
-GUEST = """#!/bin/sh
-pid=/run/guest.pid
-runs() { [ -s $pid ] && [ "$(cat /proc/$(cat $pid)/comm 2>/dev/null)" = unshare ]; }
-case $1 in
-start)
-  ip address replace 10.77.0.150/24 dev eth0
-  rm -rf /run/guest /run/inside.pid
-  systole-remote --print-key guest >/run/guest.key
-  export SYSTOLE_RUN_DIR=/run/guest PCMK_authkey_location=/run/guest.key
-  setsid unshare --pid --fork --kill-child --mount-proc systole-remote </dev/null >>/var/log/guest.log 2>&1 &
-  echo $! >$pid
-  until runs; do sleep 0.01; done ;;
-stop) ! runs || kill -9 $(cat $pid); rm -f $pid; ip address del 10.77.0.150/24 dev eth0 2>/dev/null; exit 0 ;;
-monitor) runs || exit 7 ;;
-*) exit 3 ;;
-esac
-"""
-
-
-class Site:
-    def __init__(self, lab):
-        self.lab, self.cluster = lab, Cluster(lab)
-        for name in ("app", "inside"):
-            for kind in ("lock", "starts"):
-                pathlib.Path(lab.shared(f"{name}.{kind}")).touch()
-        for node in lab.names + lab.remotes:
-            self.install(node)
-        self.cluster.wait_online(*lab.names, seconds=PATIENCE)
-        self.cluster.load("n1", "property dc-deadtime=1s")
-
-    def install(self, node):
-        self.lab.exec(node, "sh", "-ec", 'd=/usr/lib/ocf/resource.d/trial; mkdir -p $d; printf %s "$1" >$d/Service; '
-                      'printf %s "$2" >$d/Guest; chmod +x $d/*', "sh", SERVICE, GUEST, check=True)
-
-    def starts(self, service="app"):
-        found = pathlib.Path(self.lab.shared(f"{service}.starts")).read_text().split()
-        expect("twice" not in found, f"{service} was active twice: {found}")
-        return found
-
-    def shell(self, node, command):
-        return self.lab.exec(node, "sh", "-ec", command, check=True).stdout
-
-    def settled(self, resource, node):
-        """The member that holds the connection of `node`, once `resource` runs there and the cluster is idle."""
-        self.cluster.wait_running(resource, node, seconds=PATIENCE, asking="n1")
-        self.cluster.idle("n1")
-        return self.cluster.view("n1").running_on(node)[0] if node not in self.lab.names else node
-
-    def times_fenced(self, node):
-        return self.lab.log("n1").count(f"{node} is confirmed down")
-
-
-def promoted(view):
-    return [node.get("name") for node in view.root.iterfind(".//resource[@role='Promoted']/node")]
+from harness import FENCING, expect, main, wait_for
+from remote_site import PATIENCE, Site, promoted
 
 
 def ordinary_work(suite, site):
     lab, cluster = site.lab, site.cluster
     with suite.step("a remote node with a key of its own runs a service, and the primary of a promotable one"):
         expect("is the members' shared key" in lab.log("r1"), lab.log("r1"))
-        lab.write("r1", "/etc/corosync/remote-key", site.shell("n1", "systole-remote --print-key r1"))
-        lab.start("r1")
+        site.start_remote("r1")
         cluster.load("n1", FENCING.format(nodes="n1 n2 n3 r1"),
                      "primitive r1 ocf:pacemaker:remote op monitor interval=60s timeout=4s", "location through r1 100: n2",
                      "primitive app ocf:trial:Service op monitor interval=1s", "location home app 1000: r1",
@@ -96,6 +20,10 @@ def ordinary_work(suite, site):
                      "clone dbs db meta promotable=true notify=true", "location lead dbs rule role=Promoted 1000: #kind eq remote")
         cluster.wait("n1", lambda v: promoted(v) == ["r1"] and v.running_on("app") == ["r1"], PATIENCE, "both run on r1")
         expect(site.settled("app", "r1") == "n2" and not cluster.view("n1").failures, cluster.text("n1"))
+    with suite.step("the node list, the fencing check and the survey of single failures have it, and it is not confirmed down"):
+        said = site.shell("n1", "crm node show r1; crm fencing check r1; crm whatif --all-single; ! stonith_admin -C r1 2>&1")
+        wanted = ("r1(r1): remote\n", "outlet r1)  from n1: on, n2: on, n3: on", "failures of 4 nodes", "is still connected")
+        expect(all(text in said for text in wanted), said)
     with suite.step("its programs know their node and set its attributes"):
         said = site.shell("r1", "crm_node -n; attrd_updater -n rack -U 7;"
                                 " crm_attribute -l reboot -n rack -G -q; crm_mon -1 | grep -c db")
@@ -112,7 +40,7 @@ def ordinary_work(suite, site):
         wait_for(lambda: site.starts() == before + ["r1"], PATIENCE, "the restart")
         expect(site.settled("app", "r1") and site.shell("n1", "crm_failcount -G -q -r app -N r1") == "1\n", cluster.text("n1"))
         expect("failed on r1" in (said := site.shell("n1", "crm availability")), said)
-        site.shell("n1", "crm_resource -C -r app; crm_resource --wait")
+        site.shell("n1", "crm_resource -C -r app -N r1; crm_resource --wait")
         expect(not cluster.view("n1").failures and site.starts() == before + ["r1"], cluster.text("n1"))
 
 
@@ -185,8 +113,11 @@ def losses(suite, site):
         expect(site.starts()[-1] in lab.names, cluster.text("n1"))
         site.shell("n1", "crm -w node online r1")
         site.settled("app", "r1")
-    with suite.step("an administrator's fencing is not repeated"):
+    with suite.step("an administrator's fencing is not repeated, and alerts tell of the node"):
+        site.shell("n1", "cd /run/lab; printf '#!/bin/sh\\necho $CRM_alert_kind $CRM_alert_node $CRM_alert_desc >>/run/lab/told' >tell\n"
+                         "install -m 666 /dev/null told; chmod 755 tell; crm configure alert tell /run/lab/tell")
         recovers(lambda: site.shell("n1", "stonith_admin --reboot r1"))
+        wait_for(lambda: site.shell("n1", "grep ^node /run/lab/told | uniq") == "node r1 lost\nnode r1 member\n", PATIENCE, "alerts")
         expect(site.shell("n1", "stonith_admin -H r1 | grep -c r1") == "3\n", site.shell("n1", "stonith_admin -H r1"))
     with suite.step("a node that shuts down hands its service over, and is not fenced"):
         count = site.times_fenced("r1")
@@ -224,8 +155,7 @@ def unreachable(suite):
 def out_of_reach(suite):
     with suite.laboratory(2, token=3000, two_node=True, remotes=1) as lab:
         site = Site(lab)
-        lab.write("r1", "/etc/corosync/remote-key", site.shell("n1", "systole-remote --print-key r1"))
-        lab.start("r1")
+        site.start_remote("r1")
         site.cluster.load("n1", FENCING.format(nodes="n1 n2 r1"), "primitive app ocf:trial:Service", "location home app 1000: r1",
                           "primitive r1 ocf:pacemaker:remote op start timeout=2s op monitor interval=60s timeout=4s")
         with suite.step("a node in maintenance can stop its daemon, and is not fenced although its service runs on"):

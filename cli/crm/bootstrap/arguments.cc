@@ -156,6 +156,16 @@ Result<ParsedCommand> parse_remove(const std::vector<std::string>& args) {
   return ParsedCommand{flags_of(*parsed), [nodes](Operation& op) { return remove_nodes(op, nodes); }};
 }
 
+Result<ParsedCommand> parse_add_remote(const std::vector<std::string>& args) {
+  const auto parsed = read_arguments(args, {kYesOption, kQuietOption, {"name", 'n', kValued, "NAME"}});
+  if (!parsed) return fail(parsed.error());
+  if (parsed->operands.size() != 1)
+    return fail(Errc::kInvalidArgument, "Name one host: crm cluster add-remote HOST");
+  return ParsedCommand{flags_of(*parsed), [given = *parsed](Operation& op) {
+                         return add_remote(op, without_root(given.operands.front()), given.value("name"));
+                       }};
+}
+
 Result<ParsedCommand> parse_service(const std::string& command, const std::vector<std::string>& args) {
   const auto parsed = read_arguments(args, {{"all"}});
   if (!parsed) return fail(parsed.error());
@@ -175,6 +185,7 @@ Result<ParsedCommand> parse_service(const std::string& command, const std::vecto
 Result<ParsedCommand> parse_command(std::string_view command, const std::vector<std::string>& args) {
   if (command == "init") return parse_init(args);
   if (command == "join") return parse_join(args);
+  if (command == "add-remote") return parse_add_remote(args);
   if (command == "remove") return parse_remove(args);
   return parse_service(std::string(command), args);
 }

@@ -26,6 +26,9 @@ Result<void> join_cluster(Operation& op, const std::string& contact,
 Result<void> add_node(Operation& op, Machine& machine, Machine& contact,
                       const std::vector<std::string>& interfaces);
 
+// Makes the host `server` a remote node. `name`: empty for its host name.
+Result<void> add_remote(Operation& op, const std::string& server, const std::string& name);
+
 // `nodes` are node names or ring addresses.
 Result<void> remove_nodes(Operation& op, const std::vector<std::string>& nodes);
 

@@ -371,5 +371,31 @@ INSTANTIATE_TEST_SUITE_P(
                     BootstrapCase{"RemoveOverCorosync", 3, "n1", {"remove", "-y", "n3"}, {"n1", "n2"}, true}),
     testing::PrintToStringParamName());
 
+TEST(AddRemote, SharesOneKeyAndCanBeRepeated) {
+  FakeSite site;
+  form_cluster(site, 2);
+  ASSERT_EQ(site.run("n2", {"add-remote", "-y", "-n", "far", "n3"}), "");
+  const std::string once = site.snapshot(), key = site.machines["n1"].files[lrmd::kRemoteKeyPath];
+  EXPECT_EQ(site.run("n1", {"add-remote", "-y", "-n", "far", "n3"}), "");
+  EXPECT_EQ(site.snapshot(), once);
+  EXPECT_EQ(site.run("n1", {"add-remote", "-y", "n4"}), "");
+  EXPECT_EQ(site.machines["n2"].files[lrmd::kRemoteKeyPath], key);
+  EXPECT_THAT(site.connections, ElementsAre(testing::Pair("far", "n3"), testing::Pair("n4", "n4")));
+  EXPECT_THAT(site.run("n1", {"add-remote", "-y", "n3"}), HasSubstr("runs on n3 with another key"));
+}
+
+TEST(AddRemote, ARefusalLeavesEverythingAsItWas) {
+  FakeSite site;
+  form_cluster(site, 2);
+  const std::string before = site.snapshot();
+  site.machines["n3"].firewalled = true;
+  site.machines["n4"].units["pacemaker_remote.service"].active = true;
+  EXPECT_THAT(site.run("n1", {"add-remote", "-y", "n3"}), HasSubstr("Open TCP port 3121"));
+  EXPECT_THAT(site.run("n1", {"add-remote", "-y", "n4"}), HasSubstr("pacemaker_remote.service is in use"));
+  EXPECT_THAT(site.run("n1", {"add-remote", "-y", "n2"}), HasSubstr("is a member"));
+  EXPECT_EQ(site.snapshot(), before);
+  EXPECT_TRUE(site.connections.empty());
+}
+
 }  // namespace
 }  // namespace systole::crm::bootstrap

@@ -1,5 +1,8 @@
 #include "cli/crm/bootstrap/cib_summary.h"
 
+#include <sstream>
+
+#include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::bootstrap {
@@ -28,6 +31,51 @@ CibSummary summarize_cib(const cib::Document& document, WallTime now) {
     summary.units.push_back({primitive.attribute("id").value(), agent.attribute("type").value(), cloned});
   }
   return summary;
+}
+
+Result<RemoteNodeState> remote_node_in(const cib::Document& document, const std::string& name, WallTime now) {
+  const auto is_plain = [](unsigned char c) {
+    return std::isalnum(c) != 0 || c == '-' || c == '_' || c == '.';
+  };
+  if (name.empty() || std::isalpha(static_cast<unsigned char>(name[0])) == 0 ||
+      !std::ranges::all_of(name, is_plain))
+    return fail(Errc::kInvalidArgument,
+                "\"{}\" cannot be the name of a resource. Give the node another with --name",
+                cli::printable(name));
+  const cli::ClusterView view = cli::view_cluster(document, now);
+  const auto node = std::ranges::find(view.nodes, name, &cli::NodeView::name);
+  const pugi::xml_node resource = document.section("resources").find_node([&](pugi::xml_node each) {
+    return each.attribute("id").value() == name;
+  });
+  const bool known = node != view.nodes.end();
+  const bool is_remote = known && node->kind == cli::NodeView::Kind::kRemote;
+  if (!is_remote && (resource || known))
+    return fail(Errc::kExists, "The name {} is in use. Give the node another with --name", name);
+  const auto role = resource.select_node("meta_attributes/nvpair[@name='target-role']/@value").attribute();
+  const std::string_view value = role.value();
+  return RemoteNodeState{!resource.empty(), known && node->online, value == "Stopped" || value == "stopped"};
+}
+
+std::string connection_resource(const std::string& name, const std::string& server) {
+  pugi::xml_document xml;
+  const auto add = [](pugi::xml_node parent, const char* tag,
+                      std::initializer_list<std::pair<const char*, std::string>> attributes) {
+    pugi::xml_node child = parent.append_child(tag);
+    for (const auto& [key, value] : attributes) child.append_attribute(key) = value.c_str();
+    return child;
+  };
+  const auto primitive =
+      add(xml, "primitive", {{"id", name}, {"class", "ocf"}, {"provider", "pacemaker"}, {"type", "remote"}});
+  const std::string set = name + "-instance_attributes";
+  const auto parameters = add(primitive, "instance_attributes", {{"id", set}});
+  add(parameters, "nvpair", {{"id", set + "-server"}, {"name", "server"}, {"value", server}});
+  add(parameters, "nvpair",
+      {{"id", set + "-reconnect_interval"}, {"name", "reconnect_interval"}, {"value", "60s"}});
+  add(add(primitive, "operations", {}), "op",
+      {{"id", name + "-monitor-60s"}, {"name", "monitor"}, {"interval", "60s"}, {"timeout", "20s"}});
+  std::ostringstream text;
+  xml.print(text);
+  return text.str();
 }
 
 }  // namespace systole::crm::bootstrap

@@ -10,6 +10,7 @@
 
 #include "cli/crm/bootstrap/arguments.h"
 #include "cli/crm/bootstrap/remote.h"
+#include "lrmd/remote_keys.h"
 
 namespace systole::crm::bootstrap {
 
@@ -41,6 +42,7 @@ class FakeSite final : public Environment {
             {fmt::format("eth{}", net), fmt::format("10.0.{}.{}", net, number)});
       machine.units[kUnit].installed = true;
       machine.units[kCorosyncUnit] = {};
+      machine.units[kRemoteUnit].installed = true;
     }
   }
 
@@ -65,6 +67,8 @@ class FakeSite final : public Environment {
                           fmt::join(machine.state, " "), machine.loaded ? machine.loaded->text() : "nothing");
       text += fmt::format("Corosync: enabled {}, runs with {}\n", machine.units.at(kCorosyncUnit).enabled,
                           machine.corosync_conf);
+      const UnitState& remote = machine.units.at(kRemoteUnit);
+      text += fmt::format("Remote: enabled {}, active {}\n", remote.enabled, remote.active);
       for (const auto& [path, content] : machine.files) text += fmt::format("{}: {}\n", path, content);
     }
     for (const auto& [key, nodes] : cib_nodes)
@@ -113,7 +117,7 @@ class FakeSite final : public Environment {
     if (interrupt_in < 0) return false;
     return interrupt_in-- == 0;
   }
-  Result<std::string> random_bytes(std::size_t) override { return fmt::format("key{}", ++keys_); }
+  Result<std::string> random_bytes(std::size_t) override { return fmt::format("key{:016}", ++keys_); }
   void info(const std::string& message) override { output += message + "\n"; }
   void warn(const std::string& message) override { output += "WARNING: " + message + "\n"; }
   Result<void> confirm(const std::string&) override { return fail(Errc::kCancelled, "Cancelled"); }
@@ -121,6 +125,7 @@ class FakeSite final : public Environment {
   std::map<std::string, FakeMachine> machines;
   std::map<std::string, std::set<std::string>> cib_nodes;  // By cluster key.
   std::set<std::string> lost, busy, had_quorum;
+  std::map<std::string, std::string> connections;  // The host of each remote node.
   std::optional<std::size_t> expected_votes;
   CibSummary cib;  // Without nodes.
   std::string output;
@@ -165,7 +170,11 @@ class FakeHost final : public Host {
     return machine_.files.contains(path) ? FileContent(machine_.files[path]) : FileContent();
   }
   Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {
-    EXPECT_EQ(mode, path.starts_with(kFakeKey) ? 0400U : 0644U) << path;
+    if (path == lrmd::kRemoteKeyPath) {
+      EXPECT_EQ(mode & 0137U, 0U);
+    } else {
+      EXPECT_EQ(mode, path.starts_with(kFakeKey) ? 0400U : 0644U) << path;
+    }
     machine_.files.erase(path);
     if (content) machine_.files[path] = *content;
     return {};
@@ -258,6 +267,31 @@ class FakeHost final : public Host {
     EXPECT_EQ(machine_.loaded->config().find(name), nullptr) << name << " would be fenced as an unseen node";
     EXPECT_FALSE(site_.lost.contains(name) || site_.busy.contains(name)) << "resources would run twice";
     site_.cib_nodes[machine_.loaded_key].erase(name);
+    return {};
+  }
+
+  Result<void> give_to_daemon(const std::string&) override { return {}; }
+  Result<void> remote_service(ServiceAction action) override {
+    using enum ServiceAction;
+    UnitState& state = machine_.units[kRemoteUnit];
+    (action == kStart || action == kStop ? state.active : state.enabled) =
+        action == kStart || action == kEnable;
+    return {};
+  }
+  Result<void> connect(const std::string& host, unsigned) override {
+    FakeMachine& target = site_.machines[host];
+    if (target.units[kRemoteUnit].active && !target.firewalled) return {};
+    return fail(Errc::kIo, "no answer");
+  }
+  Result<RemoteNodeState> remote_node(const std::string& name) override {
+    return RemoteNodeState{site_.connections.contains(name), site_.connections.contains(name)};
+  }
+  Result<void> add_connection(const std::string& name, const std::string& server) override {
+    const std::string& shared = machine_.files[lrmd::kRemoteKeyPath];
+    EXPECT_TRUE(connect(server, kRemotePort)) << "the node would be fenced";
+    EXPECT_EQ(site_.machines[server].files[lrmd::kRemoteKeyPath],
+              lrmd::KeyFile::parse(Bytes(shared.begin(), shared.end()))->own_file(name));
+    EXPECT_TRUE(site_.connections.emplace(name, server).second);
     return {};
   }
 

@@ -13,6 +13,8 @@
 namespace systole::crm::bootstrap {
 
 inline constexpr const char* kUnit = "systole.service";
+inline constexpr const char* kRemoteUnit = "systole-remote.service";
+inline constexpr unsigned kRemotePort = 3121;
 inline constexpr const char* kCorosyncUnit = "corosync.service";
 // The link that `systemctl add-requires` makes.
 inline constexpr const char* kCorosyncRequirement =
@@ -72,6 +74,12 @@ struct CibSummary {
   auto fields() { return std::tie(nodes, units, fencing_enabled, has_fencing_device, no_quorum_policy); }
 };
 
+struct RemoteNodeState {
+  bool configured = false, online = false;
+  bool stopped = false;  // By its target role.
+  auto fields() { return std::tie(configured, online, stopped); }
+};
+
 struct Endpoint {
   std::string address;  // Numeric.
   unsigned port = 0;
@@ -125,6 +133,14 @@ class Host {
   virtual Result<CibSummary> cib() = 0;
   virtual Result<void> reload() = 0;                              // corosync.conf, on all members.
   virtual Result<void> forget_node(const std::string& name) = 0;  // Deletes a stopped node from the CIB.
+
+  // -- Remote nodes.
+  virtual Result<void> give_to_daemon(const std::string& path) = 0;          // Its group may read the file.
+  virtual Result<void> remote_service(ServiceAction action) = 0;             // As service(), on kRemoteUnit.
+  virtual Result<void> connect(const std::string& host, unsigned port) = 0;  // By TCP, and sends nothing.
+  // kInvalidArgument, kExists: no remote node can have this name.
+  virtual Result<RemoteNodeState> remote_node(const std::string& name) = 0;
+  virtual Result<void> add_connection(const std::string& name, const std::string& server) = 0;
 };
 
 }  // namespace systole::crm::bootstrap

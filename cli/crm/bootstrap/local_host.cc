@@ -1,6 +1,7 @@
 #include "cli/crm/bootstrap/local_host.h"
 
 #include <fcntl.h>
+#include <grp.h>
 #include <sys/file.h>
 #include <sys/stat.h>
 
@@ -97,7 +98,7 @@ class LocalHost final : public Host {
 
   Result<UnitState> unit(const std::string& name) override { return named(query_unit(name)); }
   Result<void> service(ServiceAction action) override {
-    return named(action == ServiceAction::kStop ? stop() : control_service(action));
+    return named(action == ServiceAction::kStop ? stop() : control_service(kUnit, action));
   }
   Result<std::string> service_log() override { return named(service_log_tail()); }
   Result<void> corosync(CorosyncAction action) override { return named(control_corosync(action)); }
@@ -144,6 +145,36 @@ class LocalHost final : public Host {
     return {};
   }
 
+  Result<void> give_to_daemon(const std::string& path) override {
+    const group* daemons = ::getgrnam("haclient");
+    if (daemons == nullptr) return fail(Errc::kNotFound, "{}: there is no group haclient", name_);
+    if (::chown(path.c_str(), static_cast<uid_t>(-1), daemons->gr_gid) == 0 &&
+        ::chmod(path.c_str(), 0640) == 0)
+      return {};
+    return fail(Errc::kIo, "{}: cannot let haclient read {}: {}", name_, path, std::strerror(errno));
+  }
+  Result<void> remote_service(ServiceAction action) override {
+    return named(control_service(kRemoteUnit, action));
+  }
+  Result<void> connect(const std::string& host, unsigned port) override {
+    return named(try_connection(host, port));
+  }
+  Result<RemoteNodeState> remote_node(const std::string& name) override {
+    return context_.cluster()
+        .and_then([](const auto& session) { return session->document(); })
+        .and_then(
+            [&](const cib::Document& document) { return remote_node_in(document, name, context_.now()); });
+  }
+  Result<void> add_connection(const std::string& name, const std::string& server) override {
+    cib::Op op;
+    op.kind = cib::Op::Kind::kCreate;
+    op.section = "resources";
+    op.xml = connection_resource(name, server);
+    return context_.cluster()
+        .and_then([&](const auto& session) { return session->cib(op); })
+        .map([](const auto&) {});
+  }
+
  private:
   template <typename T>
   Result<T> named(Result<T> result) const {
@@ -162,7 +193,7 @@ class LocalHost final : public Host {
   Result<void> stop() {
     const auto state = query_unit(kUnit);
     if (!state) return fail(state.error());
-    if (state->active) return control_service(ServiceAction::kStop);
+    if (state->active) return control_service(kUnit, ServiceAction::kStop);
     const auto session = context_.cluster();
     if (!session) return fail(session.error());
     const auto info = (*session)->info();

@@ -44,6 +44,17 @@ class RemoteHost final : public Host {
   Result<CibSummary> cib() override { return call<CibSummary>("cib"); }
   Result<void> reload() override { return call<void>("reload"); }
   Result<void> forget_node(const std::string& name) override { return call<void>("forget_node", name); }
+  Result<void> give_to_daemon(const std::string& path) override { return call<void>("give_to_daemon", path); }
+  Result<void> remote_service(ServiceAction action) override { return call<void>("remote_service", action); }
+  Result<void> connect(const std::string& host, unsigned port) override {
+    return call<void>("connect", host, port);
+  }
+  Result<RemoteNodeState> remote_node(const std::string& name) override {
+    return call<RemoteNodeState>("remote_node", name);
+  }
+  Result<void> add_connection(const std::string& name, const std::string& server) override {
+    return call<void>("add_connection", name, server);
+  }
 
  private:
   template <typename T, typename... Arguments>
@@ -134,6 +145,11 @@ std::string answer_request(Host& host, const std::string& request) {
   if (method == "cib") return run_method(host, &Host::cib, in);
   if (method == "reload") return run_method(host, &Host::reload, in);
   if (method == "forget_node") return run_method(host, &Host::forget_node, in);
+  if (method == "give_to_daemon") return run_method(host, &Host::give_to_daemon, in);
+  if (method == "remote_service") return run_method(host, &Host::remote_service, in);
+  if (method == "connect") return run_method(host, &Host::connect, in);
+  if (method == "remote_node") return run_method(host, &Host::remote_node, in);
+  if (method == "add_connection") return run_method(host, &Host::add_connection, in);
   return error_reply(
       {Errc::kUnsupported, "Unknown request. Install the same version of Systole on all hosts"});
 }

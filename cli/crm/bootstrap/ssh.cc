@@ -161,7 +161,8 @@ class SshSession {
   tl::unexpected<Error> login_error(int status) const {
     if (status == kCommandNotFound)
       return fail(Errc::kNotFound,
-                  "The program systole is not in root's PATH on {}. Install the package systole there",
+                  "The program systole is not in root's PATH on {}. Install the package systole there, or on "
+                  "a remote node systole-remote",
                   destination_);
     if (status != kSshFailed)
       return fail(

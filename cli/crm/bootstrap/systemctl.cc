@@ -44,18 +44,18 @@ Result<UnitState> query_unit(const std::string& name) {
       });
 }
 
-Result<void> control_service(ServiceAction action) {
+Result<void> control_service(const char* unit, ServiceAction action) {
   switch (action) {
     case ServiceAction::kStart:
       // Clears the start limit. It fails for a unit that is not loaded, which has none.
-      (void)run_systemctl({"reset-failed", kUnit});
-      return run_systemctl({"start", "--no-block", kUnit});
+      (void)run_systemctl({"reset-failed", unit});
+      return run_systemctl({"start", "--no-block", unit});
     case ServiceAction::kStop:
-      return run_systemctl({"stop", "--no-block", kUnit});
+      return run_systemctl({"stop", "--no-block", unit});
     case ServiceAction::kEnable:
-      return run_systemctl({"enable", kUnit});
+      return run_systemctl({"enable", unit});
     case ServiceAction::kDisable:
-      return run_systemctl({"disable", kUnit});
+      return run_systemctl({"disable", unit});
   }
   return fail(Errc::kInvalidArgument, "Unknown service action");
 }

@@ -10,7 +10,7 @@ namespace systole::crm::bootstrap {
 
 Result<UnitState> query_unit(const std::string& name);    // Without systemd no unit is installed.
 UnitState parse_unit_state(std::string_view properties);  // The output of `systemctl show`.
-Result<void> control_service(ServiceAction action);
+Result<void> control_service(const char* unit, ServiceAction action);
 Result<void> control_corosync(CorosyncAction action);
 Result<std::string> service_log_tail();
 

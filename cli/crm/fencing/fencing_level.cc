@@ -38,6 +38,9 @@ Result<FencingArguments> fencing_arguments(const Invocation& call,
 Result<std::vector<cli::Finding>> fire_with_consent(Shell& shell, cli::Session& session,
                                                     const ipc::FenceCheck& check) {
   const std::string& node = check.targets(0).node();
+  if (check.targets(0).remote())
+    return fail(Errc::kUnsupported,
+                "--fire watches only members. To test the remote node, run: stonith_admin --reboot {}", node);
   if (!check.targets(0).member())
     return fail(Errc::kUnavailable, "{} is not a member, so nobody would see whether it goes down", node);
   if (session.local_node() == node)
@@ -62,8 +65,9 @@ bool run_fencing_check(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   if (shell.context().console->terminal())
     shell.context().console->err("Asking the devices from every member...\n");
-  const auto check = cli::check_fencing(**session, arguments->node, arguments->timeout);
+  auto check = cli::check_fencing(**session, arguments->node, arguments->timeout);
   if (!check) return shell.error(check.error());
+  check->mutable_targets()->MergeFrom(check->remote_targets());
   std::vector<cli::Finding> findings = cli::check_findings(*check);
   if (!arguments->json) shell.out(cli::check_text(*check, findings));
   if (!arguments->json && !arguments->node.empty())

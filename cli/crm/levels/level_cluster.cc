@@ -160,6 +160,19 @@ constexpr Command kCommands[] = {
              "  -q, --quiet              print only warnings and errors\n\n"
              "  crm cluster join -y -c node1",
      .run = bootstrap::run_bootstrap},
+    {.name = "add-remote",
+     .usage = "[-y] [-q] [-n NAME] HOST",
+     .brief = "make a host a remote node",
+     .help = "Needs the package systole-remote on the host, and ssh as root from this node to it and to all "
+             "members.\n"
+             "Hands out the keys, starts systole-remote there, and adds the connection resource unless it "
+             "exists.\n"
+             "It can be run again. A failure before the resource is added undoes the changes.\n\n"
+             "  -n, --name NAME  the node's name (default: its host name)\n"
+             "  -y, --yes        do not ask\n"
+             "  -q, --quiet      print only warnings and errors\n\n"
+             "  crm cluster add-remote -y far1",
+     .run = bootstrap::run_bootstrap},
     {.name = "remove",
      .usage = "[-y] [-q] [-F] [-c] NODE...",
      .brief = "take nodes out of the cluster",

@@ -5,6 +5,7 @@
 
 #include "admin/findings/configuration.h"
 #include "admin/session/document_session.h"
+#include "admin/session/host.h"
 #include "admin/session/node_list.h"
 #include "admin/session/node_names.h"
 #include "admin/session/plan.h"
@@ -135,8 +136,9 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
         "This CIB was saved outside maintenance mode. Pacemaker stops its services when it shuts down, "
         "unless "
         "maintenance-mode is true");
-  for (const cli::Finding& finding : cli::unsupported_findings(document))
-    conversion.errors.push_back(finding.sentence());
+  for (const cli::Finding& finding : cli::remote_findings(pacemaker, cli::host_now()))
+    (finding.grade == cli::Finding::Grade::kWrong ? conversion.errors : conversion.notes)
+        .push_back(finding.sentence());
   warn_of_tickets(conversion);
   return conversion;
 }

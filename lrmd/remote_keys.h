@@ -5,14 +5,15 @@
 #include <array>
 #include <string>
 
+#include "base/directories.h"
 #include "base/ports.h"
 
-namespace systole::daemon {
+namespace systole::lrmd {
 
 using RemoteKey = std::array<std::uint8_t, 32>;
 
-// /etc/pacemaker/authkey, or what PCMK_authkey_location says.
-std::string remote_key_path();
+inline constexpr const char* kRemoteKeyPath = SYSTOLE_SYSCONFDIR "/pacemaker/authkey";
+std::string remote_key_path();  // That, or what PCMK_authkey_location says.
 
 class KeyFile {
  public:
@@ -23,10 +24,12 @@ class KeyFile {
   bool is_shared() const { return !shared_.empty(); }
   RemoteKey key_of(std::string_view node) const;  // A node's own file has one key, whatever the name.
   std::string own_file(std::string_view node) const;
+  // What the keys of bundles' replicas on this node are derived from. A remote node can do that too.
+  KeyFile for_replicas_on(std::string_view host) const;
 
  private:
   Bytes shared_;
   RemoteKey own_{};
 };
 
-}  // namespace systole::daemon
+}  // namespace systole::lrmd

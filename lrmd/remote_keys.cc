@@ -1,14 +1,13 @@
-#include "daemon/remote/keys.h"
+#include "lrmd/remote_keys.h"
 
 #include <openssl/hmac.h>
 
 #include <charconv>
 
 #include "base/check.h"
-#include "base/directories.h"
 #include "base/sha256.h"
 
-namespace systole::daemon {
+namespace systole::lrmd {
 namespace {
 
 constexpr std::string_view kOwnKeyMark = "systole-remote-key ", kOwnKeyHeader = "systole-remote-key 1\n";
@@ -18,7 +17,7 @@ constexpr std::size_t kShortestSharedKey = 16;
 
 std::string remote_key_path() {
   const char* given = std::getenv("PCMK_authkey_location");
-  return given != nullptr && *given != '\0' ? given : SYSTOLE_SYSCONFDIR "/pacemaker/authkey";
+  return given != nullptr && *given != '\0' ? given : kRemoteKeyPath;
 }
 
 Result<KeyFile> KeyFile::read(Files& files, const std::string& path) {
@@ -55,8 +54,15 @@ RemoteKey KeyFile::key_of(std::string_view node) const {
   return key;
 }
 
+KeyFile KeyFile::for_replicas_on(std::string_view host) const {
+  const RemoteKey key = key_of(host);
+  KeyFile file;
+  file.shared_.assign(key.begin(), key.end());
+  return file;
+}
+
 std::string KeyFile::own_file(std::string_view node) const {
   return fmt::format("{}{}\n", kOwnKeyHeader, hex(key_of(node)));
 }
 
-}  // namespace systole::daemon
+}  // namespace systole::lrmd

@@ -1,0 +1,62 @@
+#!/usr/bin/env python3
+"""A bundle with a promotable resource, run by podman from an image that has nothing of Systole."""
+import json
+import re
+
+from harness import FENCING, expect, main, wait_for
+from remote_site import PATIENCE, Observer, Site, hosts, promoted
+
+BUNDLE = ('bundle box podman image=localhost/tiny replicas=2 promoted-max=1 network=host network control-port=3122 '
+          'storage storage-mapping source-dir=/run/lab target-dir=/run/lab primitive db meta container-attribute-target=host')
+
+
+def bundle(suite):
+    with suite.laboratory(2, token=3000, two_node=True, remotes=1) as lab, Observer(lab) as observer:
+        site = Site(lab, podman=True)
+        cluster = site.cluster
+
+        def inside(host, replica, command):
+            return lab.exec(host, "podman", "exec", f"box-podman-{replica[-1]}", "sh", "-c",
+                            f"PATH=/opt/systole-bundle/bin:$PATH; {command}")
+
+        with suite.step("its replicas run on a member and on a remote node, and one is promoted"):
+            site.start_remote("r1")
+            cluster.load("n1", FENCING.format(nodes="n1 n2 r1"), "op_defaults timeout=60s", "primitive r1 ocf:pacemaker:remote",
+                         "primitive db ocf:trial:Primary op monitor interval=1s role=Promoted op monitor interval=2s", BUNDLE,
+                         "location off box -inf: n1")
+            cluster.wait("n1", promoted, PATIENCE, "a primary")
+            cluster.wait("n1", lambda v: hosts(v, "db") == ["box-0", "box-1"], PATIENCE, "both replicas")
+            cluster.idle("n1")
+            view, (leader,) = cluster.view("n1"), observer.now()
+            on = {view.running_on(f"box-podman-{number}")[0]: f"box-{number}" for number in (0, 1)}
+            host = next(name for name in on if on[name] == leader)
+            expect(sorted(on) == ["n2", "r1"] and promoted(view) == [leader] and not view.failures, cluster.text("n1"))
+        with suite.step("a container has a key of its own, and may set its host's attributes but not the cluster's"):
+            expect(site.shell("n1", "crm_attribute -l reboot -N n2 -n master-db -G -q") == "10\n", cluster.text("n1"))
+            said = inside("n2", on["n2"], "head -1 /etc/pacemaker/authkey; crm_node -n; attrd_updater -N n2 -n rack -U 7")
+            expect(said.returncode == 0 and said.stdout == f"systole-remote-key 1\n{on['n2']}\n", said)
+            for command in ("-N n2 -n terminate -U true", "-N n2 -n master-other -U 1", "-N n1 -n rack -U 7"):
+                said = inside("n2", on["n2"], f"attrd_updater {command}")
+                expect(said.returncode != 0 and f"the remote node {on['n2']} may not" in said.stderr, said)
+        with suite.step("health, explain and what-if know its nodes"):
+            expect("WRONG" not in (said := cluster.crm("n1", "cluster", "health", check=False).stdout), said)
+            said = cluster.crm("n1", "explain", "box").stdout
+            expect(f"Why promoted on {leader}" in said and "the node belongs to box:" in said, said)
+            expect(sorted(site.shell("n1", "crm_resource -Q --locate -r db").split()) == ["box-0", "box-1"], cluster.text("n1"))
+            expect(re.search(f"box-podman-{leader[-1]} +restart", said := cluster.crm("n1", "whatif", f"{leader} dies").stdout), said)
+            predicted = json.loads(cluster.crm("n1", "whatif", f"{host} dies", "--output-as=json").stdout)
+            expect(any(service.get("promoted-after") not in (None, "", leader) for service in predicted["service"]), predicted)
+        with suite.step("a container that dies is restarted, and there is one primary again"):
+            site.shell(host, f"podman kill box-podman-{leader[-1]}")
+            wait_for(lambda: observer.seen[-2:-1] == [[]], PATIENCE, "the next primary")
+            cluster.wait("n1", lambda v: len(hosts(v, "db")) == 2 and promoted(v), PATIENCE, "both replicas")
+            cluster.idle("n1")
+            expect(not site.times_fenced(host), cluster.text("n1"))
+            observer.check()
+        with suite.step("stopping the bundle leaves no container"):
+            site.shell("n1", "crm resource stop box; crm_resource --wait")
+            expect(not observer.now() and not any(site.shell(name, "podman ps -aq") for name in on), cluster.text("n1"))
+
+
+if __name__ == "__main__":
+    main("bundles", bundle)
