@@ -13,7 +13,7 @@ fuzzer(internal_fuzz SOURCES testing/internal_fuzz.cc USES sim_ring sim_world me
 
 if(TARGET pengine)
   component(sim_cluster
-    SOURCES admin.cc admin_ring.cc bundles.cc campaign.cc jobs.cc run_seed.cc shrink.cc workload.cc stacks.cc
+    SOURCES admin.cc admin_ring.cc bundles.cc campaign.cc jobs.cc remotes.cc run_seed.cc shrink.cc workload.cc stacks.cc
     TESTS cluster_sim_test.cc quorum_device_test.cc
     DIRECTORIES cluster faults fencing checks
     USES controller qdevice pengine stonith lrmd cib membership sim_ring sim_world base)

@@ -35,6 +35,9 @@ std::vector<std::size_t> lone_primitives(const std::vector<Part>& parts);
 std::vector<Tie> draw_rare_ties(SeededRandom& random, const std::vector<Part>& parts, unsigned nodes);
 // In some configurations a bundle "b0", the last part.
 void draw_bundle(SeededRandom& random, std::vector<Part>& parts, std::vector<Tie>& ties, unsigned nodes);
+// Appends remote nodes with their fencing devices, a guest node or a bundle with a primitive; at least one
+// node.
+RemoteShape draw_remotes(SeededRandom& random, std::vector<Part>& parts, std::vector<Tie>& ties);
 // Appends the resources of a shape, and one tie with all of its constraints.
 void draw_shape(SeededRandom& random, Shape shape, std::vector<Part>& parts, std::vector<Tie>& ties,
                 unsigned nodes);

@@ -75,6 +75,7 @@ class Run {
     shape.device = workload_.device;
     shape.quorum = workload_.quorum;
     shape.newcomer = workload_.newcomer;
+    shape.remotes = workload_.remotes;
     shape.double_checks = seed % 16 == 1;
     auto cluster = std::make_unique<Cluster>(world_, std::move(shape));
     cluster->real().heuristics_take = workload_.heuristics_take;

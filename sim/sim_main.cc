@@ -163,8 +163,9 @@ void add_options(CLI::App& app, Arguments& a) {
   app.add_option(
          "--profile", a.profile,
          "mixed; dense: fault upon fault; long: hours with a fault every few minutes; device: mixed, with a "
-         "quorum device in every cluster; stacks: mixed, with a database, file server or virtual machines")
-      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections", "stacks"}))
+         "quorum device in every cluster; stacks: mixed, with a database, file server or virtual machines; "
+         "remote: mixed, with remote nodes, a guest node or a bundle")
+      ->check(CLI::IsMember({"mixed", "dense", "long", "device", "elections", "stacks", "remote"}))
       ->capture_default_str();
   std::vector<std::string> names;
   for (const ScenarioKind& kind : scenario_kinds()) names.emplace_back(kind.name);
@@ -200,6 +201,7 @@ int main(int argc, char** argv) {
                  : a.profile == "device"    ? Profile::kDevice
                  : a.profile == "elections" ? Profile::kElections
                  : a.profile == "stacks"    ? Profile::kStacks
+                 : a.profile == "remote"    ? Profile::kRemote
                                             : Profile::kMixed;
   if (a.ring) a.campaign.arena = Arena::kRing;
   if (a.nightly) a.campaign.count = kNightly;

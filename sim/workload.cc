@@ -20,6 +20,7 @@ class Draft {
         rare_(seed ^ 0x72617265ULL),
         cables_(seed ^ 0x6361626c6573ULL) {
     draw_nodes();
+    if (shaping.remote) w_.nodes = std::clamp(w_.nodes, 2U, 5U);
     if (nodes > 0) w_.nodes = nodes;
     utilization_ = random_.chance(0.2);
     template_ = shape_.chance(0.2);
@@ -30,6 +31,11 @@ class Draft {
     draw_ties();
     draw_tag();
     draw_date();
+    if (shaping.remote) {
+      SeededRandom remotes(seed ^ 0x72656d6f7465ULL);
+      w_.remotes = draw_remotes(remotes, parts_, ties_);
+      return;
+    }
     for (Tie& tie : draw_rare_ties(rare_, parts_, w_.nodes)) ties_.push_back(std::move(tie));
     SeededRandom bundles(seed ^ 0x62756e646c65ULL);
     draw_bundle(bundles, parts_, ties_, w_.nodes);
@@ -359,7 +365,7 @@ std::string Draft::document(const std::string& resources, const std::string& con
   if (utilization_) properties += nvpair(set, "placement-strategy", "balanced");
   Wiring switches;
   switches.second_switch = random_.chance(0.4);
-  switches.two_feeds = w_.two_feeds = switches.second_switch && shape_.chance(0.4);
+  switches.two_feeds = w_.two_feeds = switches.second_switch && shape_.chance(0.4) && w_.remotes.empty();
   const FencingSetup fencing = set_up_fencing(draw_wiring(cables_, switches, w_.node_parts), w_.nodes);
   w_.outlets = fencing.outlets;
   const std::string ticket =
@@ -381,6 +387,7 @@ std::string Draft::document(const std::string& resources, const std::string& con
 
 // Each member of a group, some instance of a clone or bundle.
 void Draft::note_owed(const Part& part) {
+  if (part.services.empty()) return;
   const std::string& first = part.services[0].id;
   if (part.stacked || utilization_ || std::ranges::count(w_.ticketed, first) > 0) return;
   std::vector<std::string> all;
@@ -516,8 +523,10 @@ std::string describe(const Workload& w) {
                                                      : ", last_man_standing, auto_tie_breaker";
   return fmt::format("{}{} nodes, {} links{}{}{}, {} services, {} faults over {} s",
                      w.scenario.empty() ? "" : w.scenario + ": ", w.nodes, w.links, device, quorum,
-                     w.newcomer ? ", one is added" : "", w.steady, w.faults.size(),
-                     std::chrono::duration_cast<Seconds>(w.faults_end).count());
+                     w.newcomer          ? ", one is added"
+                     : w.remotes.empty() ? ""
+                                         : fmt::format(", {} remote or guest nodes", w.remotes.size()),
+                     w.steady, w.faults.size(), std::chrono::duration_cast<Seconds>(w.faults_end).count());
 }
 
 }  // namespace systole::sim

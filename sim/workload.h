@@ -10,6 +10,7 @@
 
 #include "membership/config/config.h"
 #include "sim/cluster/cluster_world.h"
+#include "sim/cluster/remote_hosts.h"
 #include "sim/fencing/wiring.h"
 #include "sim/world/world.h"
 
@@ -24,6 +25,7 @@ enum class Profile {
   kElections,  // As kMixed, and in every cluster of 3 to 8 nodes those that are there elect whose votes
                // decide.
   kStacks,     // As kMixed, and every cluster of 2 to 8 nodes has one of the shapes below.
+  kRemote,     // As kMixed, with 2 to 5 members, and remote nodes, a guest node or a bundle with a primitive.
 };
 
 // Configurations that people run (stacks.cc).
@@ -31,6 +33,7 @@ enum class Shape { kNone, kPostgres, kNfs, kMachines };
 struct Shaping {
   Shape shape = Shape::kNone;
   bool alone = false;  // Instead of the random resources, not beside them.
+  bool remote = false;  // Profile::kRemote
 };
 
 struct Fault {
@@ -61,6 +64,7 @@ struct Workload {
   bool votes_vary() const { return elects() || newcomer; }
   bool two_feeds = false;  // Each node has power by two devices, of one level.
   Outlets outlets;
+  RemoteShape remotes;
   std::string cib;          // The initial document.
   unsigned node_parts = 0;  // As drawn, and so are these:
   std::size_t resource_parts = 0, constraint_parts = 0, fault_parts = 0;

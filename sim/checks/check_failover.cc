@@ -35,7 +35,9 @@ class Failover : public Liveness {
     for (const auto& owed : bench_.workload.owed) {
       Time& since = missing_.try_emplace(owed.services[0], now).first->second;
       if (!is_missing(owed, dc)) since = now;
-      if (settled && now - since > kPatience) violated(owed, dc);
+      const bool in_turn =
+          bench_.workload.takes_turns && bench_.workload.nodes == 2 && dc.view.members.size() == 1;
+      if (settled && now - since > kPatience + (in_turn ? kTurn : Seconds(0))) violated(owed, dc);
     }
   }
   void violated(const Workload::Owed& owed, const Machine& dc) {
@@ -45,7 +47,7 @@ class Failover : public Liveness {
   }
   bool is_missing(const Workload::Owed& owed, const Machine& dc) {
     const auto member = [&](const std::string& node) {
-      return std::ranges::count(dc.view.members, bench_.cluster.machine(node).life) > 0;
+      return std::ranges::count(dc.view.members, bench_.cluster.through(node).life) > 0;
     };
     const bool runs = std::ranges::any_of(owed.services, [&](const std::string& service) {
       return std::ranges::any_of(bench_.real().where(service), member);
@@ -95,6 +97,7 @@ class Failover : public Liveness {
 
   static constexpr std::string_view kLastFailure = "last-failure-";
   static constexpr Seconds kPatience{120};
+  static constexpr Seconds kTurn{180};   // With stonith-head-start=turns: the timeouts of two devices.
   static constexpr Seconds kExpiry{20};  // The only failure-timeout that is drawn.
   Time planned_{};
   std::map<std::string, Time> missing_;                    // Since when, at the latest.

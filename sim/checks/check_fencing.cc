@@ -3,6 +3,7 @@
 #include <deque>
 #include <optional>
 
+#include "controller/records/node_states.h"
 #include "sim/checks/race_limits.h"
 
 namespace systole::sim {
@@ -28,6 +29,9 @@ class Fencing : public Checker {
   void on_view(Machine& m, const membership::View& view) override {
     views_[m.name].emplace_back(bench_.world().now(), view.members.size());
   }
+  void on_quorum(Machine& m) override {
+    if (m.quorum.quorate) regained_[m.id] = bench_.world().now();
+  }
   void happened(const Event& event) override {
     limits_.happened(event);
     if (event.kind == Kind::kPowerOff) power_lost(event);
@@ -38,7 +42,9 @@ class Fencing : public Checker {
       ticketed_.insert(bench_.cluster.machine(event.node).life);
     if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") shoots(event);
   }
-  void on_change(Machine& m, const cib::Change&) override {
+  void on_change(Machine& m, const cib::Change& change) override {
+    if (change.op != nullptr && change.op->client == controller::clients::kController)
+      note_unanswered_stop(m, change.op->xml);
     if (bench_.workload.ticket_loss != "fence") return;
     const bool revoked = !ticket_granted(m.node->cib().document());
     if (std::exchange(revoked_[m.id], revoked) || revoked) without_ticket_ = bench_.world().now();
@@ -59,6 +65,16 @@ class Fencing : public Checker {
   }
 
  private:
+  // The DC records a stop as timed out when a member, such as one with a full disk, never answers it.
+  void note_unanswered_stop(const Machine& m, const std::string& xml) {
+    pugi::xml_document written;
+    written.load_string(xml.c_str());
+    const pugi::xml_node state =
+        written.select_node("//node_state[.//lrm_rsc_op[@operation='stop'][@op-status='2']]").node();
+    const auto member =
+        std::ranges::find(m.view.members, NodeId{state.attribute("id").as_uint()}, &NodeLife::node);
+    if (member != m.view.members.end()) stop_failed_.insert(*member);
+  }
   void power_lost(const Event& event) {
     off_[event.node] = bench_.world().now();
     if (bench_.workload.nodes != 2 || event.by == event.node) return;
@@ -131,7 +147,9 @@ class Fencing : public Checker {
     const bool majority = bench_.majority(m);
     if (!majority || event.by == event.node) return;
     // Most nodes can be without quorum, and this policy then has them all fenced.
-    if (!m.quorum.quorate && bench_.workload.no_quorum_policy == "suicide") return;
+    // A device's vote can return between the order and the shot.
+    const bool lacked = !m.quorum.quorate || bench_.world().now() - regained_[m.id] < Seconds(1);
+    if (lacked && bench_.workload.no_quorum_policy == "suicide") return;
     // As it is in that view: it may have come back a moment ago.
     const NodeId target = bench_.cluster.machine(event.node).id;
     const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
@@ -149,6 +167,7 @@ class Fencing : public Checker {
     return nullptr;
   }
   std::map<NodeLife, Time> born_;
+  std::map<NodeId, Time> regained_;  // Quorum, within a view.
   std::set<NodeLife> stop_failed_;
   std::set<NodeLife> ticketed_;         // They had something that needs the ticket.
   std::map<NodeId, bool> revoked_;      // The ticket, by each node's document.

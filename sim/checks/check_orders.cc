@@ -22,7 +22,7 @@ class Orders : public Checker {
  public:
   using Checker::Checker;
 
-  void on_boot(Machine& m) override { allowed_[m.id].clear(); }
+  void on_boot(Machine& m) override { allowed_[m.name].clear(); }
   // What a failure had told is forgotten with it (failure-timeout), until the next monitor.
   void on_change(Machine&, const cib::Change& change) override {
     if (change.op != nullptr && change.op->client == controller::clients::kCleanup) down_.clear();
@@ -34,19 +34,24 @@ class Orders : public Checker {
     const RingId made_in{batch.view_sequence(), NodeId{batch.view_representative()}};
     if (m.view.members.empty() || made_in != m.view.id || sender != m.view.members.front().node) return;
     if (!m.node->cib().synced()) return;
-    for (const auto& action : batch.actions()) {
-      if (NodeId{action.node()} != m.id) continue;
-      allow(allowed_[m.id], action, made_in);
-      if (action.task() == "stop" || action.task() == "demote")
-        bench_.told_to_stop[{m.name, action.resource()}] = bench_.world().now();
-      if (action.task() == "start" || action.task() == "migrate_from") may_come_up({action.resource()}, m);
-      if (action.task() == "promote") may_come_up({action.resource(), true}, m);
+    for (const auto* actions : {&batch.actions(), &batch.remote_actions()}) {
+      for (const auto& action : *actions) {
+        if (NodeId{action.node()} != m.id) continue;
+        const std::string& node = actions == &batch.actions() ? m.name : action.node_name();
+        actions == &batch.actions() ? allow(allowed_[node], action, made_in)
+                                    : pass_on(allowed_[node], action, made_in);
+        if (action.task() == "stop" || action.task() == "demote")
+          bench_.told_to_stop[{node, action.resource()}] = bench_.world().now();
+        if (action.task() == "start" || action.task() == "migrate_from") may_come_up({action.resource()}, m);
+        if (action.task() == "promote") may_come_up({action.resource(), true}, m);
+      }
     }
   }
   void on_send(Machine& m, ByteView bytes) override {
     controller::wire::Message message;
     if (!has_actions(bytes, message)) return;
     if (!controller::property_is(m.node->cib().document(), "maintenance-mode", false)) return;
+    message.mutable_actions()->mutable_actions()->MergeFrom(message.actions().remote_actions());
     for (const auto& action : message.actions().actions()) {
       const std::string& task = action.task();
       if (!changes_state(task) || bench_.workload.service(action.resource()) == nullptr) continue;
@@ -61,6 +66,7 @@ class Orders : public Checker {
     for (const auto& service : bench_.workload.services) known_down(service.id, outcome.request.target);
   }
   void happened(const Event& event) override {
+    if (event.kind == Kind::kRemoteStarts) allowed_[event.node].clear();
     if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code == 7)
       known_down(event.resource, event.node);
     if (event.kind == Kind::kStarted || (event.kind == Kind::kAgentEnds && event.code != 7))
@@ -70,7 +76,7 @@ class Orders : public Checker {
     if ((!ends && event.kind != Kind::kAgentRuns) || event.action == "monitor" || event.action == "notify")
       return;
     Machine& m = bench_.cluster.machine(event.node);
-    Allowed& allowed = allowed_[m.id][{event.resource, event.action}];
+    Allowed& allowed = allowed_[m.name][{event.resource, event.action}];
     if (ends) {
       if (allowed.runs.empty()) allowed.latest.clear();
       return;
@@ -78,7 +84,7 @@ class Orders : public Checker {
     if (!allowed.runs.empty()) {
       const RingId ordered_in = allowed.runs.front();
       allowed.runs.pop_front();
-      forget_older(allowed_[m.id], event.resource, ordered_in);
+      forget_older(allowed_[m.name], event.resource, ordered_in);
     } else if (event.action != "stop" || !stops_by_itself(m)) {
       bench_.violated("S5 stale orders",
                       fmt::format("{} of {} runs on {} {}", event.action, event.resource, event.node,
@@ -109,7 +115,7 @@ class Orders : public Checker {
 
   // Who leaves without a DC, or learns that it counts as down, stops what it has.
   bool stops_by_itself(const Machine& m) const {
-    return m.node->status().shutting_down || counts_as_down_.contains(m.life);
+    return m.alive() && (m.node->status().shutting_down || counts_as_down_.contains(m.life));
   }
   // Actions of a resource come one after the other, those of earlier views first: what has not had its turn
   // by now never may.
@@ -149,6 +155,13 @@ class Orders : public Checker {
     a.latest = action.digest();
     a.runs.push_back(view);
   }
+  // It reaches a remote node later, when the same one before it may have ended, or the opposite have begun.
+  static void pass_on(std::map<Task, Allowed>& allowed, const controller::wire::Action& action, RingId view) {
+    if (action.kind() != controller::wire::Action::RUN || action.interval_ms() > 0) return;
+    Allowed& a = allowed[{action.resource(), action.task()}];
+    a.ever = true;
+    a.runs.push_back(view);
+  }
   static bool has_actions(ByteView bytes, controller::wire::Message& message) {
     return !bytes.empty() && bytes[0] == static_cast<std::uint8_t>(controller::Channel::kController) &&
            message.ParseFromArray(bytes.data() + 1, static_cast<int>(bytes.size() - 1)) &&
@@ -180,7 +193,7 @@ class Orders : public Checker {
   std::map<std::string, std::string> last_on_;  // Where it was last started.
   std::map<std::string, Time>
       down_;  // Since when a monitor or a fencing has said so, and nothing started it.
-  std::map<NodeId, std::map<Task, Allowed>> allowed_;
+  std::map<std::string, std::map<Task, Allowed>> allowed_;  // By node.
   std::set<NodeLife> counts_as_down_;
   std::map<std::string, std::uint64_t> tokens_;
   std::uint64_t asked_ = 0;

@@ -26,6 +26,14 @@ class Plans : public Checker {
   }
 };
 
+// Whether a member is not in standby, and so could hold a connection.
+bool has_holder(const cib::Document& document) {
+  return !document.section("nodes")
+              .select_node("node[not(@type='remote') and not(*/nvpair[@name='standby' and @value='on'])]")
+              .node()
+              .empty();
+}
+
 }  // namespace
 
 std::unique_ptr<Checker> check_plans(Bench& bench) { return std::make_unique<Plans>(bench); }
@@ -119,6 +127,16 @@ std::string Rest::not_yet_stable() {
     if (status.state == "S_IDLE") ++idle;
     if (status.state != "S_IDLE" && status.state != "S_NOT_DC")
       return fmt::format("L2 one DC: {} is in {}", m->name, status.state);
+  }
+  const cib::Document& document = first.node->cib().document();
+  for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
+    const bool wanted =
+        remote.container.empty()
+            ? !document.section("resources").find_child_by_attribute("id", name.c_str()).empty() &&
+                  has_holder(document)
+            : remote.carrier != nullptr;
+    if (wanted && !is_connected(document, name))
+      return fmt::format("L3 what runs: {} is not connected", name);
   }
   return idle == 1 ? "" : fmt::format("L2 one DC: {} of them are idle", idle);
 }

@@ -52,8 +52,9 @@ class Services : public Checker {
                                            event.action == "promote" || event.action == "demote"))
       began_[{event.node, event.resource}] = bench_.world().now();
     if (event.kind == Kind::kPromoted) promoted(event);
+    if (event.kind == Kind::kRemoteStarts) forget(event.node);
     if (event.kind == Kind::kForgotten)
-      for (const auto& m : bench_.cluster.machines()) forget(m->name);
+      for (const auto& host : bench_.world().hosts()) forget(host->name());
     if (event.kind == Kind::kAgentEnds) {
       const auto unknown = found_.find({event.node, event.resource});
       if (unknown != found_.end()) unknown->second = std::min(unknown->second, bench_.world().now());
@@ -74,7 +75,9 @@ class Services : public Checker {
     return up.promoted ? bench_.real().where_promoted(up.service) : bench_.real().where(up.service);
   }
   void note_down(const Up& up, const std::string& node) {
-    if (where(up).empty() && !is_believed(up.service)) down_[up] = {bench_.world().now(), view_of(node)};
+    if (where(up).empty() && !is_believed(up.service))
+      down_[up] = {bench_.world().now(),
+                   began_[{node, up.service}] <= bench_.cluster.taken_over(node) ? RingId{} : view_of(node)};
   }
   // An order's other end: what comes first is stopped last. Whoever stops it knows of those in its view. (A
   // migration takes nothing away: migrate_to hands over what runs.) A node that stops all by itself goes on
@@ -85,14 +88,14 @@ class Services : public Checker {
     const auto told = bench_.told_to_stop.find({event.node, event.resource});
     const Time began = began_[{event.node, event.resource}];
     const Time asked = told == bench_.told_to_stop.end() ? began : std::min(began, told->second);
-    if (asked <= viewed_[event.node]) return;
+    if (asked <= viewed(event.node) || asked <= bench_.cluster.taken_over(event.node)) return;
     for (const auto& order : bench_.workload.rules.orders) {
       if (order.down != Down::kBefore || std::ranges::count(order.first, up) == 0) continue;
       const std::string& then = order.then.service;
       for (const std::string& node : where(order.then)) {
         if (view_of(node) != view_of(event.node) || is_held(then, event.node)) continue;
-        if (refused_.contains({node, then}) && bench_.cluster.machine(node).node->status().dc.empty())
-          continue;
+        const Machine& there = bench_.cluster.through(node);
+        if (refused_.contains({node, then}) && (!there.alive() || there.node->status().dc.empty())) continue;
         bench_.violated("S10 order", fmt::format("{} is {} on {} while {} {} on {}", up.service,
                                                  up.promoted ? "demoted" : "stopped", event.node, then,
                                                  order.then.promoted ? "is promoted" : "runs", node));
@@ -123,7 +126,7 @@ class Services : public Checker {
     const auto down = down_.find(up);
     if (down == down_.end()) return false;
     const bool asked_after = began >= down->second.since;
-    return view_of(node) == down->second.view ? waits || asked_after : asked_after && began > viewed_[node];
+    return view_of(node) == down->second.view ? waits || asked_after : asked_after && began > viewed(node);
   }
   void started(const Event& event) {
     known_[event.resource].insert(event.node);
@@ -176,10 +179,11 @@ class Services : public Checker {
   }
   bool is_out_of_reach(const std::string& resource, const std::string& by) const {
     const auto known = known_.find(resource);
-    return known != known_.end() && !bench_.quorate(bench_.cluster.machine(by)) &&
+    return known != known_.end() && !bench_.quorate(bench_.cluster.through(by)) &&
            std::ranges::any_of(known->second, [&](const auto& node) { return view_of(node) != view_of(by); });
   }
-  RingId view_of(const std::string& node) const { return bench_.cluster.machine(node).view.id; }
+  RingId view_of(const std::string& node) const { return bench_.cluster.through(node).view.id; }
+  Time viewed(const std::string& node) { return viewed_[bench_.cluster.through(node).name]; }
 
   // What runs on a node is unknown when its daemon begins, or an administrator erases the history.
   void forget(const std::string& node) {
@@ -223,6 +227,21 @@ class Recovery : public Checker {
                       ((event.code == 0 && (event.action == "stop" || event.action == "migrate_to")) ||
                        (event.code == 7 && event.action == "monitor"));
     if (gone) held_[event.node].erase(event.resource);
+    // A guest has no fencing of its own, and S1 judges whether its container's end was awaited.
+    const RemoteHosts::Remote* remote = bench_.cluster.remotes().find(event.node);
+    if (event.kind == Kind::kHostLost && remote != nullptr && !remote->container.empty())
+      held_[event.node].clear();
+  }
+  // A remote node's new daemon has said what it holds.
+  void on_change(Machine& m, const cib::Change&) override {
+    for (const auto& [name, remote] : bench_.cluster.remotes().all()) {
+      const pugi::xml_node state = controller::node_state(m.node->cib().document(), std::string_view(name));
+      const std::uint64_t life = state.attribute("remote-life").as_ullong();
+      if (life != 0 && remote_lives_.insert(life).second)
+        std::erase_if(held_[name], [&, node = name](const std::string& each) {
+          return !bench_.real().active(node, each);
+        });
+    }
   }
   void on_fencing(Machine&, const stonith::Outcome& outcome) override {
     if (outcome.succeeded && outcome.request.action != "on") held_[outcome.request.target].clear();
@@ -241,11 +260,12 @@ class Recovery : public Checker {
   void starts(const Event& event) {
     const auto* service = bench_.workload.service(event.resource);
     if (service == nullptr || !service->single()) return;
-    const Machine& here = bench_.cluster.machine(event.node);
+    const Machine& here = bench_.cluster.through(event.node);
     for (const auto& [node, held] : held_) {
       if (node == event.node || !held.contains(event.resource)) continue;
       const Machine& there = bench_.cluster.machine(node);
-      const bool member = std::any_of(here.view.members.begin(), here.view.members.end(),
+      const bool member = (here.alive() && is_connected(here.node->cib().document(), node)) ||
+                          std::any_of(here.view.members.begin(), here.view.members.end(),
                                       [&](const NodeLife& l) { return l.node == there.id; });
       if (!member) {
         bench_.violated("S2 fencing before recovery",
@@ -256,6 +276,7 @@ class Recovery : public Checker {
   }
   std::map<std::string, std::set<std::string>> held_;  // By node.
   std::map<NodeId, Incarnation> lives_;
+  std::set<std::uint64_t> remote_lives_;
 };
 
 class Agents : public Checker {
@@ -278,7 +299,7 @@ class Agents : public Checker {
     // Whatever becomes of it: who does not know has to stop it there, and may start it again.
     if (begins) active_[event.node].insert(event.resource);
     const bool changes = begins || event.action == "stop" || event.action == "demote";
-    const Machine& m = bench_.cluster.machine(event.node);
+    const Machine& m = bench_.cluster.through(event.node);
     const Duration settled =
         m.alive() ? bench_.world().now() - std::max(maintained_[m.id], changed_[m.id]) : Duration{};
     if (changes && maintained_[m.id] != Time{} && settled > Seconds(30)) {
@@ -322,13 +343,15 @@ class Agents : public Checker {
   // What a monitor does not call stopped counts as active, and is recovered.
   void found(const Event& event) {
     active_[event.node].insert(event.resource);
-    own_[bench_.cluster.machine(event.node).id].insert(event.resource);
+    own_[bench_.cluster.through(event.node).id].insert(event.resource);
   }
   void note_own(const Machine& m, const membership::View& view) {
     for (const NodeLife& life : view.members) {
       const Machine* member = bench_.cluster.machine(life.node);
       if (member != nullptr) own_[m.id].insert(active_[member->name].begin(), active_[member->name].end());
     }
+    for (const auto& [name, remote] : bench_.cluster.remotes().all())
+      own_[m.id].insert(active_[name].begin(), active_[name].end());
   }
   void note_maintenance(const Machine& m) {
     if (!controller::property_is(m.node->cib().document(), "maintenance-mode", false))

@@ -81,7 +81,30 @@ membership::ClusterConfig make_config(const ClusterShape& shape) {
   return config;
 }
 
+// As agents do, only if it has another value; and they do not mind an error.
+void update_attribute(Cluster::Machine& m, const std::string& node, const std::string& name,
+                      const std::string& value) {
+  if (controller::attribute_value(m.node->cib().document(), node, name, false).value_or("") != value)
+    m.node->set_attribute(node, name, value, false, [](const Result<void>&) {});
+}
+
+void install_programs(Host& host) {
+  for (const char* path :
+       {"/usr/lib/ocf/resource.d/pacemaker/Dummy", "/usr/lib/ocf/resource.d/pacemaker/Stateful",
+        "/usr/lib/ocf/resource.d/heartbeat/podman", "/usr/lib/ocf/resource.d/heartbeat/docker",
+        "/usr/lib/ocf/resource.d/heartbeat/IPaddr2", "/usr/sbin/fence_sim", "/usr/sbin/fence_sim2",
+        "/usr/sbin/fence_sim_bmc"})
+    (void)host.files().write_atomic(path, as_bytes(std::string_view("#!/bin/sh\n")), 0755);
+}
+
 }  // namespace
+
+bool is_connected(const cib::Document& document, const std::string& remote_node) {
+  return document.section("status")
+             .find_child_by_attribute("uname", remote_node.c_str())
+             .attribute("connection")
+             .as_ullong() != 0;
+}
 
 Cluster::Cluster(World& world, ClusterShape shape)
     : world_(world),
@@ -93,7 +116,6 @@ Cluster::Cluster(World& world, ClusterShape shape)
   world_.random().fill(key);
   auto document = cib::Document::parse(shape_.cib);
   check(document.has_value(), document ? "" : document.error().message.c_str());
-  const std::string program = "#!/bin/sh\n";
   for (const membership::ConfiguredNode& configured : config_.nodes) {
     auto m = std::make_unique<Machine>();
     m->id = configured.id;
@@ -104,15 +126,16 @@ Cluster::Cluster(World& world, ClusterShape shape)
     m->host->drift = shape_.drift * (static_cast<double>(world_.random().below(2001)) / 1000 - 1);
     m->disk.entries.push_back(
         {document->version(), document->configuration_digest(), "root", world_.wall(), "", shape_.cib, ""});
-    for (const char* path :
-         {"/usr/lib/ocf/resource.d/pacemaker/Dummy", "/usr/lib/ocf/resource.d/pacemaker/Stateful",
-          "/usr/lib/ocf/resource.d/heartbeat/podman", "/usr/lib/ocf/resource.d/heartbeat/docker",
-          "/usr/lib/ocf/resource.d/heartbeat/IPaddr2", "/usr/sbin/fence_sim", "/usr/sbin/fence_sim2",
-          "/usr/sbin/fence_sim_bmc"}) {
-      (void)m->host->files().write_atomic(path, as_bytes(program), 0755);
-    }
+    install_programs(*m->host);
     m->ring_files = std::make_unique<RingFiles>(world_, *m->host, config_, key);
     machines_.push_back(std::move(m));
+  }
+  remotes_.emplace(real_, shape_.remotes, install_programs);
+  for (const auto& [name, remote] : remotes_->all()) {
+    Machine& m = *stand_ins_.emplace_back(std::make_unique<Machine>());
+    m.name = name;
+    m.host = remote.host;
+    m.awaited = true;
   }
   if (shape_.device_votes > 0) {
     device_ = shape_.device.model == membership::DeviceOptions::Model::kNet
@@ -141,11 +164,22 @@ void Cluster::forget_observers() {
 }
 
 Cluster::Machine& Cluster::machine(const std::string& name) {
-  for (auto& m : machines_) {
-    if (m->name == name) return *m;
+  for (const auto* all : {&machines_, &stand_ins_}) {
+    for (const auto& m : *all)
+      if (m->name == name) return *m;
   }
   check(false, "a machine of this name");
   std::abort();
+}
+
+Cluster::Machine& Cluster::through(const std::string& name) {
+  const RemoteHosts::Remote* remote = remotes_->find(name);
+  return remote == nullptr ? machine(name) : remote->holder.empty() ? *machines_[0] : machine(remote->holder);
+}
+
+Time Cluster::taken_over(const std::string& name) {
+  const RemoteHosts::Remote* remote = remotes_->find(name);
+  return remote == nullptr ? Time::min() : remote->held_since;
 }
 
 Cluster::Machine* Cluster::machine(NodeId id) {
@@ -277,6 +311,8 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
   parts.journal = m.journal.get();
   parts.scheduler = m.scheduler.get();
   parts.ring_host = m.ring_files->port();
+  m.dialer = remotes_->dialer(*m.host);
+  parts.dialer = m.dialer.get();
   parts.stopped = [this, &m, life = m.life] {
     world_.after(Duration::zero(), [this, &m, life] {
       if (!m.alive() || m.life != life) return;
@@ -285,6 +321,12 @@ void Cluster::make_node(Machine& m, const Ports& host_ports, membership::RingSta
     });
   };
   m.node = std::make_unique<controller::Node>(std::move(parts));
+  m.node->on_remote_request([&m](const controller::RemoteAddress& from, const std::string& pair,
+                                 const controller::RemoteAnswer& answer) {
+    const std::size_t equals = pair.find('=');
+    update_attribute(m, from.node, pair.substr(0, equals), pair.substr(equals + 1));
+    answer({});
+  });
   m.node->on_change([this, &m](const cib::Change& c) { tell([&](Observer& o) { o.on_change(m, c); }); });
   m.node->on_fencing(
       [this, &m](const stonith::Outcome& outcome) { tell([&](Observer& o) { o.on_fencing(m, outcome); }); });
@@ -325,6 +367,10 @@ void Cluster::crash_daemon(Machine& m) {
 void Cluster::set_power(const std::string& name, bool on, const std::string& by) {
   Machine& m = machine(name);
   if (real_.powered(name) == on) return;
+  if (RemoteHosts::Remote* remote = remotes_->find(name)) {
+    real_.set_power(name, on, by);
+    return on ? remotes_->boot_after(*remote, kBootTime) : remotes_->crash_host(*remote);
+  }
   if (!on) {
     m.disk.power_lost = true;
     stop_life(m);
@@ -334,13 +380,14 @@ void Cluster::set_power(const std::string& name, bool on, const std::string& by)
   if (on) boot_after(m, kBootTime);
 }
 
-// As agents do, only if it has another value; and they do not mind an error.
 void Cluster::set_attribute(const std::string& node, const std::string& name, const std::string& value) {
+  if (const RemoteHosts::Remote* remote = remotes_->find(node)) {
+    if (remote->node) remote->node->request(name + "=" + value, Seconds(5), [](const auto&) {});
+    return;
+  }
   Machine& m = machine(node);
   world_.after(Duration::zero(), [&m, life = m.life, name, value] {
-    if (!m.alive() || m.life != life) return;
-    if (controller::attribute_value(m.node->cib().document(), m.name, name, false).value_or("") != value)
-      m.node->set_attribute(m.name, name, value, false, [](const Result<void>&) {});
+    if (m.alive() && m.life == life) update_attribute(m, m.name, name, value);
   });
 }
 

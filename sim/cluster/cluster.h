@@ -13,6 +13,7 @@
 #include "qdevice/device_ring.h"
 #include "sim/cluster/cluster_world.h"
 #include "sim/cluster/quorum_device.h"
+#include "sim/cluster/remote_hosts.h"
 #include "sim/cluster/ring_files.h"
 #include "sim/cluster/sim_journal.h"
 #include "sim/cluster/watched_ring.h"
@@ -32,7 +33,11 @@ struct ClusterShape {
   membership::QuorumOptions quorum;  // Where there is none: how votes are counted.
   bool newcomer = false;             // The last node is not listed at first, and does not run.
   bool default_token = false;        // That of a corosync.conf without `token`, instead of 1 s.
+  RemoteShape remotes;
 };
+
+// By the document.
+bool is_connected(const cib::Document& document, const std::string& remote_node);
 
 class Cluster {
  public:
@@ -53,6 +58,7 @@ class Cluster {
     std::unique_ptr<Processes> device_processes;       // On ring time, as the device; null: there is none.
     std::unique_ptr<qdevice::QuorumDevice> device;     // Likewise.
     std::unique_ptr<qdevice::DeviceRing> device_ring;  // The ring with it.
+    std::unique_ptr<controller::Dialer> dialer;
     std::unique_ptr<controller::Node> node;
     NodeLife life;          // Of the daemon: the present one, or the last.
     Time born{};            // When it began.
@@ -94,7 +100,12 @@ class Cluster {
   const ClusterShape& shape() const { return shape_; }
   const membership::ClusterConfig& config() const { return config_; }
   std::vector<std::unique_ptr<Machine>>& machines() { return machines_; }
+  // Of a remote or guest node: one that has its name and host, and never a daemon.
   Machine& machine(const std::string& name);
+  Machine& through(
+      const std::string& name);  // The member itself, or the one that last held the node's connection.
+  Time taken_over(const std::string& name);  // When that member last became another.
+  RemoteHosts& remotes() { return *remotes_; }
   Machine* machine(NodeId id);
   Machine* dc();  // Who is one and can act, as far as a machine says so itself.
   SimDevice* device() { return device_.get(); }  // Null: there is none.
@@ -135,6 +146,8 @@ class Cluster {
   membership::ClusterConfig config_;
   std::unique_ptr<SimDevice> device_;
   std::vector<std::unique_ptr<Machine>> machines_;
+  std::vector<std::unique_ptr<Machine>> stand_ins_;
+  std::optional<RemoteHosts> remotes_;
   std::vector<Observer*> observers_;
   std::uint64_t sent_ = 0;  // By all, when last looked.
   Time disturbed_{};        // Ring time.

@@ -80,6 +80,7 @@ class ClusterWorld {
       kForgotten,  // An administrator has erased what is known of services: they are looked for anew.
       kFenceRuns,  // `by` runs a device's program: `action` on `node`.
       kFenceEnds,
+      kRemoteStarts,  // The daemon of a remote or guest node.
     } kind;
     std::string node, resource, action, by;
     std::uint64_t token = 0;  // kAgentRuns: the activation's.

@@ -65,6 +65,8 @@ class SimProcesses : public Processes {
     Running& running = running_[id];
     running.done = std::move(done);
     running.since = clock_.now();
+    if (spec.argv.size() > 2 && spec.argv[0].ends_with("/systole-bundle"))
+      spec.argv.erase(spec.argv.begin(), spec.argv.begin() + 2);
     const std::string program = spec.argv.empty() ? "" : spec.argv[0];
     if (const auto name = program.rfind("/fence_sim"); name != std::string::npos) {
       run_fence(id, program.substr(name + 1), options_of(spec.input));

@@ -29,25 +29,28 @@ void Stream::cut() {
 
 void Stream::push(Side to, Coming coming) {
   End& end = ends_[to];
-  coming.at = world_.ring_now() + way(world_);
+  coming.at = now() + way(world_);
   if (!end.coming.empty()) coming.at = std::max(coming.at, end.coming.back().at);
   end.coming.push_back(std::move(coming));
-  if (!end.waited) wait(to, end.coming.front().at - world_.ring_now());
+  if (!end.waited) wait(to, end.coming.front().at - now());
 }
 
 void Stream::wait(Side to, Duration delay) {
   ends_[to].waited = true;
-  world_.after_ring(delay, [self = shared_from_this(), to] {
+  const auto look = [self = shared_from_this(), to] {
     self->ends_[to].waited = false;
     self->arrive(to);
-  });
+  };
+  carrier_ != nullptr ? world_.after(delay, look) : world_.after_ring(delay, look);
 }
 
 void Stream::arrive(Side to) {
   End& here = ends_[to];
   End& there = ends_[to == kClient ? kServer : kClient];
-  while (!here.coming.empty() && here.coming.front().at <= world_.ring_now()) {
-    const bool lost = is_cut(world_, *here.host, *there.host) || world_.random().chance(world_.network.loss);
+  while (!here.coming.empty() && here.coming.front().at <= now()) {
+    const bool lost =
+        is_cut(world_, *ends_[kClient].host, carrier_ != nullptr ? *carrier_ : *ends_[kServer].host) ||
+        world_.random().chance(world_.network.loss);
     const bool silent = !there.host->up();  // Who has no power sends nothing again, and says no goodbye.
     if ((lost || !here.host->up()) && !silent) return wait(to, kAgain);
     Coming coming = std::move(here.coming.front());
@@ -60,7 +63,7 @@ void Stream::arrive(Side to) {
       end(to == kClient ? kServer : kClient, "the connection was reset");
     }
   }
-  if (!here.coming.empty()) wait(to, here.coming.front().at - world_.ring_now());
+  if (!here.coming.empty()) wait(to, here.coming.front().at - now());
 }
 
 // A host that sleeps takes it when it wakes.

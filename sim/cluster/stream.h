@@ -1,6 +1,7 @@
-// Stream: a TCP connection between two simulated hosts, on ring time. What one end sends comes to the other
-// in its order: late while the network loses or is cut, and never lost while both live. The end of a process
-// is told by its host; that of a host by nobody, until it is up again and refuses what comes.
+// Stream: a TCP connection between two simulated hosts, on ring time unless it has a carrier. What one end
+// sends comes to the other in its order: late while the network loses or is cut, and never lost while both
+// live. The end of a process is told by its host; that of a host by nobody, until it is up again and refuses
+// what comes.
 #pragma once
 
 #include <deque>
@@ -19,7 +20,10 @@ class Stream : public std::enable_shared_from_this<Stream> {
     std::function<void(std::string message)> received;
     std::function<void(const std::string& why)> closed;  // Not by this end. Once; the last call.
   };
-  Stream(World& world, Host& client, Host& server) : world_(world) {
+  // `carrier`: of a remote node, the host whose network the server uses. Such a stream is on the world's
+  // time.
+  Stream(World& world, Host& client, Host& server, const Host* carrier = nullptr)
+      : world_(world), carrier_(carrier) {
     attach(kClient, client);
     attach(kServer, server);
   }
@@ -38,7 +42,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
 
  private:
   struct Coming {
-    Time at;  // Ring time.
+    Time at;
     std::string message;
     bool last = false;  // The other end has closed.
   };
@@ -54,8 +58,9 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void attach(Side side, Host& host) {
     ends_[side].host = &host;
     ends_[side].life = host.life();
-    ends_[side].timers = host.device_ports().timers;
+    ends_[side].timers = (carrier_ != nullptr ? host.ports() : host.device_ports()).timers;
   }
+  Time now() const { return carrier_ != nullptr ? world_.now() : world_.ring_now(); }
   void push(Side to, Coming coming);
   void wait(Side to, Duration delay);
   void arrive(Side to);
@@ -63,6 +68,7 @@ class Stream : public std::enable_shared_from_this<Stream> {
   void end(Side side, const std::string& why);
 
   World& world_;
+  const Host* carrier_;
   End ends_[2];
 };
 

@@ -93,6 +93,17 @@ constexpr FaultKind kKinds[] = {
      &Injector::churn_in_switchover},
     {"migrate", 0, "a virtual machine is moved, and an attribute or option changes during its migration",
      &Injector::migrate},
+    {"remote-dies", 0, "a remote node loses its power, or a guest's container dies", &Injector::remote_dies},
+    {"remote-crashes", 0, "kill -9 of a remote or guest node's daemon", &Injector::remote_crashes},
+    {"remote-sleeps", 0, "such a node sleeps for up to 60 s", &Injector::remote_sleeps},
+    {"remote-leaves", 0, "its daemon is stopped in good order, and started again", &Injector::remote_leaves},
+    {"remote-cut", 0, "a remote node is cut off from all members, or from the one that holds its connection",
+     &Injector::remote_cut},
+    {"remote-reset", 0, "its connection is reset", &Injector::remote_reset},
+    {"holder-fails", 0, "the member that holds its connection dies, sleeps, leaves or is cut off",
+     &Injector::holder_fails},
+    {"admin-remote", 0, "its connection is moved, or it goes to standby or comes back",
+     &Injector::admin_remote},
     {"clock-jump", 2, "a wall clock jumps by up to an hour", &Injector::clock_jumps},
     {"shutdown", 3, "a node is stopped in good order and started again", &Injector::shutdown},
     {"rolling-restart", 1, "all nodes are stopped and started in turn", &Injector::rolling_restart},
@@ -238,6 +249,17 @@ void draw_stack_faults(SeededRandom& random, Workload& w) {
   std::ranges::stable_sort(w.faults, {}, &Fault::when);
 }
 
+// Likewise.
+void draw_remote_faults(SeededRandom& random, Workload& w) {
+  const char* const kinds[] = {"remote-dies",   "remote-crashes", "remote-sleeps",
+                               "remote-leaves", "remote-cut",     "remote-reset",
+                               "holder-fails",  "holder-fails",   "admin-remote"};
+  for (std::uint64_t i = 1 + random.below(8); i > 0; --i)
+    w.faults.push_back(
+        {kinds[random.below(std::size(kinds))], random.between({}, w.faults_end), random.next()});
+  std::ranges::stable_sort(w.faults, {}, &Fault::when);
+}
+
 Shape draw_which_shape(SeededRandom& random, Profile profile) {
   constexpr Shape kShapes[] = {Shape::kPostgres, Shape::kPostgres, Shape::kNfs, Shape::kMachines};
   const bool shaped = random.chance(0.3) || profile == Profile::kStacks;
@@ -246,8 +268,8 @@ Shape draw_which_shape(SeededRandom& random, Profile profile) {
 
 Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   SeededRandom shapes(seed ^ 0x736861706573ULL);
-  const Shape shape = draw_which_shape(shapes, profile);
-  Workload w = draw_cluster(seed, 0, drop, {shape});
+  const Shape shape = profile == Profile::kRemote ? Shape::kNone : draw_which_shape(shapes, profile);
+  Workload w = draw_cluster(seed, 0, drop, {.shape = shape, .remote = profile == Profile::kRemote});
   // What happens to fewer nodes is what happened to all of them.
   const unsigned nodes = std::exchange(w.nodes, w.node_parts);
   SeededRandom outside(seed ^ 0x646576696365ULL);
@@ -263,7 +285,8 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   SeededRandom random(seed ^ 0x6661756c7473ULL);
   draw_faults(random, w, profile);
   SeededRandom growth(seed ^ 0x67726f777468ULL);
-  if (w.device_votes == 0 && w.nodes >= 4 && w.nodes <= 9 && growth.chance(hunted ? 0.5 : 0.1))
+  if (w.device_votes == 0 && w.nodes >= 4 && w.nodes <= 9 && w.remotes.empty() &&
+      growth.chance(hunted ? 0.5 : 0.1))
     draw_newcomer(growth, w, nodes);
   SeededRandom broken(seed ^ 0x62726f6b656eULL);
   if (broken.chance(0.1)) draw_broken_resource(broken, w);
@@ -272,6 +295,7 @@ Workload draw_workload(std::uint64_t seed, Profile profile, const Drop& drop) {
   SeededRandom restarts(seed ^ 0x72657374617274ULL);
   draw_restarts(restarts, w);
   if (w.shape != Shape::kNone) draw_stack_faults(shapes, w);
+  if (!w.remotes.empty()) draw_remote_faults(shapes, w);
   SeededRandom versions(seed ^ 0x76657273696f6eULL);
   if (versions.chance(0.25)) w.older = versions.next();
   w.nodes = nodes;

@@ -512,6 +512,7 @@ void Injector::switch_on() {
     if (!cluster_.real().powered(m->name)) cluster_.set_power(m->name, true, "an administrator");
     if (!m->alive()) cluster_.boot_after(*m, Seconds(6));
   }
+  bring_back_remotes();
   finish_adding();
   upgrade_kept_out();
   copy_keys();

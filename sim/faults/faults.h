@@ -89,6 +89,14 @@ class Injector : public Cluster::Observer {
   void switchover(Cluster::Machine&, SeededRandom&);
   void churn_in_switchover(Cluster::Machine&, SeededRandom&);
   void migrate(Cluster::Machine&, SeededRandom&);
+  void remote_dies(Cluster::Machine&, SeededRandom&);  // These eight: remote_faults.cc.
+  void remote_crashes(Cluster::Machine&, SeededRandom&);
+  void remote_sleeps(Cluster::Machine&, SeededRandom&);
+  void remote_leaves(Cluster::Machine&, SeededRandom&);
+  void remote_cut(Cluster::Machine&, SeededRandom&);
+  void remote_reset(Cluster::Machine&, SeededRandom&);
+  void holder_fails(Cluster::Machine&, SeededRandom&);
+  void admin_remote(Cluster::Machine&, SeededRandom&);
   void service_dies(Cluster::Machine&, SeededRandom&);
   void fencing_bad(Cluster::Machine&, SeededRandom&);
   void fencing_lies(Cluster::Machine&, SeededRandom&);
@@ -168,6 +176,8 @@ class Injector : public Cluster::Observer {
                                                             SeededRandom& random);
   void spoil(const std::string& node, const std::string& service, LocalFault fault, Duration lasts);
   void move_away(const Workload::Stack& stack, const std::string& node, Duration lasts);
+  RemoteHosts::Remote& some_remote(SeededRandom& random);
+  void bring_back_remotes();
   void copy_keys();
   void copy_conf(const Cluster::Machine* forgotten);
   void finish_adding();
@@ -186,6 +196,7 @@ class Injector : public Cluster::Observer {
   unsigned flapping_ = 0;                                    // A calm ends flapping and crash loops.
   unsigned lossy_ = 0;                                       // Likewise, of a network that loses datagrams.
   Time frozen_until_{};
+  std::map<std::string, Time> next_reconnect_;  // By remote node: the earliest time for its next cleanup.
   bool put_right_ =
       false;  // Faults have stopped: the administrator still has to end maintenance and grant tickets.
   std::function<void()> next_actions_;  // Runs when a DC's next actions are delivered.

@@ -72,17 +72,17 @@ Wiring draw_wiring(SeededRandom& random, Wiring wiring, unsigned nodes) {
   return wiring;
 }
 
+std::string bmc_xml(const std::string& node, std::map<std::string, std::string> parameters) {
+  parameters.insert({{"ip", std::string(kBmcPrefix) + node}, {"pcmk_host_list", node}});
+  return device_xml("fencing-" + node, "fence_sim_bmc", parameters);
+}
+
 FencingSetup set_up_fencing(const Wiring& wiring, unsigned nodes) {
   FencingSetup setup;
   if (wiring.first == Wiring::First::kSwitch) {
     add_switch(setup, "fencing", "fence_sim", wiring.outlet_shift, nodes, wiring.delays);
   } else {
-    for (unsigned i = 1; i <= nodes; ++i) {
-      const std::string node = fmt::format("n{}", i);
-      auto parameters = wiring.delays;
-      parameters.insert({{"ip", std::string(kBmcPrefix) + node}, {"pcmk_host_list", node}});
-      setup.resources += device_xml(bmc_id(i), "fence_sim_bmc", parameters);
-    }
+    for (unsigned i = 1; i <= nodes; ++i) setup.resources += bmc_xml(fmt::format("n{}", i), wiring.delays);
   }
   if (wiring.second_switch) add_switch(setup, "fencing2", "fence_sim2", 2 * wiring.outlet_shift, nodes);
   const std::string levels = topology_levels(wiring, nodes);

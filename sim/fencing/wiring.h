@@ -32,6 +32,8 @@ struct FencingSetup {
 };
 FencingSetup set_up_fencing(const Wiring& wiring, unsigned nodes);
 
+std::string bmc_xml(const std::string& node, std::map<std::string, std::string> parameters = {});
+
 // The node whose BMC has this address; empty if none has.
 std::string node_of_bmc(const std::string& address);
 
