@@ -45,6 +45,12 @@ METRICS = {
     "changes.processes": ("durable changes, a cibadmin process each", "/s", 150.0, False),
     "memory.pss": ("daemons of a node with 200 resources (PSS), the largest", "MiB", 40.0, True),
     "memory.idle": ("idle CPU of a node's daemons, the largest", "%", 0.5, True),
+    "remote.running": ("200 remote nodes with 5 resources each, one commit to all running", "s", 60.0, True),
+    "remote.member": ("… the daemons of a member then (PSS), the largest", "MiB", 150.0, True),
+    "remote.daemon": ("… of a remote node, with libraries shared among the 200", "MiB", 5.0, True),
+    "remote.resident": ("the daemons of a remote node, with all that they share (RSS)", "MiB", 5.0, True),
+    "remote.crash": ("a remote node's daemon killed, to its resources on members", "s", None, True),
+    "remote.power": ("… its power lost", "s", None, True),
 }
 
 

@@ -4,6 +4,7 @@ import os
 import time
 
 import probes
+import remote
 from lab.cluster_view import Cluster, wait_for
 from lab.watch import Watch
 from products import PATIENCE, SYSTOLE
@@ -220,4 +221,4 @@ def _by_processes(lab, node, count):
 
 
 ALL = {"start": start, "failover": failover, "standby": standby, "recovery": recovery, "bulk": bulk, "changes": changes,
-       "memory": memory}
+       "memory": memory, "remote": remote.measure}

@@ -2,6 +2,7 @@
 import datetime
 import glob
 import os
+import signal
 import re
 import subprocess
 import threading
@@ -63,11 +64,16 @@ def daemons(lab, node):
     return found
 
 
-def pss_mib(pids):
+def end_remote_daemon(lab, node):
+    """kill -9 of systole-remote or pacemaker-remoted, which is the oldest of the node's daemons."""
+    process.send([min(daemons(lab, node), key=process.start_time)], signal.SIGKILL)
+
+
+def pss_mib(pids, field="Pss:"):
     total = 0
     for pid in pids:
         with open(f"/proc/{pid}/smaps_rollup", encoding="ascii") as file:
-            total += next(int(line.split()[1]) for line in file if line.startswith("Pss:"))
+            total += next(int(line.split()[1]) for line in file if line.startswith(field))
     return total / 1024
 
 

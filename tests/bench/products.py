@@ -4,7 +4,9 @@ import datetime
 import os
 import re
 import shutil
+import subprocess
 
+from lab import packages
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, wait_for
 from lab.files import LAB_AGENTS, LAB_BIN, corosync_conf
@@ -32,18 +34,22 @@ def _start(lab):
 
 
 class Systole:
-    def lab(self, title, token):
+    def lab(self, title, token, remotes=0):
         """A context with a lab in which Lab.start() starts the product on a node. A token of None is the default."""
-        return _lab(title, token, daemon=["env", "SYSTOLE_FENCE_DIR=/run/lab", f"{LAB_BIN}/systoled"])
+        return _lab(title, token, remotes=remotes, daemon=["env", "SYSTOLE_FENCE_DIR=/run/lab", f"{LAB_BIN}/systoled"])
 
     @contextlib.contextmanager
-    def cluster(self, title, token):
+    def cluster(self, title, token, remotes=0):
         """A context with a Cluster whose nodes are online."""
-        with self.lab(title, token) as lab:
+        with self.lab(title, token, remotes) as lab:
             yield _start(lab)
 
     def warm_up(self, lab):
         """Waits until the nodes run as many actions at once as they ever will. Ours do from the start."""
+
+    def start_remote(self, lab, node):
+        lab.write(node, "/etc/corosync/remote-key", lab.exec("n1", "systole-remote", "--print-key", node, check=True).stdout)
+        lab.start(node)
 
     def left(self, cluster, victim, node, since):
         """The wall-clock second at which `node` logged a membership without `victim`."""
@@ -60,16 +66,16 @@ class Peer:
                 exec pacemakerd"""
 
     @contextlib.contextmanager
-    def lab(self, title, token):
-        with _lab(title, token, software="pacemaker", provider="ring", daemon=["sh", "-ec", self._BOOT]) as lab:
+    def lab(self, title, token, remotes=0):
+        with _lab(title, token, remotes=remotes, software="pacemaker", provider="ring", daemon=["sh", "-ec", self._BOOT]) as lab:
             conf = corosync_conf(lab.lab).replace("to_logfile: no", "to_logfile: yes\n  logfile: /var/log/corosync.log")
             for node in lab.names:
                 lab.write(node, "/etc/corosync/corosync.conf", conf)
             yield lab
 
     @contextlib.contextmanager
-    def cluster(self, title, token):
-        with self.lab(title, token) as lab:
+    def cluster(self, title, token, remotes=0):
+        with self.lab(title, token, remotes) as lab:
             Pacemaker(lab, UNTHROTTLED)  # Writes a first CIB, whose short dc-deadtime holds only for the start.
             cluster = _start(lab)
             lab.exec("n1", "crm_attribute", "--name", "dc-deadtime", "--delete", check=True)
@@ -81,6 +87,11 @@ class Peer:
         """A node runs fewer actions at once until it first reads its load, 30 s after its start."""
         wait_for(lambda: all("New throttle mode" in lab.log(node, self._LOG) for node in lab.names), PATIENCE,
                  "Pacemaker's first reading of the load", every=0.5)
+
+    def start_remote(self, lab, node):
+        lab.exec(node, "ln", "-sf", f"{LAB_AGENTS}/systole", "/usr/lib/ocf/resource.d/", check=True)
+        command = packages.command(packages.unpacked("pacemaker-remote"), "/usr/sbin/pacemaker-remoted")
+        lab.spawn(node, "setsid", "--fork", *command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).wait()
 
     def left(self, cluster, victim, node, since):
         line = re.compile(rf"^(\w+ +\d+ [0-9:.]+) .* Members left: {cluster.lab.names.index(victim) + 1}$", re.M)
