@@ -56,7 +56,8 @@ AttributeMap call_attributes(const Stages& stages, const Call& call, bool downwa
   if (const NodeId host = container_host(stages, call.node, downward)) {
     out["CRM_meta_physical_host"] = config[host].name;
     const AttributeMap& meta = config.definition(call.resource).meta;
-    if (const auto target = meta.find("container-attribute-target"); target != meta.end())
+    if (const auto target = meta.find("container-attribute-target");
+        target != meta.end() && config[call.node].bundle)
       out["CRM_meta_container_attribute_target"] = target->second;
   }
   return out;

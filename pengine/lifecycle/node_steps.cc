@@ -48,13 +48,35 @@ bool can_fence_guest(const Cluster& cluster, NodeId guest) {
   });
 }
 
+// Nothing can be stopped in a guest that has no connection and whose container leaves. It all ends with that.
+bool ends_unconnected(const Cluster& cluster, const Placement& placement, NodeId guest) {
+  const ResourceId container = cluster.config[guest].container;
+  const NodeState& state = cluster.observed[guest];
+  if (!container || (!state.out_of_touch && !state.holder_lost) || !cluster.observed[container].managed)
+    return false;
+  const NodeId next = placement[container].node;
+  return std::ranges::any_of(cluster.observed[container].active, [&](const Activity& at) {
+    return at.node != next && !(next && cluster.config.settings(container).allow_migrate);
+  });
+}
+
+// The same for one whose host is a remote node that is fenced because it cannot be reached.
+bool loses_host(const Cluster& cluster, const Placement& placement, Lifecycles& lifecycles, NodeId guest) {
+  const ResourceId container = cluster.config[guest].container;
+  return container && std::ranges::any_of(cluster.observed[container].active, [&](const Activity& at) {
+           return cluster.observed[at.node].unclean || is_cut_off(cluster, placement, lifecycles, at.node);
+         });
+}
+
 void add_fencing(const Cluster& cluster, const Placement& placement, NodeId id, Lifecycles& out) {
   const Node& node = cluster.config[id];
   const bool unclean = cluster.observed[id].unclean;
   Step step{.verb = Verb::kFence, .node = id, .name = cluster.config.policy.fencing.action};
   if (cluster.observed[id].switch_off) step.name = "off";
   if (node.kind == Node::Kind::kGuest) {
-    if (!unclean || cluster.config.policy.maintenance || !can_fence_guest(cluster, id)) return;
+    const bool ends = unclean || ends_unconnected(cluster, placement, id) ||
+                      (cluster.observed[id].keeps_history && loses_host(cluster, placement, out, id));
+    if (!ends || cluster.config.policy.maintenance || !can_fence_guest(cluster, id)) return;
     step.name = node.container && !placement[node.container].node ? "off" : "reboot";
     out.nodes[id].fence = out.add(step, {.due = Motive::Kind::kNone, .if_taken = Fate::kImplied});
   } else if ((unclean || is_cut_off(cluster, placement, out, id)) && may_fence(cluster, id)) {

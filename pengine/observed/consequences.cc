@@ -112,14 +112,21 @@ void judge_connection(const Configuration& config, NodeId id, Observed& observed
   const ResourceState& container = observed[node.container];
   const bool host_lost =
       std::ranges::any_of(container.active, [&](const Activity& a) { return !observed[a.node].online; });
-  state.online &= !container.active.empty() && !container.failed && !host_lost;
+  // Its container runs on a remote node that only has to be connected again.
+  const bool host_returns =
+      state.keeps_history && std::ranges::all_of(container.active, [&](const Activity& a) {
+        const ResourceId link = config[a.node].connection;
+        const NodeState& host = observed[a.node];
+        return link && host.keeps_history && !host.unclean && !host.shutting_down && !observed[link].failed;
+      });
+  state.online &= !container.active.empty() && !container.failed && (!host_lost || host_returns);
   state.shutting_down |= is_to_stay_stopped(config, observed, node.container);
   if (!container.managed || !connection.managed || container.active.empty()) return;
   if (container.failed)
     reset_guest(config, id, observed, "its container failed");
   else if (connection.failed)
     reset_guest(config, id, observed, "its connection failed");
-  else if (host_lost)
+  else if (host_lost && !host_returns)
     mark_unclean(state, FenceCause::kLost, "its host is lost");
 }
 

@@ -20,7 +20,8 @@ std::optional<int> agent_score(const Board& board, ResourceId instance, NodeId n
     const NodeSet& nodes = placed && board.config().anonymous(id) ? state.known : state.recorded;
     if (!state.recorded.empty() && !nodes.contains(node) && !state.recorded.contains(node) && !state.on(node))
       return;
-    const NodeId holder = board.config().settings(id).attributes_of_host ? board.host(node) : node;
+    const bool of_host = board.config().settings(id).attributes_of_host && board.config()[node].bundle;
+    const NodeId holder = of_host ? board.host(node) : node;
     if (const auto score = holder ? promotion_attribute(board.cluster(), id, holder) : std::nullopt)
       total = sum(total.value_or(0), *score);
   });

@@ -257,6 +257,14 @@ class Recovery : public Checker {
   }
 
  private:
+  // Of a remote node: its daemon runs, and a member of that view holds it.
+  bool is_in_touch(const std::string& node, const Machine& here) {
+    const RemoteHosts::Remote* remote = bench_.cluster.remotes().find(node);
+    return remote != nullptr && remote->node &&
+           std::ranges::count(here.view.members, bench_.cluster.through(node).life) > 0 &&
+           std::ranges::any_of(remote->streams,
+                               [](const auto& stream) { return stream.lock() && stream.lock()->open(); });
+  }
   void starts(const Event& event) {
     const auto* service = bench_.workload.service(event.resource);
     if (service == nullptr || !service->single()) return;
@@ -264,9 +272,9 @@ class Recovery : public Checker {
     for (const auto& [node, held] : held_) {
       if (node == event.node || !held.contains(event.resource)) continue;
       const Machine& there = bench_.cluster.machine(node);
-      const bool member = (here.alive() && is_connected(here.node->cib().document(), node)) ||
-                          std::any_of(here.view.members.begin(), here.view.members.end(),
-                                      [&](const NodeLife& l) { return l.node == there.id; });
+      const bool member =
+          is_in_touch(node, here) || std::any_of(here.view.members.begin(), here.view.members.end(),
+                                                 [&](const NodeLife& l) { return l.node == there.id; });
       if (!member) {
         bench_.violated("S2 fencing before recovery",
                         fmt::format("{} starts on {}, {} left with it and is not confirmed down",

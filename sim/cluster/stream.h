@@ -4,6 +4,7 @@
 // what comes.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <functional>
 #include <memory>
@@ -29,6 +30,9 @@ class Stream : public std::enable_shared_from_this<Stream> {
   }
 
   void listen(Side side, Handler handler) { ends_[side].handler = std::move(handler); }
+  bool open() const {
+    return std::ranges::all_of(ends_, [](const End& end) { return end.open && end.alive(); });
+  }
   void send(Side from, std::string message);
   void close(Side by);  // After what it has sent. No callback of this end any more.
   void cut();           // Something between the two forgets the connection: both are told so.
