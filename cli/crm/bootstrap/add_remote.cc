@@ -33,6 +33,21 @@ Result<void> check_host(Machine& host, const LiveCluster& cluster, const std::st
   return {};
 }
 
+// Another host must not get the key of a node that is configured already.
+Result<void> check_same_host(Machine& here, const Machine& host, const std::string& name,
+                             const RemoteNodeState& state) {
+  if (!state.configured) return {};
+  const auto addresses = here.host->resolve(state.server);
+  if (!addresses) return fail(addresses.error());
+  if (state.port == std::to_string(kRemotePort) &&
+      std::ranges::any_of(*addresses, [&](const std::string& address) { return host.has_address(address); }))
+    return {};
+  return fail(Errc::kExists,
+              "The remote node {} is configured for port {} of {}, and not for port {} of the host {}. "
+              "Correct its resource, or choose another name with --name",
+              name, cli::printable(state.port), cli::printable(state.server), kRemotePort, host.name());
+}
+
 Result<std::vector<Machine*>> all_members(Operation& op, const LiveCluster& cluster) {
   std::vector<Machine*> members;
   for (const ConfiguredNode& node : cluster.conf.config().nodes) {
@@ -147,6 +162,7 @@ Result<void> add_remote(Operation& op, const std::string& server, const std::str
   if (auto fit = check_host(**host, *cluster, name); !fit) return fit;
   const auto state = (*here)->host->remote_node(name);
   if (!state) return fail(state.error());
+  if (auto same = check_same_host(**here, **host, name, *state); !same) return same;
   const auto members = all_members(op, *cluster);
   if (!members) return fail(members.error());
   const auto ready =

@@ -378,6 +378,9 @@ TEST(AddRemote, SharesOneKeyAndCanBeRepeated) {
   const std::string once = site.snapshot(), key = site.machines["n1"].files[lrmd::kRemoteKeyPath];
   EXPECT_EQ(site.run("n1", {"add-remote", "-y", "-n", "far", "n3"}), "");
   EXPECT_EQ(site.snapshot(), once);
+  EXPECT_THAT(site.run("n1", {"add-remote", "-y", "-n", "far", "n4"}),
+              HasSubstr("is configured for port 3121 of n3"));
+  EXPECT_EQ(site.snapshot(), once);
   EXPECT_EQ(site.run("n1", {"add-remote", "-y", "n4"}), "");
   EXPECT_EQ(site.machines["n2"].files[lrmd::kRemoteKeyPath], key);
   EXPECT_THAT(site.connections, ElementsAre(testing::Pair("far", "n3"), testing::Pair("n4", "n4")));

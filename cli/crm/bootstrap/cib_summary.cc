@@ -4,6 +4,7 @@
 
 #include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::crm::bootstrap {
 
@@ -53,7 +54,13 @@ Result<RemoteNodeState> remote_node_in(const cib::Document& document, const std:
     return fail(Errc::kExists, "The name {} is in use. Give the node another with --name", name);
   const auto role = resource.select_node("meta_attributes/nvpair[@name='target-role']/@value").attribute();
   const std::string_view value = role.value();
-  return RemoteNodeState{!resource.empty(), known && node->online, value == "Stopped" || value == "stopped"};
+  const auto parameter = [&](std::string_view wanted, const std::string& otherwise) {
+    const auto pairs = cli::effective_pairs(document, resource, "instance_attributes");
+    const auto found = std::ranges::find(pairs, wanted, &cli::Found::name);
+    return found == pairs.end() ? otherwise : found->value;
+  };
+  return RemoteNodeState{!resource.empty(), known && node->online, value == "Stopped" || value == "stopped",
+                         parameter("server", name), parameter("port", std::to_string(kRemotePort))};
 }
 
 std::string connection_resource(const std::string& name, const std::string& server) {

@@ -284,7 +284,8 @@ class FakeHost final : public Host {
     return fail(Errc::kIo, "no answer");
   }
   Result<RemoteNodeState> remote_node(const std::string& name) override {
-    return RemoteNodeState{site_.connections.contains(name), site_.connections.contains(name)};
+    if (!site_.connections.contains(name)) return RemoteNodeState{};
+    return RemoteNodeState{true, true, false, site_.connections[name], std::to_string(kRemotePort)};
   }
   Result<void> add_connection(const std::string& name, const std::string& server) override {
     const std::string& shared = machine_.files[lrmd::kRemoteKeyPath];

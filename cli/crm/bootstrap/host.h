@@ -76,8 +76,9 @@ struct CibSummary {
 
 struct RemoteNodeState {
   bool configured = false, online = false;
-  bool stopped = false;  // By its target role.
-  auto fields() { return std::tie(configured, online, stopped); }
+  bool stopped = false;          // By its target role.
+  std::string server{}, port{};  // As its resource has them.
+  auto fields() { return std::tie(configured, online, stopped, server, port); }
 };
 
 struct Endpoint {
