@@ -61,7 +61,8 @@ def remote_node(suite):
         with suite.step("remote node: it runs the primary"):
             site.start_remote("r1")
             site.cluster.load("n1", FENCING.format(nodes="n1 n2 n3 r1"), DB, CLONE, "location through r1 100: n2",
-                              "primitive r1 ocf:pacemaker:remote params reconnect_interval=10min op monitor interval=60s timeout=4s",
+                              "primitive r1 ocf:pacemaker:remote params reconnect_interval=10min "
+                              "op monitor interval=60s timeout=4s",
                               "location lead dbs rule role=Promoted 1000: #uname eq r1")
             trial.settle(["r1"])
         for what, lose in (("the node", lambda: lab.kill("r1")), ("its connection", lambda: site.shell(trial.holder("r1"), RESET))):
@@ -116,7 +117,8 @@ def bundle(suite):
         site.cluster.load("n1", FENCING.format(nodes="n1 n2 n3"), "op_defaults timeout=60s", DB,
                           "bundle box podman image=localhost/tiny replicas=2 promoted-max=1 "
                           "network ip-range-start=10.77.0.50 host-netmask=24 "
-                          "storage storage-mapping source-dir=/run/lab target-dir=/run/lab primitive db", "location off box -inf: n1")
+                          "storage storage-mapping source-dir=/run/lab target-dir=/run/lab primitive db",
+                          "location off box -inf: n1")
 
         def host_of(node):
             return trial.holder(f"box-podman-{node[-1]}")

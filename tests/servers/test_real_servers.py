@@ -181,7 +181,8 @@ def remote_host(suite):
     with servers(suite, 2, [build_packages()[name] for name in ("systole", "systole-remote")]) as lab:
         with suite.step("add-remote sets up a host that has only the package systole-remote, and can be repeated"):
             lab.shell("n2", "dpkg -i systole-remote_*.deb")
-            lab.shell("n1", "dpkg -i systole_*.deb; systole crm cluster init -y; systole crm configure property stonith-enabled=false")
+            lab.shell("n1", "dpkg -i systole_*.deb; systole crm cluster init -y")
+            lab.shell("n1", "systole crm configure property stonith-enabled=false")
             for _ in range(2):
                 expect("n2 is online" in (said := lab.output("n1", "systole crm cluster add-remote -y n2")), said)
             expect(lab.unit("n2", "systole-remote", "UnitFileState") == "enabled", "the unit is not enabled")

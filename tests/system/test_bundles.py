@@ -43,7 +43,8 @@ def bundle(suite):
             said = cluster.crm("n1", "explain", "box").stdout
             expect(f"Why promoted on {leader}" in said and "the node belongs to box:" in said, said)
             expect(sorted(site.shell("n1", "crm_resource -Q --locate -r db").split()) == ["box-0", "box-1"], cluster.text("n1"))
-            expect(re.search(f"box-podman-{leader[-1]} +restart", said := cluster.crm("n1", "whatif", f"{leader} dies").stdout), said)
+            said = cluster.crm("n1", "whatif", f"{leader} dies").stdout
+            expect(re.search(f"box-podman-{leader[-1]} +restart", said), said)
             predicted = json.loads(cluster.crm("n1", "whatif", f"{host} dies", "--output-as=json").stdout)
             expect(any(service.get("promoted-after") not in (None, "", leader) for service in predicted["service"]), predicted)
         with suite.step("a container that dies is restarted, and there is one primary again"):

@@ -114,10 +114,12 @@ def losses(suite, site):
         site.shell("n1", "crm -w node online r1")
         site.settled("app", "r1")
     with suite.step("an administrator's fencing is not repeated, and alerts tell of the node"):
-        site.shell("n1", "cd /run/lab; printf '#!/bin/sh\\necho $CRM_alert_kind $CRM_alert_node $CRM_alert_desc >>/run/lab/told' >tell\n"
+        site.shell("n1", "cd /run/lab\n"
+                         "printf '#!/bin/sh\\necho $CRM_alert_kind $CRM_alert_node $CRM_alert_desc >>/run/lab/told' >tell\n"
                          "install -m 666 /dev/null told; chmod 755 tell; crm configure alert tell /run/lab/tell")
         recovers(lambda: site.shell("n1", "stonith_admin --reboot r1"))
-        wait_for(lambda: site.shell("n1", "grep ^node /run/lab/told | uniq") == "node r1 lost\nnode r1 member\n", PATIENCE, "alerts")
+        wait_for(lambda: site.shell("n1", "grep ^node /run/lab/told | uniq") == "node r1 lost\nnode r1 member\n", PATIENCE,
+                 "alerts")
         expect(site.shell("n1", "stonith_admin -H r1 | grep -c r1") == "3\n", site.shell("n1", "stonith_admin -H r1"))
     with suite.step("a node that shuts down hands its service over, and is not fenced"):
         count = site.times_fenced("r1")
