@@ -17,5 +17,6 @@ foreach(type Dummy HealthCPU Stateful SysInfo attribute controld ping)
 endforeach()
 
 configure_file(scripts/remote ${agents_dir}/pacemaker/remote COPYONLY)
+configure_file(shims/systemctl ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/shims/systemctl COPYONLY)
 
 subdirectories(alerts fence lvs vrrp)

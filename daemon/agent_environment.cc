@@ -59,6 +59,10 @@ AgentEnvironment::AgentEnvironment(const Paths& paths, lrmd::Environment own, Lo
       tools_(paths.tools),
       host_sbin_(std::move(host_sbin)) {
   if (tools_ != host_sbin_ && !environment_.contains("HA_SBIN_DIR")) merged_ = lrmd::merged_sbin(paths);
+  // Only under systemd, because agents take a systemctl in their PATH as a sign of it.
+  std::error_code ignored;
+  if (environment_.contains("INVOCATION_ID") && std::filesystem::exists(tools_ / "shims", ignored))
+    environment_["PATH"] = (tools_ / "shims").string() + ":" + environment_["PATH"];
   current();
 }
 

@@ -88,7 +88,7 @@ Result<std::string> find_unit_program(const AgentId& agent, const Paths& paths, 
     return fail(Errc::kInvalidArgument, "{} does not name a unit (examples: nginx, getty@tty1, srv.mount)",
                 to_string(agent));
   }
-  if (unit == kClusterUnit)
+  if (is_own_unit(unit))
     return fail(Errc::kInvalidArgument, "{} is the cluster itself and cannot be its resource",
                 to_string(agent));
   std::string program = unit_program(paths);

@@ -63,8 +63,8 @@ bool has_drop_in(const UnitState& state) {
 std::string drop_in_text(const UnitState& state) {
   std::string text = "# Written by Systole while the cluster runs this unit.\n";
   // Units stop in the reverse of their start order. The opposite order, if configured, would make a cycle.
-  if (std::ranges::count(state.after, kClusterUnit) == 0)
-    text += fmt::format("[Unit]\nBefore={}\n", kClusterUnit);
+  if (std::ranges::none_of(state.after, is_own_unit))
+    text += fmt::format("[Unit]\nBefore={}\nBefore={}\n", kRemoteNodeUnit, kClusterUnit);
   if (state.id.ends_with(".service")) text += "[Service]\nRestart=no\n";
   return text;
 }
@@ -188,7 +188,7 @@ bool UnitControl::waits_for_cluster(const QueuedJob& job) {
   while (!open.empty()) {
     const QueuedJob next = std::move(open.back());
     open.pop_back();
-    if (next.unit == kClusterUnit) return true;
+    if (is_own_unit(next.unit)) return true;
     if (!seen.insert(next.id).second) continue;
     if (const auto more = manager_.blockers(next.id)) open.insert(open.end(), more->begin(), more->end());
   }

@@ -89,7 +89,7 @@ std::vector<std::string> installed_units(Files& files) {
     const auto names = files.list(std::string(directory));
     if (!names) continue;
     for (const std::string& name : *names) {
-      if (name.front() == '-' || name == kClusterUnit) continue;
+      if (name.front() == '-' || is_own_unit(name)) continue;
       if (name.ends_with(kServiceSuffix)) types.insert(name.substr(0, name.size() - kServiceSuffix.size()));
       if (has_one_of(name, kListedSuffixes)) types.insert(name);
     }

@@ -13,6 +13,9 @@ namespace systole::lrmd {
 
 // The cluster's own unit.
 inline constexpr std::string_view kClusterUnit = "systole.service";
+inline constexpr std::string_view kRemoteNodeUnit =
+    "systole-remote.service";  // In its place on a remote node.
+inline bool is_own_unit(std::string_view unit) { return unit == kClusterUnit || unit == kRemoteNodeUnit; }
 
 // Whether systemd is this host's init system (sd_booted(3)).
 bool systemd_is_running(Files& files);

@@ -138,6 +138,7 @@ fi
 %dir %{_libexecdir}/systole/agents
 %dir %{_libexecdir}/systole/agents/*
 %dir %{_libexecdir}/systole/bin
+%dir %{_libexecdir}/systole/bin/shims
 %config(noreplace) %{_sysconfdir}/pam.d/systole-web
 %config(noreplace) %{_sysconfdir}/sysconfig/systole
 %config(noreplace) %{_sysconfdir}/sysconfig/systole-web
@@ -160,6 +161,7 @@ fi
 %dir %{_libexecdir}/systole/agents
 %dir %{_libexecdir}/systole/agents/*
 %dir %{_libexecdir}/systole/bin
+%dir %{_libexecdir}/systole/bin/shims
 
 %files qnetd -f qnetd.files
 %license LICENSE NOTICE
