@@ -84,6 +84,7 @@ void CommandLine::version(const char* names, const std::string& text) {
 }
 
 std::optional<int> CommandLine::parse(int argc, char** argv) {
+  if (parser_->get_version_ptr() == nullptr) version("--version", "Systole " SYSTOLE_VERSION);
   const std::string_view only = argc == 2 ? argv[1] : "";
   if (only == "--man" || only == "--list-options") {
     std::fputs((only == "--man" ? man_text(*parser_) : option_words(*parser_)).c_str(), stdout);

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "base/version.h"
+
 namespace systole {
 namespace {
 
@@ -43,6 +45,12 @@ TEST(CommandLine, FillsWhatIsNamedAndRefusesWhatIsWrong) {
   EXPECT_EQ(run({"--name", "maybe"}).done, 64);
   EXPECT_EQ(run({"--nothing"}).done, 64);
   EXPECT_EQ(run({"--help"}).done, 0);
+}
+
+TEST(CommandLine, AnswersVersionWithoutBeingToldTo) {
+  const Given g = run({"--version"});
+  EXPECT_EQ(g.done, 0);
+  EXPECT_EQ(g.out, "Systole " SYSTOLE_VERSION "\n");
 }
 
 TEST(CommandLine, AWrongNumberIsToldWhatIsPossible) {

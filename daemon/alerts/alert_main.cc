@@ -13,6 +13,8 @@
 #include <string>
 #include <vector>
 
+#include "base/version_option.h"
+
 namespace {
 
 constexpr int kCannotRun = 127;
@@ -79,6 +81,7 @@ std::vector<std::string> read_environment() {
 }  // namespace
 
 int main(int argc, char** argv) {
+  if (systole::answered_version(argc, argv)) return 0;
   unsigned uid = 0, gid = 0;
   if (argc < 4 || !parse_id(argv[1], uid) || !parse_id(argv[2], gid)) {
     std::fputs("Usage: systole-alert UID GID PROGRAM [ARGUMENT...]\nsystoled runs alert agents with it.\n",

@@ -15,7 +15,7 @@
 #include "base/os/asio_runtime.h"
 #include "base/os/run_program.h"
 #include "base/paths.h"
-#include "base/version.h"
+#include "base/version_option.h"
 #include "lrmd/invocation.h"
 #include "lrmd/remote_keys.h"
 
@@ -140,8 +140,7 @@ int run_agent(const std::string& node, char** agent) {
 
 int main(int argc, char** argv) {
   if (argc == 4) return systole::daemon::run_agent(argv[1], argv + 2);
-  if (argc == 2 && std::strcmp(argv[1], "--version") == 0)
-    return std::puts("Systole " SYSTOLE_VERSION) < 0 ? 1 : 0;
+  if (systole::answered_version(argc, argv)) return 0;
   std::fputs("usage: systole-bundle NODE AGENT ACTION\nThe cluster runs it to start a bundle's container.\n",
              stderr);
   return 64;

@@ -6,10 +6,12 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "base/version_option.h"
 #include "lrmd/execd/spawn.h"
 #include "lrmd/execd/supervisor.h"
 
-int main() {
+int main(int argc, char** argv) {
+  if (systole::answered_version(argc, argv)) return 0;
   int type = 0;
   socklen_t size = sizeof type;
   if (::getsockopt(3, SOL_SOCKET, SO_TYPE, &type, &size) != 0 || type != SOCK_STREAM) {

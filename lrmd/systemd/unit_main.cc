@@ -6,6 +6,7 @@
 #include <cstdio>
 
 #include "base/ocf.h"
+#include "base/version_option.h"
 #include "lrmd/invocation.h"
 #include "lrmd/systemd/unit_control.h"
 #include "lrmd/systemd/unit_files.h"
@@ -63,4 +64,7 @@ int run(const std::vector<std::string>& words) {
 }  // namespace
 }  // namespace systole::lrmd
 
-int main(int argc, char** argv) { return systole::lrmd::run({argv + 1, argv + argc}); }
+int main(int argc, char** argv) {
+  if (systole::answered_version(argc, argv)) return 0;
+  return systole::lrmd::run({argv + 1, argv + argc});
+}

@@ -7,6 +7,7 @@
 #include "agents/fence/glue/metadata.h"
 #include "base/os/asio_runtime.h"
 #include "base/os/run_program.h"
+#include "base/version_option.h"
 #include "lrmd/glue_plugins.h"
 
 namespace systole::fence::glue {
@@ -59,6 +60,7 @@ int run() {
 
 // The fencer asks for metadata with "-o metadata" and on standard input alike.
 int main(int argc, char** argv) {
+  if (systole::answered_version(argc, argv)) return 0;
   const std::string_view flag = argc > 1 ? argv[1] : "";
   if (argc == 1 || (argc == 3 && flag == "-o" && std::string_view(argv[2]) == "metadata"))
     return systole::fence::glue::run();
