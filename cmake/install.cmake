@@ -171,8 +171,9 @@ install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_
 install(FILES ${packaging_dir}/man/systole-crm.8 DESTINATION ${man_dir} ${in_systole})
 install_service(systole systole)
 install_step(systole install_configured ${packaging_dir}/systemd/systole.tmpfiles.in lib/tmpfiles.d/systole.conf)
-install(DIRECTORY ${packaging_dir}/examples ${PROJECT_SOURCE_DIR}/docs/guide ${PROJECT_SOURCE_DIR}/docs/reference
-        DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
+install(DIRECTORY ${packaging_dir}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
+install(DIRECTORY ${PROJECT_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole} PATTERN *.md EXCLUDE)
+install_step(systole install_pages ${PROJECT_SOURCE_DIR} ${CMAKE_INSTALL_DOCDIR})
 install(DIRECTORY ${packaging_dir}/environment ${packaging_dir}/pam DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples ${in_systole})
 install(FILES ${PROJECT_SOURCE_DIR}/LICENSE ${PROJECT_SOURCE_DIR}/NOTICE DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})
 
