@@ -51,6 +51,7 @@ add_dependencies(programs man)
 file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/man)
 
 # install_printed(component path program option [link...]): installs what `program option` prints, and compat's links to it.
+# `option` may be a list. The program runs again when a file of the caller's `inputs` changes.
 function(install_printed component path program option)
   if(NOT can_print)
     return()
@@ -62,7 +63,7 @@ function(install_printed component path program option)
   if(NOT file IN_LIST printed)
     add_custom_command(OUTPUT ${file}
       COMMAND ${CMAKE_CROSSCOMPILING_EMULATOR} ${CMAKE_RUNTIME_OUTPUT_DIRECTORY}/${program} ${option} > ${file}
-      DEPENDS ${all_programs} VERBATIM)
+      DEPENDS ${all_programs} ${inputs} VERBATIM)
     target_sources(man PRIVATE ${file})
   endif()
   install(FILES ${file} DESTINATION ${directory} ${in_${component}})
@@ -77,6 +78,16 @@ function(install_command component command program)
   install_step(${component} install_link ${sbin_dir}/${command} ${private_dir}/${program})
   install_printed(${component} ${man_dir}/${command}.8 ${program} --man ${ARGN})
   install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME ${command} ${in_${component}})
+endfunction()
+
+program(systole-man-page SOURCES ${packaging_dir}/man/page_main.cc ${PROJECT_SOURCE_DIR}/base/roff.cc)
+
+# install_reference(page name summary [link...]): installs a page of docs/reference/ as the manual page `name`, such as x.5.
+function(install_reference page name summary)
+  set(source ${PROJECT_SOURCE_DIR}/docs/reference/${page}.md)
+  set(inputs systole-man-page ${source})
+  string(REGEX MATCH "[0-9]$" section ${name})
+  install_printed(systole ${CMAKE_INSTALL_MANDIR}/man${section}/${name} systole-man-page "${name};${summary};${source}" ${ARGN})
 endfunction()
 
 # Offers a program of the private directory under the name that Pacemaker, Corosync or crmsh uses.
@@ -145,7 +156,6 @@ install_command(systole systole-mkqdisk mkqdisk mkqdisk.8)
 install_compat_command(corosync-keygen)
 install_compat_command(mkqdisk)
 install_step(compat install_link ${sbin_dir}/ldirectord ${private_dir}/ldirectord)
-install_step(compat install_link ${man_dir}/crm.8 ${man_dir}/systole-crm.8)
 install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION ${man_dir} ${in_compat})
 
 # Without the console, its command and its unit remain, and say that it was left out.
@@ -168,7 +178,15 @@ list(TRANSFORM schemas REPLACE ".+" "pacemaker-\\0.rng")
 install_printed(compat ${CMAKE_INSTALL_DATADIR}/pacemaker/systole.rng cibadmin --print-schema ${schemas})
 
 install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_dir} RENAME systole ${in_systole})
-install(FILES ${packaging_dir}/man/systole-crm.8 DESTINATION ${man_dir} ${in_systole})
+install_reference(crm systole-crm.8 "the cluster shell and its configuration language" crm.8)
+install_reference(corosync-conf systole-corosync.conf.5 "the nodes, links and quorum of a cluster" corosync.conf.5)
+install_reference(agents systole-agents.7 "the resource agents that Systole ships")
+install_reference(fence-plugins systole-fence-plugins.7 "fencing through IPMI or a PDU")
+install_reference(lvs-agents systole-lvs-agents.7 "the resource agents of the load balancer")
+install_reference(options systole-options.7 "cluster properties, meta attributes and attributes of operations")
+install_reference(ports-and-files systole-ports-and-files.7 "the ports, accounts and files of a node")
+install_reference(quorum systole-quorum.7 "votes and the options of quorum")
+install_reference(quorum-devices systole-quorum-devices.7 "arbitrators and quorum disks")
 install_service(systole systole)
 install_step(systole install_configured ${packaging_dir}/systemd/systole.tmpfiles.in lib/tmpfiles.d/systole.conf)
 install(DIRECTORY ${packaging_dir}/examples DESTINATION ${CMAKE_INSTALL_DOCDIR} ${in_systole})

@@ -134,7 +134,7 @@ Result<Bytes> read_config(Files& files, const Paths& paths) {
   if (text.error().code != Errc::kNotFound) return fail(text.error());
   return fail(Errc::kNotFound,
               "there is no {}: copy it from another node, or write one with the cluster's nodelist "
-              "(corosync.conf(5)); COROSYNC_MAIN_CONFIG_FILE names another",
+              "(systole-corosync.conf(5)); COROSYNC_MAIN_CONFIG_FILE names another",
               paths.conf);
 }
 

@@ -88,9 +88,9 @@ cmake --build build %{?_smp_mflags}
 for component in systole compat qnetd remote; do
   DESTDIR=%{buildroot} cmake --install build --component $component
   # rpmbuild may compress the manual pages afterwards.
-  sed -e 's/\.8$/.8*/' -e '\|^%{_docdir}/|d' build/install_manifest_$component.txt >$component.files
+  sed -e 's/\.[578]$/&*/' -e '\|^%{_docdir}/|d' build/install_manifest_$component.txt >$component.files
 done
-grep -v /corosync- compat.files >pacemaker.files
+grep -v '/corosync[-.]' compat.files >pacemaker.files
 install -D -m 644 -t %{buildroot}%{_sysconfdir}/sysconfig packaging/environment/*
 install -D -m 644 packaging/pam/%{?suse_version:suse}%{!?suse_version:redhat} %{buildroot}%{_sysconfdir}/pam.d/systole-web
 

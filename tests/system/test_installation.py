@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What `cmake --install` puts into an empty DESTDIR: the manual, the manual pages and the programs."""
 import atexit
+import collections
 import functools
 import os
 import pathlib
@@ -52,6 +53,36 @@ def manual(suite):
         expect(not dangling, dangling)
 
 
+def words_of(text):
+    return collections.Counter(re.findall(r"[A-Za-z0-9]+", text))
+
+
+def manual_pages(suite):
+    pages = {"crm": "man8/systole-crm.8", "corosync-conf": "man5/systole-corosync.conf.5"}
+    for name in ("agents", "fence-plugins", "lvs-agents", "options", "ports-and-files", "quorum", "quorum-devices"):
+        pages[name] = f"man7/systole-{name}.7"
+    with suite.step("outside compat, every manual page has a name of Systole's own, so no other package has it"):
+        names = [path.name for path in installation("systole", "qnetd", "remote").glob("share/man/*/*")]
+        expect(names and all(name.startswith("systole") for name in names), names)
+    with suite.step("compat offers the pages of crm and corosync.conf under their usual names"):
+        for usual, ours in (("man8/crm.8", pages["crm"]), ("man5/corosync.conf.5", pages["corosync-conf"])):
+            expect((everything() / "share/man" / usual).samefile(everything() / "share/man" / ours), usual)
+    if not shutil.which("groff"):
+        return suite.skip("the reference as manual pages", "groff is not installed")
+    with suite.step("the reference's manual pages format without a warning, and lose no word of the text"):
+        for name, path in pages.items():
+            done = subprocess.run(["groff", "-k", "-man", "-ww", "-Tutf8", "-P-cbou", "-rLL=2000n", path],
+                                  cwd=everything() / "share/man", capture_output=True, text=True, check=True)
+            expect(not done.stderr, f"{path}: {done.stderr}")
+            source = (SOURCE / f"docs/reference/{name}.md").read_text().partition("<!-- The manual page ends")[0]
+            # Without the title, comments, the links' targets and the tables' headers.
+            text = re.sub(r"\A# .*|<!--.*-->|\]\([^) ]*\)|^\|.*\n\|---.*", " ", source, flags=re.M)
+            lost = words_of(text) - words_of(done.stdout)
+            expect(not lost, f"{path} lacks {lost}")
+            expect("](" not in done.stdout and "|---" not in done.stdout, f"{path} has Markdown in it")
+    return None
+
+
 def versions(suite):
     version = re.search(r"project\(systole VERSION (\S+)", (SOURCE / "CMakeLists.txt").read_text())[1]
     with suite.step("every installed program answers --version"):
@@ -64,4 +95,4 @@ def versions(suite):
 
 
 if __name__ == "__main__":
-    main("installation", manual, versions)
+    main("installation", manual, manual_pages, versions)
