@@ -4,7 +4,7 @@
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
   default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core
   further parts   unit servers fencing lvs clients migration storage corosync web remote differential asan tsan deadlines
-                  mutants fuzz
+                  mutants fuzz tutorials
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
@@ -26,7 +26,7 @@ DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance",
            "readme", "asan-core"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
 NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "remote", "differential",
-         "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
+         "tutorials", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -140,7 +140,7 @@ def is_simulated(suite: str) -> bool:
 def plan_parts(parts: list[str]) -> Plan:
     plan = Plan()
     plan.sources(parts)
-    for part in ("system", "servers", "fencing", "lvs", "clients", "migration", "storage", "web"):
+    for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web"):
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
     if "remote" in parts:

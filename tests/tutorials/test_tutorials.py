@@ -1,0 +1,137 @@
+#!/usr/bin/env python3
+"""Types the commands of docs/tutorials into virtual servers, and waits for the output that the pages show.
+
+SYSTOLE_PACKAGES=DIRECTORY uses the packages in that directory instead of building them.
+"""
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import sys
+
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[:0] = [str(TESTS / "system"), str(TESTS / "servers")]
+
+from harness import expect, main, wait_for  # noqa: E402
+from pages import sections_of  # noqa: E402
+from servers import NETWORK, PATIENCE, TESTBEDS, run, servers  # noqa: E402
+from test_real_servers import README_NETWORK, build_packages  # noqa: E402
+
+PACKAGE = "/run/vmlab/share/systole_*.deb"  # The guests may be set to install no documentation.
+LONG = 4 * PATIENCE  # A failover is dozens of agent calls in a row.
+# The guests' driver drops larger frames, which slows replication to 170 KB/s.
+# MariaDB's defaults exceed their disks and address space.
+PREPARE = """
+printf '[Service]\\nType=oneshot\\nExecStart=ip link set eth0 gso_max_segs 1\\n[Install]\\nWantedBy=multi-user.target\\n' \
+  >/etc/systemd/system/small-frames.service
+systemctl enable --now small-frames
+mkdir -p /etc/mysql/conf.d
+printf '[mysqld]\\ninnodb_log_file_size=8M\\nloose_innodb_buffer_pool_size_max=128M\\n' >/etc/mysql/conf.d/small.cnf
+"""
+
+
+def for_the_lab(text):
+    return text.replace(README_NETWORK, NETWORK).replace("/dev/sdb", "/dev/ubda")
+
+
+class Reader:
+    """Follows pages. The client is a third guest, if there is one, and otherwise the host's end of the guests' network."""
+
+    def __init__(self, suite, lab):
+        self.suite, self.lab = suite, lab
+        self.client = "n3" if "n3" in lab.names else "host"
+
+    def type(self, host, text, check):
+        return self.lab.vmlab("exec", self.client if host == "client" else host, "--", "bash", "-c",
+                              f"export no_proxy='*'\n{for_the_lab(text)}", check=check, timeout=LONG).stdout
+
+    def carry_out(self, host, command):
+        if not command.output:
+            self.type(host, command.text, check=command.text != "systemctl reboot")  # Which may cut the connection.
+            return
+        said = [""]
+
+        def shown():
+            said[0] = self.type(host, command.text, check=False)
+            return all(any(got.rstrip().endswith(line) for got in said[0].splitlines()) for line in command.output)
+
+        wait_for(shown, LONG, f"{command.output} from {command.text}", every=5,
+                 last=lambda: said[0] + self.type("n2", "crm status", check=False))
+
+    def follow(self, page, first=None, last=None):
+        sections = sections_of(page)
+        headings = list(sections)
+        for heading in headings[headings.index(first or headings[0]):headings.index(last or headings[-1]) + 1]:
+            with self.suite.step(f"{page}: {heading}"), concurrent.futures.ThreadPoolExecutor() as pool:
+                for command in sections[heading]:
+                    if " node fence " in command.text:  # A reader takes longer than the kernel does to write files out.
+                        self.lab.on_each(["n1", "n2"], "sync --file-system /")
+                    list(pool.map(self.carry_out, command.hosts, [command] * len(command.hosts)))
+
+    def check_the_end(self, page, fenced):
+        with self.suite.step(f"only {fenced} was fenced, and the installed example is what the page has built"):
+            self.type("n2", "crm_resource --wait", check=True)
+            expect({node for node, _ in self.lab.power_requests()} == {fenced}, self.lab.power_requests())
+            name = f"/usr/share/doc/systole/examples/{page}.crm"
+            example = self.type("n2", f"dpkg-deb --fsys-tarfile {PACKAGE} | tar -xO .{name} | grep -v '^#'", check=True)
+            expect("primitive" in example, example)
+            before = self.type("n2", "crm configure show", check=True)
+            self.type("n2", f"crm configure load update - <<'END'\n{example}END", check=True)
+            after = self.type("n2", "crm configure show", check=True)
+            expect(after == before, f"the page:\n{before}\nthe example:\n{after}")
+            expect(example.count("primitive ") == before.count("primitive "), f"the example lacks a resource:\n{before}")
+
+
+@contextlib.contextmanager
+def fenced_cluster(suite, *packages, guests=2):
+    run(TESTBEDS / "install-packages", *packages, timeout=None)
+    with servers(suite, guests, build_packages().values(), options=("--root-disk", "1G", "--local-disk", "192M")) as lab:
+        lab.on_each(lab.names, PREPARE)
+        reader = Reader(suite, lab)
+        reader.follow("first-cluster", last="Set up fencing")
+        yield reader
+
+
+def first_cluster(suite):
+    with fenced_cluster(suite, "nginx") as reader:
+        reader.follow("first-cluster", first="Add resources")
+        reader.check_the_end("first-cluster", fenced="n1")
+
+
+def nfs_on_drbd(suite):
+    with fenced_cluster(suite, "drbd-utils", "nfs-kernel-server", guests=3) as reader:
+        reader.follow("nfs-on-drbd", last="Mount it")
+        # Notes whether clients could still reach the server when its unit began to stop.
+        reader.lab.shell("n1", "mkdir -p /run/systemd/system/nfs-server.service.d; cd /run/systemd/system/nfs-server.service.d\n"
+                               "printf '[Service]\\nExecStop=sh -c \"ip address >>/var/tmp/at-stop\"\\n' >note.conf\n"
+                               "systemctl daemon-reload")
+        reader.follow("nfs-on-drbd", first="Reboot the server", last="Reboot the server")
+        with suite.step("at the reboot, the NFS server stopped after its address"):
+            addresses = reader.lab.output("n1", "cat /var/tmp/at-stop")
+            expect(f"{NETWORK}11/" in addresses and f"{NETWORK}101/" not in addresses, addresses)
+        reader.follow("nfs-on-drbd", first="Lose the server")
+        reader.check_the_end("nfs-on-drbd", fenced="n2")
+
+
+def postgresql(suite):
+    if 'VERSION_ID="12"' not in pathlib.Path("/etc/os-release").read_text():
+        suite.skip("postgresql", "the page has the paths of Debian 12")
+        return
+    with fenced_cluster(suite, "postgresql-15") as reader:
+        reader.follow("postgresql")
+        reader.check_the_end("postgresql", fenced="n1")
+
+
+def mariadb_on_drbd(suite):
+    with fenced_cluster(suite, "drbd-utils", "mariadb-server") as reader:
+        reader.follow("nfs-on-drbd", last="Mirror the disk")
+        reader.follow("mariadb-on-drbd")
+        reader.check_the_end("mariadb-on-drbd", fenced="n1")
+
+
+def needs_root(suite):
+    suite.skip("tutorials", "the virtual machines need root")
+
+
+if __name__ == "__main__":
+    main("tutorials", *([first_cluster, nfs_on_drbd, postgresql, mariadb_on_drbd] if os.geteuid() == 0 else [needs_root]))
