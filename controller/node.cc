@@ -440,7 +440,10 @@ void Node::cleanup(const Cleanup& what, std::function<void(Result<void>)> done) 
   whole.set_failures_only(what.failures_only);
   whole.set_operation(what.operation);
   whole.set_interval_ms(static_cast<std::uint32_t>(what.interval.count()));
-  std::vector<wire::Cleanup> parts = cleanup_parts(s.replica.document(), whole);
+  const auto divided = sparing_lost_remotes(s.replica.document(), whole, s.parts.ports.clock->wall());
+  if (!divided) return done(fail(divided.error()));
+  const std::vector<wire::Cleanup>& parts = *divided;
+  if (parts.empty()) return done({});
   // Answered with the last of them, by what went wrong first.
   const auto answer = [left = std::make_shared<std::size_t>(parts.size()),
                        outcome = std::make_shared<Result<void>>(),

@@ -29,7 +29,8 @@ void add_states(const pengine::ResourceStatus& resource, bool wants_primary, Ser
     add_states(child, !is_shell && (wants_primary || (resource.promotable && !resource.kept_unpromoted)),
                states);
   }
-  if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive) return;
+  // A replica has the name of its primitive, but the node of its container.
+  if (resource.kind != pengine::ResourceStatus::Kind::kPrimitive || !resource.children.empty()) return;
   ServiceState& state = states[resource.id.substr(0, resource.id.find(':'))];
   state.wanted |= !resource.disabled && !resource.left_alone;
   state.active |= !resource.nodes.empty() && !resource.on_unclean;

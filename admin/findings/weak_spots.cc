@@ -54,7 +54,11 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
 
 Findings agent_findings(const cib::Document& document, LocalTime now) {
   Findings findings;
-  for (const std::string& node : pengine::living_nodes(document)) {
+  std::set<std::string> nodes = pengine::living_nodes(document);
+  for (const pugi::xml_node state : document.section("status").children("node_state"))
+    if (state.attribute("remote_node").as_bool() && state.attribute("in_ccm").as_bool())
+      nodes.insert(state.attribute("uname").value());
+  for (const std::string& node : nodes) {
     const pugi::xml_node state = document.section("status").find_child_by_attribute("uname", node.c_str());
     for (const pugi::xml_node history : state.child("lrm").child("lrm_resources")) {
       for (const pugi::xml_node op : history) {

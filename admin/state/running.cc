@@ -5,6 +5,7 @@
 #include "admin/edit/configuration.h"
 #include "admin/language/attributes.h"
 #include "admin/language/xml.h"
+#include "admin/session/host.h"
 #include "admin/session/session.h"
 #include "base/text.h"
 #include "cib/document/fail_counts.h"
@@ -102,6 +103,15 @@ std::vector<NodeState> node_states(const cib::Document& document) {
     state.lost = !state.online && attr(status, "expected") == "member";
     state.unclean = !state.online && attr(status, "join") == "member" && attr(status, "expected") == "member";
     states.push_back(std::move(state));
+  }
+  if (std::ranges::count(states, "remote", &NodeState::type) == 0) return states;
+  // The state of a remote node follows from that of its connection.
+  for (const pengine::NodeStatus& node :
+       pengine::cluster_status(document, local_time(cli::host_now())).nodes) {
+    const auto state = std::ranges::find(states, node.name, &NodeState::name);
+    if (state == states.end() || state->type != "remote") continue;
+    state->online = node.online;
+    state->lost = state->unclean = node.unclean && !node.online;
   }
   return states;
 }

@@ -1,6 +1,7 @@
 #include "controller/availability/catalog.h"
 
 #include <optional>
+#include <utility>
 
 #include "base/text.h"
 #include "cib/document/references.h"
@@ -63,6 +64,20 @@ class Catalog::Reader {
     }
     if (clone || name == "group")
       for (const pugi::xml_node member : element.children()) add(member, item);
+    if (name == "bundle") add_inner(element, item);
+  }
+
+  // A bundle counts its containers, so the primitive in them is a service of its own.
+  void add_inner(pugi::xml_node bundle, Item outer) {
+    const std::string id = std::exchange(outer.id, ""),
+                      inner = bundle.child("primitive").attribute("id").value();
+    if (inner.empty()) return;
+    outer.needs_promotion = promotes(bundle) || bundle.find_child([](pugi::xml_node engine) {
+      return engine.attribute("promoted-max").as_int(engine.attribute("masters").as_int()) > 0;
+    });
+    add(bundle.child("primitive"), outer);
+    catalog_.items_[catalog_.index_.at(inner)].disabled |= outer.disabled;
+    join(inner, id);
   }
 
   void relate(pugi::xml_node constraint) {

@@ -251,7 +251,7 @@ void TransitionRunner::dispatch_event(int index, wire::ActionBatch& batch) {
   if (action.task == "stonith") return dispatch_fencing(index);
   if (action.task == "do_shutdown") {
     if (const auto target = member(action.node)) {
-      log_.about(action.node).notice("Node {} has stopped its resources and may shut down", action.node);
+      log_.about(action.node).notice("Node {} has nothing more to stop and may shut down", action.node);
       *batch.add_actions() = to_wire(action, *target, transition_->graph(), 0);
       patience_[index] =
           ports_.timers->after(transition_->graph().cluster_delay, [this, index] { out_of_patience(index); });

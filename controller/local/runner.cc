@@ -140,7 +140,8 @@ void Runner::run_device(const InFlightPtr& job) {
     lrmd::OpResult result;
     result.call_id = ++device_calls_;
     result.rc = rc;
-    const bool plain = rc == ocf::kOk || rc == ocf::kNotRunning;
+    const bool plain =
+        rc == ocf::kOk || rc == ocf::kNotRunning || (rc == ocf::kNotInstalled && is_connection(job->action));
     result.status = plain ? lrmd::OpStatus::kDone : lrmd::OpStatus::kError;
     result.exit_reason = reason;
     result.changed_at = ports_.clock->wall();
@@ -149,6 +150,10 @@ void Runner::run_device(const InFlightPtr& job) {
   };
   // A device that was not started here is not running here, whatever it would answer.
   if (action.task() == "monitor" && !started_.contains(action.resource())) {
+    if (is_connection(action))  // Its probe also tells whether this member could hold it.
+      return effects_.built_in(action, [done](int rc, const std::string& reason) {
+        rc == ocf::kNotInstalled ? done(rc, reason) : done(ocf::kNotRunning, "");
+      });
     ports_.timers->post([done] { done(ocf::kNotRunning, ""); });
     return;
   }

@@ -1,6 +1,7 @@
 #include "controller/records/cleanup.h"
 
 #include <algorithm>
+#include <set>
 
 #include "cib/document/fail_counts.h"
 #include "cib/document/path.h"
@@ -8,6 +9,7 @@
 #include "controller/records/configured.h"
 #include "controller/records/node_states.h"
 #include "controller/records/results.h"
+#include "pengine/analysis/cluster_status.h"
 
 namespace systole::controller {
 namespace {
@@ -129,6 +131,31 @@ std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wi
   for (const auto& [name, length] : by_node ? nodes : resources) {
     wire::Cleanup& part = parts.emplace_back(what);
     by_node ? part.set_node(name) : part.set_resource(name);
+  }
+  return parts;
+}
+
+Result<std::vector<wire::Cleanup>> sparing_lost_remotes(const cib::Document& document,
+                                                        const wire::Cleanup& what, WallTime now) {
+  std::set<std::string> lost;
+  if (document.section("status").find_child(
+          [](pugi::xml_node state) { return state.attribute("remote-life"); }))
+    for (const pengine::NodeStatus& node : pengine::cluster_status(document, local_time(now)).nodes)
+      if (node.kind == pengine::NodeStatus::Kind::kRemote && node.unclean && !node.online)
+        lost.insert(node.name);
+  if (lost.empty()) return cleanup_parts(document, what);
+  if (lost.contains(what.node()))
+    return fail(Errc::kUnavailable,
+                "the remote node {} is lost, and its history is kept until it is fenced or connected",
+                what.node());
+  std::set<std::string> nodes;
+  for (const Erased& e : erased(document, what))
+    if (!lost.contains(e.node)) nodes.insert(e.node);
+  std::vector<wire::Cleanup> parts;
+  for (const std::string& node : nodes) {
+    wire::Cleanup one = what;
+    one.set_node(node);
+    for (wire::Cleanup& part : cleanup_parts(document, one)) parts.push_back(std::move(part));
   }
   return parts;
 }

@@ -83,6 +83,10 @@ std::vector<cib::Op> remote_state(const cib::Document& document, const RemoteWri
   state.append_attribute("incarnation") = writer.token;
   state.append_attribute("connection") = writer.token;
   state.append_attribute("remote-life") = life;
+  if (!writer.container.empty() || present.attribute("container")) {
+    state.append_attribute("container") = writer.container.c_str();
+    state.append_attribute("address") = writer.address.c_str();
+  }
   const std::string lrm = history.to_lrm(writer.node, present.child("lrm"));
   if (!present.child("lrm") || present.attribute("remote-life").as_ullong() != life) {
     state.append_buffer(lrm.data(), lrm.size());

@@ -16,6 +16,8 @@ namespace systole::controller {
 struct RemoteWriter {
   std::string node;
   std::uint64_t token = 0;
+  std::string container{},
+      address{};  // Recorded for a guest, which may be deleted from the configuration while it runs.
 };
 
 // Whether it has a state as such, or a connection resource has its name.

@@ -23,7 +23,7 @@ Connection::Connection(const Parts& parts, RemoteAddress address, std::uint64_t 
     : parts_(parts),
       log_(parts.log.about(address.node, address.node)),
       address_(std::move(address)),
-      writer_{address_.node, token},
+      writer_{address_.node, token, address_.container, address_.host},
       opened_(std::move(opened)) {
   deadline_ = parts_.ports.timers->after(timeout, [this] { end(Phase::kLost, std::string(problem_)); });
   tick_ = parts_.ports.timers->after(kTick, [this] { tick(); });
@@ -79,7 +79,7 @@ void Connection::tick() {
 }
 
 void Connection::watch_power() {
-  if (!parts_.power.enabled || address_.is_guest) return;
+  if (!parts_.power.enabled || !address_.container.empty()) return;
   power_.emplace(parts_.ports, log_, parts_.member, writer_.node, parts_.power, [this] {
     parts_.ports.timers->post([this, alive = of_link_.watch()] {
       if (alive && silent_ticks_ > 1) broke("it is silent, and its fencing devices read it as off");

@@ -10,7 +10,8 @@ namespace {
 
 Result<RemoteAddress> address_of(const wire::Action& action) {
   RemoteAddress address{action.resource(), action.resource()};
-  address.is_guest = action.meta().contains("CRM_meta_container");
+  if (const auto found = action.meta().find("CRM_meta_container"); found != action.meta().end())
+    address.container = found->second;
   address.replica_host = action.replica_host();
   const auto& given = action.parameters();
   for (const char* name : {"server", "addr"})
@@ -26,6 +27,8 @@ Result<RemoteAddress> address_of(const wire::Action& action) {
     return fail(Errc::kInvalidConfig, "{} cannot be the name of a remote node", address.node);
   return address;
 }
+
+std::string no_key(const Error& error) { return "this member has no key for remote nodes: " + error.message; }
 
 }  // namespace
 
@@ -49,6 +52,9 @@ void Connections::operate(const wire::Action& action, Runner::BuiltInDone done) 
   if (task != "monitor")
     return reply(std::move(done), ocf::kUnimplemented, fmt::format("a connection has no action {}", task));
   const auto found = held_.find(node);
+  if (found == held_.end() && action.interval_ms() == 0 && parts_.dialer != nullptr)
+    if (const auto key = parts_.dialer->check_key(); !key)
+      return reply(std::move(done), ocf::kNotInstalled, no_key(key.error()));
   if (found == held_.end() || !found->second.was_up || found->second.connection->released())
     return reply(std::move(done), ocf::kNotRunning);
   Connection& connection = *found->second.connection;
@@ -66,6 +72,8 @@ void Connections::establish(const wire::Action& action, Runner::BuiltInDone done
   if (!address) return reply(std::move(done), ocf::kNotConfigured, address.error().message);
   if (parts_.dialer == nullptr)
     return reply(std::move(done), ocf::kNotInstalled, "this daemon cannot connect to remote nodes");
+  if (const auto key = parts_.dialer->check_key(); !key)
+    return reply(std::move(done), ocf::kGenericError, no_key(key.error()));
   Held& held = held_[node];
   held.opening = std::move(done);
   held.connection = std::make_unique<Connection>(

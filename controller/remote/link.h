@@ -33,7 +33,7 @@ class Link {
 struct RemoteAddress {
   std::string node, host;  // `host`: a name or an address.
   std::uint16_t port = kRemotePort;
-  bool is_guest = false;
+  std::string container{};     // Of a guest: the resource that runs it.
   std::string replica_host{};  // Of a bundle's replica: the node that runs its container.
 };
 
@@ -41,6 +41,7 @@ class Dialer {
  public:
   virtual ~Dialer() = default;
   virtual std::unique_ptr<Link> dial(const RemoteAddress& address, Link::Events events) = 0;
+  virtual Result<void> check_key() const { return {}; }
 };
 
 // The local API for programs on remote nodes, as serialized ipc.Request and ipc.Response. Answered once.

@@ -188,6 +188,11 @@ class DialedLink : public ChannelLink {
 
 }  // namespace
 
+Result<void> TlsDialer::check_key() const {
+  if (const auto file = lrmd::KeyFile::read(files_, key_path_); !file) return fail(file.error());
+  return {};
+}
+
 std::unique_ptr<Link> TlsDialer::dial(const controller::RemoteAddress& address, Link::Events events) {
   auto key =
       lrmd::KeyFile::read(files_, key_path_)

@@ -13,6 +13,7 @@ class TlsDialer : public controller::Dialer {
       : runtime_(runtime), files_(files), key_path_(std::move(key_path)) {}
   std::unique_ptr<controller::Link> dial(const controller::RemoteAddress& address,
                                          controller::Link::Events events) override;
+  Result<void> check_key() const override;
 
  private:
   AsioRuntime& runtime_;

@@ -111,6 +111,12 @@ class StatusReader {
     s.standby_on_fail = state.standby_on_fail;
     s.maintenance = state.maintenance;
     s.pending = state.pending;
+    if (configured.connection && state.online && state.active.empty() &&
+        std::ranges::all_of(observed_[configured.connection].active,
+                            [](const engine::Activity& at) { return at.pending == engine::Task::kStart; })) {
+      s.online = false;  // It has not answered yet.
+      s.pending = true;
+    }
     s.unclean = shows_unclean(id);
     s.shutdown = state.shutting_down;
     s.expected_up = state.expected_up;

@@ -231,6 +231,10 @@ class Runner {
     switch (action.kind) {
       case Action::Kind::kPseudo:
         note({SimulatedStep::Kind::kPseudo, action.key, action.node});
+        if (action.task == "stonith" &&
+            child_with(result_.after.section("status"), "node_state", "uname", action.node)
+                .attribute("remote-life"))
+          fenced(action);
         return true;
       case Action::Kind::kCluster:
         return execute_cluster(action);
@@ -258,6 +262,7 @@ class Runner {
 
   void fenced(const Action& action) {
     pugi::xml_node state = node_state(result_.after, action.node, action.node_id);
+    if (state.remove_attribute("remote-life")) set(state, "node_fenced", std::to_string(epoch_seconds(now_)));
     set(state, "in_ccm", "false");
     set(state, "crmd", "offline");
     set(state, "join", "down");

@@ -123,6 +123,7 @@ struct Definition {
   bool unfences = false;  // A device with provides=unfencing.
   bool implicit = false;  // Made by the cluster for a guest node or a bundle.
   bool cloned = false;    // It is a clone.
+  bool bundle = false;
   Settings settings;
   Arrangement arrangement;
   AttributeMap meta;                  // All meta-attributes in effect, as text.
@@ -162,6 +163,7 @@ struct Resource {
   ResourceId container;  // What it runs inside or watches: the meta-attribute, or a guest connection's.
   NodeId connects;       // Of a remote connection: the node that it provides.
   NodeId hosts;          // Of a guest's container: that guest node.
+  ResourceId address;    // Of the container of a removed replica: the resource of its address.
   std::vector<Replica> replicas;  // Of a bundle.
 
   bool is_primitive() const { return kind == Kind::kPrimitive; }

@@ -78,7 +78,7 @@ Role read_target_role(Reading& reading, const Definition& definition, bool promo
   if (role == Role::kUnknown)
     reading.error(
         fmt::format("Resource {}: target-role '{}' is not valid and is ignored", definition.id, text));
-  if (role >= Role::kUnpromoted && !promotable)
+  if (role >= Role::kUnpromoted && !promotable && !definition.implicit && !definition.bundle)
     reading.error(fmt::format("Resource {}: target-role '{}' is ignored outside a promotable clone",
                               definition.id, text));
   return role == Role::kStopped || (role == Role::kUnpromoted && promotable) ? role : Role::kUnknown;
@@ -165,6 +165,7 @@ Definition read_definition(Reading& reading, pugi::xml_node xml, DefinitionId pa
   const std::string_view tag = xml.name();
   Definition definition{.id = xml.attribute("id").value(), .parent = parent};
   reading.subject = definition.id;
+  definition.bundle = tag == "bundle";
   definition.cloned = tag == "clone" || tag == "master";
   definition.arrangement.promotable = tag == "master";
   std::vector<NvSet> meta = reading.sets(xml, "meta_attributes"),

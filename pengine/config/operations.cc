@@ -140,7 +140,8 @@ OnFail on_fail(const Configuration& config, const Call& call) {
   if (policy) return *policy;
   const Resource& resource = config[call.resource];
   if (resource.container) return OnFail::kRestartContainer;
-  const bool setting_up = call.name == "start" || (call.name == "monitor" && call.interval.count() == 0);
+  const bool setting_up = call.name == "start" || call.name == "migrate_from" ||
+                          (call.name == "monitor" && call.interval.count() == 0);
   if (resource.connects && !setting_up) return OnFail::kReconnect;
   if (call.name != "stop") return OnFail::kRestart;
   return config.policy.fencing.enabled ? OnFail::kFence : OnFail::kBlock;

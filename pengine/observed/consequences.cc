@@ -71,6 +71,16 @@ void lose_ticket(const Configuration& config, Observed& observed, const TicketDe
   }
 }
 
+// A member that cannot open a connection says nothing of the node, as long as another one may be able to.
+bool may_connect(const Observed& observed, NodeId node, ResourceId id) {
+  const ResourceState& connection = observed[id];
+  if (!connection.failed) return true;
+  if (!observed[node].keeps_history || !connection.failure) return false;
+  const Failure& failure = observed.failures[connection.failure];
+  return failure.policy == OnFail::kRestart &&
+         (failure.operation == "start" || failure.operation == "migrate_from");
+}
+
 // Whether a guest that is not connected may be healthy: its container runs, or has yet to be probed
 // somewhere.
 bool may_reconnect(const Configuration& config, const Observed& observed, NodeId guest) {
@@ -150,7 +160,7 @@ void judge_absence(const Configuration& config, NodeId id, Observed& observed) {
       reset_guest(config, id, observed, reason);
     } else if (!config.policy.fencing.enabled) {
       return;
-    } else if (node.connection && !observed[node.connection].failed && !state.shutting_down &&
+    } else if (node.connection && may_connect(observed, id, node.connection) && !state.shutting_down &&
                !state.unclean) {
       state.out_of_touch = true;
     } else {

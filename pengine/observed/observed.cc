@@ -1,5 +1,7 @@
 #include "pengine/observed/observed.h"
 
+#include <fmt/format.h>
+
 #include <cstring>
 #include <tuple>
 
@@ -69,6 +71,22 @@ class Observer {
       const ResourceId container = configured_owner(config_, name);
       if (container && container != id && config_[id].connects) connect_node(config_, id, container);
     }
+    for (const NodeId node : sequence_) restore_guest(node);
+  }
+
+  // A guest that is no longer configured stops in the same order as before.
+  void restore_guest(NodeId node) {
+    const ResourceId connection = config_[node].connection;
+    if (!connection || !config_[connection].removed) return;
+    const std::string_view name = states_[node].attribute("container").value();
+    const ResourceId container = configured_owner(config_, name);
+    if (!container || container == connection) return;
+    connect_node(config_, connection, container);
+    const std::string_view bundle = name.substr(0, name.rfind('-', name.rfind('-') - 1));
+    const ResourceId address = configured_owner(
+        config_, fmt::format("{}-ip-{}", bundle, states_[node].attribute("address").value()));
+    if (address && config_[address].removed && config_[container].removed)
+      config_.resources[container].address = address;
   }
 
   bool find_histories(pugi::xml_node state) {
@@ -129,6 +147,12 @@ class Observer {
   bool history_counts(NodeId id) const {
     const Node& node = config_[id];
     if (node.kind == Node::Kind::kCluster) return observed_[id].online || config_.policy.fencing.enabled;
+    if (const std::string_view name = states_[id].attribute("container").value();
+        !node.container && !name.empty()) {
+      // It was a guest, and has ended with its container.
+      const ResourceId container = configured_owner(config_, name);
+      if (!observed_[id].online && (!container || observed_[container].active.empty())) return false;
+    }
     if (!node.connection) return config_.policy.fencing.enabled;
     const bool connected = !observed_[node.connection].active.empty() &&
                            (!node.container || !observed_[node.container].active.empty());

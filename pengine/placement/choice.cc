@@ -18,11 +18,15 @@ void add_stop_orders(const Cluster& cluster, ResourceId id, Sheet& sheet) {
     sheet.rule_out({.kind = Term::Kind::kStopped, .id = "stop-all-resources"}, Obstacle::kTargetRole);
   else if (const NodeId remote = cluster.config[id].connects;
            remote && settings.target_role != Role::kStopped &&
-           cluster.config[remote].kind == Node::Kind::kRemote && cluster.observed[remote].shutting_down)
+           cluster.config[remote].kind == Node::Kind::kRemote && cluster.observed[remote].shutting_down &&
+           state.ceiling != Role::kStopped)
     sheet.rule_out({.kind = Term::Kind::kStopped, .id = "its remote node is shutting down"},
                    Obstacle::kNoNode);
   if (state.ceiling == Role::kStopped) {
-    const Term term{.kind = Term::Kind::kStopped, .id = "on-fail=stop", .failure = state.failure};
+    const bool waits = settings.reconnect_interval.count() > 0;
+    const Term term{.kind = Term::Kind::kStopped,
+                    .id = waits ? "reconnect_interval" : "on-fail=stop",
+                    .failure = state.failure};
     // The healthy instances of a clone go on where they are.
     const NodeId spared = cluster.config.anonymous(id) && !state.failed ? home_of(cluster, id) : NodeId();
     if (!spared) sheet.rule_out(term, Obstacle::kFailure);

@@ -54,6 +54,24 @@ def bundle(suite):
             cluster.idle("n1")
             expect(not site.times_fenced(host), cluster.text("n1"))
             observer.check()
+        with suite.step("the primary can be moved to a host, and availability has a row for it"):
+            other = next(name for name in on if cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") != [name])
+            site.shell("n1", f"crm_resource -r box --move --promoted -N {other}; crm_resource --wait")
+            expect(cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") == [other], cluster.text("n1"))
+            site.shell("n1", "crm resource clear box; crm resource promote box; crm_verify -L; crm_resource --wait")
+            expect(re.search(r"^db +up", said := site.shell("n1", "crm availability"), re.M), said)
+        with suite.step("with one replica less there is a primary again, and nothing is left to fence"):
+            site.shell("n1", "crm configure show box | sed s/replicas=2/replicas=1/ | crm configure load update -\n"
+                             "crm_resource --wait")
+            expect(observer.now() == ["box-0"] and "UNCLEAN" not in cluster.text("n1"), cluster.text("n1"))
+            observer.check()
+        with suite.step("health finds an image that lacks the agent"):
+            cluster.load("n1", "primitive absent ocf:trial:Service", "location away bare -inf: r1",
+                         "bundle bare podman image=localhost/tiny network=host network control-port=3123 primitive absent")
+            cluster.idle("n1")
+            said = cluster.crm("n1", "cluster", "health", check=False)
+            expect(said.returncode == 1 and "absent should run" in said.stdout, said.stdout)
+            site.shell("n1", "crm resource stop bare")
         with suite.step("stopping the bundle leaves no container"):
             site.shell("n1", "crm resource stop box; crm_resource --wait")
             expect(not observer.now() and not any(site.shell(name, "podman ps -aq") for name in on), cluster.text("n1"))

@@ -57,6 +57,14 @@ def moves(suite, site):
         site.shell("n1", "crm_resource -r r1 -M -N n3; crm_resource --wait")
         expect(site.settled("app", "r1") == "n3", cluster.text("n1"))
         undisturbed()
+    with suite.step("a member that has lost its key cannot take it, which gets nobody fenced, and a probe reports that"):
+        site.shell("n1", "mv /etc/corosync/remote-key /run/key; crm_resource -r r1 -M -N n1; crm_resource --wait")
+        expect(site.settled("app", "r1") != "n1", cluster.text("n1"))
+        site.shell("n1", "crm_resource --refresh -r r1 -N n1; crm_resource --wait")
+        expect("has no key for remote nodes" in (said := cluster.crm("n1", "cluster", "health", check=False).stdout), said)
+        site.shell("n1", "mv /run/key /etc/corosync/remote-key; crm_resource -r r1 -M -N n3; crm_resource --wait\n"
+                         "crm_resource --refresh -r r1 -N n1; crm_resource --wait")
+        undisturbed()
     with suite.step("when its member loses power, another one connects, and nothing on the node is restarted"):
         lab.kill("n3")
         cluster.wait("n1", lambda v: v.running_on("r1") in (["n1"], ["n2"]), PATIENCE, "the new connection")
@@ -96,6 +104,7 @@ def losses(suite, site):
         predicted = json.loads(cluster.crm("n1", "whatif", "r1 dies", "--output-as=json").stdout)
         after = {service["id"]: service for service in predicted["service"]}
         expect(after["app"]["after"] in lab.names and after["db"]["promoted-after"] in lab.names, predicted)
+        expect("not fenced" not in (said := cluster.crm("n1", "whatif", "r1 dies").stdout) and "not settled" not in said, said)
     with suite.step("health names a remote node that no device can fence"):
         said = site.shell("n1", "cibadmin -Q | sed 's/n3 r1/n3/' >/run/x.xml\n"
                                 "CIB_file=/run/x.xml crm whatif 'r1 dies' 2>&1 || true")
@@ -145,7 +154,8 @@ def unreachable(suite):
                               "location home app 10: n2")
             site.settled("app", "n2")
             site.cluster.load("n1", "primitive far ocf:pacemaker:remote params server=10.77.0.3 port=9 op start timeout=1s",
-                              "primitive inside ocf:trial:Service", "location there inside 100: far")
+                              "primitive inside ocf:trial:Service", "location there inside 100: far",
+                              "location drawn app 100: far")
             site.cluster.wait_running("inside", "n1", "n2", seconds=PATIENCE, asking="n1")
             wait_for(lambda: "far could not be fenced" in lab.log("n1"), PATIENCE, "the attempt to fence it")
             expect(site.starts() == ["n2"], lab.log("n1"))
@@ -179,7 +189,11 @@ def out_of_reach(suite):
             site.shell("n1", "crm_resource --refresh")
             seen = lab.log("n1").count("r1 could not be fenced")
             wait_for(lambda: lab.log("n1").count("r1 could not be fenced") >= seen + 2, PATIENCE, "two more attempts")
-            expect(site.starts() == ["r1"], site.cluster.text("n1"))
+            expect(site.starts() == ["r1"] and "r1: UNCLEAN" in site.cluster.text("n1"), site.cluster.text("n1"))
+        with suite.step("it cannot be deleted until it is confirmed to be off"):
+            expect("was lost and not fenced" in (said := site.shell("n1", "! crm node delete r1 2>&1")), said)
+            site.shell("n1", "crm -F node clearstate r1")
+            site.cluster.wait_running("app", *lab.names, seconds=PATIENCE, asking="n1")
 
 
 def remote_node(suite):

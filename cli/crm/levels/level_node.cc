@@ -184,10 +184,13 @@ bool run_delete(Shell& shell, const Invocation& call) {
   if (!node) return false;
   auto document = shell.fresh_document();
   if (!document) return shell.error(document.error());
+  bool remote = false;
   for (const auto& state : node_states(*document)) {
     if (state.name != *node) continue;
+    remote = state.type == "remote";
     if (state.online && !shell.overrides(fmt::format("node {} is online", *node),
-                                         ": stop the cluster there first (crm cluster stop)"))
+                                         remote ? ": stop and delete its resource first"
+                                                : ": stop the cluster there first (crm cluster stop)"))
       return false;
     if (state.lost &&
         !shell.overrides(
@@ -211,7 +214,7 @@ bool run_delete(Shell& shell, const Invocation& call) {
   op.xml = fmt::format("<node_state uname=\"{}\"/>", *node);
   if (auto erased = (*shell.session())->cib(std::move(op)); !erased && erased.error().code != Errc::kNotFound)
     return shell.error(erased.error());
-  shell.info(fmt::format("node {} deleted; take it out of corosync.conf too", *node));
+  shell.info(fmt::format("node {} deleted{}", *node, remote ? "" : "; take it out of corosync.conf too"));
   return true;
 }
 
