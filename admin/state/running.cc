@@ -111,7 +111,8 @@ std::vector<NodeState> node_states(const cib::Document& document) {
     const auto state = std::ranges::find(states, node.name, &NodeState::name);
     if (state == states.end() || state->type != "remote") continue;
     state->online = node.online;
-    state->lost = state->unclean = node.unclean && !node.online;
+    state->unclean = node.unclean && !node.online;
+    state->lost = state->unclean || (node.pending && node.resources_running > 0);
   }
   return states;
 }

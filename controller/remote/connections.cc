@@ -73,7 +73,7 @@ void Connections::establish(const wire::Action& action, Runner::BuiltInDone done
   if (parts_.dialer == nullptr)
     return reply(std::move(done), ocf::kNotInstalled, "this daemon cannot connect to remote nodes");
   if (const auto key = parts_.dialer->check_key(); !key)
-    return reply(std::move(done), ocf::kGenericError, no_key(key.error()));
+    return reply(std::move(done), ocf::kNotInstalled, no_key(key.error()));
   Held& held = held_[node];
   held.opening = std::move(done);
   held.connection = std::make_unique<Connection>(

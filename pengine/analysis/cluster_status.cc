@@ -111,7 +111,7 @@ class StatusReader {
     s.standby_on_fail = state.standby_on_fail;
     s.maintenance = state.maintenance;
     s.pending = state.pending;
-    if (configured.connection && state.online && state.active.empty() &&
+    if (configured.connection && state.online &&
         std::ranges::all_of(observed_[configured.connection].active,
                             [](const engine::Activity& at) { return at.pending == engine::Task::kStart; })) {
       s.online = false;  // It has not answered yet.

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "base/ocf.h"
 #include "pengine/observed/membership.h"
 
 namespace systole::pengine::engine {
@@ -71,14 +72,15 @@ void lose_ticket(const Configuration& config, Observed& observed, const TicketDe
   }
 }
 
-// A member that cannot open a connection says nothing of the node, as long as another one may be able to.
+// A member that lacks the key, or has failed to take a connection over, says nothing of the node. The next
+// start will.
 bool may_connect(const Observed& observed, NodeId node, ResourceId id) {
   const ResourceState& connection = observed[id];
   if (!connection.failed) return true;
   if (!observed[node].keeps_history || !connection.failure) return false;
   const Failure& failure = observed.failures[connection.failure];
   return failure.policy == OnFail::kRestart &&
-         (failure.operation == "start" || failure.operation == "migrate_from");
+         (failure.exit_code == ocf::kNotInstalled || failure.operation == "migrate_from");
 }
 
 // Whether a guest that is not connected may be healthy: its container runs, or has yet to be probed

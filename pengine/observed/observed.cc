@@ -32,6 +32,11 @@ struct Heading {
   const char *id = "", *agent_class = "", *provider = "", *type = "";
 };
 
+// "store" of "store-podman-1".
+std::string_view bundle_of(std::string_view container) {
+  return container.substr(0, container.rfind('-', container.rfind('-') - 1));
+}
+
 class Observer {
  public:
   Observer(Configuration& config, const cib::Document& document, const LeftOut& left_out)
@@ -82,9 +87,8 @@ class Observer {
     const ResourceId container = configured_owner(config_, name);
     if (!container || container == connection) return;
     connect_node(config_, connection, container);
-    const std::string_view bundle = name.substr(0, name.rfind('-', name.rfind('-') - 1));
     const ResourceId address = configured_owner(
-        config_, fmt::format("{}-ip-{}", bundle, states_[node].attribute("address").value()));
+        config_, fmt::format("{}-ip-{}", bundle_of(name), states_[node].attribute("address").value()));
     if (address && config_[address].removed && config_[container].removed)
       config_.resources[container].address = address;
   }
@@ -149,9 +153,12 @@ class Observer {
     if (node.kind == Node::Kind::kCluster) return observed_[id].online || config_.policy.fencing.enabled;
     if (const std::string_view name = states_[id].attribute("container").value();
         !node.container && !name.empty()) {
-      // It was a guest, and has ended with its container.
+      // A replica that is no longer configured has ended with its container.
       const ResourceId container = configured_owner(config_, name);
-      if (!observed_[id].online && (!container || observed_[container].active.empty())) return false;
+      const bool replica =
+          node.name == fmt::format("{}-{}", bundle_of(name), name.substr(name.rfind('-') + 1));
+      const bool gone = !container || (config_[container].removed && observed_[container].active.empty());
+      if (replica && gone && !observed_[id].online) return false;
     }
     if (!node.connection) return config_.policy.fencing.enabled;
     const bool connected = !observed_[node.connection].active.empty() &&

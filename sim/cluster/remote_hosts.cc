@@ -167,16 +167,17 @@ void RemoteHosts::crash_host(Remote& remote) {
 }
 
 void RemoteHosts::follow_containers(const ClusterWorld::Event& event) {
-  using Kind = ClusterWorld::Event::Kind;
   for (auto& [name, guest] : remotes_) {
     if (guest.container.empty()) continue;
     if (guest.carrier != nullptr && guest.carrier->name() == event.node &&
         !real_.active(event.node, guest.container)) {
       guest.carrier = nullptr;
       crash_host(guest);
-      if (event.kind != Kind::kHostLost) guest.host->boot();  // Its host closes its connections.
+      if (event.kind != ClusterWorld::Event::Kind::kHostLost)
+        guest.host->boot();  // Its host closes its connections.
     }
-    if (event.kind != Kind::kStarted || event.resource != guest.container || guest.carrier != nullptr)
+    if (event.kind != ClusterWorld::Event::Kind::kStarted || event.resource != guest.container ||
+        guest.carrier != nullptr)
       continue;
     for (const auto& host : real_.world().hosts())
       if (host->name() == event.node) guest.carrier = host.get();

@@ -58,6 +58,8 @@ def bundle(suite):
             other = next(name for name in on if cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") != [name])
             site.shell("n1", f"crm_resource -r box --move --promoted -N {other}; crm_resource --wait")
             expect(cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") == [other], cluster.text("n1"))
+            site.shell("n1", f"crm resource clear box; crm_resource -r box --ban --promoted -N {other}; crm_resource --wait")
+            expect(cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") != [other], cluster.text("n1"))
             site.shell("n1", "crm resource clear box; crm resource promote box; crm_verify -L; crm_resource --wait")
             expect(re.search(r"^db +up", said := site.shell("n1", "crm availability"), re.M), said)
         with suite.step("with one replica less there is a primary again, and nothing is left to fence"):

@@ -87,7 +87,7 @@ def versions(suite):
     version = re.search(r"project\(systole VERSION (\S+)", (SOURCE / "CMakeLists.txt").read_text())[1]
     with suite.step("every installed program answers --version"):
         for directory in ("sbin", "lib/systole/bin", "lib/pacemaker"):
-            programs = sorted((everything() / directory).iterdir())
+            programs = sorted(path for path in (everything() / directory).iterdir() if path.name != "shims")
             expect(programs, f"{directory} is empty")
             for program in programs:
                 done = subprocess.run([program, "--version"], stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=60)

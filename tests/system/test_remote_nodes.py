@@ -196,6 +196,21 @@ def out_of_reach(suite):
             site.cluster.wait_running("app", *lab.names, seconds=PATIENCE, asking="n1")
 
 
+def lost_with_its_holder(suite):
+    with suite.laboratory(3, token=3000, remotes=1) as lab:
+        site = Site(lab)
+        site.start_remote("r1")
+        site.cluster.load("n1", FENCING.format(nodes="n1 n2 n3 r1"), "primitive app ocf:trial:Service",
+                          "primitive r1 ocf:pacemaker:remote params reconnect_interval=1s op start timeout=3s",
+                          "location home app 1000: r1", "location through r1 100: n3", "property stonith-action=off")
+        with suite.step("a node that dies with its member is fenced, although its failures expire faster than a start times out"):
+            expect(site.settled("app", "r1") == "n3", site.cluster.text("n1"))
+            lab.kill("n3")
+            lab.kill("r1")
+            site.cluster.wait_running("app", "n1", "n2", seconds=PATIENCE, asking="n1")
+            expect(site.times_fenced("r1") and len(site.starts()) == 2, lab.log("n1"))
+
+
 def remote_node(suite):
     with suite.laboratory(3, token=3000, remotes=1) as lab:
         site = Site(lab)
@@ -241,4 +256,4 @@ def guest_node(suite):
 
 
 if __name__ == "__main__":
-    main("remote", remote_node, guest_node, unreachable, out_of_reach)
+    main("remote", remote_node, guest_node, unreachable, out_of_reach, lost_with_its_holder)
