@@ -136,11 +136,13 @@ class Election {
   void add_locations(Candidate& candidate) const {
     for (const Location* location : board_.promotion_locations(top_)) {
       if (!names(location->resource, candidate.instance)) continue;
-      // A score for a host counts for the replica that runs there.
+      // A score for a host counts for the replica that runs there. Pacemaker ignores a negative one, and
+      // configurations may rely on that, so only a ban by command counts.
       const bool by_host = config_[candidate.node].bundle &&
                            std::ranges::count(location->scores, candidate.node, &NodeScore::node) == 0;
       for (const auto& [node, score] : location->scores)
-        if (node == candidate.node || (by_host && node == board_.host(candidate.node)))
+        if (node == candidate.node || (by_host && (score > 0 || location->id.starts_with("cli-")) &&
+                                       node == board_.host(candidate.node)))
           credit(candidate, location_term(*location), score);
     }
   }
