@@ -202,6 +202,7 @@ TEST_F(TrueAnswers, TheImportRefusesWhatItWouldDamage) {
     EXPECT_THAT(dry_run(remote, 1), HasSubstr("ERROR: 1: r needs a remote or guest node"));
   EXPECT_THAT(dry_run(primitive("remote", "instance", "server", "192.0.2.7"), 1),
               HasSubstr("the host 192.0.2.7 needs the package systole-remote"));
+  write_agent(folder_ / "agents/pacemaker/remote", R"(<parameter name="server"/>)");
   EXPECT_THAT(dry_run(primitive("remote", "meta", "target-role", "Stopped"), 0),
               HasSubstr("the host r needs the package systole-remote"));
   std::ofstream(paths_.conf)

@@ -125,7 +125,7 @@ Result<void> start_daemon(Operation& op, Machine& host, const std::string& key) 
 Result<void> check_reachable(Operation& op, const std::vector<Machine*>& members, const std::string& server) {
   for (Machine* member : members) {
     Result<void> last;
-    const auto reached =
+    auto reached =
         op.wait_for(fmt::format("{} to reach {}", member->name(), server), kListenLimit, [&] {
           last = member->host->connect(server, kRemotePort);
           return Result<bool>(last.has_value());
@@ -165,7 +165,7 @@ Result<void> add_remote(Operation& op, const std::string& server, const std::str
   if (auto same = check_same_host(**here, **host, name, *state); !same) return same;
   const auto members = all_members(op, *cluster);
   if (!members) return fail(members.error());
-  const auto ready =
+  auto ready =
       op.confirm(fmt::format("Make {} the remote node {}, to which resources may move", server,
                              cli::printable(name)))
           .and_then([&] { return share_key(op, *members); })
