@@ -125,11 +125,10 @@ Result<void> start_daemon(Operation& op, Machine& host, const std::string& key) 
 Result<void> check_reachable(Operation& op, const std::vector<Machine*>& members, const std::string& server) {
   for (Machine* member : members) {
     Result<void> last;
-    auto reached =
-        op.wait_for(fmt::format("{} to reach {}", member->name(), server), kListenLimit, [&] {
-          last = member->host->connect(server, kRemotePort);
-          return Result<bool>(last.has_value());
-        });
+    auto reached = op.wait_for(fmt::format("{} to reach {}", member->name(), server), kListenLimit, [&] {
+      last = member->host->connect(server, kRemotePort);
+      return Result<bool>(last.has_value());
+    });
     if (reached) continue;
     if (reached.error().code != Errc::kTimeout) return reached;
     return fail(Errc::kUnavailable,
