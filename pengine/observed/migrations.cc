@@ -13,7 +13,7 @@ bool settles(const Entry& entry) {
 }
 
 // What one departure adds to the histories of its two nodes.
-struct Correction {
+struct Amendment {
   NodeId vacated;   // It is not active there, but a stop is due.
   NodeId presumed;  // It may be active there although that node's history does not say so.
   bool restart = false, failed = false;
@@ -46,8 +46,8 @@ Sequel sequel_of(std::span<const Entry> after, const Entry& departure, const std
   return sequel;
 }
 
-Correction correction_for(const Configuration& config, const Table<NodeId, NodeState>& nodes, NodeId source,
-                          const HistoryOn& history, const ResourceState& state) {
+Amendment correction_for(const Configuration& config, const Table<NodeId, NodeState>& nodes, NodeId source,
+                         const HistoryOn& history, const ResourceState& state) {
   const std::vector<Entry> at_source = history(source);
   const auto last = std::find_if(at_source.rbegin(), at_source.rend(),
                                  [](const Entry& e) { return e.task == Task::kMigrateTo; });
@@ -79,7 +79,7 @@ Correction correction_for(const Configuration& config, const Table<NodeId, NodeS
   const bool remains = on_source != nullptr && !sequel.source_stopping;
   // It has left the source, and is not on the target either.
   if ((silent || sequel.target_settled) && !on_target) return {.restart = remains, .failed = remains};
-  Correction correction{.presumed = on_target ? NodeId() : target};
+  Amendment correction{.presumed = on_target ? NodeId() : target};
   if (!failed && remains)
     correction.under_way = PartialMigration{source, target};
   else
@@ -91,16 +91,16 @@ Correction correction_for(const Configuration& config, const Table<NodeId, NodeS
 
 void account_for_migrations(const Configuration& config, const Table<NodeId, NodeState>& nodes,
                             std::span<const NodeId> sources, const HistoryOn& history, ResourceState& state) {
-  std::vector<Correction> corrections;
+  std::vector<Amendment> corrections;
   corrections.reserve(sources.size());
   for (const NodeId source : sources)
     corrections.push_back(correction_for(config, nodes, source, history, state));
-  for (const Correction& correction : corrections) {
+  for (const Amendment& correction : corrections) {
     if (!correction.vacated) continue;
     std::erase_if(state.active, [&](const Activity& at) { return at.node == correction.vacated; });
     state.left_behind.push_back(correction.vacated);
   }
-  for (const Correction& correction : corrections) {
+  for (const Amendment& correction : corrections) {
     if (correction.presumed && !state.on(correction.presumed))
       state.active.insert(state.active.begin(), {.node = correction.presumed});
     if (correction.under_way) state.migration = correction.under_way;
