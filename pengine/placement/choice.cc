@@ -108,7 +108,12 @@ Verdict choose(const Board& board, ResourceId primitive, Sheet sheet, NodeId wan
   const NodeId home = home_of(board.cluster(), primitive);
   if (!state.managed) {
     if (!home) sheet.mention({.kind = Term::Kind::kUnmanaged});
-    return {.sheet = std::move(sheet), .node = home};
+    // Of several copies, one in a guest that is to be restarted does not remain.
+    const auto remains = std::ranges::find_if(
+        state.active, [&](const Activity& at) { return !board.cluster().observed[at.node].unclean; });
+    const bool ends = home && board.config()[home].container && board.cluster().observed[home].unclean &&
+                      remains != state.active.end();
+    return {.sheet = std::move(sheet), .node = ends ? remains->node : home};
   }
   add_stop_orders(board.cluster(), primitive, sheet);
   if (state.migration) wanted = state.migration->target;

@@ -48,6 +48,7 @@ class Trial:
         self.site.install(host)
         for node in lab.names:  # It has a new network card.
             self.site.shell(node, "ip neighbour flush all")
+        self.cluster.wait("n1", lambda v: set(lab.names) <= set(v.online), PATIENCE, "all members")  # Or a refresh is refused.
         self.site.shell("n1", "crm_resource --refresh")
 
     def holder(self, node):
