@@ -112,7 +112,7 @@ std::vector<NodeState> node_states(const cib::Document& document) {
     if (state == states.end() || state->type != "remote") continue;
     state->online = node.online;
     state->unclean = node.unclean && !node.online;
-    state->lost = state->unclean || (node.pending && node.resources_running > 0);
+    state->lost = node.lost();
   }
   return states;
 }

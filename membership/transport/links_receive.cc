@@ -99,12 +99,13 @@ void Links::on_beat(NodeLife sender, unsigned number, Link& link, const Beat& be
   if (came_up) tell_up(from, number, known);
   if (came_up || was_suspected != known.suspected() || links_.size() > 1) route(from);
   next_ = std::min(next_, known.expires(link.times));
-  // A peer that has not heard us yet need not wait for the next regular beat. What is for others comes here
-  // too where one speaks to a group.
-  const bool wants_answer = echo != nullptr && (beat.answer || echo->stamp == 0);
+  // With a peer that has not heard us yet, neither side waits for the next regular beat. What is for others
+  // comes here too where one speaks to a group.
+  const bool is_new = echo != nullptr && echo->stamp == 0;
+  const bool wants_answer = is_new || (echo != nullptr && beat.answer);
   if (wants_answer && (!known.answered_at || now - *known.answered_at >= kPathAnswerInterval)) {
     known.answered_at = now;
-    answer_beat(from, number, link, false);
+    answer_beat(from, number, link, is_new);
   }
 }
 

@@ -140,6 +140,14 @@ TEST_F(PathTest, AnotherLifeOfThePeerIsAnsweredByItsOwnClock) {
   EXPECT_EQ(path.echo(NodeId{2}, now).stamp, 5U);
 }
 
+TEST_F(PathTest, OneProofIsEnoughAfterARestartOfThePeer) {
+  beat(Milliseconds(1));
+  now += Seconds(1);
+  ASSERT_TRUE(path.expire(times, now));
+  life = Incarnation{8};
+  EXPECT_TRUE(beat(Milliseconds(1)));
+}
+
 TEST_F(PathTest, LossIsThatOfTheWorseDirection) {
   for (int i = 0; i < 64; ++i) {
     now += Milliseconds(100);

@@ -7,7 +7,10 @@ namespace systole::membership {
 bool Path::beat(Incarnation from, const Beat& beat, const Beat::Echo* echo, const PathTimes& times,
                 Time now) {
   if (from < peer_.life) return false;
-  if (from > peer_.life) peer_ = Peer{.life = from};
+  if (from > peer_.life) {
+    peer_ = Peer{.life = from};
+    was_down_ = false;  // The peer has restarted, which says nothing against the link.
+  }
   if (beat.number > peer_.number) {
     const std::uint64_t ahead = beat.number - peer_.number;
     peer_.history = peer_.number == 0 || ahead >= 64 ? 0 : peer_.history << ahead;

@@ -30,6 +30,8 @@ struct NodeStatus {
   int resources_running = 0;
   // "online", "OFFLINE", "UNCLEAN (offline)", "standby (with active resources)", "pending"…
   std::string state_text() const;
+  // Of a remote node: it is not connected, and resources may still run on it.
+  bool lost() const { return !online && (unclean || (pending && resources_running > 0)); }
   bool plain() const;  // Just online or OFFLINE: shown in a list.
 };
 

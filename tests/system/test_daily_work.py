@@ -51,17 +51,18 @@ class Site(Cluster):
                     self.lab.kill(node)
                 if command in ("reboot", "crm cluster start"):
                     self.lab.start(node)
-                elif command == "crm cluster health":
-                    self.wait_healthy(node)
+                elif command == "crm cluster stop":
+                    self.stop_cluster(node)
                 elif not NEEDS_A_SERVER.match(command):
                     self.shell(node, command)
 
-    def wait_healthy(self, node="n1"):
-        """The health check's text, once it passes: the link to a node that has just started is down until its first heartbeat."""
-        def health():
-            return self.crm(node, "cluster", "health", check=False)
-        wait_for(lambda: health().returncode == 0, 20, "the health check passes", every=0.1, last=lambda: health().stdout)
-        return health().stdout
+    def stop_cluster(self, node):
+        """On a server, crm also waits for the end of the unit. A start before the daemon's exit would do nothing."""
+        self.shell(node, "crm cluster stop")
+        wait_for(lambda: not self.lab.status()["daemons"].get(node), 20, f"the end of {node}'s daemon")
+
+    def health(self):
+        return self.shell("n1", "crm cluster health")
 
     def is_on(self, node):
         return self.lab.status()["machines"][node]["on"]
@@ -92,7 +93,7 @@ def move(suite, site):
         there, clear, stickiness = blocks_under("Moving a resource")
         site.follow(there)
         site.expect_web("n2")
-        expect("cli-prefer-web" in site.wait_healthy(), "the health check does not name the constraint")
+        expect("cli-prefer-web" in site.health(), "the health check does not name the constraint")
         site.follow(clear)
         site.expect_web("n1")
         site.follow(stickiness + there + clear)
@@ -125,7 +126,7 @@ def maintain(suite, site):
             begin, end = maintenance_commands(scope)
             site.shell("n1", "crm -w resource move web n2 force; crm -w resource clear web")
             site.follow(begin)
-            site.shell("n2", "crm cluster stop")
+            site.stop_cluster("n2")
             site.idle("n1")
             site.expect_web("n2")
             site.lab.start("n2")
@@ -225,7 +226,7 @@ def two_nodes(suite):
             lab.start("n2")
             site.wait_online("n1", "n2")
             site.idle("n1")
-            site.wait_healthy()
+            site.health()
             site.expect_web("n1")
 
 
