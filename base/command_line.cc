@@ -29,10 +29,14 @@ std::string man_text(const CLI::App& app) {
   const std::string name = what.substr(0, colon), summary = what.substr(std::min(colon + 2, what.size()));
   std::string text = fmt::format(".TH {0} 8 \"\" \"Systole " SYSTOLE_VERSION
                                  "\" \"Cluster administration\"\n.SH NAME\n{0} \\- {1}\n"
-                                 ".SH SYNOPSIS\n.B {0}\n[OPTION]...\n.SH OPTIONS\n",
+                                 ".SH SYNOPSIS\n.B {0}\n[OPTION]...\n",
                                  roff(name), roff(summary));
+  if (!app.get_footer().empty()) text += fmt::format(".SH DESCRIPTION\n{}\n", roff(app.get_footer()));
+  text += ".SH OPTIONS\n";
   for (const CLI::Option* option : app.get_options()) text += roff_option(*option);
-  return text + ".SH EXIT STATUS\n0 on success; 64 for an invalid option.\n";
+  return text +
+         ".SH EXIT STATUS\n0 on success; 64 for an invalid option.\n.SH SEE ALSO\n"
+         ".BR systole (8),\n.BR systole\\-ports\\-and\\-files (7)\n";
 }
 
 // For completion: "--port=" takes a value.
@@ -78,6 +82,8 @@ void CommandLine::number(const char* names, unsigned& value, const std::string& 
       ->check(WholeNumber{least, most}, fmt::format("{} to {}", least, most))
       ->capture_default_str();
 }
+
+void CommandLine::about(const std::string& text) { parser_->footer(text); }
 
 void CommandLine::version(const char* names, const std::string& text) {
   parser_->set_version_flag(names, text);

@@ -28,6 +28,7 @@ class CommandLine {
             const std::vector<std::string>& one_of = {}, const char* or_from_variable = "");
   void number(const char* names, unsigned& value, const std::string& help, unsigned least = 0,
               unsigned most = ~0U);
+  void about(const std::string& text);  // A paragraph for the manual page and the end of --help.
   void version(const char* names, const std::string& text);
 
   // A number: the program is done with that exit code, after --help (0) or a mistake that has been told (64).

@@ -157,7 +157,8 @@ install_command(systole systole-mkqdisk mkqdisk mkqdisk.8)
 install_compat_command(corosync-keygen)
 install_compat_command(mkqdisk)
 install_step(compat install_link ${sbin_dir}/ldirectord ${private_dir}/ldirectord)
-install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION ${man_dir} ${in_compat})
+install(FILES ${packaging_dir}/man/ldirectord.8 DESTINATION ${man_dir} RENAME systole-ldirectord.8 ${in_systole})
+install_step(compat install_link ${man_dir}/ldirectord.8 ${man_dir}/systole-ldirectord.8)
 
 # Without the console, its command and its unit remain, and say that it was left out.
 install_service(systole systole-web)

@@ -442,6 +442,11 @@ int start(const std::string& helper_program, const std::string& user) {
 
 int main(int argc, char** argv) {
   systole::CommandLine app{"systoled: the cluster daemon of one node; runs in the foreground"};
+  app.about(
+      "It keeps the membership and the configuration, places the resources, runs their agents and fences "
+      "failed nodes. It reads /etc/corosync/corosync.conf, which systole-corosync.conf(5) describes. Start "
+      "it with crm cluster start. On SIGHUP all members reload that file. On SIGTERM it moves its resources "
+      "to other nodes and leaves the cluster.");
   bool foreground = true;
   std::string helper, user;
   app.flag("-f,--foreground", foreground, "Stay in the foreground (the default)");

@@ -41,6 +41,9 @@ struct Options {
 std::optional<int> parse_options(int argc, char** argv, Options& options) {
   constexpr unsigned kMonth = 31 * 86'400;
   CommandLine line("systole-web: web console, JSON API and Prometheus metrics of a Systole cluster");
+  line.about(
+      "It runs on a node of the cluster, and listens on 127.0.0.1, port 7630, by default. Members of the "
+      "group haclient log in with their passwords.");
   line.text(
       "-l,--listen", options.address,
       "IP address to listen on (default: 127.0.0.1). Any but a loopback address needs TLS; :: means all");

@@ -1,4 +1,4 @@
-// Rewrites a CIB of a schema before pacemaker-3.0 in today's syntax (docs/reference/cib-schemas.md). Pure.
+// Rewrites a CIB of a schema before pacemaker-3.0 in today's syntax (docs/reference/stored-formats.md). Pure.
 #pragma once
 
 #include <optional>

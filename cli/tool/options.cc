@@ -282,7 +282,8 @@ std::string man_text(const std::string& tool, const Manual& manual) {
     text +=
         ".SH ENVIRONMENT\n.TP\n.B CIB_file\nAct on this file instead of the cluster.\n.TP\n.B CIB_shadow\n"
         "Act on the shadow configuration of this name.\n";
-  return text + fmt::format(".SH EXIT STATUS\n{}\n", roff(manual.exits));
+  return text + fmt::format(".SH EXIT STATUS\n{}\n.SH SEE ALSO\n.BR systole (8),\n.BR systole\\-crm (8)\n",
+                            roff(manual.exits));
 }
 
 std::string option_words(const Manual& manual) {

@@ -141,8 +141,7 @@ Result<std::vector<wire::Cleanup>> sparing_lost_remotes(const cib::Document& doc
   if (document.section("status").find_child(
           [](pugi::xml_node state) { return state.attribute("remote-life"); }))
     for (const pengine::NodeStatus& node : pengine::cluster_status(document, local_time(now)).nodes)
-      if (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost())
-        lost.insert(node.name);
+      if (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost()) lost.insert(node.name);
   if (lost.empty()) return cleanup_parts(document, what);
   if (lost.contains(what.node()))
     return fail(Errc::kUnavailable,

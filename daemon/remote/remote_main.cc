@@ -158,6 +158,10 @@ int start_remote(const RemoteOptions& options) {
 
 int main(int argc, char** argv) {
   systole::CommandLine app{"systole-remote: the daemon of a remote or guest node; runs in the foreground"};
+  app.about(
+      "It runs resources for a cluster of which this host is not a member. The members connect to it, by "
+      "default on TCP port 3121, and must know the key in /etc/pacemaker/authkey. To set a host up, run crm "
+      "cluster add-remote on a member.");
   systole::daemon::RemoteOptions options;
   std::string port = std::to_string(options.port);
   app.text("-a,--address", options.address, "Listen only on this address", {}, "PCMK_remote_address");

@@ -66,11 +66,14 @@ Result<void> ConfigParser::totem(const Line& line) {
   if (key == "crypto_model") return one_of(line, {"nss", "openssl", "gcrypt"});
   if (key == "clear_node_high_bit") {
     t.clear_node_high_bit = line.value == "yes";
+    if (!one_of(line, {"yes", "no"})) unused(line, "its value must be yes or no");
     return {};
   }
   if (key == "nodeid") {
     own_id_line_ = line.number;
-    own_id_ = NodeId{static_cast<std::uint32_t>(number(line, 0, UINT32_MAX).value_or(0))};
+    const auto id = number(line, 0, UINT32_MAX);
+    if (!id) unused(line, "its value must be a number from 0 to 4294967295");
+    own_id_ = NodeId{static_cast<std::uint32_t>(id.value_or(0))};
     return {};
   }
   if (key == "rrp_mode" || key.starts_with("rrp_")) {

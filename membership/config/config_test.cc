@@ -226,6 +226,17 @@ TEST(CorosyncConf, WithUdpuANodesIdIsItsIPv4AddressUnlessItHasOne) {
   EXPECT_NE(ids("transport: knet\n", "10.77.0.1").find("has no nodeid"), std::string::npos);
 }
 
+TEST(CorosyncConf, WarnsOfAnInvalidValueThatDoesNotStopTheStart) {
+  for (const std::string line : {"clear_node_high_bit: 1", "nodeid: one"}) {
+    const auto config = parse_corosync_conf(
+        "totem {\n" + line + "\n}\nnodelist {\nnode {\nnodeid: 7\nring0_addr: 10.0.0.7\n}\n}\n");
+    ASSERT_TRUE(config) << line;
+    EXPECT_TRUE(std::ranges::any_of(config->warnings, [](const std::string& warning) {
+      return warning.find("its value must be") != std::string::npos;
+    })) << line;
+  }
+}
+
 TEST(CorosyncConf, SurvivesAnyBytes) {
   std::minstd_rand random(1);
   const std::string alphabet = "totem{}nodelist: \n\n#ring0_addr1";

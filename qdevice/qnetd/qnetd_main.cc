@@ -174,6 +174,9 @@ int run_qnetd(int argc, char** argv) {
   CommandLine app{
       "systole-qnetd: an arbitrator that gives its vote to one partition of a cluster; runs in the "
       "foreground"};
+  app.about(
+      "It runs on a host outside the clusters that it serves, and listens on TCP port 5403 by default. "
+      "systole-quorum-devices(7) describes how it chooses a partition.");
   Options o;
   app.flag("-f,--foreground", o.foreground, "Stay in the foreground (the default)");
   app.flag("-d,--debug", o.debug, "Log more");

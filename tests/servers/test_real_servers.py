@@ -19,6 +19,7 @@ from servers import NETWORK, PATIENCE, ROOT, TESTBEDS, run, servers
 sys.path.insert(0, str(ROOT / "tests" / "system"))
 
 from harness import expect, main, wait_for  # noqa: E402
+from tools import doc_links  # noqa: E402
 
 HOST_PACKAGES = """debhelper lintian user-mode-linux kmod nftables ipvsadm openipmi ipmitool fence-agents resource-agents
     openssh-server dbus systemd nginx redis-server corosync curl""".split()
@@ -100,6 +101,11 @@ def packages(suite):
         run("dpkg-deb", "--extract", built["systole"], root)
         text = (root / "usr/share/doc/systole/copyright").read_text()
         expect(set(re.findall(r"^License: (.*)", text, re.M)) == {"Apache-2.0"}, text)
+    with suite.step("packaging has renamed or compressed no file that the manual links to"):
+        links = [(page, name) for page in (root / "usr/share/doc/systole").rglob("*.md")
+                 for name, _ in doc_links.LINK.findall(page.read_text()) if name]
+        dangling = [f"{page.name}: {name}" for page, name in links if not (page.parent / name).exists()]
+        expect(links and not dangling, dangling)
 
 
 def another_prefix(suite):
