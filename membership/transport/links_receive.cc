@@ -6,7 +6,8 @@
 namespace systole::membership {
 namespace {
 
-constexpr Duration kPathAnswerInterval = Milliseconds(5);  // At most one extra beat per path in this time.
+constexpr Duration kPathAnswerInterval =
+    Milliseconds(5);  // At most one beat on request per path in this time.
 constexpr std::size_t kEchoesMost = 48;                    // Of 22 bytes each: in one packet on any way.
 constexpr Duration kRefusalAge = Milliseconds(50);         // Older ones prove nothing.
 
@@ -99,13 +100,13 @@ void Links::on_beat(NodeLife sender, unsigned number, Link& link, const Beat& be
   if (came_up) tell_up(from, number, known);
   if (came_up || was_suspected != known.suspected() || links_.size() > 1) route(from);
   next_ = std::min(next_, known.expires(link.times));
-  // With a peer that has not heard us yet, neither side waits for the next regular beat. What is for others
-  // comes here too where one speaks to a group.
-  const bool is_new = echo != nullptr && echo->stamp == 0;
-  const bool wants_answer = is_new || (echo != nullptr && beat.answer);
-  if (wants_answer && (!known.answered_at || now - *known.answered_at >= kPathAnswerInterval)) {
+  if (echo == nullptr) return;  // What is for others comes here too where one speaks to a group.
+  if (echo->stamp == 0) {
+    answer_beat(from, number, link,
+                true);  // It has not heard us yet: neither side waits for the next regular beat.
+  } else if (beat.answer && (!known.answered_at || now - *known.answered_at >= kPathAnswerInterval)) {
     known.answered_at = now;
-    answer_beat(from, number, link, is_new);
+    answer_beat(from, number, link, false);
   }
 }
 

@@ -148,6 +148,13 @@ TEST_F(PathTest, OneProofIsEnoughAfterARestartOfThePeer) {
   EXPECT_TRUE(beat(Milliseconds(1)));
 }
 
+TEST_F(PathTest, ALateFirstAnswerDoesNotCountForTheLatency) {
+  beat(Milliseconds(250));
+  beat(Milliseconds(2));
+  EXPECT_EQ(path.latency(), Milliseconds(2));
+  EXPECT_EQ(path.round_trip(), Milliseconds(2));
+}
+
 TEST_F(PathTest, LossIsThatOfTheWorseDirection) {
   for (int i = 0; i < 64; ++i) {
     now += Milliseconds(100);

@@ -38,6 +38,8 @@ bool Path::beat(Incarnation from, const Beat& beat, const Beat::Echo* echo, cons
   if (taken > times.timeout) return false;
   proven_at_ = std::max(proven_at_, sent);  // Perhaps trusted until later than that.
   if (suspect_since_ && sent > *suspect_since_) suspect_since_.reset();
+  // The first beat may have waited in the kernel until the peer's address was resolved.
+  if (samples_ == 1 && taken < latency_) measured_ = 0;
   measured_ = std::min<std::uint64_t>(measured_ + 1, std::max(times.precision, 1U));
   latency_ += (taken - latency_) / static_cast<std::int64_t>(measured_);
   latency_min_ = samples_ == 0 ? taken : std::min(latency_min_, taken);

@@ -64,7 +64,7 @@ class Path {
   // Counted by who sends and receives: what the ring says, and beats and probes.
   RingStatus::Link::Traffic ring_sent, ring_received, link_sent, link_received;
   Beat::Echo echo(NodeId peer, Time now) const;
-  std::optional<Time> answered_at;  // Our last beat beyond the regular ones.
+  std::optional<Time> answered_at;  // Our last beat on request.
   std::optional<Time> refused_at;   // Its port was closed.
 
  private:
