@@ -39,15 +39,24 @@ string_view node_attribute(pugi::xml_node node, string_view name) {
   return {};
 }
 
+void add_own_places(const pengine::ResourceStatus& r, std::vector<Place>& places) {
+  for (const auto& node : r.nodes)
+    places.push_back({node, r.role == "Promoted", r.pending == "Starting" ? r.pending : ""});
+}
+
 // Looked for by id, whatever its instances are called ("web:0").
 void add_places(const std::vector<pengine::ResourceStatus>& resources, string_view wanted, bool within,
                 std::vector<Place>& places) {
   for (const auto& r : resources) {
     const bool here = within || string_view(r.id).substr(0, r.id.find(':')) == wanted;
-    add_places(r.children, wanted, here, places);
-    if (!here || !r.children.empty()) continue;
-    for (const auto& node : r.nodes)
-      places.push_back({node, r.role == "Promoted", r.pending == "Starting" ? r.pending : ""});
+    if (r.kind != pengine::ResourceStatus::Kind::kBundle) {
+      add_places(r.children, wanted, here, places);
+      if (here && r.children.empty()) add_own_places(r, places);
+      continue;
+    }
+    // A bundle runs on the hosts of its containers, and its primitive on its guest nodes.
+    for (const auto& replica : r.children)
+      here ? add_own_places(replica, places) : add_places(replica.children, wanted, false, places);
   }
 }
 

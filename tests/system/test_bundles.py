@@ -43,6 +43,9 @@ def bundle(suite):
             said = cluster.crm("n1", "explain", "box").stdout
             expect(f"Why promoted on {leader}" in said and "the node belongs to box:" in said, said)
             expect(sorted(site.shell("n1", "crm_resource -Q --locate -r db").split()) == ["box-0", "box-1"], cluster.text("n1"))
+            for name, nodes, primary in (("db", ["box-0", "box-1"], leader), ("box", ["n2", "r1"], host)):
+                said = cluster.crm("n1", "resource", "status", name).stdout
+                expect(re.findall(r"on: (\S+)", said) == nodes and re.findall(r"(\S+) Promoted", said) == [primary], said)
             said = cluster.crm("n1", "whatif", f"{leader} dies").stdout
             expect(re.search(f"box-podman-{leader[-1]} +restart", said), said)
             predicted = json.loads(cluster.crm("n1", "whatif", f"{host} dies", "--output-as=json").stdout)

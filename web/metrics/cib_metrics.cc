@@ -73,7 +73,8 @@ class ResourceLines {
     for (const ResourceStatus& child : resource.children)
       add(child, resource.kind == ResourceStatus::Kind::kGroup ? id : group,
           resource.kind == ResourceStatus::Kind::kClone ? id : clone);
-    if (resource.kind != ResourceStatus::Kind::kPrimitive) return;
+    // A bundle's replica repeats one of its parts.
+    if (resource.kind != ResourceStatus::Kind::kPrimitive || !resource.children.empty()) return;
     if (resource.nodes.empty()) add_on(resource, group, clone, "");
     for (const std::string& node : resource.nodes) add_on(resource, group, clone, node);
   }

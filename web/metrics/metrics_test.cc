@@ -51,6 +51,18 @@ TEST(Metrics, OfTheCib) {
                               R"(clone="c",group="g",managed="true",node="",resource="p",role="stopped",)"));
 }
 
+TEST(Metrics, EachPartOfABundleCountsOnce) {
+  const auto document = cib::Document::parse(R"(<cib><configuration><crm_config/><nodes/><resources>
+    <bundle id="box"><podman image="i"/><network control-port="3122"/>
+      <primitive id="db" class="ocf" provider="pacemaker" type="Stateful"/></bundle>
+    </resources><constraints/></configuration><status/></cib>)");
+  ASSERT_TRUE(document);
+  Exposition out;
+  collect_cib(out, *document, pengine::cluster_status(*document, {}));
+  EXPECT_THAT(out.text(), testing::ContainsRegex("Stateful\"[^\n]*resource=\"db\""));
+  EXPECT_THAT(out.text(), testing::Not(testing::ContainsRegex("Stateful\"[^\n]*resource=\"box-0\"")));
+}
+
 TEST(Metrics, ARingIsFaultyOnlyByALinkToAMember) {
   cli::ClusterInfo info;
   info.local_id = info.ring_representative = 1;
