@@ -73,7 +73,7 @@ def first_commands(suite, system):
     with suite.step("./dev test passes, with the README's scenario from the packages"):
         for part, why in re.findall(r"^skipped: (.*?): (.*)", system.run("./dev test"), re.M):
             suite.skip(part, why)
-    with suite.step("./dev package writes four packages"):
+    with suite.step("./dev package writes five packages"):
         said = without_warnings(system.run("./dev package"))
         expect(sorted(re.findall(r"packages/([a-z-]+)_.*\.deb$", said, re.M)) == PACKAGES, "other packages")
 
