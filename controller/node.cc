@@ -440,7 +440,7 @@ void Node::cleanup(const Cleanup& what, std::function<void(Result<void>)> done) 
   whole.set_failures_only(what.failures_only);
   whole.set_operation(what.operation);
   whole.set_interval_ms(static_cast<std::uint32_t>(what.interval.count()));
-  const auto divided = sparing_lost_remotes(s.replica.document(), whole, s.parts.ports.clock->wall());
+  const auto divided = cleanup_messages(s.replica.document(), whole, s.parts.ports.clock->wall());
   if (!divided) return done(fail(divided.error()));
   const std::vector<wire::Cleanup>& parts = *divided;
   if (parts.empty()) return done({});

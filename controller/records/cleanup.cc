@@ -1,6 +1,7 @@
 #include "controller/records/cleanup.h"
 
 #include <algorithm>
+#include <iterator>
 #include <set>
 
 #include "cib/document/fail_counts.h"
@@ -45,6 +46,17 @@ class Scope {
     if (!failure || what_.operation().empty()) return static_cast<bool>(failure);
     return what_.operation() == failure.attribute("operation").value() &&
            std::to_string(what_.interval_ms()) == failure.attribute("interval").value();
+  }
+  // Whether its last start, stop, promotion or demotion has failed, although the entry of that failure is
+  // gone.
+  bool failed_uncounted(pugi::xml_node resource) const {
+    const std::string id = std::string(resource.attribute("id").value()) + "_last_0";
+    const pugi::xml_node last = resource.find_child_by_attribute("lrm_rsc_op", "id", id.c_str());
+    const std::string_view task = last.attribute("operation").value();
+    if (failed(resource) || task == "monitor" || last.attribute("rc-code").as_int() == 0 ||
+        last.attribute("op-status").as_int() < 0)
+      return false;
+    return what_.operation().empty() || (what_.operation() == task && what_.interval_ms() == 0);
   }
   // R, where this is "fail-count-R#start_0" or "last-failure-…" of what is asked for.
   std::optional<std::string> counted(std::string_view name) const {
@@ -97,6 +109,25 @@ std::vector<Erased> erased(const cib::Document& document, const wire::Cleanup& w
   return all;
 }
 
+// The scheduler erases a failure's entry when the parameters change, but a failed stop goes on blocking.
+// Every release must erase the same for one message, so such a history gets a message of its own.
+std::vector<wire::Cleanup> uncounted_failures(const cib::Document& document, const wire::Cleanup& what,
+                                              const std::set<std::string>& spared) {
+  const Scope scope(document, what);
+  std::vector<wire::Cleanup> parts;
+  for (const pugi::xml_node state : document.section("status").children("node_state")) {
+    const std::string node = state.attribute("uname").value();
+    if (!scope.node(state) || spared.contains(node)) continue;
+    for (const pugi::xml_node resource : state.child("lrm").child("lrm_resources").children("lrm_resource")) {
+      const std::string id = resource.attribute("id").value();
+      if (!scope.resource(id) || !scope.failed_uncounted(resource)) continue;
+      parts.emplace_back().set_node(node);
+      parts.back().set_resource(id);
+    }
+  }
+  return parts;
+}
+
 }  // namespace
 
 std::optional<cib::Op> cleanup_op(const cib::Document& document, const wire::Cleanup& what) {
@@ -135,14 +166,21 @@ std::vector<wire::Cleanup> cleanup_parts(const cib::Document& document, const wi
   return parts;
 }
 
-Result<std::vector<wire::Cleanup>> sparing_lost_remotes(const cib::Document& document,
-                                                        const wire::Cleanup& what, WallTime now) {
+Result<std::vector<wire::Cleanup>> cleanup_messages(const cib::Document& document, const wire::Cleanup& what,
+                                                    WallTime now) {
   std::set<std::string> lost;
   if (document.section("status").find_child(
           [](pugi::xml_node state) { return state.attribute("remote-life"); }))
     for (const pengine::NodeStatus& node : pengine::cluster_status(document, local_time(now)).nodes)
       if (node.kind == pengine::NodeStatus::Kind::kRemote && node.lost()) lost.insert(node.name);
-  if (lost.empty()) return cleanup_parts(document, what);
+  std::vector<wire::Cleanup> parts = uncounted_failures(document, what, lost);
+  const auto add = [&](const wire::Cleanup& some) {
+    std::ranges::move(cleanup_parts(document, some), std::back_inserter(parts));
+  };
+  if (lost.empty()) {
+    add(what);
+    return parts;
+  }
   if (lost.contains(what.node()))
     return fail(Errc::kUnavailable,
                 "the remote node {} is lost, and its history is kept until it is fenced or connected",
@@ -150,11 +188,10 @@ Result<std::vector<wire::Cleanup>> sparing_lost_remotes(const cib::Document& doc
   std::set<std::string> nodes;
   for (const Erased& e : erased(document, what))
     if (!lost.contains(e.node)) nodes.insert(e.node);
-  std::vector<wire::Cleanup> parts;
   for (const std::string& node : nodes) {
     wire::Cleanup one = what;
     one.set_node(node);
-    for (wire::Cleanup& part : cleanup_parts(document, one)) parts.push_back(std::move(part));
+    add(one);
   }
   return parts;
 }

@@ -227,5 +227,26 @@ def broken_node_under_a_group(suite):
             expect(fencings(lab) == ["n2"], f"fenced: {fencings(lab)}")
 
 
+def stop_fails_after_a_change(suite):
+    with suite.laboratory(2, two_node=True) as lab:
+        for node in lab.names:
+            lab.write(node, "/etc/init.d/db", DATABASE, 0o755)
+        cluster = start_cluster(lab)
+        cluster.load("n1", "primitive db lsb:db op monitor interval=600s op stop on-fail=block", "location home db 100: n2")
+        cluster.wait_running("db", "n2", seconds=PATIENCE)
+        cluster.idle("n1", PATIENCE)
+        with suite.step("a changed parameter erases the count of a failed stop, and a cleanup still ends the block"):
+            files.write(lab.shared("broken"), "n2\n")
+            lab.exec("n1", "crm_resource", "--force", "-r", "db", "-p", "size", "-v", "2", check=True)
+            wait_for(lambda: "(blocked)" in cluster.text("n1"), PATIENCE, "db blocked", last=lambda: cluster.text("n1"))
+            wait_for(lambda: "db_last_failure_0" not in lab.exec("n1", "cibadmin", "-Q").stdout, PATIENCE, "the erased failure")
+            os.unlink(lab.shared("broken"))
+            cluster.crm("n1", "resource", "cleanup", "db")
+            cluster.idle("n1", PATIENCE)
+            expect("blocked" not in cluster.text("n1") and cluster.view("n1").running_on("db") == ["n2"], cluster.text("n1"))
+            expect(not fencings(lab), f"fenced: {fencings(lab)}")
+
+
 if __name__ == "__main__":
-    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop, broken_node, broken_node_under_a_group)
+    main("stop-failures", resources_that_cannot_run, resource_that_cannot_stop, broken_node, broken_node_under_a_group,
+         stop_fails_after_a_change)
