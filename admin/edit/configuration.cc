@@ -383,7 +383,9 @@ Result<void> Configuration::put_object(const Object& object, Put how, IdIndex& i
   if (old && kind_of(old) == nullptr)
     return fail(Errc::kInvalidConfig, "{}: id is already in use by a part of another object", id);
   if (old && how == Put::kCreate)
-    return fail(Errc::kExists, "{}: id is already in use by {}", id, describe(old));
+    return fail(Errc::kExists,
+                "{0}: id is already in use by {1}; to change that object: crm configure edit {0}", id,
+                describe(old));
   if (old && kind_of(old)->section != object.kind->section)
     return fail(Errc::kInvalidConfig, "{}: id is already in use by {}", id, describe(old));
   if (auto members = check_members(given, old, ids); !members) return members;

@@ -7,6 +7,7 @@ import concurrent.futures
 import contextlib
 import os
 import pathlib
+import shlex
 import sys
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
@@ -27,6 +28,17 @@ printf '[Service]\\nType=oneshot\\nExecStart=ip link set eth0 gso_max_segs 1\\n[
 systemctl enable --now small-frames
 mkdir -p /etc/mysql/conf.d
 printf '[mysqld]\\ninnodb_log_file_size=8M\\nloose_innodb_buffer_pool_size_max=128M\\n' >/etc/mysql/conf.d/small.cnf
+"""
+# The write fails if the lock was lost meanwhile.
+LOCK_HOLDER = """
+import fcntl, os, time
+file = os.open("/mnt/shared/locked", os.O_RDWR | os.O_CREAT | os.O_SYNC)
+fcntl.lockf(file, fcntl.LOCK_EX)
+open("/run/locked", "w")
+while os.path.exists("/run/locked"):
+    time.sleep(1)
+os.write(file, b"kept")
+open("/run/written", "w")
 """
 
 
@@ -101,16 +113,22 @@ def first_cluster(suite):
 def nfs_on_drbd(suite):
     with fenced_cluster(suite, "drbd-utils", "nfs-kernel-server", guests=3) as reader:
         reader.follow("nfs-on-drbd", last="Mount it")
+        reader.lab.shell("n3", f"systemd-run --unit=holder /usr/bin/python3 -c {shlex.quote(LOCK_HOLDER)}")
+        wait_for(lambda: reader.lab.succeeds("n3", "test -e /run/locked"), LONG, "the client's lock", every=1)
         # Notes whether clients could still reach the server when its unit began to stop.
-        reader.lab.shell("n1", "mkdir -p /run/systemd/system/nfs-server.service.d; cd /run/systemd/system/nfs-server.service.d\n"
+        reader.lab.shell("n2", "mkdir -p /run/systemd/system/nfs-server.service.d; cd /run/systemd/system/nfs-server.service.d\n"
                                "printf '[Service]\\nExecStop=sh -c \"ip address >>/var/tmp/at-stop\"\\n' >note.conf\n"
                                "systemctl daemon-reload")
-        reader.follow("nfs-on-drbd", first="Reboot the server", last="Reboot the server")
+        reader.follow("nfs-on-drbd", first="Move the server", last="Reboot the server")
         with suite.step("at the reboot, the NFS server stopped after its address"):
-            addresses = reader.lab.output("n1", "cat /var/tmp/at-stop")
-            expect(f"{NETWORK}11/" in addresses and f"{NETWORK}101/" not in addresses, addresses)
+            addresses = reader.lab.output("n2", "cat /var/tmp/at-stop")
+            expect(f"{NETWORK}12/" in addresses and f"{NETWORK}101/" not in addresses, addresses)
         reader.follow("nfs-on-drbd", first="Lose the server")
-        reader.check_the_end("nfs-on-drbd", fenced="n2")
+        with suite.step("the client still has the lock that it took before the three moves"):
+            reader.lab.shell("n3", "rm /run/locked")
+            wait_for(lambda: reader.lab.succeeds("n3", "test -e /run/written"), LONG, "a write under the lock", every=1,
+                     last=lambda: reader.lab.log("n3", "holder"))
+        reader.check_the_end("nfs-on-drbd", fenced="n1")
 
 
 def postgresql(suite):

@@ -146,8 +146,8 @@ void advise_on_fencing(Operation& op, const CibSummary& cib, const std::string& 
   op.warn(fmt::format(
       "Fencing is enabled and no fencing device is configured, so resources will not start yet.\n"
       "Configure a device for each node, for example:\n"
-      "  systole crm configure primitive fence-{0} stonith:fence_ipmilan \\\n"
-      "    params ip=BMC_ADDRESS lanplus=1 username=USER password=PASSWORD pcmk_host_list={0}\n"
+      "  systole crm configure primitive fence-{0} stonith:ipmi \\\n"
+      "    params ip=BMC_ADDRESS username=USER password=PASSWORD pcmk_host_list={0}\n"
       "On a test cluster without shared data: systole crm configure property stonith-enabled=false",
       node));
 }
