@@ -23,7 +23,7 @@ std::string cleanup_text(const Change& change) {
     case Fix::kNothing:
       break;
   }
-  return fmt::format("the failures of {}{} are cleaned up", change.id, where);
+  return fmt::format("the failures of {}{} are repaired and cleaned up", change.id, where);
 }
 
 std::string cleanup_command(const Change& change) {

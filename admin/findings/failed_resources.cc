@@ -34,6 +34,20 @@ std::string failures_text(const NewestFailures& failures) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
+// The resource works elsewhere, so nothing else shows that it has lost a replica or a place to go.
+Finding kept_off_finding(const std::string& id, const std::string& node, const NewestFailures& failures) {
+  const auto failure = failures.find(node);
+  return {Finding::Grade::kWrong,
+          "resource",
+          printable(fmt::format("{} runs, but its failures keep it off {}", id,
+                                failure == failures.end() ? node : failures_text({*failure}))),
+          printable(fmt::format("fix the cause on that node, and then: crm resource cleanup {} {}",
+                                shell_quoted(id), shell_quoted(node))),
+          Finding::Kind::kTooManyFailures,
+          id,
+          {{Fix::Kind::kCleanup, id, node}}};
+}
+
 }  // namespace
 
 std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info) {
@@ -86,6 +100,13 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
          id,
          {{Fix::Kind::kCleanup, id}, {Fix::Kind::kEdit, id}}});
   }
+  std::set<std::pair<std::string, std::string>> kept_off;
+  for (const HistoryView& history : view.history)
+    if (history.migration_threshold > 0 && history.fail_count >= history.migration_threshold)
+      kept_off.emplace(without_instance(history.resource), history.node);
+  for (const auto& [id, node] : kept_off)
+    if (wanted.contains(id) && working.contains(id) && !blocked_on.contains(id))
+      findings.push_back(kept_off_finding(id, node, failed_on[id]));
   return findings;
 }
 

@@ -1,4 +1,5 @@
-// For `crm cluster health`: resources that a failure blocks, and those that have failed and run nowhere.
+// For `crm cluster health`: resources that a failure blocks, that have failed and run nowhere, or that their
+// failures keep off a node.
 #pragma once
 
 #include "admin/findings/health.h"

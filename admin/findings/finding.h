@@ -54,7 +54,8 @@ struct Finding {
     kUnclean,
     kIdleConstraint,
     kLoneRealServer,
-    kConfNotLoaded
+    kConfNotLoaded,
+    kTooManyFailures
   };
 
   Grade grade = Grade::kGood;
@@ -70,11 +71,27 @@ struct Finding {
     return grade == Grade::kGood ? "ok" : grade == Grade::kNote ? "note" : "wrong";
   }
   const char* kind_name() const {
-    static constexpr const char* kNames[] = {
-        "other",     "unfenceable",   "not-running",     "no-primary",         "blocked",
-        "degraded",  "missing-agent", "missing-secret",  "dropped-change",     "not-survived",
-        "unmanaged", "standby",       "move-constraint", "missing-colocation", "unsupported",
-        "hidden",    "unclean",       "idle-constraint", "lone-real-server",   "conf-not-loaded"};
+    static constexpr const char* kNames[] = {"other",
+                                             "unfenceable",
+                                             "not-running",
+                                             "no-primary",
+                                             "blocked",
+                                             "degraded",
+                                             "missing-agent",
+                                             "missing-secret",
+                                             "dropped-change",
+                                             "not-survived",
+                                             "unmanaged",
+                                             "standby",
+                                             "move-constraint",
+                                             "missing-colocation",
+                                             "unsupported",
+                                             "hidden",
+                                             "unclean",
+                                             "idle-constraint",
+                                             "lone-real-server",
+                                             "conf-not-loaded",
+                                             "too-many-failures"};
     return kNames[static_cast<std::size_t>(kind)];
   }
 };

@@ -269,7 +269,7 @@ class Text {
       if (h.fail_count == 0) continue;
       if (h.node != node) item("Node: " + printable(h.node) + ":");
       node = h.node;
-      item(history_heading(h) + (h.fail_count >= h.migration_threshold ? "" : ""), 2);
+      item(history_heading(h), 2);
     }
   }
 

@@ -144,7 +144,7 @@ def mariadb_on_drbd(suite):
     with fenced_cluster(suite, "drbd-utils", "mariadb-server") as reader:
         reader.follow("nfs-on-drbd", last="Mirror the disk")
         reader.follow("mariadb-on-drbd")
-        reader.check_the_end("mariadb-on-drbd", fenced="n1")
+        reader.check_the_end("mariadb-on-drbd", fenced="n2")
 
 
 def needs_root(suite):
