@@ -299,20 +299,6 @@ TEST(FailedResources, ABlockedInstanceIsWrongAlthoughOthersRun) {
   EXPECT_TRUE(findings[0].remedy.ends_with("crm resource cleanup db")) << findings[0].remedy;
 }
 
-TEST(FailedResources, AReplicaThatCouldNotStartIsWrongAlthoughThePrimaryRuns) {
-  ClusterView view;
-  view.resources = {{.id = "db", .role = Role::kPromoted, .alive = true, .nodes = {"beta"}}};
-  view.failures = {{.resource = "db", .node = "alpha", .task = "start", .exit_reason = "locked"}};
-  view.history = {{.node = "alpha", .resource = "db", .fail_count = 1'000'000},
-                  {.node = "beta", .resource = "db", .migration_threshold = 3, .fail_count = 2},
-                  {.node = "gamma", .resource = "db", .migration_threshold = 0, .fail_count = 2}};
-  const auto findings = failed_resource_findings(view, healthy());
-  ASSERT_EQ(findings.size(), 1U);
-  EXPECT_EQ(findings[0].grade, Finding::Grade::kWrong);
-  EXPECT_EQ(findings[0].text, "db runs, but its failures keep it off alpha (start: locked)");
-  EXPECT_TRUE(findings[0].remedy.ends_with("crm resource cleanup db alpha")) << findings[0].remedy;
-}
-
 TEST_F(Health, EachTroubleIsFoundOnce) {
   struct Case {
     std::function<void(HealthInput&)> make;

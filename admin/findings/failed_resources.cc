@@ -8,7 +8,12 @@
 #include <tuple>
 
 #include "base/shell_quoted.h"
+#include "cib/document/values.h"
+#include "cib/rules/resolver.h"
+#include "pengine/analysis/reasons.h"
+#include "pengine/scheduler.h"
 #include "report/format/output.h"
+#include "report/status/resource_tree.h"
 
 namespace systole::cli {
 namespace {
@@ -34,18 +39,32 @@ std::string failures_text(const NewestFailures& failures) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-// The resource works elsewhere, so nothing else shows that it has lost a replica or a place to go.
-Finding kept_off_finding(const std::string& id, const std::string& node, const NewestFailures& failures) {
-  const auto failure = failures.find(node);
-  return {Finding::Grade::kWrong,
+// A failure that expires was planned for, unless it is a start that will probably fail again.
+Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool expires) {
+  const std::string task = ban.failure ? ban.failure->operation : "";
+  const std::string reason = ban.failure ? ban.failure->exit_reason : "";
+  const std::string cause =
+      task.empty() ? "" : fmt::format(" ({}{}{})", task, reason.empty() ? "" : ": ", reason);
+  return {expires && task != "start" ? Finding::Grade::kNote : Finding::Grade::kWrong,
           "resource",
-          printable(fmt::format("{} runs, but its failures keep it off {}", id,
-                                failure == failures.end() ? node : failures_text({*failure}))),
-          printable(fmt::format("fix the cause on that node, and then: crm resource cleanup {} {}",
-                                shell_quoted(id), shell_quoted(node))),
+          printable(fmt::format("{} runs, but its failures keep it off {}{}", id, ban.node, cause)),
+          printable(fmt::format("fix the cause on that node, and then {}run: crm resource cleanup {} {}",
+                                expires ? "wait for its failure-timeout, or " : "", shell_quoted(id),
+                                shell_quoted(ban.node))),
           Finding::Kind::kTooManyFailures,
           id,
-          {{Fix::Kind::kCleanup, id, node}}};
+          {{Fix::Kind::kCleanup, id, ban.node}}};
+}
+
+// Whether a failure bans the resource from one node. Software that a probe did not find has its own finding.
+bool is_ban_by_failure(const pengine::Reason& reason, const ClusterView& view) {
+  if (reason.promotion || reason.node.empty() || reason.score > -pengine::kInfinity) return false;
+  if (reason.cause == pengine::Cause::kThreshold) return true;
+  return reason.cause == pengine::Cause::kFailure && reason.failure &&
+         std::ranges::any_of(view.failures, [&](const OperationView& op) {
+           return op.node == reason.node && without_instance(op.resource) == reason.failure->resource &&
+                  (op.task != "monitor" || op.interval_ms > 0);
+         });
 }
 
 }  // namespace
@@ -100,13 +119,31 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
          id,
          {{Fix::Kind::kCleanup, id}, {Fix::Kind::kEdit, id}}});
   }
-  std::set<std::pair<std::string, std::string>> kept_off;
-  for (const HistoryView& history : view.history)
-    if (history.migration_threshold > 0 && history.fail_count >= history.migration_threshold)
-      kept_off.emplace(without_instance(history.resource), history.node);
-  for (const auto& [id, node] : kept_off)
-    if (wanted.contains(id) && working.contains(id) && !blocked_on.contains(id))
-      findings.push_back(kept_off_finding(id, node, failed_on[id]));
+  return findings;
+}
+
+std::vector<Finding> kept_off_findings(const cib::Document& document, const ClusterView& view,
+                                       LocalTime now) {
+  std::set<std::string> working;
+  for (const ResourceView& resource : view.resources)
+    for (const ResourceView* primitive : primitives_of(resource))
+      if (primitive->active() && !primitive->failed && !primitive->disabled && !primitive->orphaned)
+        working.insert(without_instance(primitive->id));
+  const auto reasons =
+      pengine::schedule(document, {.now = now, .reasons = true, .attributes = false}).reasons;
+  cib::rules::Resolver resolver(document.root(), now);
+  std::set<std::pair<std::string, std::string>> told;
+  std::vector<Finding> findings;
+  for (const pengine::Reason& ban : reasons->records) {
+    if (!is_ban_by_failure(ban, view)) continue;
+    const std::string id = without_instance(ban.failure ? ban.failure->resource : ban.other);
+    const NodeView* node = view.node(ban.node);
+    if (!working.contains(id) || node == nullptr || !node->online || !told.emplace(id, ban.node).second)
+      continue;
+    const auto timeout =
+        cib::parse_duration(resolver.meta(find_resource(document, id), "").get("failure-timeout"));
+    findings.push_back(kept_off_finding(id, ban, timeout && timeout->count() > 0));
+  }
   return findings;
 }
 

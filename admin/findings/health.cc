@@ -479,8 +479,11 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
     return append(findings_, option_findings(document));
   }
   check_fencing(status);
-  if (!status.failures.empty() || status.blocked > 0)
-    append(findings_, failed_resource_findings(view_cluster(document, in_.now), info_));
+  if (!status.failures.empty() || status.blocked > 0) {
+    const ClusterView view = view_cluster(document, in_.now);
+    append(findings_, failed_resource_findings(view, info_));
+    append(findings_, kept_off_findings(document, view, local_time(in_.now)));
+  }
   // Before there is a DC, the status section does not say who is here.
   if (!info_.dc.empty() && std::ranges::any_of(status.nodes, &pengine::NodeStatus::online))
     for (Finding& each : outage_of_services(document, status, local_time(in_.now)))

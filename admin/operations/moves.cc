@@ -54,7 +54,13 @@ void add_constraint(Configuration& configuration, const Move& request, const std
 }
 
 // The one node that a resource has to leave. Error: it runs nowhere, or on several.
-Result<std::string> only_place(const pengine::ClusterStatus& status, const std::string& rsc) {
+Result<std::string> only_place(const cib::Document& document, const pengine::ClusterStatus& status,
+                               const std::string& rsc) {
+  // It could only be banned from its own container, which would stop it.
+  if (const auto parent = Configuration(document.root()).find_resource(rsc).parent();
+      name_of(parent) == "bundle")
+    return fail(Errc::kInvalidArgument, "{} runs in the bundle {}: name the bundle instead", rsc,
+                object_id(parent));
   auto places = places_of(status, rsc);
   if (places.empty()) return fail(Errc::kInvalidArgument, "{} is not running: name the node", rsc);
   if (places.size() > 1) {
@@ -115,7 +121,7 @@ Result<void> add(Workspace& workspace, const Move& request, Change& change) {
   const auto status = pengine::cluster_status(change.copy.base, local_time(now));
   const std::string& id = request.resource;
   const bool away = request.node.empty();
-  const auto node = away ? only_place(status, id) : Result<std::string>(request.node);
+  const auto node = away ? only_place(change.copy.base, status, id) : Result<std::string>(request.node);
   if (!node) return fail(node.error());
   const auto places = places_of(status, id);
   if (places.size() == 1 && places.front().node == request.node && !request.force && workspace.live())
@@ -139,7 +145,8 @@ Result<void> add(Workspace& workspace, const Ban& request, Change& change) {
   const WallTime now = workspace.context().now();
   const auto node =
       request.node.empty()
-          ? only_place(pengine::cluster_status(change.copy.base, local_time(now)), request.resource)
+          ? only_place(change.copy.base, pengine::cluster_status(change.copy.base, local_time(now)),
+                       request.resource)
           : Result<std::string>(request.node);
   if (!node) return fail(node.error());
   const Move away{request.resource, "", request.lifetime};

@@ -105,6 +105,27 @@ TEST_F(TrueAnswers, HealthFollowsAServiceThatLosesItsNodes) {
   EXPECT_THAT(found(kUnmanaged), HasSubstr("crm maintenance off"));
 }
 
+TEST_F(TrueAnswers, HealthFindsWhatFailuresKeepOffANode) {
+  configure(
+      "primitive replica Dummy\nclone replicas replica\n"
+      "primitive hard Dummy op monitor interval=10s\nclone hards hard\n"
+      "primitive absent Dummy\nclone absents absent\n"
+      "primitive healing Dummy op monitor interval=10s meta migration-threshold=1 failure-timeout=1h\n"
+      "primitive ignored Dummy op monitor interval=10s on-fail=ignore meta migration-threshold=1\n"
+      "primitive recovered Dummy op monitor interval=10s\nlocation home { healing ignored recovered } 100: "
+      "node1",
+      {{"replica", "start", "node2", 0, 1}, {"absent", "monitor", "node2", 0, 5}});
+  for (const auto& [id, rc] : {std::pair("hard", 5), {"healing", 7}, {"ignored", 7}, {"recovered", 7}})
+    ASSERT_TRUE(
+        pengine::inject_op(cluster_.document, {id, "monitor", "node1", 10'000, rc}, cluster_context().now()));
+  settle();
+  EXPECT_THAT(found(cli::Finding::Kind::kTooManyFailures),
+              AllOf(HasSubstr("WRONG  resource replica runs, but its failures keep it off node2 (start"),
+                    HasSubstr("crm resource cleanup replica node2"), HasSubstr("WRONG  resource hard runs"),
+                    HasSubstr("note   resource healing runs"), Not(HasSubstr("absent")),
+                    Not(HasSubstr("ignored")), Not(HasSubstr("recovered"))));
+}
+
 TEST_F(TrueAnswers, ASiteWithoutItsTicketIsHealthy) {
   configure(
       "primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\ngroup g b c\ncolocation with inf: g "

@@ -4,6 +4,7 @@
 //
 // A path is up while the peer's beats prove that it hears ours: a cut of either direction takes it down at
 // both ends. It comes back after some proofs in a row, so that a flapping link does not flap the ring.
+// One proof is enough from a peer that has restarted.
 #pragma once
 
 #include <bit>

@@ -59,6 +59,8 @@ def bundle(suite):
             observer.check()
         with suite.step("the primary can be moved to a host, and availability has a row for it"):
             other = next(name for name in on if cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") != [name])
+            said = cluster.crm("n1", "resource", "move", "db", check=False)
+            expect(said.returncode != 0 and "name the bundle" in said.stderr + said.stdout, said)
             site.shell("n1", f"crm_resource -r box --move --promoted -N {other}; crm_resource --wait")
             expect(cluster.view("n1").running_on(f"box-podman-{observer.now()[0][-1]}") == [other], cluster.text("n1"))
             site.shell("n1", f"crm resource clear box; crm_resource -r box --ban --promoted -N {other}; crm_resource --wait")
