@@ -102,7 +102,7 @@ def source_package(suite):
             expect(not {"-O1", "-Werror"} & {*words}, words)
     with suite.step("the packages install and run, and lintian finds no error"):
         system.run(f"""{INSTALL} lintian; cd /packages; lintian --fail-on error ./*.changes
-            rm systole-pacemaker_*.deb systole-remote_*.deb  # They take the place of systole-compat and systole.
+            rm systole-pacemaker_*.deb systole-remote*.deb  # They take the place of systole-compat and systole.
             DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ./*.deb >/dev/null
             readelf -d /usr/sbin/systoled | grep BIND_NOW; zgrep -c . /usr/share/man/man8/crm_mon.8.gz
             crm ra info ocf:systole:IPaddr2 | grep cidr_netmask""")
