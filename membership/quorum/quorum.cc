@@ -360,7 +360,9 @@ bool QuorumJudge::accept(NodeId member, std::uint32_t round) {
   };
   if (!enough(electorates_.seated) || !std::ranges::all_of(electorates_.proposed, enough)) return false;
   electorates_ = {Electorate(proposed), {}};
-  left_well_.clear();
+  // An elector may have said goodbye after this was proposed. The next election takes it out.
+  std::erase_if(left_well_,
+                [this](NodeId node) { return std::ranges::count(electorates_.seated.electors, node) == 0; });
   return true;
 }
 

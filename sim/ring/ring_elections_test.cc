@@ -120,12 +120,15 @@ TEST_F(RingElections, WhoLeavesInOrderIsNotWaitedFor) {
   membership::QuorumOptions q;
   q.expected_votes = 2;
   q.allow_downscale = true;
-  build(5, q);
-  for (const std::size_t i : {4U, 3U, 2U}) {
-    cluster->leave(i);
-    world->run_for(Seconds(1));
-    EXPECT_EQ(quorum(0).expected_votes, i);
-    EXPECT_TRUE(quorum(0).quorate);
+  // Depending on the seed, the first node leaves before or after the first election has ended.
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    build(5, q, seed);
+    for (const std::size_t i : {4U, 3U, 2U}) {
+      cluster->leave(i);
+      world->run_for(Seconds(1));
+      EXPECT_EQ(quorum(0).expected_votes, i) << "seed " << seed;
+      EXPECT_TRUE(quorum(0).quorate);
+    }
   }
 }
 
