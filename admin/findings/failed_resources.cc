@@ -39,13 +39,14 @@ std::string failures_text(const NewestFailures& failures) {
   return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-// A failure that expires was planned for, unless it is a start that will probably fail again.
-Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool expires) {
+// A failure that expires was planned for, unless it is a start that will probably fail again. Whether a fence
+// device is missed on a node is for the check of fencing to say.
+Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool expires, bool fence_device) {
   const std::string task = ban.failure ? ban.failure->operation : "";
   const std::string reason = ban.failure ? ban.failure->exit_reason : "";
   const std::string cause =
       task.empty() ? "" : fmt::format(" ({}{}{})", task, reason.empty() ? "" : ": ", reason);
-  return {expires && task != "start" ? Finding::Grade::kNote : Finding::Grade::kWrong,
+  return {fence_device || (expires && task != "start") ? Finding::Grade::kNote : Finding::Grade::kWrong,
           "resource",
           printable(fmt::format("{} runs, but its failures keep it off {}{}", id, ban.node, cause)),
           printable(fmt::format("fix the cause on that node, and then {}run: crm resource cleanup {} {}",
@@ -140,9 +141,10 @@ std::vector<Finding> kept_off_findings(const cib::Document& document, const Clus
     const NodeView* node = view.node(ban.node);
     if (!working.contains(id) || node == nullptr || !node->online || !told.emplace(id, ban.node).second)
       continue;
-    const auto timeout =
-        cib::parse_duration(resolver.meta(find_resource(document, id), "").get("failure-timeout"));
-    findings.push_back(kept_off_finding(id, ban, timeout && timeout->count() > 0));
+    const pugi::xml_node resource = find_resource(document, id);
+    const auto timeout = cib::parse_duration(resolver.meta(resource, "").get("failure-timeout"));
+    const bool fence_device = std::string_view(resource.attribute("class").value()) == "stonith";
+    findings.push_back(kept_off_finding(id, ban, timeout && timeout->count() > 0, fence_device));
   }
   return findings;
 }

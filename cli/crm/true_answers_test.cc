@@ -126,6 +126,12 @@ TEST_F(TrueAnswers, HealthFindsWhatFailuresKeepOffANode) {
                     Not(HasSubstr("ignored")), Not(HasSubstr("recovered"))));
 }
 
+TEST_F(TrueAnswers, ADeviceThatFailedOnItsOwnTargetIsOnlyANote) {
+  fence_by("location own f3 100: node3", {{"f3", "start", "node3", 0, 1}});
+  EXPECT_THAT(found(cli::Finding::Kind::kTooManyFailures), HasSubstr("note   resource f3 runs"));
+  EXPECT_THAT(found(cli::Finding::Kind::kUnfenceable), IsEmpty());
+}
+
 TEST_F(TrueAnswers, ASiteWithoutItsTicketIsHealthy) {
   configure(
       "primitive a Dummy\nprimitive b Dummy\nprimitive c Dummy\ngroup g b c\ncolocation with inf: g "
