@@ -42,7 +42,7 @@ def binaries():
 
 def describe(count, name="default", nets=1, token=None, two_node=False, options=None, start=True, mode="auto",
              state_size=None, boot_delay=None, daemon=None, host_bits=200,
-             provider=None, software=None, links=None, release=None, remotes=0):
+             provider=None, software=None, links=None, release=None, remotes=0, remote_daemon=None):
     """A lab's description: what goes into lab.json. Times in milliseconds. Provider: ring, or corosync (Debian's, started
     on every node before the daemon); by default what SYSTOLE_LAB_PROVIDER says. Software: see software.py.
     Links: the networks that corosync.conf names; by default all. Remotes: so many further hosts r1, r2… run systole-remote."""
@@ -64,7 +64,7 @@ def describe(count, name="default", nets=1, token=None, two_node=False, options=
     host = {"name": HOST, "id": 0, "role": HOST, "addresses": [address(net, host_bits) for net in range(nets)]}
     bin_dir = binaries()
     nodes += [{"name": f"r{i}", "id": count + i, "addresses": [address(net, count + i) for net in range(nets)],
-               "remote": [f"{files.LAB_BIN}/systole-remote"]} for i in range(1, remotes + 1)]
+               "remote": remote_daemon or [f"{files.LAB_BIN}/systole-remote"]} for i in range(1, remotes + 1)]
     return {"name": name, "nets": nets, "provider": provider, "token": token, "two_node": two_node, "options": options or {}, "mode": mode,
             "start": start, "state_size": state_size, "boot_delay": boot_delay, "nodes": nodes, "host": host,
             "links": list(links or range(nets)), "software": software, "release": release, "layers": [], "hidden": [],
@@ -243,7 +243,8 @@ class Lab:
         self.ask("thaw", node=node)
 
     def cut(self, node, peer=None, net=None, oneway=False):
-        self.ask("cut", node=node, **{"from": peer}, net=net, oneway=oneway)
+        """Returns the cut, for heal()."""
+        return self.ask("cut", node=node, **{"from": peer}, net=net, oneway=oneway)
 
     def unplug(self, node, net=None):
         """As cut(), but the node sees that its link has no carrier."""
@@ -253,8 +254,9 @@ class Lab:
         """All that the node sends and hears takes so much longer, until heal()."""
         self.ask("cut", node=node, delay=milliseconds)
 
-    def heal(self):
-        self.ask("heal")
+    def heal(self, cut=None):
+        """Ends that cut, or all."""
+        self.ask("heal", cut=cut)
 
     def power(self, action, node):
         answer = self.ask("power", action=action, node=node, by="a person")
@@ -288,7 +290,9 @@ class Lab:
         """Where a file of the node's disk (an absolute path as the node sees it) is on this host."""
         for folder, target in files.DISK.items():
             if path == target or path.startswith(target + "/"):
-                return f"{self.directory}/nodes/{node}/{folder}{path[len(target):]}"
+                mounted = self.lab["state_size"] and folder in files.STATE and not self.loopback
+                root = f"/proc/{self._warden()['pid']}/root" if mounted else ""
+                return f"{root}{self.directory}/nodes/{node}/{folder}{path[len(target):]}"
         raise LabError(f"{path} is not on a node's own disk: {' '.join(files.DISK.values())}")
 
     def write(self, node, path, text, mode=0o644):

@@ -46,7 +46,7 @@ def parser(command=argparse.REMAINDER):
     up.add_argument("--drop-in", action="store_const", const="drop-in", dest="software",
                     help="the nodes have systole-compat, and Debian's crmsh and pcs; our shell is `systole crm`")
     up.add_argument("--no-start", action="store_true", help="do not start the daemons")
-    up.add_argument("--state-size", metavar="SIZE", help="a disk of this size (2m) for the daemon's state")
+    up.add_argument("--state-size", metavar="SIZE", help="a disk of this size (2m) for the daemons' state; it survives a boot")
     up.add_argument("--boot-delay", type=int, metavar="MS", help="a power-cycled node boots after this (1000; over Corosync 5000)")
     up.add_argument("--mode", choices=["auto", "root", "user", "loopback"], default="auto")
     run = add("exec", "run a command in a node, or in the client's namespace: host", "node")

@@ -40,9 +40,6 @@ def _mount_disk(lab):
         kernel.mount(name, target, None, kernel.MS_BIND)
     for name in ("hosts", "passwd", "group"):
         kernel.mount(name, f"/etc/{name}", None, kernel.MS_BIND)
-    if lab.get("state_size"):
-        kernel.mount("tmpfs", files.DISK["systole"], "tmpfs", 0, f"mode=750,size={lab['state_size']}")
-        accounts.give(_cluster_user(), [files.DISK["systole"]])
     if not lab["software"] and os.path.isdir(HOSTS_PACEMAKER_AGENTS):  # They would be preferred to ours.
         kernel.mount("tmpfs", HOSTS_PACEMAKER_AGENTS, "tmpfs", 0, "mode=755")
     alerts = os.path.join(os.path.dirname(lab["bin"]), "alerts")
@@ -57,6 +54,8 @@ def _cluster_user():
 
 def _mount_volatile(shared):
     kernel.mount("proc", "/proc", "proc")
+    if os.path.exists("/proc/sysrq-trigger"):  # Software that resets its node must not reset this host.
+        kernel.mount("/dev/null", "/proc/sysrq-trigger", None, kernel.MS_BIND)
     try:
         kernel.mount("sysfs", "/sys", "sysfs")
     except OSError:

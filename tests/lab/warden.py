@@ -8,6 +8,7 @@ import os
 import selectors
 import signal
 import socket
+import subprocess
 import sys
 import time
 
@@ -38,6 +39,8 @@ class Warden:
         if not self.loopback:
             self._enter_namespaces()
             network.make_bridges(self.lab["nets"])
+            for node in self.lab["nodes"] if self.lab["state_size"] else ():
+                self._limit_state(f"{self.directory}/nodes/{node['name']}")
         kind = machine.LoopbackMachine if self.loopback else machine.NamespaceMachine
         for node in self.lab["nodes"] + ([] if self.loopback else [self.lab["host"]]):
             node.setdefault("role", "node")
@@ -54,6 +57,14 @@ class Warden:
         else:
             kernel.unshare(kernel.NEWNET | kernel.NEWNS)
         kernel.mount("none", "/", None, kernel.MS_REC | kernel.MS_PRIVATE)
+
+    def _limit_state(self, disk):
+        """The small file system is mounted here and not in the node, so that it stays full when the node boots."""
+        os.mkdir(f"{disk}/state")
+        kernel.mount("tmpfs", f"{disk}/state", "tmpfs", 0, f"mode=755,size={self.lab['state_size']}")
+        subprocess.run(["cp", "--archive", *files.STATE, "state"], cwd=disk, check=True)
+        for name in files.STATE:
+            kernel.mount(f"{disk}/state/{name}", f"{disk}/{name}", None, kernel.MS_BIND)
 
     def _make_disks(self):
         key = os.urandom(256)
@@ -133,7 +144,7 @@ class Warden:
         self._apply_cut(cut, True)
         self.cuts.append(cut)
         self.event("cut", **cut)
-        return {}
+        return cut
 
     def _apply_cut(self, cut, on):
         each = self.machine(cut["node"])
@@ -161,10 +172,12 @@ class Warden:
             if each.name in (cut["node"], cut["from"]):
                 self._apply_cut(cut, True)
 
-    def do_heal(self, _request):
-        cuts, self.cuts = self.cuts, []
-        for cut in cuts:
+    def do_heal(self, request):
+        for cut in [request["cut"]] if request.get("cut") else list(self.cuts):
+            self.cuts.remove(cut)
             self._apply_cut(cut, False)
+        for cut in self.cuts:  # They may share a cable with the one that was healed.
+            self._apply_cut(cut, True)
         self.event("heal")
         return {}
 
