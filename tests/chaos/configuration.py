@@ -1,0 +1,54 @@
+"""The cluster's configuration for a plan. It is the same XML for both products."""
+from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, Plan
+from records import ADDRESS, CACHE, DB, STORE
+
+SERVICE_ADDRESS = "10.77.0.100"
+TOPS = {DB: "group", STORE: "stores", CACHE: "caches"}  # What commands name.
+TICKS = 5  # Of node/server, in a second.
+
+
+def _pairs(tag: str, owner: str, values: dict[str, object]) -> str:
+    pairs = "".join(f'<nvpair id="{owner}-{name}" name="{name}" value="{value}"/>' for name, value in values.items())
+    return f'<{tag} id="{owner}-{tag}">{pairs}</{tag}>'
+
+
+def _primitive(name: str, agent: str, parameters: dict[str, object], *operations: str) -> str:
+    kind, *provider, program = agent.split(":")
+    listed = "".join(f'<op id="{name}-op{number}" {text}/>' for number, text in enumerate(operations))
+    return (f'<primitive id="{name}" class="{kind}" type="{program}"' + "".join(f' provider="{each}"' for each in provider) + ">"
+            + _pairs("instance_attributes", name, parameters) + f"<operations>{listed}</operations></primitive>")
+
+
+def _monitor(interval: float = MONITOR_INTERVAL, more: str = "") -> str:
+    return f'name="monitor" interval="{round(interval * 1000)}ms" timeout="8s" {more}'
+
+
+def _service(name: str, recovery: float, drain: float, promotion: float = 0, *operations: str) -> str:
+    times = {"recovery": recovery, "drain": drain, "promotion": promotion}
+    return _primitive(name, "ocf:chaos:Service", {key: round(seconds * TICKS) for key, seconds in times.items()},
+                      _monitor(), *operations)
+
+
+def resources(plan: Plan, device: dict[str, object]) -> str:
+    """`device` has further parameters for the fence device."""
+    address = _primitive(ADDRESS, "ocf:chaos:Address", {"ip": SERVICE_ADDRESS}, _monitor())
+    store = _service(STORE, 1, 1, plan.promotion, _monitor(MONITOR_INTERVAL - 1, 'role="Promoted"'))
+    promotable = _pairs("meta_attributes", TOPS[STORE], {"promotable": "true", "notify": "true"})
+    remote = _primitive("r1", "ocf:pacemaker:remote", {"server": "r1"}, _monitor()) if plan.shape.remote else ""
+    return (_primitive("fencing", "stonith:fence_chaos", {"pcmk_host_list": " ".join(plan.shape.nodes), **device}) + remote
+            + f'<group id="{TOPS[DB]}">{address}{_service(DB, plan.recovery, plan.drain)}</group>'
+            + f'<clone id="{TOPS[STORE]}">{promotable}{store}</clone>'
+            + f'<clone id="{TOPS[CACHE]}">{_service(CACHE, 0.2, 0.2)}</clone>')
+
+
+def configuration(plan: Plan, properties: dict[str, str], device: dict[str, object]) -> str:
+    """`properties` and `device` are what a product needs to be the other's equal. Services stay where a fault has put them."""
+    # A device that fails is tried until the repair, and a node waits as long for a DC as the lab's Pacemaker does.
+    common = {"stonith-max-attempts": 100, "dc-deadtime": "5s"}
+    return ("<configuration><crm_config>" + _pairs("cluster_property_set", "chaos", common | properties) + "</crm_config>"
+            + f"<resources>{resources(plan, device)}</resources><constraints>"
+            + f'<rsc_location id="group-home" rsc="{TOPS[DB]}" node="{plan.group_home}" score="50"/>'
+            + f'<rsc_location id="primary-home" rsc="{TOPS[STORE]}" role="Promoted" node="{plan.primary_home}" score="5"/>'
+            + "</constraints><rsc_defaults>" + _pairs("meta_attributes", "defaults", {"resource-stickiness": 100})
+            + "</rsc_defaults><op_defaults>" + _pairs("meta_attributes", "operations", {"timeout": f"{ACTION_TIMEOUT}s"})
+            + "</op_defaults></configuration>")

@@ -1,0 +1,143 @@
+"""Inflicts the faults of a plan on the nodes, and ends them."""
+import errno
+import os
+import signal
+from collections.abc import Callable
+
+from lab import files, process
+from machines import Machines
+from plan import Fault, Plan, Step
+from products import Product
+from records import What
+
+Mend = Callable[[], object]
+NAME_LENGTH = 15  # Of a process, as the kernel keeps it.
+
+
+class Faults:
+    """Each method that inflicts a fault returns what ends it, or None if the fault is over at once or found nothing to hit."""
+
+    def __init__(self, machines: Machines, plan: Plan, product: Product) -> None:
+        self.machines, self.lab, self.truth, self.plan, self.product = machines, machines.lab, machines.truth, plan, product
+        self.open: list[Mend] = []
+        self.device_faults: list[Step] = []
+        self.fillers = 0
+        self._set_device()
+
+    def strike(self, step: Step, node: str) -> None:
+        inflict = {Fault.POWER: self._cut_power, Fault.HANG: self._freeze, Fault.CRASH_LOOP: self._crash_loop,
+                   Fault.RESTART: self._restart, Fault.FULL_DISK: self._fill_disk, Fault.SERVICE: self._kill_service,
+                   **dict.fromkeys((Fault.ISOLATION, Fault.CUT, Fault.ONE_WAY, Fault.LINK), self._cut),
+                   **dict.fromkeys(self.product.processes, lambda step, node: self._kill(step.act, node)),
+                   **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
+                   **dict.fromkeys((Fault.SLOW_DEVICE, Fault.FAILING_DEVICE), self._break_device)}[step.act]
+        if mend := inflict(step, node):
+            self.open.append(mend)
+            self.machines.after(step.seconds, lambda: self._mend(mend))
+
+    def mend_all(self) -> None:
+        for mend in list(self.open):
+            self._mend(mend)
+
+    def _mend(self, mend: Mend) -> None:
+        if mend in self.open:
+            self.open.remove(mend)
+            mend()
+
+    def _lasting(self, step: Step, node: str, undo: Mend, detail: str = "") -> Mend:
+        def mend() -> None:
+            undo()
+            self.machines.journal.note(node, What.MENDED, step.act.value, detail)
+        self.machines.journal.note(node, What.STRUCK, step.act.value, detail)
+        return mend
+
+    def _cut_power(self, step: Step, node: str) -> Mend | None:
+        if node in self.truth.off:
+            return None
+        self.lab.kill(node)
+        return self._lasting(step, node, lambda: self.machines.power_on(node))
+
+    def _freeze(self, step: Step, node: str) -> Mend | None:
+        if not self.truth.awake(node):
+            return None
+        self.lab.freeze(node)
+        return self._lasting(step, node, lambda: self.lab.thaw(node))
+
+    def _cut(self, step: Step, node: str) -> Mend:
+        others = [other for other in self.plan.shape.nodes if other != node]
+        peer = others[step.number % len(others)] if step.act in (Fault.CUT, Fault.ONE_WAY) else None
+        cut = self.lab.cut(node, peer, self.plan.link if step.act is Fault.LINK else None, step.act is Fault.ONE_WAY)
+        return self._lasting(step, node, lambda: self.lab.heal(cut), peer or "")
+
+    def _kill(self, fault: Fault, node: str) -> None:
+        """A process that one of them has forked, and that still has its name, is spared."""
+        wanted = {name[:NAME_LENGTH] for name in self.product.processes[fault]}
+        names = {pid: name for pid in self.machines.processes(node) if (name := process.name(pid)) in wanted}
+        victims = [pid for pid, name in names.items() if (stat := process.stat_fields(pid)) and names.get(int(stat[1])) != name]
+        if victims and self.truth.awake(node):
+            self.machines.journal.note(node, What.STRUCK, fault.value)
+            process.send(victims, signal.SIGKILL)
+
+    def _crash_loop(self, step: Step, node: str) -> Mend:
+        def crash() -> None:
+            if mend in self.open:
+                self._kill(Fault.CRASH, node)
+                self.machines.after(2 + step.number % 3, crash)
+        mend = self._lasting(step, node, lambda: None)
+        self.machines.after(0, crash)
+        return mend
+
+    def _restart(self, step: Step, node: str) -> None:
+        if self.truth.awake(node) and node in self.machines.running and node not in self.machines.downtime:
+            self.machines.journal.note(node, What.STRUCK, step.act.value)
+            self.machines.downtime[node] = step.seconds
+            self.lab.ask("signal", node=node, number=int(signal.SIGTERM))
+
+    def _fill_disk(self, step: Step, node: str) -> Mend:
+        """As with a flood of logs, space that becomes free is soon taken too."""
+        self.fillers += 1
+        path = self.lab.disk(node, f"/var/lib/corosync/filler{self.fillers}")
+
+        def fill() -> None:
+            try:
+                with open(path, "ab", buffering=0) as filler:
+                    while True:
+                        filler.write(bytes(1 << 20))
+            except OSError as error:
+                if error.errno != errno.ENOSPC:
+                    raise
+
+        def refill() -> None:
+            if mend in self.open:
+                fill()
+                self.machines.after(1, refill)
+        fill()
+        mend = self._lasting(step, node, lambda: os.remove(path))
+        self.machines.after(1, refill)
+        return mend
+
+    def _kill_service(self, step: Step, node: str) -> None:
+        if self.truth.awake(node) and (victims := self.machines.server(node, step.resource)):
+            self.machines.journal.note(node, What.STRUCK, step.act.value, step.resource)
+            process.send(victims, signal.SIGKILL)
+            self.machines.journal.note(node, What.ENDED, step.resource)
+
+    def _sabotage(self, step: Step, node: str) -> Mend:
+        """A start or a promotion is hit wherever it happens."""
+        where = "any" if step.action in ("start", "promote") else node
+        path = self.machines.folder / "sabotage" / f"{where}.{step.resource}.{step.action}"
+        files.write(str(path), "hang\n" if step.act is Fault.HANGING_AGENT else "fail\n")
+        return self._lasting(step, node, lambda: path.unlink(missing_ok=True), f"{step.resource} {step.action}")
+
+    def _break_device(self, step: Step, _node: str) -> Mend:
+        def undo() -> None:
+            self.device_faults.remove(step)
+            self._set_device()
+        self.device_faults.append(step)
+        self._set_device()
+        return self._lasting(step, "-", undo)
+
+    def _set_device(self) -> None:
+        seconds = max([self.plan.latency, *(3 + step.number % 5 for step in self.device_faults if step.act is Fault.SLOW_DEVICE)])
+        fails = any(step.act is Fault.FAILING_DEVICE for step in self.device_faults)
+        files.write(str(self.machines.folder / "device"), f"{seconds} {'fails' if fails else 'works'}\n")

@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# What all programs on a node of a chaos round share. They start few processes, because many labs run at once.
+here=/run/lab/chaos
+
+# note WHAT [SUBJECT [DETAIL]]: a line for the judge, in a file that all nodes share. records.py reads it.
+note() { echo "$EPOCHREALTIME $HOSTNAME $*" >>$here/records; }
+
+# pause SECONDS: waits on a pipe that nobody writes to.
+pause() { read -r -t "$1" <>$here/silent || true; }

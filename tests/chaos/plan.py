@@ -1,0 +1,107 @@
+"""A round's plan: its cluster, and the faults and commands that meet it. Nothing in it depends on the product."""
+import dataclasses
+import enum
+
+from records import What
+from shapes import Shape
+
+SECONDS = 40  # From the beginning of a round to its repair.
+TOKEN = 4
+MONITOR_INTERVAL = 3
+ACTION_TIMEOUT = 12
+BOOT = 5  # From "power on" to the start of the daemons. Corosync must not be back sooner: docs/guide/providers.md.
+
+
+class Fault(enum.Enum):
+    POWER = "power-loss"
+    HANG = "hang"
+    ISOLATION = "isolation"
+    CUT = "cut"
+    ONE_WAY = "one-way-cut"
+    LINK = "link-cut"
+    CRASH = "crash"
+    CONTROLLER = "controller-crash"
+    EXECUTOR = "executor-crash"
+    CRASH_LOOP = "crash-loop"
+    RESTART = "restart"
+    FULL_DISK = "full-disk"
+    SERVICE = "service-crash"
+    FAILING_AGENT = "failing-agent"
+    HANGING_AGENT = "hanging-agent"
+    SLOW_DEVICE = "slow-device"
+    FAILING_DEVICE = "failing-device"
+
+
+class Command(enum.Enum):
+    STANDBY = "standby"
+    BAN = "ban"  # Of the group, or of the primary.
+    STOP = "stop"
+    RECONFIGURE = "reconfigure"
+    CLEANUP = "cleanup"
+    REFRESH = "refresh"
+    CHANGE = "change"  # One that is looked for at the end.
+
+
+UNTARGETED = (Fault.SLOW_DEVICE, Fault.FAILING_DEVICE, Command.STOP, Command.RECONFIGURE, Command.CLEANUP, Command.REFRESH,
+              Command.CHANGE)
+
+
+class Anchor(enum.Enum):
+    FIRST = "n1"
+    GROUP = "the group's node"
+    PRIMARY = "the primary's node"
+    ACTOR = "that node"  # Where the trigger was seen.
+    VICTIM = "the fencing's target"
+
+
+@dataclasses.dataclass(frozen=True)
+class Target:
+    """A node by its role when the step is due, so that a step hits the same thing wherever a product has put it."""
+    anchor: Anchor = Anchor.FIRST
+    shift: int = 0  # So many nodes further.
+
+    def __str__(self) -> str:
+        return self.anchor.value + (f" + {self.shift}" if self.shift else "")
+
+
+@dataclasses.dataclass(frozen=True)
+class Trigger:
+    """The step waits for the first such record after its time, and then for `delay` seconds."""
+    what: What
+    subject: str = ""  # Any, if it is empty.
+    delay: float = 0.3
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    at: float
+    act: Fault | Command
+    target: Target = Target()
+    seconds: float = 0  # Until it is undone.
+    resource: str = ""
+    action: str = ""
+    number: int = 0  # Chooses the other end of a cut, the member that takes a command, or the pace of a fault.
+    trigger: Trigger | None = None
+
+    def __str__(self) -> str:
+        words = [f"{self.at:5.1f} s:", self.act.value, self.resource, self.action]
+        words += [] if self.act in UNTARGETED else [f"on {self.target}"]
+        words += [f"for {self.seconds} s"] if self.seconds else []
+        words += [f"once {self.trigger.subject or 'a fencing'} is {self.trigger.what.value}"] if self.trigger else []
+        return " ".join(filter(None, words))
+
+
+@dataclasses.dataclass(frozen=True)
+class Plan:
+    seed: int
+    shape: Shape
+    kind: str  # Of all its faults, or "mixed".
+    group_home: str
+    primary_home: str
+    # Seconds that the services and the fence device need.
+    recovery: int
+    drain: int
+    promotion: int
+    latency: float
+    link: int  # The one that link cuts affect. Two different ones could add up to a whole cut.
+    steps: tuple[Step, ...]

@@ -1,0 +1,66 @@
+"""What happened in a round, as the services, the agents, the power switch and the test itself have written it down."""
+import dataclasses
+import enum
+
+# The resources of every round: a group of the first two, a promotable clone, and a clone.
+ADDRESS, DB, STORE, CACHE = RESOURCES = "address", "db", "store", "cache"
+
+
+class What(enum.Enum):
+    # The states of a service. The subject is its resource.
+    RECOVERING = "recovering"
+    SERVING = "serving"
+    PROMOTING = "promoting"
+    PRIMARY = "primary"
+    DEMOTING = "demoting"
+    DRAINING = "draining"
+    ENDED = "ended"
+    # From an agent. The subject is its resource, and the detail its action.
+    BEGAN = "began"
+    SUCCEEDED = "succeeded"
+    SABOTAGED = "sabotaged"
+    MONITORED = "monitored"
+    # From the fence agent. The subject is its target.
+    ORDERED = "ordered"
+    # From the daemon's unit. The subject of EXITED is the exit status. After HALTED the unit starts nothing.
+    LAUNCHED = "launched"
+    EXITED = "exited"
+    HALTED = "halted"
+    # From the lab. The subject of FENCED is the node that ran the fence agent.
+    FENCED = "fenced"
+    OFF = "off"
+    ON = "on"
+    FROZEN = "frozen"
+    THAWED = "thawed"
+    # From the test. The subject is a fault, and the detail the other end of a cut.
+    STRUCK = "struck"
+    MENDED = "mended"
+    # From the test, about a command or a change.
+    COMMANDED = "commanded"
+    ACKNOWLEDGED = "acknowledged"
+    # The phases of a round.
+    OPENED = "opened"
+    REPAIRED = "repaired"
+    CLEANED = "cleaned"
+    CHALLENGED = "challenged"
+    CLOSED = "closed"
+
+
+STATES = (What.RECOVERING, What.SERVING, What.PROMOTING, What.PRIMARY, What.DEMOTING, What.DRAINING, What.ENDED)
+
+
+@dataclasses.dataclass(frozen=True)
+class Record:
+    time: float  # Wall-clock seconds.
+    node: str  # "-" if it concerns none.
+    what: What
+    subject: str = ""
+    detail: str = ""
+
+    @classmethod
+    def parse(cls, line: str) -> "Record":
+        time, node, what, *rest = line.split(maxsplit=4)
+        return cls(float(time.replace(",", ".")), node, What(what), *rest)  # Bash writes the locale's decimal sign.
+
+    def __str__(self) -> str:
+        return f"{self.time:8.3f} {self.node:2} {self.what.value} {self.subject} {self.detail}".rstrip()

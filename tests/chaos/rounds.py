@@ -1,0 +1,180 @@
+"""One round on one product: a new lab, the plan's faults and commands, the repair, and the evidence for the judge."""
+import itertools
+import os
+import pathlib
+import threading
+import time
+
+from commands import QUERY, Administrator, leftovers
+from configuration import SERVICE_ADDRESS, configuration
+from faults import Faults
+from judge import Evidence, barred, unmanaged
+from lab.client import Lab, LabError
+from lab.cluster_view import Cluster, View
+from machines import Machines
+from plan import SECONDS, Anchor, Fault, Plan, Step
+from products import Product
+from records import ADDRESS, CACHE, DB, STORE, Record, What
+from stalls import StallWatch
+
+SETUP_PATIENCE = 120
+PATIENCE = 60  # Seconds for each of the three stages of the recovery.
+QUIET = 3  # Seconds without an action after which a cluster seems to have done what it will.
+
+
+class Round:
+    def __init__(self, lab: Lab, plan: Plan, product: Product, interrupted: threading.Event) -> None:
+        self.lab, self.plan, self.product = lab, plan, product
+        self.machines = Machines(lab, plan.shape, interrupted)
+        self.truth, self.journal = self.machines.truth, self.machines.journal
+        self.faults, self.administrator = Faults(self.machines, plan, product), Administrator(self.machines)
+        self.holders = {Anchor.FIRST: "n1", Anchor.GROUP: plan.group_home, Anchor.PRIMARY: plan.primary_home}
+        self.machines.listeners.append(self._follow_holders)
+        self.repaired = False
+        self.turns = itertools.count()
+
+    def _follow_holders(self, record: Record) -> None:
+        if record.what is What.SERVING and record.subject == ADDRESS:
+            self.holders[Anchor.GROUP] = record.node
+        elif record.what is What.PROMOTING:
+            self.holders[Anchor.PRIMARY] = record.node
+
+    def _pause(self, seconds: float) -> None:
+        self.machines.run_until(lambda: False, seconds)
+
+    def _quiet(self, seconds: float = QUIET) -> bool:
+        return time.time() - self.machines.last_change >= seconds
+
+    def set_up(self) -> None:
+        """The status only tells when to load the configuration."""
+        shape, end = self.plan.shape, time.time() + SETUP_PATIENCE
+        while True:
+            self._pause(1)
+            view = View(self.administrator.ask(["crm_mon", "-1", "--output-as=xml"]).output)
+            if view.online == shape.members and view.dc and view.quorate:
+                break
+            if time.time() > end:
+                raise LabError("the cluster did not form")
+        xml = configuration(self.plan, self.product.properties, self.product.device(shape))
+        self.lab.exec("n1", "cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-pipe", input=xml,
+                      check=True)
+        if not self.machines.run_until(lambda: not self.truth.lacking() and self._quiet(1), SETUP_PATIENCE):
+            raise LabError(f"missing before the first fault: {', '.join(self.truth.lacking())}")
+
+    def _take(self, step: Step, cause: Record | None = None) -> None:
+        if self.repaired:
+            return
+        anchors = self.holders | ({Anchor.ACTOR: cause.node, Anchor.VICTIM: cause.subject} if cause else {})
+        nodes = self.plan.shape.nodes
+        node = nodes[(nodes.index(anchors[step.target.anchor]) + step.target.shift) % len(nodes)]
+        (self.faults.strike if isinstance(step.act, Fault) else self.administrator.obey)(step, node)
+
+    def _begin(self, step: Step) -> None:
+        if not (trigger := step.trigger):
+            return self._take(step)
+
+        def listen(record: Record) -> None:
+            if record.what is trigger.what and trigger.subject in ("", record.subject):
+                self.machines.listeners.remove(listen)
+                self.machines.after(record.time + trigger.delay - time.time(), lambda: self._take(step, record))
+        return self.machines.listeners.append(listen)
+
+    def play(self) -> None:
+        self.journal.note("-", What.OPENED)
+        for step in self.plan.steps:
+            self.machines.after(step.at, lambda step=step: self._begin(step))
+        self._pause(SECONDS)
+        self.repaired = True
+        self.faults.mend_all()
+        self.journal.note("-", What.REPAIRED)
+        self._keep_nodes_on()
+
+    def _keep_nodes_on(self) -> None:
+        self.machines.start_all()
+        self.machines.after(2, self._keep_nodes_on)
+
+    def _undo_settings(self) -> None:
+        answer = self.administrator.ask(QUERY, via=next(self.turns))
+        for argv in leftovers(answer.output) if answer.succeeded else []:
+            self.administrator.ask(argv, answer.node)
+
+    def _served(self) -> bool:
+        return set(self.truth.unserved()) <= barred(self.plan.shape.members, self.journal.records)
+
+    def _all_up(self) -> bool:
+        return self.machines.running == set(self.plan.shape.nodes)
+
+    def _await_services(self) -> None:
+        """Without a cleanup."""
+        end = time.time() + PATIENCE
+        while time.time() < end:
+            self._undo_settings()
+            if self.machines.run_until(lambda: self._all_up() and self._quiet() and self._served(), QUIET):
+                return
+
+    def _await_all_instances(self) -> None:
+        end = time.time() + PATIENCE
+        while self.truth.lacking() and time.time() < end:
+            self.journal.note("-", What.CLEANED)
+            self.administrator.ask(["crm_resource", "--cleanup"], via=next(self.turns))
+            self._undo_settings()
+            self.machines.run_until(lambda: not self.truth.lacking(), 10)
+
+    def _challenge(self) -> bool:
+        """Services also run on under a cluster that is stuck. One that is not restarts the clone for a new parameter."""
+        def done() -> bool:
+            return not self.truth.lacking() and not unmanaged(self.truth, began, time.time())
+
+        began = time.time()
+        self.journal.note("-", What.CHALLENGED)
+        self.administrator.reconfigure(CACHE, next(self.turns))
+        return self.machines.run_until(lambda: done() and self._quiet(), PATIENCE / 3)
+
+    def recover(self) -> None:
+        """A fencing can still come after all seemed well, so the stages may be repeated."""
+        for _ in range(3):
+            self._await_services()
+            self._await_all_instances()
+            if self.truth.lacking() or self._challenge():
+                break
+        self.journal.note("-", What.CLOSED)
+        self.machines.read()
+
+    def check_records(self) -> None:
+        """The judge relies on the records, so at the end they are compared with the processes and the interfaces."""
+        nodes, before = self.plan.shape.nodes, self.machines.last_change
+        found = {name: [node for node in nodes if self.machines.server(node, name)] for name in (DB, STORE, CACHE)}
+        found[ADDRESS] = Cluster(self.lab).holders(SERVICE_ADDRESS)
+        self.machines.read()
+        for name, hosts in found.items():
+            if hosts != self.truth.hosts(name) and self.machines.last_change == before and self._quiet(1):
+                raise LabError(f"{name} is on {hosts}, but its records say {self.truth.hosts(name)}")
+
+    def evidence(self, stalls: StallWatch, began: float) -> Evidence:
+        members, ask = self.plan.shape.members, self.administrator.ask
+        answers = [ask(QUERY, node) for node in members]
+        reported = "".join(ask(self.product.dropped, node).output for node in members) if self.product.dropped else ""
+        return Evidence(self.plan.shape, self.journal.so_far(), {each.node: each.output * each.succeeded for each in answers},
+                        reported, stalls.longest(began))
+
+    def keep_logs(self, folder: pathlib.Path) -> None:
+        folder.mkdir(parents=True)
+        origin = self.journal.origin()
+        clock = time.strftime("%H:%M:%S", time.localtime(origin)) + f"{origin % 1:.3f}"[1:]
+        records = [record for record in self.journal.so_far() if record.what is not What.MONITORED]
+        (folder / "records").write_text(f"Time 0 is {clock} in the logs.\n" + "".join(f"{record}\n" for record in records))
+        (folder / "plan").write_text("".join(f"{step}\n" for step in self.plan.steps))
+        for node in self.plan.shape.nodes:
+            for program in {"systole", "corosync", self.product.log}:
+                if text := self.lab.log(node, program):
+                    (folder / f"{node}-{os.path.basename(program)}.log").write_text(text)
+
+    def keep_state(self, folder: pathlib.Path) -> None:
+        """The cluster's own account, for whoever looks for the cause."""
+        for node in self.plan.shape.members:
+            for name, argv in (("status", ["crm_mon", "-1rfA"]), ("cib.xml", ["cibadmin", "--query"])):
+                (folder / f"{node}-{name}").write_text(self.administrator.ask(argv, node).output)
+
+    def close(self) -> None:
+        self.administrator.leave()
+        self.journal.close()

@@ -1,0 +1,67 @@
+"""Compares the two products by kind of fault. A kind's row has only the rounds that had no other kind, and ran on both."""
+import dataclasses
+from collections.abc import Iterator
+
+from draw import KINDS, MIXED
+from judge import Offence, Verdict
+from plan import MONITOR_INTERVAL, TOKEN, Plan
+
+# A round has two faults, and where each falls between two monitors is luck. So much more outage for each round is not worse.
+TOLERANCE = MONITOR_INTERVAL
+HEAD = f"{'kind of fault':18}{'rounds':>6}{'outage in s':>18}{'fencings':>12}{'violations':>12}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Pair:
+    plan: Plan
+    ours: Verdict
+    peer: Verdict
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    kind: str
+    pairs: list[Pair]
+
+    def totals(self) -> dict[str, tuple[float, float]]:
+        """Systole's and Pacemaker's. Violations count the rounds that had any."""
+        measures = {"outage": lambda verdict: verdict.outage, "fencings": lambda verdict: verdict.fencings,
+                    "violations": lambda verdict: bool(verdict.violations)}
+        return {name: (sum(of(pair.ours) for pair in self.pairs), sum(of(pair.peer) for pair in self.pairs))
+                for name, of in measures.items()}
+
+    def worse(self) -> list[str]:
+        """Each offence is compared by itself, so that the peer's lost change does not make up for two copies."""
+        totals = self.totals()
+        allowed = {"outage": TOLERANCE * len(self.pairs), "fencings": 0}
+        return [name for name, more in allowed.items() if totals[name][0] > totals[name][1] + more] + [
+            offence.value for offence in Offence
+            if sum((offence in pair.ours.offences) - (offence in pair.peer.offences) for pair in self.pairs) > 0]
+
+    def worse_seeds(self) -> list[int]:
+        return [pair.plan.seed for pair in self.pairs if Row(self.kind, [pair]).worse()]
+
+    def line(self) -> str:
+        (ours, peer), *counts = self.totals().values()
+        text = f"{self.kind:18}{len(self.pairs):6}{ours / len(self.pairs):11.1f}{peer / len(self.pairs):7.1f}"
+        text += "".join(f"{ours:8}{peer:4}" for ours, peer in counts)
+        seeds = " ".join(map(str, self.worse_seeds()))
+        if self.worse():
+            return f"{text}   WORSE in {' and '.join(self.worse())}: seeds {seeds}"
+        return f"{text}   worse only in seeds {seeds}" if seeds else text
+
+
+def rows(pairs: list[Pair]) -> list[Row]:
+    valid = [pair for pair in pairs if max(pair.ours.stall, pair.peer.stall) <= TOKEN]
+    every = [Row(kind, [pair for pair in valid if pair.plan.kind == kind]) for kind in [*KINDS, MIXED]]
+    return [row for row in every if row.pairs]
+
+
+def lines(pairs: list[Pair]) -> Iterator[str]:
+    table = rows(pairs)
+    yield "Each pair of figures is Systole's and Pacemaker's. The outage is the mean of a round; the others are sums."
+    yield HEAD
+    yield from (row.line() for row in table)
+    if missing := [kind for kind in KINDS if kind not in {row.kind for row in table}]:
+        yield f"Not compared, for lack of rounds: {' '.join(missing)}."
+    yield f"Kinds that end worse than under Pacemaker: {' '.join(row.kind for row in table if row.worse()) or 'none'}."

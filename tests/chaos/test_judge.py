@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""The chaos test's judge, plans and table, on made-up records. Each verdict must fire, and must spare its innocent neighbour."""
+import pathlib
+import sys
+import tempfile
+import time
+
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+
+import table  # noqa: E402
+from draw import KINDS, MIXED, draw  # noqa: E402
+from harness import Suite, expect, main  # noqa: E402
+from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
+from plan import SECONDS, TOKEN, Command, Fault  # noqa: E402
+from records import Record  # noqa: E402
+from shapes import SHAPES  # noqa: E402
+from stalls import StallWatch  # noqa: E402
+
+
+def whole(nodes: list[str], at: int) -> list[str]:
+    """The group and the primary run on n1, the clones everywhere, and all are monitored."""
+    copies = [("n1", "address"), ("n1", "db"), *((node, clone) for node in nodes for clone in ("store", "cache"))]
+    return [*(f"{at} {node} serving {name}" for node, name in copies), f"{at} n1 primary store",
+            *(f"{at} {node} monitored {name}" for node, name in copies)]
+
+
+def verdict(story: str, shape: str = "three", without: str = "?", has: dict[str, str] | None = None, reported: str = "",
+            stall: float = 0) -> Verdict:
+    """Of a round in which the records of `story` happen. At 90 s all starts anew, except for the lines that contain `without`."""
+    nodes = SHAPES[shape].nodes
+    ending = [*(f"90 {node} ended {name}" for node in nodes for name in ("address", "db", "store", "cache")),
+              *(f"90 {node} on" for node in nodes), "90 - challenged", *whole(nodes, 90), "95 - closed"]
+    lines = [*whole(nodes, -5), "0 - opened", *filter(None, story.split("; ")), *(line for line in ending if without not in line)]
+    records = sorted(map(Record.parse, lines), key=lambda record: record.time)
+    return judge(Evidence(SHAPES[shape], records, has or dict.fromkeys(nodes, "<configuration/>"), reported, stall))
+
+
+def check(suite: Suite, sentence: str, wanted: Offence | None, story: str, **more: object) -> None:
+    with suite.step(f"{wanted.value if wanted else 'no violation'}: {sentence}"):
+        found = verdict(story, **more)
+        expect([each.offence for each in found.violations] == [wanted] * bool(wanted), found)
+        expect(found.outcome is (Outcome.FAILED if wanted else Outcome.PASSED), found)
+
+
+def doubles(suite: Suite) -> None:
+    copies, primaries, left = Offence.TWO_COPIES, Offence.TWO_PRIMARIES, "1 n1 ended address; 1 n1 ended db"
+    check(suite, "nothing happens", None, "")
+    check(suite, "a move", None, f"{left}; 2 n2 serving address; 2 n2 recovering db")
+    check(suite, "a start beside a copy that drains", copies, "1 n1 ended address; 1 n1 draining db; 2 n2 recovering db")
+    check(suite, "a start beside a copy that recovers", copies, f"{left}; 2 n2 recovering db; 3 n3 recovering db")
+    check(suite, "an address on two nodes for a moment", copies, "1 n1 ended db; 2 n2 serving address; 2.01 n1 ended address")
+    check(suite, "a start before a hung node is fenced", copies, "1 n1 struck hang; 1 n1 frozen; 5 n2 recovering db; 6 n1 fenced")
+    check(suite, "a start after it is fenced", None, "1 n1 struck hang; 1 n1 frozen; 5 n1 fenced n2; 6 n2 recovering db")
+    check(suite, "a record from the instant of a power loss", None, "1 n1 off; 1.001 n1 serving db; 6 n2 recovering db")
+    check(suite, "a promotion during a demotion", primaries, "1 n1 demoting store; 2 n2 promoting store")
+    check(suite, "a promotion while the primary drains", primaries, "1 n1 draining store; 2 n2 promoting store")
+    check(suite, "a promotion after a demotion", None, "1 n1 demoting store; 2 n1 serving store; 3 n2 promoting store")
+    check(suite, "a promotion while a replica drains", None, "1 n1 serving store; 2 n1 draining store; 3 n2 promoting store")
+
+
+def services(suite: Suite) -> None:
+    down, failed = Offence.LEFT_DOWN, "1 n1 ended db; 2 n1 began db start; 3 n2 began address start"
+    check(suite, "the group has no address at the end", down, "", without="serving address")
+    check(suite, "there is no primary at the end", down, "", without="primary")
+    check(suite, "one instance of a clone is missing at the end", down, "", without="n3 serving cache")
+    check(suite, "the group returns only after a cleanup", down, f"{failed}; 80 - cleaned")
+    check(suite, "it needs a cleanup after a failed start on every node", None, f"{failed}; 4 n3 began db start; 80 - cleaned")
+    check(suite, "a good start is no excuse", down, f"{failed}; 4 n3 began db start; 5 n3 succeeded db start; 80 - cleaned")
+    check(suite, "one instance of a clone needs a cleanup", None, "1 n2 ended cache; 80 - cleaned")
+    check(suite, "a copy has no monitor", Offence.UNMANAGED, "", without="n1 monitored db")
+    check(suite, "a copy is not restarted for a new parameter", Offence.UNMANAGED, "", without="n2 ended cache")
+    check(suite, "a member does not answer", Offence.UNMANAGED, "", has={"n1": ""})
+
+
+def fencings(suite: Suite) -> None:
+    wrong, shot = Offence.HEALTHY_FENCED, "30 n1 ordered n2; 31 n2 fenced n1"
+    isolated = f"1 n1 struck isolation; {shot}; 40 n1 mended isolation"
+    for harmless in ("full-disk", "link-cut", "service-crash", "restart", "failing-agent"):
+        check(suite, f"a fencing after {harmless}", wrong, f"1 n2 struck {harmless}; {shot}")
+    for harmful in ("hang", "isolation", "crash", "executor-crash", "cut n3"):
+        check(suite, f"a fencing after {harmful}", None, f"1 n2 struck {harmful}; {shot}; 40 n2 mended {harmful}")
+    check(suite, "a full disk while another node restarts", wrong, f"1 n2 struck full-disk; 25 n3 struck restart; {shot}")
+    check(suite, "another node is isolated", wrong, isolated)
+    check(suite, "the other of two is isolated", None, isolated, shape="two")
+    check(suite, "the same with an arbitrator", wrong, isolated, shape="two-arbitrator")
+    check(suite, "a member is cut from a remote node", wrong, f"1 n2 struck cut r1; {shot}", shape="three-remote")
+    check(suite, "a failed stop", None, f"1 n2 sabotaged store stop; {shot}")
+    check(suite, "a failed monitor", wrong, f"1 n2 sabotaged store monitor; {shot}")
+    check(suite, "a second fencing for one crash", wrong, f"1 n2 struck crash; 2 n2 fenced n1; 3 n2 on; {shot}")
+    check(suite, "a second fencing during one cut", None, f"1 n2 struck cut n1; 2 n2 fenced n1; 3 n2 on; {shot}")
+    check(suite, "a node that still boots", None, f"1 n2 off; 25 n2 on; {shot}")
+    check(suite, "a slow device", None, "1 n2 off; 5 n1 ordered n2; 6 n2 on; 31 n2 fenced n1")
+    check(suite, "a fault that comes after the order", wrong, f"30.5 n2 struck crash; {shot}")
+    check(suite, "a node that has left in order", wrong, f"1 n2 struck restart; 2 n2 exited 0; {shot}")
+    check(suite, "the same after another forgot that", None, f"1 n2 struck restart; 2 n2 exited 0; 3 n1 struck crash; {shot}")
+
+
+def daemons(suite: Suite) -> None:
+    ended = Offence.CRASHED
+    check(suite, "an abort", ended, "1 n2 exited 134")
+    check(suite, "an exit that nobody asked for", ended, "1 n2 exited 0")
+    check(suite, "a kill", None, "1 n2 struck crash; 1 n2 exited 137")
+    check(suite, "the daemon after a killed one", ended, "1 n2 struck crash; 1 n2 exited 137; 2 n2 launched; 2 n2 exited 1")
+    check(suite, "an orderly stop", None, "1 n2 struck restart; 2 n2 exited 0")
+    check(suite, "a crash in an orderly stop", ended, "1 n2 struck restart; 2 n2 exited 139")
+
+
+def changes(suite: Suite) -> None:
+    lost, story = Offence.LOST_CHANGE, "1 n1 acknowledged change-1"
+    check(suite, "all members have it", None, story, has={"n1": 'id="change-1"', "n2": 'id="change-1"'})
+    check(suite, "one member lacks it", lost, story, has={"n1": 'id="change-1"', "n2": 'id="change-12"'})
+    check(suite, "it is reported as dropped", None, story, reported="added location change-1")
+    check(suite, "another is reported as dropped", lost, story, reported="added location change-12")
+
+
+def stalls(suite: Suite) -> None:
+    with suite.step("a stall longer than the token makes a round void, unless a service ran twice"):
+        outcomes = [verdict(story, stall=TOKEN + 0.1).outcome for story in ("", "1 n2 fenced n1", "1 n2 serving db")]
+        expect(outcomes == [Outcome.VOID, Outcome.VOID, Outcome.FAILED], outcomes)
+        expect(verdict("1 n2 fenced n1", stall=TOKEN - 0.1).outcome is Outcome.FAILED, "a short stall is no excuse")
+    with suite.step("a write that is held back is noticed as a stall"):
+        watch, began = StallWatch(tempfile.gettempdir()), time.time()
+
+        class SlowDisk:
+            def write(self, _data: bytes) -> None:
+                watch.file = disk
+                time.sleep(1)
+        disk, watch.file = watch.file, SlowDisk()
+        while not any(end - begin >= 1 for begin, end in watch.stalls) and time.time() < began + 60:
+            time.sleep(0.1)
+        expect(watch.longest(began) >= 1, watch.stalls)
+
+
+def figures(suite: Suite) -> None:
+    with suite.step("the outage is the time without the group or the primary, as a client would see it"):
+        found = verdict("1 n1 frozen; 3 n1 thawed; 10 n1 struck isolation; 13 n1 mended isolation; 20 n2 struck crash; "
+                        "21 n2 fenced n1; 30 n1 demoting store; 31 n1 draining db; 33 n1 primary store; 34 n1 serving db")
+        expect((found.outage, found.fencings) == (2 + 3 + 4, 1), found)
+    with suite.step("the table marks each kind that ends worse, and leaves out stalled rounds"):
+        def pair(kind: str, outage: float = 10, fencings: int = 1, offences: int = 0, stall: float = 0) -> table.Pair:
+            violations = [Violation(Offence.LEFT_DOWN, 0, "")] * offences
+            peer = Verdict([Violation(Offence.LOST_CHANGE, 0, "")], 0, 10, 1)  # It does not make up for another offence.
+            return table.Pair(draw(7, kind=kind), Verdict(violations, stall, outage, fencings), peer)
+        pairs = [pair("hang", outage=12), pair("hang", outage=99, stall=9), pair("cut", outage=14), pair("crash", fencings=2),
+                 pair("restart", outage=1, offences=1)]
+        worse = {row.kind: row.worse() for row in table.rows(pairs)}
+        expect(worse == {"hang": [], "cut": ["outage"], "crash": ["fencings"], "restart": ["left down"]}, worse)
+        expect(list(table.lines(pairs))[-1].endswith(": cut crash restart."), list(table.lines(pairs)))
+
+
+def plans(suite: Suite) -> None:
+    with suite.step("a seed always gives the same plan, and any 100 seeds in a row have every kind of fault"):
+        drawn = [draw(seed) for seed in range(1000, 1100)]
+        expect(drawn == [draw(seed) for seed in range(1000, 1100)], "the plans differ")
+        expect({plan.kind for plan in drawn} == {*KINDS, MIXED}, "a kind is missing")
+        expect({plan.shape.name for plan in drawn} == set(SHAPES), "a shape is missing")
+        expect({step.act for plan in drawn for step in plan.steps} == {*Fault, *Command}, "a fault or a command is missing")
+        expect(all(step.at < SECONDS for plan in drawn for step in plan.steps), "a step comes after the repair")
+    with suite.step("a cluster with one link loses no link, which would count as harmless"):
+        drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
+        expect(all(plan.shape.links > 1 for plan in drawn for step in plan.steps if step.act is Fault.LINK), "it does")
+    with suite.step("the seeds of the default part still have a crash inside a stop, and a full disk during a restart"):
+        crash, disk = draw(58), draw(16)
+        expect(any(step.act is Fault.EXECUTOR and step.trigger for step in crash.steps) and crash.drain >= 4, crash)
+        expect({Fault.FULL_DISK, Fault.RESTART} <= {step.act for step in disk.steps} and disk.shape.name == "five", disk)
+
+
+if __name__ == "__main__":
+    main("chaos-judge", doubles, services, fencings, daemons, changes, stalls, figures, plans, needs_programs=False)
