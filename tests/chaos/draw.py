@@ -2,11 +2,10 @@
 import random
 from collections.abc import Callable
 
-from plan import BOOT, SECONDS, Anchor, Command, Fault, Plan, Step, Target, Trigger
+from plan import BOOT, HALF_TIME, MIXED, SECONDS, Anchor, Command, Fault, Plan, Step, Target, Trigger
 from records import CACHE, DB, STORE, What
 from shapes import SHAPES, Shape
 
-MIXED = "mixed"
 LAST_EPISODE = SECONDS - 8
 HOLDERS = {DB: Target(Anchor.GROUP), STORE: Target(Anchor.PRIMARY)}
 # What strikes inside an action, with its weight.
@@ -141,5 +140,5 @@ def draw(seed: int, shape: Shape | None = None, kind: str | None = None) -> Plan
     choose = dice.random.choice
     settings = (choose(shape.nodes), choose(shape.nodes), choose([2, 3, 5]), choose([2, 4, 6]), choose([1, 2, 4]),
                 choose([0.1, 1, 3]), choose(range(shape.links)))
-    steps = mixed_steps(dice) if kind == MIXED else KINDS[kind](dice, 1) + KINDS[kind](dice, 1 + SECONDS / 2)
+    steps = mixed_steps(dice) if kind == MIXED else KINDS[kind](dice, 1) + KINDS[kind](dice, 1 + HALF_TIME)
     return Plan(seed, shape, kind, *settings, tuple(sorted(steps, key=lambda step: step.at)))

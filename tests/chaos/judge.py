@@ -178,10 +178,22 @@ def outage(evidence: Evidence) -> float:
     return seconds
 
 
+def fencings(evidence: Evidence) -> int:
+    """Those that cost something: a node that is off or still boots has nothing to lose."""
+    count, up = 0, set()
+    for record in evidence.records:
+        if record.what is What.LAUNCHED:
+            up.add(record.node)
+        elif record.what in (What.OFF, What.FENCED):
+            count += record.what is What.FENCED and record.node in up
+            up.discard(record.node)
+    return count
+
+
 CHECKS = (doubles, left_down, wrong_fencings, crashes, lost_changes)
 
 
 def judge(evidence: Evidence) -> Verdict:
     assert any(record.what is What.CLOSED for record in evidence.records), "only a finished round can be judged"
     violations = sorted((each for check in CHECKS for each in check(evidence)), key=lambda each: each.time)
-    return Verdict(violations, evidence.stall, outage(evidence), sum(record.what is What.FENCED for record in evidence.records))
+    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence))

@@ -15,10 +15,11 @@ sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 
 import table  # noqa: E402
 from campaign import Campaign, Result  # noqa: E402
-from draw import KINDS, MIXED, draw, fits  # noqa: E402
+from draw import KINDS, draw, fits  # noqa: E402
 from judge import Outcome  # noqa: E402
 from lab import packages  # noqa: E402
 from lab.client import binaries, end_orderly  # noqa: E402
+from plan import MIXED  # noqa: E402
 from products import Peer, Product, Systole  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 

@@ -6,6 +6,8 @@ from records import What
 from shapes import Shape
 
 SECONDS = 40  # From the beginning of a round to its repair.
+HALF_TIME = SECONDS / 2
+MIXED = "mixed"  # The kind of a round whose faults are of several kinds.
 TOKEN = 4
 MONITOR_INTERVAL = 3
 ACTION_TIMEOUT = 12
@@ -95,7 +97,7 @@ class Step:
 class Plan:
     seed: int
     shape: Shape
-    kind: str  # Of all its faults, or "mixed".
+    kind: str  # Of all its faults, or MIXED.
     group_home: str
     primary_home: str
     # Seconds that the services and the fence device need.

@@ -12,7 +12,7 @@ from judge import Evidence, barred, unmanaged
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View
 from machines import Machines
-from plan import SECONDS, Anchor, Fault, Plan, Step
+from plan import HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
 from products import Product
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
@@ -79,11 +79,21 @@ class Round:
                 self.machines.after(record.time + trigger.delay - time.time(), lambda: self._take(step, record))
         return self.machines.listeners.append(listen)
 
-    def play(self) -> None:
-        self.journal.note("-", What.OPENED)
+    def _play_between(self, begin: float, end: float) -> None:
         for step in self.plan.steps:
-            self.machines.after(step.at, lambda step=step: self._begin(step))
-        self._pause(SECONDS)
+            if begin <= step.at < end:
+                self.machines.after(step.at - begin, lambda step=step: self._begin(step))
+        self._pause(end - begin)
+
+    def play(self) -> None:
+        """With faults of one kind the second waits for the recovery from the first, or it would hit the slower product harder."""
+        self.journal.note("-", What.OPENED)
+        if self.plan.kind == MIXED:
+            self._play_between(0, SECONDS)
+        else:
+            self._play_between(0, HALF_TIME)
+            self.machines.run_until(lambda: not self.truth.lacking(), HALF_TIME)
+            self._play_between(HALF_TIME, SECONDS)
         self.repaired = True
         self.faults.mend_all()
         self.journal.note("-", What.REPAIRED)

@@ -2,9 +2,9 @@
 import dataclasses
 from collections.abc import Iterator
 
-from draw import KINDS, MIXED
+from draw import KINDS
 from judge import Offence, Verdict
-from plan import MONITOR_INTERVAL, TOKEN, Plan
+from plan import MIXED, MONITOR_INTERVAL, TOKEN, Plan
 
 # A round has two faults, and where each falls between two monitors is luck. So much more outage for each round is not worse.
 TOLERANCE = MONITOR_INTERVAL

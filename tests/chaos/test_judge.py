@@ -8,10 +8,10 @@ import time
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
 
 import table  # noqa: E402
-from draw import KINDS, MIXED, draw  # noqa: E402
+from draw import KINDS, draw  # noqa: E402
 from harness import Suite, expect, main  # noqa: E402
 from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
-from plan import SECONDS, TOKEN, Command, Fault  # noqa: E402
+from plan import MIXED, SECONDS, TOKEN, Command, Fault  # noqa: E402
 from records import Record  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 from stalls import StallWatch  # noqa: E402
@@ -132,9 +132,10 @@ def stalls(suite: Suite) -> None:
 
 
 def figures(suite: Suite) -> None:
-    with suite.step("the outage is the time without the group or the primary, as a client would see it"):
+    with suite.step("the outage is the time without the group or the primary, and a node that is off loses nothing by a fencing"):
         found = verdict("1 n1 frozen; 3 n1 thawed; 10 n1 struck isolation; 13 n1 mended isolation; 20 n2 struck crash; "
-                        "21 n2 fenced n1; 30 n1 demoting store; 31 n1 draining db; 33 n1 primary store; 34 n1 serving db")
+                        "19 n2 launched; 21 n2 fenced n1; 22 n2 fenced n3; "
+                        "30 n1 demoting store; 31 n1 draining db; 33 n1 primary store; 34 n1 serving db")
         expect((found.outage, found.fencings) == (2 + 3 + 4, 1), found)
     with suite.step("the table marks each kind that ends worse, and leaves out stalled rounds"):
         def pair(kind: str, outage: float = 10, fencings: int = 1, offences: int = 0, stall: float = 0) -> table.Pair:
