@@ -2,8 +2,6 @@
 
 #include <zlib.h>
 
-#include "base/mutation.h"
-
 namespace systole::controller {
 namespace {
 
@@ -51,8 +49,7 @@ Result<void> Bus::multicast(Channel channel, Bytes message, membership::Delivery
     return fail(Errc::kUnavailable, "{} bytes are already queued for the ring", waiting_bytes_);
   }
   message.insert(message.begin(), static_cast<std::uint8_t>(channel));
-  if (message.size() > kLong && (level_ >= 2 || mutation("level-too-early")))
-    message = compress(std::move(message));
+  if (message.size() > kLong && compresses_) message = compress(std::move(message));
   waiting_bytes_ += message.size();
   waiting_.push_back({std::move(message), delivery});
   on_space();
@@ -84,8 +81,7 @@ void Bus::on_told(NodeId sender, ByteView message) {
 
 void Bus::on_message(NodeId sender, ByteView message) {
   if (message.empty()) return;
-  if (const auto expanded = level_ >= 2 ? expand(message) : std::nullopt)
-    return on_message(sender, *expanded);
+  if (const auto expanded = expand(message)) return on_message(sender, *expanded);
   const auto receiver = receivers_.find(static_cast<Channel>(message[0]));
   if (receiver == receivers_.end()) {
     log_.warning("node {} sent a message on channel {}, which this version does not know", raw(sender),

@@ -1,7 +1,7 @@
 // Bus: several modules on one total order. Each message begins with one byte that names its channel; a module
 // sees only its own. What the ring's queue has no room for waits here, in order, up to a bound.
 //
-//   [ channel u8 | message ]   or, from level 2 of the protocol on, where that is shorter:
+//   [ channel u8 | message ]   or, where that is allowed and shorter:
 //   [ channel u8 + 128 | size u32 | message, compressed (zlib) ]
 #pragma once
 
@@ -24,7 +24,9 @@ class Bus {
   static constexpr std::size_t kWaiting = std::size_t{64} << 20;  // Bytes.
   static constexpr std::size_t kLong = 4096;                      // Bytes: compressed from here on.
 
-  Bus(membership::Membership& membership, Logger log) : membership_(membership), log_(std::move(log)) {}
+  // `compresses` must be false over Corosync, where release 0.2.0 would drop a compressed message.
+  Bus(membership::Membership& membership, Logger log, bool compresses = true)
+      : membership_(membership), log_(std::move(log)), compresses_(compresses) {}
 
   void receive(Channel channel, Receiver receiver) { receivers_[channel] = std::move(receiver); }
   void receive_told(Channel channel, Receiver receiver) { told_[channel] = std::move(receiver); }
@@ -38,8 +40,7 @@ class Bus {
   // What the ring delivered, as it was before it was compressed. None: it was not, or it is malformed.
   static std::optional<Bytes> expand(ByteView message);
 
-  // From the membership. The level of the view: what has another form than that is not understood.
-  void set_level(std::uint8_t level) { level_ = level; }
+  // From the membership.
   void on_message(NodeId sender, ByteView message);
   void on_told(NodeId sender, ByteView message);
   void on_space();
@@ -52,10 +53,10 @@ class Bus {
 
   membership::Membership& membership_;
   Logger log_;
+  bool compresses_;
   std::map<Channel, Receiver> receivers_, told_;
   std::deque<Outgoing> waiting_;
   std::size_t waiting_bytes_ = 0;
-  std::uint8_t level_ = 1;
 };
 
 }  // namespace systole::controller

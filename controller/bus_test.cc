@@ -24,15 +24,12 @@ class BusTest : public ::testing::Test {
   BusTest() {
     bus.receive(Channel::kCib, [this](NodeId, ByteView m) { got.emplace_back(as_text(m)); });
   }
-  // What a node at `level` hears of it.
-  std::vector<std::string> heard(std::uint8_t level, ByteView message) {
+  std::vector<std::string> heard(ByteView message) {
     got.clear();
-    bus.set_level(level);
     bus.on_message(NodeId{2}, message);
     return got;
   }
-  const Bytes& send(std::uint8_t level, const std::string& text) {
-    bus.set_level(level);
+  const Bytes& send(const std::string& text) {
     EXPECT_TRUE(bus.multicast(Channel::kCib, to_bytes(text)));
     return ring.sent.back();
   }
@@ -43,25 +40,25 @@ class BusTest : public ::testing::Test {
   const std::string longer = std::string(100'000, 'x');
 };
 
-TEST_F(BusTest, LongMessagesAreCompressedOnceAllUnderstandThat) {
-  const Bytes plain = send(1, longer), compressed = send(2, longer);
-  EXPECT_EQ(plain.size(), longer.size() + 1);
+TEST_F(BusTest, LongMessagesAreCompressedWhereThatIsAllowed) {
+  const Bytes compressed = send(longer);
   EXPECT_LT(compressed.size(), 1000U);
-  EXPECT_EQ(send(2, "short").size(), 6U);
-  // What waited in a queue while the level rose is understood; what is above it is not, by nobody.
-  EXPECT_EQ(heard(2, plain), std::vector{longer});
-  EXPECT_EQ(heard(2, compressed), std::vector{longer});
-  EXPECT_TRUE(heard(1, compressed).empty());
+  EXPECT_EQ(send("short").size(), 6U);
+  EXPECT_EQ(heard(compressed), std::vector{longer});
+  Bus over_corosync(ring, Logger(), false);
+  ASSERT_TRUE(over_corosync.multicast(Channel::kCib, to_bytes(longer)));
+  EXPECT_EQ(ring.sent.back().size(), longer.size() + 1);
+  EXPECT_EQ(heard(ring.sent.back()), std::vector{longer});
 }
 
 TEST_F(BusTest, WhatCannotBeExpandedIsDropped) {
-  const Bytes good = send(2, longer);
-  for (std::size_t i = 0; i < good.size(); ++i) EXPECT_TRUE(heard(2, ByteView(good).first(i)).empty()) << i;
+  const Bytes good = send(longer);
+  for (std::size_t i = 0; i < good.size(); ++i) EXPECT_TRUE(heard(ByteView(good).first(i)).empty()) << i;
   Bytes lying = good;
   for (const std::uint8_t size : Bytes{0, 1, 255}) {
     lying[4] = size;  // Up to 4 GiB.
     lying[1] = static_cast<std::uint8_t>(good[1] + 1);
-    EXPECT_TRUE(heard(2, lying).empty());
+    EXPECT_TRUE(heard(lying).empty());
   }
 }
 

@@ -106,7 +106,7 @@ void Joining::report_if_asked() {
   phase_ = Phase::kReporting;
   const pugi::xml_node present = attributes();
   cib::Op op =
-      own_state(parts_.name, parts_.self, feature_set(parts_.membership.status().levels.newest), had_quorum_,
+      own_state(parts_.name, parts_.self, kNodeFeatureSet, had_quorum_,
                 parts_.runner.history().to_lrm(std::to_string(raw(parts_.self.node)), own.child("lrm")),
                 present ? cib::to_xml(present) : std::string());
   op.when = parts_.ports.clock->wall();

@@ -49,7 +49,7 @@ Node::State::State(Parts p)
     : parts(std::move(p)),
       name(own_name(parts)),
       log(parts.log.named("controller")),
-      bus(*parts.membership, log),
+      bus(*parts.membership, log, parts.config.provider == membership::Provider::kRing),
       replica(parts.ports, parts.log.named("cib"), parts.self, name, *parts.journal,
               {[this](Bytes m) { return bus.multicast(Channel::kCib, std::move(m)); },
                [this](const cib::Change& c) { on_change(c); },
@@ -141,7 +141,6 @@ Result<void> Node::State::send(const wire::Message& message, membership::Deliver
 
 void Node::State::on_view(const membership::View& installed, const membership::Quorum& judged) {
   if (shutdown.left()) return;
-  bus.set_level(installed.level);
   const membership::RingStatus ring = parts.membership->status();
   joining.on_view();
   for (const NodeLife& life : ring.crashed) {

@@ -54,8 +54,7 @@
 namespace systole::daemon {
 namespace {
 
-static_assert(std::string_view(lrmd::kAgentFeatureSet) ==
-              controller::feature_set(membership::kLevels.newest));
+static_assert(std::string_view(lrmd::kAgentFeatureSet) == controller::kNodeFeatureSet);
 
 constexpr Duration kStatusInterval = Seconds(1);
 
@@ -453,10 +452,9 @@ int main(int argc, char** argv) {
   app.text("--helper", helper, "The process helper's program (default: systole-execd beside this one)");
   app.text("--user", user, "Run as this user: a name, UID or UID:GID (default: hacluster)", {},
            "SYSTOLE_USER");
-  app.version(
-      "-$,--version",
-      fmt::format("Systole " SYSTOLE_VERSION "\nPacemaker {} supporting v{}", systole::controller::kDcVersion,
-                  systole::controller::feature_set(systole::membership::kLevels.newest)));
+  app.version("-$,--version",
+              fmt::format("Systole " SYSTOLE_VERSION "\nPacemaker {} supporting v{}",
+                          systole::controller::kDcVersion, systole::controller::kNodeFeatureSet));
   if (const auto done = app.parse(argc, argv)) return *done;
   return systole::daemon::start(helper, user);
 }

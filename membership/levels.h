@@ -1,10 +1,9 @@
-// Levels of the protocol: numbered forms of what nodes say to each other, and of what all members compute
-// alike from it. A program speaks several, so that a cluster can be upgraded node by node; a ring uses one,
-// View::level, which all its members speak.
+// Levels of the protocol between nodes. A release that changes what members say to each other, or what they
+// compute alike from it, has a new level. A view's level is the highest that all its members speak, so it
+// rises when the last older member leaves and falls when one joins. Ask View::speaks() for it.
 //
-// A ring's level rises when all configured nodes are in the view and speak a higher one, and never falls:
-// what was queued or written in one view must be understood in the next. Who speaks less is kept out from
-// then on.
+// A message may be delivered in a later view than it was written in. So it must have a form that
+// kLevels.oldest understands, and only what is decided at its delivery may depend on the view's level.
 #pragma once
 
 #include <algorithm>
@@ -21,11 +20,12 @@ struct Levels {
   bool operator==(const Levels&) const = default;
 };
 
-// What this program speaks.
-//   1  the first
-//   2  long messages are compressed (controller/bus.h); crm_feature_set is 3.16.2
-//   3  views elect whose votes decide (electorate.h); in rings of an older level nobody does
-inline constexpr Levels kLevels{1, 3};
-inline constexpr std::uint8_t kElections = 3;  // From which on views elect.
+// What this program speaks: level 3 is that of release 0.2.0, and level 4 that of 0.3.0.
+inline constexpr Levels kLevels{3, 4};
+
+// What members do only if all of them can. The value is the level that introduced it.
+enum class Feature : std::uint8_t {
+  kContinuedCibWins = 4,  // In a merge, a CIB that continues another one is preferred to it.
+};
 
 }  // namespace systole::membership

@@ -29,9 +29,9 @@ namespace systole::membership {
 struct View {
   RingId id;
   std::vector<NodeLife> members;  // Ascending by node id; contains this node.
-  // Of the protocol: levels.h. Never falls from one view to the next. What is sent has the form of this level
-  // or an older one: it may be delivered in a later view.
-  std::uint8_t level = kLevels.oldest;
+  std::uint8_t level = kLevels.oldest;  // The highest that all members speak. It can fall: see levels.h.
+  // Whether all members have the feature. Every member of the view gets the same answer.
+  bool speaks(Feature feature) const { return level >= static_cast<std::uint8_t>(feature); }
   bool operator==(const View&) const = default;
 };
 

@@ -57,7 +57,7 @@ void get_nodes(Reader& r, std::vector<NodeId>& nodes) {
   for (NodeId& id : nodes) id = r.node();
 }
 
-// Flags of QuorumFacts. kRounds and kVotes are of rings of level 3 and above: no older program sees them.
+// Flags of QuorumFacts.
 enum Known : std::uint8_t {
   kSeenAll = 1,
   kQuorate = 2,

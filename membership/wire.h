@@ -6,7 +6,7 @@
 // Between versions of the program: joins and heartbeats begin with the sender's levels (levels.h), at this
 // place for ever; whoever shares none reads no further. What forms a ring (joins, heartbeats, commits) is
 // sent before its level is known: fields may only be added at its end, where those who do not know them
-// ignore them. All else has the form of the ring's level.
+// ignore them. All else has the form of the oldest level that this program speaks.
 //
 //   datagram:  [ seal.h: header | sealed( incarnation, frame ) | tag ]
 //   frame:     [ type u8 | fields ]

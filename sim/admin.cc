@@ -221,15 +221,4 @@ void Injector::upgrade_next(Machine&, SeededRandom&) {
   }
 }
 
-// Who went back to an older version too late, and whose own disk does not know it, is kept out by the others.
-void Injector::upgrade_kept_out() {
-  for (const auto& m : cluster_.machines()) {
-    if (m->levels == membership::kLevels) continue;
-    const bool kept_out = std::ranges::any_of(cluster_.machines(), [&](const auto& other) {
-      return other->alive() && other->ring->status().levels.oldest > m->levels.newest;
-    });
-    if (kept_out) install(*m, membership::kLevels);
-  }
-}
-
 }  // namespace systole::sim

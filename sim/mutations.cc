@@ -35,8 +35,6 @@ constexpr Mutation kMutations[] = {
     {"majority-counted-wrong", "half of the votes is a quorum", Arena::kCluster, ""},
     {"election-untold", "a view that has elected whose votes decide tells it to no node that it meets",
      Arena::kRing, ""},
-    {"level-too-early", "a node compresses messages before all members understand that", Arena::kCluster,
-     "rolling-upgrade"},
     {"wait-for-all-ignored", "one of two nodes that comes back alone has quorum", Arena::kCluster,
      "death-match"},
     {"lost-awaited", "the DC plans nothing until a lost node is back", Arena::kCluster, ""},

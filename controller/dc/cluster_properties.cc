@@ -42,11 +42,13 @@ std::optional<cib::Op> have_watchdog_update(const cib::Document& document, bool 
 }
 
 std::optional<cib::Op> property_update(const cib::Document& document, const membership::ClusterConfig& config,
-                                       unsigned level, bool have_watchdog) {
+                                       bool have_watchdog) {
   pugi::xml_document change;
   pugi::xml_node root = change.append_child("cib");
-  const std::string_view features = document.root().attribute("crm_feature_set").value();
-  if (features != feature_set(level)) root.append_attribute("crm_feature_set") = feature_set(level);
+  // A DC of release 0.2.0 writes the same, so a change of the DC does not change the configuration.
+  const std::string features = config.provider == membership::Provider::kRing ? kNodeFeatureSet : "3.16.1";
+  if (features != document.root().attribute("crm_feature_set").value())
+    root.append_attribute("crm_feature_set") = features.c_str();
   pugi::xml_node set =
       root.append_child("configuration").append_child("crm_config").append_child("cluster_property_set");
   set.append_attribute("id") = "cib-bootstrap-options";

@@ -11,14 +11,12 @@
 namespace systole::controller {
 
 extern const char* const kDcVersion;  // What dc-version says
-// A level of the protocol (membership/levels.h) as Pacemaker's tools know it. As there, the CIB has the
-// feature set that all nodes have: it rises when the last one is upgraded.
-constexpr const char* feature_set(unsigned level) { return level >= 2 ? "3.16.2" : "3.16.1"; }
+inline constexpr const char* kNodeFeatureSet = "3.16.2";  // The crm_feature_set that this daemon announces.
 
 // Adds what is missing or different of crm_feature_set, dc-version, cluster-infrastructure, cluster-name,
 // have-watchdog. Nothing when all is there. have-watchdog=true is kept while stonith-watchdog-timeout is set.
 std::optional<cib::Op> property_update(const cib::Document& document, const membership::ClusterConfig& config,
-                                       unsigned level, bool have_watchdog);
+                                       bool have_watchdog);
 // Sets have-watchdog. Nothing when it has that value, or property_update() has not added it yet.
 std::optional<cib::Op> have_watchdog_update(const cib::Document& document, bool have_watchdog);
 // Adds configured nodes that are not in the nodes section, and renames those that have another name there.

@@ -215,7 +215,7 @@ void Engine::write_nodes(bool new_ones) {
 }
 
 void Engine::write_properties() {
-  if (auto update = property_update(replica_.document(), config_, view_.level, false))
+  if (auto update = property_update(replica_.document(), config_, false))
     submit(std::move(*update), "cluster properties");
 }
 

@@ -272,16 +272,13 @@ TEST(Properties, IntervalsInAllTheirSpellings) {
 
 TEST(ClusterProperties, ArePutBackWhenMissingAndLeftAloneWhenThere) {
   cib::Document d = cib::Document::empty();
-  make(d, property_update(d, three(), 1, false));
+  make(d, property_update(d, three(), false));
   EXPECT_EQ(property(d, "cluster-infrastructure"), "corosync");
   EXPECT_EQ(property(d, "cluster-name"), "web");
   EXPECT_EQ(property(d, "have-watchdog"), "false");
   EXPECT_EQ(property(d, "dc-version"), kDcVersion);
-  EXPECT_FALSE(property_update(d, three(), 1, false));
-  make(d, property_update(d, three(), 2, false));  // The last node was upgraded.
   EXPECT_STREQ(d.root().attribute("crm_feature_set").value(), "3.16.2");
-  EXPECT_EQ(property(d, "dc-version"), kDcVersion);
-  EXPECT_FALSE(property_update(d, three(), 2, false));
+  EXPECT_FALSE(property_update(d, three(), false));
   make(d, node_entries(d, three()));
   EXPECT_STREQ(d.section("nodes").find_child_by_attribute("node", "id", "2").attribute("uname").value(),
                "n2");

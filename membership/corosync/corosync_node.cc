@@ -493,7 +493,6 @@ RingStatus CorosyncNode::status() const {
   for (const auto& [node, incarnation] : state_->said_goodbye)
     status.said_goodbye.push_back({node, incarnation});
   status.patience = state_->map.patience();
-  status.levels.newest = status.levels.oldest;  // Over a Corosync nobody says what he speaks.
   return status;
 }
 

@@ -51,6 +51,7 @@ void CpgGroup::members(Time now, GroupMember own, std::vector<GroupMember> membe
   for (const GroupMember& m : members_) heard_[m] = now;
   if (!is_member(own) || excluded_.contains(own)) return be_alone();
   hellos_.clear();
+  levels_.clear();
   begin_sync();
 }
 
@@ -67,6 +68,9 @@ void CpgGroup::begin_sync() {
   // view.
   if (!store(sequence_ + 1)) return leave_for_disk();
   hello_sequence_ = sequence_;
+  Bytes level = frame_of(Kind::kAlive);
+  level.push_back(kLevels.newest);
+  send_control(std::move(level));
   Bytes hello = frame_of(Kind::kHello);
   Writer w(hello);
   w.life(self_);
@@ -95,7 +99,7 @@ void CpgGroup::be_alone() {
     log_.critical("cannot store the sequence of a view");
     return tell_quorum();
   }
-  hellos_[own_] = {self_, sequence_};
+  hellos_[own_] = {self_, sequence_, kLevels.newest};
   install();
 }
 
@@ -147,6 +151,7 @@ void CpgGroup::message(Time now, GroupMember from, ByteView frame) {
     case Kind::kExclude:
       return on_exclude(body);
     case Kind::kAlive:
+      if (!body.empty()) levels_[from] = body[0];
       return;
   }
   ++counters_.frames_refused_malformed;
@@ -160,6 +165,7 @@ void CpgGroup::on_hello(GroupMember from, ByteView body) {
     return;
   }
   if (phase_ != Phase::kSyncing) return;
+  if (const auto announced = levels_.find(from); announced != levels_.end()) hello.level = announced->second;
   hellos_.insert_or_assign(from, hello);
   try_install();
 }
@@ -213,16 +219,18 @@ void CpgGroup::exclude_older_lives() {
 // Installs the view of those in hellos_.
 void CpgGroup::install() {
   View next;
+  next.level = kLevels.newest;
   std::map<GroupMember, NodeLife> lives;
   for (const auto& [member, hello] : hellos_) {
     if (hello.sequence > next.id.sequence) next.id = {hello.sequence, member.node};
     next.members.push_back(hello.life);
+    next.level = std::min(next.level, hello.level);
     lives[member] = hello.life;
   }
   std::sort(next.members.begin(), next.members.end());
   if (next.id.sequence > sequence_ && !store(next.id.sequence)) return leave_for_disk();
   if (!view_.members.empty()) {
-    View surviving{view_.id, {}};
+    View surviving{view_.id, {}, view_.level};
     std::set_intersection(view_.members.begin(), view_.members.end(), next.members.begin(),
                           next.members.end(), std::back_inserter(surviving.members));
     output_.transitional(surviving);

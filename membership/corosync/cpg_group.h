@@ -10,6 +10,8 @@
 // not know is which life of systoled a member is, and whether that life still breathes. So:
 //  - After each change every member says hello with its life; the view is installed where the last hello
 //  stands.
+//  - A sign of life before each hello has the sender's protocol level. Release 0.2.0 sends none and ignores
+//  it.
 //  - A message carries the view that it was sent in. What is ordered after that view has ended is dropped by
 //  all, and
 //    sent again by its sender in the next view: delivered once, in order, and never to those who do not share
@@ -98,6 +100,7 @@ class CpgGroup {
   struct Hello {
     NodeLife life;
     std::uint64_t sequence = 0;
+    std::uint8_t level = kLevels.oldest;
   };
   struct Pending {
     Bytes message;
@@ -150,6 +153,7 @@ class CpgGroup {
   std::vector<GroupMember> members_;  // As the engine tells them.
   std::set<GroupMember> excluded_;
   std::map<GroupMember, Hello> hellos_;
+  std::map<GroupMember, std::uint8_t> levels_;  // Announced since the members last changed.
   std::uint64_t hello_sequence_ = 0;    // Of the last hello said here.
   std::map<GroupMember, Bytes> ready_;  // Which hellos each member has heard, as it said last.
   Bytes said_ready_;

@@ -15,6 +15,7 @@ struct Seen {
   RingId view;
   std::vector<NodeLife> members;
   std::vector<std::string> messages;  // Delivered in it, until the next view.
+  std::uint8_t level = 0;
 };
 
 class Bus;
@@ -45,7 +46,7 @@ struct Process : GroupOutput {
   void rejoin() override { wants_rejoin = true; }
   void transitional(const View&) override {}
   void view(const View& v, const Quorum& q) override {
-    seen.push_back({v.id, v.members, {}});
+    seen.push_back({v.id, v.members, {}, v.level});
     quorate = q.quorate;
   }
   void quorum(const Quorum& q) override { quorate = q.quorate; }
@@ -64,6 +65,7 @@ struct Process : GroupOutput {
   std::deque<Bytes> in_flight;  // Sent, not ordered yet.
   std::vector<Seen> seen;
   bool frozen = false, dead = false, full = false, wants_rejoin = false, quorate = false;
+  bool announces_level = true;  // False: it sends what release 0.2.0 sends.
   int partition = 0;
   std::optional<int> left_from;  // To join again there.
   std::uint64_t accepted = 0;
@@ -166,6 +168,8 @@ class Bus {
 
 bool Process::send(ByteView frame) {
   if (bus.random() % 100 < bus.refuse_percent) return false;
+  constexpr std::uint8_t kAliveFrame = 5;
+  if (!announces_level && frame[1] == kAliveFrame) frame = frame.first(2);
   in_flight.emplace_back(frame.begin(), frame.end());
   return true;
 }
@@ -187,6 +191,7 @@ void judge(const Bus& bus) {
           if (q->seen[k].view != here.view) continue;
           const bool together =
               i + 1 < p->seen.size() && k + 1 < q->seen.size() && p->seen[i + 1].view == q->seen[k + 1].view;
+          EXPECT_EQ(here.level, q->seen[k].level) << "two levels in one view";
           const auto& a = here.messages;
           const auto& b = q->seen[k].messages;
           if (together) {
@@ -230,6 +235,24 @@ TEST(CpgGroup, AViewHoldsThoseWhoSaidHelloAndMessagesComeInOneOrder) {
   }
   bus.settle();
   EXPECT_EQ(bus.processes[0]->seen.back().messages.size(), 3U);
+  judge(bus);
+}
+
+TEST(CpgGroup, TheLevelFallsWhileAMemberOfThePreviousReleaseIsThere) {
+  Bus bus(1);
+  Process& a = bus.start(1);
+  bus.start(2);
+  bus.settle();
+  EXPECT_EQ(a.seen.back().level, kLevels.newest);
+  Process& previous = bus.start(3);
+  previous.announces_level = false;
+  bus.settle();
+  EXPECT_EQ(a.seen.back().members.size(), 3U);
+  EXPECT_EQ(a.seen.back().level, kLevels.oldest);
+  bus.kill(previous);
+  bus.settle();
+  EXPECT_EQ(a.seen.back().level, kLevels.newest);
+  EXPECT_EQ(a.group.counters().frames_refused_malformed, 0U);
   judge(bus);
 }
 

@@ -225,7 +225,7 @@ TEST(RingStateTest, EveryLifeIsGreaterAndNoRingSequenceComesAgain) {
   EXPECT_GT(third.ring_sequence(), second.ring_sequence());
 }
 
-TEST(RingStateTest, TheRingsLevelIsKeptAndAnOlderProgramSaysThatItIsTooOld) {
+TEST(RingStateTest, ThePreviousReleaseCanStartAfterThisOneAndAnOlderProgramCannot) {
   MemoryFiles files;
   FixedClock clock;
   const auto begin = [&](Levels levels) {
@@ -233,18 +233,16 @@ TEST(RingStateTest, TheRingsLevelIsKeptAndAnOlderProgramSaysThatItIsTooOld) {
   };
   files.files["/state/ring-1"] = {to_bytes("systole-ring 1 5 6\n"),
                                   0640};  // Written before there were levels.
-  auto first = begin({1, 3}).value();
-  EXPECT_EQ(first.levels(), (Levels{1, 3}));
-  ASSERT_TRUE(first.keep(7, 2));
-  ASSERT_TRUE(first.keep(7, 1));
-  EXPECT_EQ(begin({1, 2})->levels(), (Levels{2, 2}));
-  EXPECT_EQ(begin({2, 4})->levels(), (Levels{2, 4}));
-  const auto older = begin({1, 1});
+  auto first = begin(kLevels).value();
+  EXPECT_EQ(first.levels(), kLevels);
+  ASSERT_TRUE(first.keep(7));
+  EXPECT_EQ(begin({1, 3})->levels(), (Levels{3, 3}));
+  const auto older = begin({1, 2});
   ASSERT_FALSE(older);
   EXPECT_EQ(older.error().code, Errc::kUnsupported);
-  EXPECT_NE(older.error().message.find("level 2"), std::string::npos) << older.error().message;
-  files.files["/state/ring-1"].content = to_bytes("systole-ring 1 5 6 2 of a later version\n");
-  EXPECT_EQ(begin({1, 2})->levels(), (Levels{2, 2}));
+  EXPECT_NE(older.error().message.find("level 3"), std::string::npos) << older.error().message;
+  files.files["/state/ring-1"].content = to_bytes("systole-ring 1 5 6 4 of a later version\n");
+  EXPECT_EQ(begin(kLevels)->levels(), (Levels{4, 4}));
 }
 
 TEST(RingStateTest, ADamagedFileIsKeptAsideAndAFullDiskIsAnError) {

@@ -189,7 +189,7 @@ bool ties_must_rest(const ClusterConfig& next, const QuorumJudge& judge) {
   if (!next.quorum.auto_tie_breaker || !judge.quorate() || judge.view().members.size() < 2) return false;
   QuorumJudge then = judge;
   then.set_config(next);
-  return judge.view().level >= kElections && then.own_votes() != judge.listed_votes();
+  return then.own_votes() != judge.listed_votes();
 }
 
 // What must not change while the ring runs.

@@ -128,7 +128,7 @@ void Elections::accept_proposal() {
 void Elections::schedule() {
   election_timer_.cancel();
   const View& view = context_.judge.view();
-  if (view.level < kElections || view.members.front() != context_.self) return;
+  if (view.members.front() != context_.self) return;
   const auto election = context_.judge.election();
   if (!election) return;
   election_timer_.start(election->after, [this, ring = view.id] {

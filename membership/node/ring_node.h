@@ -92,7 +92,6 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   void resend(NodeId to, ByteView frame) override;
   void rebroadcast(const std::vector<NodeId>& to, ByteView frame) override;
   Stored store_sequence(std::uint64_t ring_sequence) override { return reserve_.ask(ring_sequence); }
-  void store_level(std::uint8_t level) override { reserve_.rise(level); }
   bool line_stands(NodeId peer) const override;
   Duration round_trip(NodeId peer) const override { return links_->round_trip(peer); }
   void deliver(Delivered delivered) override { events_.push_back(std::move(delivered)); }

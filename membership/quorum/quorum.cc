@@ -66,7 +66,7 @@ void QuorumJudge::count_configured(const QuorumOptions& before) {
     // Those that go may not have been expected any more.
     expected_votes_ = std::max(moved(expected_votes_, from, to), std::min(expected_votes_, to));
     most_expected_ = moved(most_expected_, from, to);
-    if (quorate_ && view_.level >= kElections)
+    if (quorate_)
       votes_changed_ = {view_.id, votes_changed_.view == view_.id ? votes_changed_.number + 1 : 1};
   }
   configured_votes_ = configured;
@@ -152,12 +152,10 @@ NodeId QuorumJudge::tie_breaker_of(const Nodes& nodes) const {
 QuorumJudge::Tally QuorumJudge::count(unsigned votes, unsigned expected, NodeId tie_breaker,
                                       const Nodes& here) const {
   Tally t{votes, std::max(votes, expected), threshold(std::max(votes, expected))};
-  // Who has another nodelist than those that it has met perhaps knows another tie breaker. Members of an
-  // older level do not tell of theirs, only how many votes they expect.
+  // Who has another nodelist than those that it has met perhaps knows another tie breaker.
   t.tie_broken = config_.quorum.auto_tie_breaker && !ties_rest_ && own_votes_ == listed_votes_ &&
-                 (view_.level >= kElections || own_votes_ == expected_votes_) && votes < t.threshold &&
-                 2 * votes == t.expected && last_quorate_.sequence != 0 && tie_breaker != NodeId{} &&
-                 contains(here, tie_breaker);
+                 votes < t.threshold && 2 * votes == t.expected && last_quorate_.sequence != 0 &&
+                 tie_breaker != NodeId{} && contains(here, tie_breaker);
   t.all_here = votes == t.expected;
   return t;
 }

@@ -218,7 +218,6 @@ TEST(Quorum, TheLatestChangeOfTheVotesCounts) {
   QuorumJudge four(config_of(5)), five(config_of(5));
   const auto meet = [](std::uint64_t sequence, QuorumJudge& judge, const std::vector<QuorumFacts>& known) {
     View view = view_of(sequence, first(3));
-    view.level = kElections;
     ViewFacts facts;
     for (const QuorumFacts& one : known) facts.add(one);
     return judge.judge(view, facts).expected_votes;
@@ -438,7 +437,6 @@ TEST(TieBreaker, WhoKnowsAnotherNodelistThanTheOthersWinsNoTie) {
     facts.add({.expected_votes = 4, .last_quorate = {7, NodeId{2}}, .listed_votes = others});
     View view = view_of(10, {2, 3});
     EXPECT_FALSE(judge.judge(view, facts).by_tie_breaker) << "a ring that does not tell of nodelists";
-    view.level = kElections;
     EXPECT_EQ(judge.judge(view, facts).by_tie_breaker, others == 3) << others;
   }
 }

@@ -118,8 +118,7 @@ Result<void> RingState::use(std::uint64_t sequence) {
   return store(sequence + kReserve);
 }
 
-Result<void> RingState::keep(std::uint64_t sequence, std::uint8_t level) {
-  levels_.oldest = std::max(levels_.oldest, level);
+Result<void> RingState::keep(std::uint64_t sequence) {
   return store(std::max(reserved_, sequence + kReserve));
 }
 

@@ -1,6 +1,6 @@
 // RingState: what the ring must remember across restarts: the incarnation, the highest ring sequence and the
-// ring's level, in one small file, and what quorum.h needs in another. The sequence on disk is reserved
-// ahead: reserve.h.
+// oldest level that this node needs, in one small file, and what quorum.h needs in another. The sequence on
+// disk is reserved ahead: reserve.h.
 #pragma once
 
 #include "base/ids.h"
@@ -17,7 +17,7 @@ class RingState {
   // Begins a new life: reads `directory`/ring-NODEID and quorum-NODEID, raises the incarnation above the
   // stored one and not below the wall clock's milliseconds, and stores it. A missing file begins at nothing;
   // a damaged one is set aside with a warning. `levels`: what this program speaks. Errors: kIo, when the
-  // state cannot be stored; kUnsupported, when an earlier life was in a ring of a higher level, or as
+  // state cannot be stored; kUnsupported, when an earlier life needed a higher level, or as
   // check_format().
   static Result<RingState> begin_life(Files& files, const Clock& clock, const std::string& directory,
                                       NodeId self, const Logger& log, Levels levels = kLevels);
@@ -32,9 +32,10 @@ class RingState {
   bool runs_low(std::uint64_t sequence) const { return !has(sequence + kReserve / 2); }
   // Makes sure that no later life will use `sequence` again.
   Result<void> use(std::uint64_t sequence);
-  // The same, and that some more are reserved, and the ring's level is kept.
-  Result<void> keep(std::uint64_t sequence, std::uint8_t level);
-  // In which this node can be in a ring: `oldest` is that of its last ring, or what the program speaks.
+  // The same, and that some more are reserved.
+  Result<void> keep(std::uint64_t sequence);
+  // In which this node can be in a ring: `oldest` is stored, so that a program that speaks less does not
+  // start.
   Levels levels() const { return levels_; }
   const QuorumMemory& quorum() const { return quorum_; }
   // Durable before it returns; no write when it is known already.

@@ -8,8 +8,7 @@ Reserve::Reserve(RingState state, const Clock& clock, Logger log, Aside aside, s
       log_(std::move(log)),
       aside_(std::move(aside)),
       answered_(std::move(answered)),
-      wanted_(state_.ring_sequence()),
-      level_(state_.levels().oldest) {}
+      wanted_(state_.ring_sequence()) {}
 
 Stored Reserve::ask(std::uint64_t sequence) {
   wanted_ = std::max(wanted_, sequence);
@@ -19,15 +18,8 @@ Stored Reserve::ask(std::uint64_t sequence) {
   return soon ? Stored::kSoon : Stored::kNo;
 }
 
-void Reserve::rise(std::uint8_t level) {
-  level_ = std::max(level_, level);
-  if (lacks()) write();
-}
-
 // Early only where nobody waits for it.
-bool Reserve::lacks() const {
-  return !state_.has(wanted_) || (aside_ && state_.runs_low(wanted_)) || state_.levels().oldest < level_;
-}
+bool Reserve::lacks() const { return !state_.has(wanted_) || (aside_ && state_.runs_low(wanted_)); }
 
 void Reserve::write() {
   const Time now = clock_.now();
@@ -35,7 +27,7 @@ void Reserve::write() {
   writing_since_ = now;
   auto next = std::make_shared<RingState>(state_);
   auto outcome = std::make_shared<Result<void>>();
-  auto work = [next, outcome, sequence = wanted_, level = level_] { *outcome = next->keep(sequence, level); };
+  auto work = [next, outcome, sequence = wanted_] { *outcome = next->keep(sequence); };
   if (!aside_) {
     work();
     return written(*next, *outcome);

@@ -36,8 +36,6 @@ class Reserve {
   Reserve& operator=(const Reserve&) = delete;
 
   Stored ask(std::uint64_t sequence);
-  // This node is in a ring of that level: stored as soon as the disk allows.
-  void rise(std::uint8_t level);
 
  private:
   bool lacks() const;
@@ -50,7 +48,6 @@ class Reserve {
   Aside aside_;
   std::function<void()> answered_;
   std::uint64_t wanted_;                            // The greatest sequence asked for.
-  std::uint8_t level_;                              // Likewise.
   std::optional<Time> writing_since_, refused_at_;  // The latter until it takes one.
   std::optional<Time> told_at_;                     // That it is refused.
   Lifetime alive_;

@@ -84,18 +84,10 @@ TEST_F(ReserveTest, ADiskThatRefusesOrNeverAnswersIsNotWaitedFor) {
 TEST_F(ReserveTest, WithoutAnotherThreadTheCallerWaits) {
   Reserve reserve(life(), clock_, Logger(), {}, {});
   EXPECT_EQ(reserve.ask(1000), Stored::kYes);
-  reserve.rise(2);
   files_.full = true;
   EXPECT_EQ(reserve.ask(5000), Stored::kNo);
   files_.full = false;
   EXPECT_GE(life().ring_sequence(), 1000U);
-}
-
-TEST_F(ReserveTest, TheRingsLevelIsStoredToo) {
-  Reserve reserve(life(), clock_, Logger(), slow(), [this] { ++answers_; });
-  reserve.rise(kLevels.newest);
-  answer();
-  EXPECT_EQ(life().levels().oldest, kLevels.newest);
 }
 
 }  // namespace

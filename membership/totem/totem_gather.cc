@@ -293,7 +293,7 @@ void TotemRing::judge_candidates() {
 // True when `ring_sequence` may be used: it is on disk. Otherwise this node keeps silent for a while. With
 // others it commits only if one more is on disk, by which it can go alone when the disk refuses the next. A
 // disk that has not answered yet is asked again soon; but the others wait no longer than for a token.
-bool TotemRing::commit_to(std::uint64_t ring_sequence, std::uint8_t level, bool alone) {
+bool TotemRing::commit_to(std::uint64_t ring_sequence, bool alone) {
   const std::uint64_t needed = alone ? ring_sequence : ring_sequence + 1;
   const Stored stored = output_.store_sequence(needed);
   if (stored == Stored::kSoon) {
@@ -309,11 +309,6 @@ bool TotemRing::commit_to(std::uint64_t ring_sequence, std::uint8_t level, bool 
     return false;
   }
   ring_sequence_ = std::max(ring_sequence_, ring_sequence);
-  if (level > levels_.oldest) {
-    log_.notice("Upgraded the cluster protocol to level {}", level);
-    levels_.oldest = level;
-    output_.store_level(level);
-  }
   return true;
 }
 
@@ -342,10 +337,6 @@ CommitMember TotemRing::own_commit_member() const {
   m.aru = ring_->store.aru();
   m.high_delivered = ring_->delivered;
   m.quorum = facts_;
-  if (commit_ && commit_->level < kElections) {  // Older programs do not know of these.
-    m.quorum.votes_changed = {};
-    m.quorum.listed_votes = 0;
-  }
   m.obligations.assign(obligations_.begin(), obligations_.end());
   m.left_well.assign(left_well_.begin(), left_well_.end());
   return m;
@@ -358,34 +349,30 @@ void TotemRing::note_levels(Peer& peer, Levels levels) {
   peer.refused_levels = levels;
   if (levels.newest < levels_.oldest) {
     log_.error(
-        "Node {} supports protocol levels up to {}, but the cluster already uses level {}; upgrade Systole "
+        "Node {} supports protocol levels up to {}, but this node needs at least {}; upgrade Systole "
         "on that node to let it join",
         raw(peer.life.node), levels.newest, levels_.oldest);
   } else {
     log_.error(
-        "Node {} uses protocol level {}, but this node supports at most {}; upgrade this node to the Systole "
+        "Node {} needs protocol level {}, but this node supports at most {}; upgrade this node to the "
+        "Systole "
         "version of node {}",
         raw(peer.life.node), levels.oldest, levels_.newest, raw(peer.life.node));
   }
 }
 
-// That of the members' last rings. With all nodes here, the highest that all speak: one that is away must
-// find a ring that it can join.
+// The highest that all members speak.
 std::uint8_t TotemRing::coming_level(const std::vector<NodeLife>& members) const {
-  Levels common = levels_;
-  for (const NodeLife& life : members) {
-    const Peer* peer = peers_.find(life.node);
-    if (peer == nullptr) continue;
-    common.oldest = std::max(common.oldest, peer->levels.oldest);
-    common.newest = std::min(common.newest, peer->levels.newest);
-  }
-  return members.size() >= parameters_.nodes.size() ? common.newest : common.oldest;
+  std::uint8_t level = levels_.newest;
+  for (const NodeLife& life : members)
+    if (const Peer* peer = peers_.find(life.node)) level = std::min(level, peer->levels.newest);
+  return std::max(level, levels_.oldest);
 }
 
 void TotemRing::begin_commit(const std::vector<NodeLife>& members) {
   const std::uint64_t sequence = std::max(ring_sequence_, gather_.highest_ring_sequence()) + 1;
   const std::uint8_t level = coming_level(members);
-  if (!commit_to(sequence, level, members.size() == 1)) return;
+  if (!commit_to(sequence, members.size() == 1)) return;
   commit_ =
       Commit{{sequence, self_.node}, level, members, {}, now_, now_ + commit_timeout(parameters_), now_};
   state_ = State::kCommit;
@@ -436,7 +423,7 @@ void TotemRing::on_commit_request(NodeLife from, const CommitRequest& request) {
   } else if (state_ != State::kCommit || commit_->members != members) {
     return;
   }
-  if (commit_retry_ || !commit_to(request.ring.sequence, request.level, false)) return;
+  if (commit_retry_ || !commit_to(request.ring.sequence, false)) return;
   commit_ = Commit{request.ring, request.level, members, {}, now_, now_ + commit_timeout(parameters_), now_};
   state_ = State::kCommit;
   advance_commit();
@@ -450,7 +437,7 @@ void TotemRing::on_commit_reply(NodeLife from, const CommitReply& reply) {
     if (commit_->replies.size() < commit_->members.size()) return;
     CommitInfo info{commit_->id, {}};
     for (const NodeLife& life : commit_->members) info.members.push_back(commit_->replies[life.node]);
-    if (commit_->level >= kElections) info.share_electorates();
+    info.share_electorates();
     info.share_obligations();
     enter_recovery(info);
   } else if (Ring* ring = token_ring(); ring != nullptr && ring->id == reply.ring && ring->contains(from)) {

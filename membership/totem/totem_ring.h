@@ -98,8 +98,6 @@ class RingOutput {
   virtual Duration round_trip(NodeId) const { return {}; }
   // Only a sequence that is stored may be used. It does not wait: TotemRing::stored() follows kSoon.
   virtual Stored store_sequence(std::uint64_t ring_sequence) = 0;
-  // This node is in a ring of that level: to be kept across restarts, as well as the disk allows.
-  virtual void store_level(std::uint8_t /*level*/) {}
   virtual void deliver(Delivered delivered) = 0;
 };
 
@@ -259,7 +257,7 @@ class TotemRing {
   void on_commit_info(NodeLife from, const CommitInfo& info);
   void advance_commit();
   CommitMember own_commit_member() const;
-  bool commit_to(std::uint64_t ring_sequence, std::uint8_t level, bool alone);
+  bool commit_to(std::uint64_t ring_sequence, bool alone);
   bool disk_works();
   void go_alone();
 

@@ -23,7 +23,6 @@ class Views : public Checker {
       bench_.violated("S6 views", fmt::format("{} begins a life that is not above its last one", m.name));
     }
     last = m.life.incarnation;
-    levels_[m.id] = 0;
   }
   void on_view(Machine& m, const membership::View& view) override {
     const auto [found, inserted] = views_.try_emplace(view.id, view);
@@ -32,8 +31,9 @@ class Views : public Checker {
                       fmt::format("{} has other members in view {} than its peers, or another level", m.name,
                                   text(view.id)));
     }
-    if (view.level < std::exchange(levels_[m.id], view.level)) {
-      bench_.violated("S6 views", fmt::format("the level of view {} is lower than before", text(view.id)));
+    if (view.level > m.ring->status().levels.newest) {
+      bench_.violated("S6 views",
+                      fmt::format("{} does not speak the level of view {}", m.name, text(view.id)));
     }
     const auto last = last_view_.find(m.id);
     if (last != last_view_.end() && !(last->second < view.id)) {
@@ -66,7 +66,6 @@ class Views : public Checker {
   static constexpr std::size_t kMostViews = 20;
   std::map<NodeLife, std::deque<Time>> recent_;
   std::map<RingId, membership::View> views_;
-  std::map<NodeId, std::uint8_t> levels_;  // Of the last view.
   std::map<NodeId, RingId> last_view_;
   std::map<NodeId, Incarnation> lives_;
 };

@@ -514,7 +514,6 @@ void Injector::switch_on() {
   }
   bring_back_remotes();
   finish_adding();
-  upgrade_kept_out();
   copy_keys();
   // Once, when all are there to remember it.
   Machine* dc = cluster_.dc();

@@ -153,7 +153,6 @@ class Injector : public Cluster::Observer {
   void submit(Cluster::Machine& m, const std::string& section, const std::string& xml, cib::Op::Kind kind,
               const std::string& what, std::function<void()> acknowledged = {});
   void install(Cluster::Machine& m, membership::Levels levels);
-  void upgrade_kept_out();
   // Who is to be told what becomes of it. Every question is answered once, or its node ends.
   template <typename Outcome>
   auto told(Cluster::Machine& m, const std::string& what) {

@@ -163,20 +163,5 @@ TEST_F(RingElections, OneFullDiskDoesNotEndElections) {
   EXPECT_TRUE(quorum(1).by_tie_breaker);
 }
 
-// Programs of the level before know of no elections: nobody recalculates until all have the new one.
-TEST_F(RingElections, ARingOfAnOlderLevelElectsNobody) {
-  world = std::make_unique<World>(1);
-  auto config = RingCluster::make_config(4);
-  config.quorum = last_man_standing();
-  cluster = std::make_unique<RingCluster>(*world, 4, config, Logger());
-  cluster->disk(0).levels = {1, 2};
-  for (std::size_t i = 0; i < 4; ++i) ASSERT_TRUE(cluster->start(i));
-  ASSERT_TRUE(cluster->run_until([&] { return cluster->agreed(); }, Seconds(5)));
-  cluster->power_off(3);
-  world->run_for(Seconds(5));
-  EXPECT_EQ(quorum(0).expected_votes, 4U);
-  EXPECT_TRUE(quorum(0).quorate);
-}
-
 }  // namespace
 }  // namespace systole::sim

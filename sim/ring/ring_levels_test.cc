@@ -1,5 +1,5 @@
-// Nodes of several versions: the ring has a level that all speak, it rises when the last node is upgraded,
-// and who shares none is kept out, disturbs nobody and is told of once.
+// Nodes of several releases: a view has the highest level that all its members speak. A node that shares no
+// level with the others is kept out, disturbs nobody and is logged once.
 #include <gtest/gtest.h>
 
 #include "sim/ring/ring_cluster.h"
@@ -9,7 +9,7 @@ namespace {
 
 using membership::Levels;
 
-constexpr Levels kOld{1, 1}, kNew{1, 2}, kNewest{3, 3};
+constexpr Levels kTooOld{1, 2}, kOld{1, 3}, kNew = membership::kLevels, kNewest{5, 5};
 
 class RingLevels : public ::testing::Test {
  protected:
@@ -47,46 +47,30 @@ class RingLevels : public ::testing::Test {
   std::vector<std::string> errors;
 };
 
-TEST_F(RingLevels, RiseWithTheLastNodeAndNeverFall) {
+TEST_F(RingLevels, FollowTheMembersThroughAnUpgradeAndADowngrade) {
   build({kOld, kOld, kOld});
-  expect_level(1);
+  expect_level(3);
   for (std::size_t i = 0; i < 3; ++i) {
     install(i, kNew);
-    expect_level(1);  // Who is away must find a ring that it can join, whatever it comes back with.
+    expect_level(i == 2 ? 4 : 3);
     ASSERT_TRUE(cluster->start(i));
-    expect_level(i == 2 ? 2 : 1);
+    expect_level(i == 2 ? 4 : 3);
+    EXPECT_EQ(cluster->view(i)->speaks(membership::Feature::kContinuedCibWins), i == 2);
   }
-  install(0, kNew);
-  ASSERT_TRUE(cluster->start(0));
-  expect_level(2);
-  for (std::size_t i = 0; i < 3; ++i) cluster->kill(i);
-  ASSERT_TRUE(cluster->start(1));
-  expect_level(2);  // Also of one that is alone after all have ended.
+  for (std::size_t i = 0; i < 3; ++i) {
+    install(i, kOld);
+    expect_level(i == 0 ? 4 : 3);
+    ASSERT_TRUE(cluster->start(i));
+    expect_level(3);
+  }
   EXPECT_TRUE(errors.empty()) << errors[0];
-}
-
-TEST_F(RingLevels, GoingBackIsPossibleUntilTheLevelHasRisen) {
-  build({kNew, kOld, kNew});
-  install(0, kOld);
-  ASSERT_TRUE(cluster->start(0));
-  expect_level(1);
-  for (const std::size_t i : {0U, 1U}) {
-    install(i, kNew);
-    ASSERT_TRUE(cluster->start(i));
-  }
-  expect_level(2);
-  install(2, kOld);
-  EXPECT_FALSE(cluster->start(2));  // The log of that node says why.
-  install(2, kNew);
-  ASSERT_TRUE(cluster->start(2));
-  expect_level(2);
 }
 
 // A new host, or one whose disk was replaced, does not know what level its peers have.
 TEST_F(RingLevels, WhoSharesNoneIsKeptOutDisturbsNobodyAndIsToldOfOnce) {
   build({kNew, kNew, kNew, kNew});
-  expect_level(2);
-  for (const Levels levels : {kOld, kNewest}) {
+  expect_level(4);
+  for (const Levels levels : {kTooOld, kNewest}) {
     install(3, levels);
     ASSERT_TRUE(cluster->run_until([&] { return cluster->view(0)->members.size() == 3; }, Seconds(3)));
     const membership::View view = *cluster->view(0);
@@ -101,19 +85,19 @@ TEST_F(RingLevels, WhoSharesNoneIsKeptOutDisturbsNobodyAndIsToldOfOnce) {
     }
     for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(*cluster->view(i), view);
     EXPECT_EQ(cluster->ring(0).status().peers[2].levels, levels);
-    const bool old = levels == kOld;
-    EXPECT_EQ(said(old ? "Node 4 supports protocol levels up to 1, but the cluster already uses level 2"
-                       : "Node 4 uses protocol level 3, but this node supports at most 2"),
+    const bool old = levels == kTooOld;
+    EXPECT_EQ(said(old ? "Node 4 supports protocol levels up to 2, but this node needs at least 3"
+                       : "Node 4 needs protocol level 5, but this node supports at most 4"),
               3U);
-    EXPECT_EQ(said(old ? "Node 1 uses protocol level 2, but this node supports at most 1"
-                       : "Node 1 supports protocol levels up to 2, but the cluster already uses level 3"),
+    EXPECT_EQ(said(old ? "Node 1 needs protocol level 3, but this node supports at most 2"
+                       : "Node 1 supports protocol levels up to 4, but this node needs at least 5"),
               3U);  // Once in each of its lives.
   }
 }
 
 // Somebody has left out a version: one node can talk to all others, which cannot all talk to each other.
 TEST_F(RingLevels, NodesOfThreeVersionsSettleAndTheMostGoOn) {
-  build({{2, 3}, kNew, kNewest, kNew, kNew});
+  build({{4, 5}, kNew, kNewest, kNew, kNew});
   world.run_for(Seconds(5));
   std::vector<membership::View> views;
   for (std::size_t i = 0; i < 5; ++i) views.push_back(*cluster->view(i));
