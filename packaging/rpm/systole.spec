@@ -9,7 +9,7 @@
 %{!?_unitdir:%global _unitdir /usr/lib/systemd/system}
 
 Name:           systole
-Version:        0.2.0
+Version:        0.3.0
 Release:        1%{?dist}
 Summary:        High-availability cluster manager
 License:        Apache-2.0
