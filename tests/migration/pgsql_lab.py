@@ -5,6 +5,7 @@ import pathlib
 import subprocess
 import sys
 import threading
+import time
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(TESTS / "system"))
@@ -27,6 +28,12 @@ ADDRESS_AGENT = f"""#!/bin/sh
 [ "$1" = stop ] && [ -e {JAM} ] && exit 1
 exec /usr/lib/ocf/resource.d/heartbeat/IPaddr2 "$@"
 """
+FAILING = "/run/failing-actions"
+DATABASE_AGENT = f"""#!/bin/sh
+# Debian's pgsql, whose actions fail while a file lists them.
+grep -qsw "$1" {FAILING} && exit 1
+exec /usr/lib/ocf/resource.d/heartbeat/pgsql "$@"
+"""
 SLOW = " ".join(f"op {action} timeout=120s" for action in ("start", "promote", "demote", "notify"))
 STOP = "op stop timeout=120s on-fail=block"
 ADDRESS_OPERATIONS = f"op start timeout=120s op monitor interval=3s timeout=60s {STOP}"
@@ -46,6 +53,15 @@ RESOURCES = (
     "order promote-first Mandatory: pg-clone:promote addresses:start")
 
 
+def as_in_the_tutorial(agent="ocf:heartbeat:pgsql"):
+    """RESOURCES with the orders of the tutorial's example. As there, a stop that fails gets the node fenced."""
+    example = (TESTS.parent / "packaging" / "examples" / "postgresql.crm").read_text().splitlines()
+    orders = [line.replace("pgsql-clone", "pg-clone").replace("pg-address", "addresses")
+              for line in example if line.startswith("order ")]
+    return [line.replace(" on-fail=block", "").replace("ocf:heartbeat:pgsql", agent).replace("test:address", "heartbeat:IPaddr2")
+            for line in RESOURCES if not line.startswith("order ")] + orders
+
+
 def as_postgres(lab, node, script):
     return lab.exec(node, "su", "postgres", "-c", f"set -e; cd /; {script}", check=True, timeout=PATIENCE).stdout.strip()
 
@@ -57,15 +73,16 @@ def query(lab, address, statement):
     return done.stdout.strip() if done.returncode == 0 else None
 
 
-def set_up(lab):
+def set_up(lab, resources):
     """Ends with n1 as the primary, and n2 as its synchronous replica."""
     cluster = Cluster(lab)
     for node in SERVERS:
         lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/address", input=ADDRESS_AGENT, check=True)
+        lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/pgsql", input=DATABASE_AGENT, check=True)
         lab.exec(node, "sh", "-ec", PREPARE, check=True)
     as_postgres(lab, "n1", CREATE)
     cluster.wait_online(*lab.names, seconds=PATIENCE)
-    cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)), *RESOURCES)
+    cluster.load("n1", FENCING.format(nodes=" ".join(lab.names)), *resources)
     cluster.wait_running("address", "n1", seconds=PATIENCE)
     as_postgres(lab, "n1", "psql -c 'create table orders (id integer primary key)'")
     as_postgres(lab, "n2", f"{POSTGRES}/pg_basebackup --no-sync --checkpoint=fast -h {REPLICATION_ADDRESS} -D /srv/pg/data")
@@ -81,6 +98,7 @@ class Client:
     def __init__(self, lab):
         self.lab, self.ended, self.numbers = lab, threading.Event(), itertools.count(1)
         self.acknowledged, self.rounds, self.saw_two_primaries = [], 0, False
+        self.times = []  # Of the acknowledgements.
         self.threads = [threading.Thread(target=self.repeat, args=[work]) for work in (self.write, self.watch)]
 
     def __enter__(self):
@@ -101,6 +119,10 @@ class Client:
         number = next(self.numbers)
         if query(self.lab, ADDRESS, f"insert into orders values ({number})") is not None:
             self.acknowledged.append(number)
+            self.times.append(time.monotonic())
+
+    def longest_outage(self):
+        return max(later - earlier for earlier, later in itertools.pairwise(self.times))
 
     def is_primary(self, node):
         return query(self.lab, self.lab.address(node), "select pg_is_in_recovery()") == "f"
@@ -131,12 +153,12 @@ class Client:
 
 
 @contextlib.contextmanager
-def database(suite):
+def database(suite, resources=RESOURCES):
     """Gives (the lab, its client) once the client writes to n1."""
     subprocess.run([TESTS / "testbeds" / "install-packages", POSTGRES_PACKAGE, "resource-agents"], check=True)
     with suite.laboratory(3, token=5000, mode="root") as lab:
         with suite.step("n1 is promoted, and n2 becomes a synchronous replica"):
-            set_up(lab)
+            set_up(lab, resources)
         with Client(lab) as client:
             with suite.step("the client writes to n1"):
                 client.expect_service_on("n1")

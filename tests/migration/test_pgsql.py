@@ -2,9 +2,11 @@
 """Debian's pgsql agent, set up as people do it: after each fault there is one primary at most, with every acknowledged row."""
 import os
 
-from pgsql_lab import ADDRESS, JAM, PATIENCE, database
+from pgsql_lab import ADDRESS, FAILING, JAM, PATIENCE, as_in_the_tutorial, database
 
-from harness import Cluster, expect, main  # pgsql_lab has put it on the path.
+from harness import Cluster, deadline, expect, main  # pgsql_lab has put it on the path.
+
+WAL_SENDER_TIMEOUT = 60  # Seconds; PostgreSQL's default.
 
 
 def failed_address(suite):
@@ -39,7 +41,7 @@ def blocked_stop(suite):
 
 
 def lost_primary(suite):
-    with database(suite) as (lab, client):
+    with database(suite, as_in_the_tutorial()) as (lab, client):
         cluster = Cluster(lab)
         with suite.step("n1 loses power: it is fenced, and n2 takes over"):
             lab.kill("n1")
@@ -52,9 +54,34 @@ def lost_primary(suite):
             expect(not client.is_primary("n1"), "n1 is a primary")
 
 
+def switchover(suite):
+    with database(suite, as_in_the_tutorial()) as (lab, client):
+        with suite.step("a standby of n1 moves the primary, and its shutdown does not wait for the replica's timeout"):
+            Cluster(lab).crm("n3", "node", "standby", "n1")
+            client.expect_service_on("n2")
+            deadline(client.longest_outage(), 15, "the client could not write for")
+            expect(client.longest_outage() < WAL_SENDER_TIMEOUT - 10, "the primary has waited for its replica")
+
+
+def fenced_nodes(lab):
+    return {line.split()[2] for line in Cluster(lab).crm("n3", "fencing", "history").stdout.splitlines() if " successful" in line}
+
+
+def failed_demotion(suite):
+    for failing, fenced in (("demote", set()), ("demote stop", {"n1"})):
+        with database(suite, as_in_the_tutorial("ocf:test:pgsql")) as (lab, client):
+            with suite.step(f"n1 goes into standby, and these actions fail there: {failing}. n2 takes over"):
+                lab.exec("n1", "tee", FAILING, input=failing, check=True)
+                Cluster(lab).crm("n3", "node", "standby", "n1")
+                client.expect_service_on("n2")
+                print(f"     the client could not write for {client.longest_outage():.1f} s", flush=True)
+                expect(fenced_nodes(lab) == fenced, f"fenced: {fenced_nodes(lab)}")
+
+
 def as_other_user(suite):
     suite.skip("pgsql", "its agent needs su, and each node its own port: run as root")
 
 
 if __name__ == "__main__":
-    main("pgsql", *([failed_address, blocked_stop, lost_primary] if os.geteuid() == 0 else [as_other_user]))
+    SCENARIOS = [failed_address, blocked_stop, lost_primary, switchover, failed_demotion]
+    main("pgsql", *(SCENARIOS if os.geteuid() == 0 else [as_other_user]))
