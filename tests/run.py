@@ -123,7 +123,8 @@ class Plan:
 
     def differential(self, seeds: str) -> None:
         job = Job("differential", [sys.executable, "tests/differential/main.py", seeds], results.of_script, 2 * 3600)
-        self.add(job.name, [job], self.programs(), background=True)
+        sets = Job("attribute-sets", [sys.executable, "tests/differential/attribute_sets.py", seeds], results.of_script, 3600)
+        self.add(job.name, [job, sets], self.programs(), background=True)
 
     def models(self) -> None:
         self.add("models", [script("tests/models.py")], background=True)

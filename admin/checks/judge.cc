@@ -9,6 +9,7 @@
 #include "cib/document/check.h"
 #include "cib/document/configuration_index.h"
 #include "cib/document/values.h"
+#include "cib/rules/set_clashes.h"
 #include "cib/schema/schema.h"
 #include "pengine/analysis/verify.h"
 
@@ -82,6 +83,20 @@ Notes overridden_options(const cib::Document& document) {
   return notes;
 }
 
+// Those of the properties and defaults that always apply are among overridden_options().
+Notes tied_sets(const cib::Document& document) {
+  const auto always_applies = [](pugi::xml_node set) {
+    return name_of(set.parent().parent()) == "configuration" && !set.child("rule") &&
+           !set.attribute("id-ref");
+  };
+  Notes notes;
+  for (const cib::rules::SetClash& clash : cib::rules::set_clashes(in(document).node()))
+    if (clash.tie && !(always_applies(clash.first) && always_applies(clash.second)))
+      notes.push_back({Severity::kWarning, Note::Kind::kOption, std::string(cib::owner_id(clash.second)),
+                       clash.warning()});
+  return notes;
+}
+
 Notes scheduler_notes(const cib::Document& document, LocalTime now) {
   using Grade = pengine::Problem::Severity;
   Notes notes;
@@ -138,6 +153,7 @@ Notes judge(Workspace& workspace, const cib::Document* before, const cib::Docume
     append(notes, new_notes(&old, after, [](const cib::Document& each) { return unknown_nodes(in(each)); }));
     append(notes, new_notes(&old, after, false_fence_devices));
     append(notes, new_notes(&old, after, overridden_options));
+    append(notes, new_notes(&old, after, tied_sets));
     append(notes,
            new_notes(&old, after, [](const cib::Document& each) { return check_rule_dates(in(each)); }));
     append(notes, check_metadata(workspace, in(old), in(after)));

@@ -2,6 +2,7 @@
 #include "admin/language/input_text.h"
 #include "admin/session/host.h"
 #include "cib/document/check.h"
+#include "cib/rules/set_clashes.h"
 #include "cib/schema/schema.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -57,6 +58,8 @@ std::vector<Message> check_document(const cib::Document& document, WallTime now)
                         problem.message, !unknown});
     if (problem.fails_verify) told.insert(problem.message);
   }
+  for (const cib::rules::SetClash& clash : cib::rules::set_clashes(document.section("configuration")))
+    if (clash.tie) messages.push_back({Message::Severity::kWarning, clash.warning(), true});
   std::vector<pengine::Violation> withheld;
   for (const pengine::Problem& problem : pengine::verify(document, local_time(now), &withheld)) {
     if (told.contains(problem.message)) continue;

@@ -14,6 +14,7 @@
 #include "cib/document/values.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
+#include "cli/crm/takeover/set_scores.h"
 #include "cli/tool/output.h"
 #include "report/status/cluster_view.h"
 
@@ -116,6 +117,7 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     pacemaker = std::move(newer->document);
     conversion.warnings = std::move(newer->notes);
   }
+  keep_ranking_of_sets(pacemaker, conversion);
   const cib::Document& document = conversion.document;
   document.root().remove_child("configuration");
   document.root().prepend_copy(pacemaker.section("configuration"));
