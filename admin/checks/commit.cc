@@ -3,6 +3,7 @@
 #include "admin/changes/forecast.h"
 #include "admin/changes/patch.h"
 #include "admin/checks/validation.h"
+#include "admin/edit/agent_state.h"
 #include "admin/edit/merge.h"
 #include "admin/findings/services.h"
 #include "admin/state/votes.h"
@@ -48,9 +49,13 @@ Result<WorkingCopy> rebased(Workspace& workspace, const WorkingCopy& copy, Notes
   const auto refuse = [&](std::string text) {
     notes.push_back({Note::Severity::kRefusal, Note::Kind::kConflict, "", std::move(text)});
   };
-  const auto conflicts =
-      merge_configuration(copy.base.section("configuration"), copy.mine.section("configuration"),
-                          merged.mine.section("configuration"));
+  auto conflicts = merge_configuration(copy.base.section("configuration"), copy.mine.section("configuration"),
+                                       merged.mine.section("configuration"));
+  // The merge does not see an agent that has confirmed the value that was there.
+  for (const AgentsPart& each :
+       newly_agents(Configuration(merged.base.root()), Configuration(copy.base.root()),
+                    Configuration(copy.mine.root())))
+    conflicts.push_back({each.part.description(), "it was changed here, and written by an agent meanwhile"});
   for (const auto& conflict : conflicts)
     refuse(fmt::format("conflict in {}: {}", conflict.object, conflict.what));
   if (!conflicts.empty())

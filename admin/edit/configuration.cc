@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "admin/edit/agent_state.h"
 #include "admin/language/attributes.h"
 #include "admin/language/comments.h"
 #include "admin/language/xml.h"
@@ -418,6 +419,7 @@ void Configuration::erase(bool nodes_too) {
     static constexpr string_view kOwn[] = {"dc-version", "cluster-infrastructure", "cluster-name",
                                            "have-watchdog"};
     for (auto set : elements(place)) {
+      if (attr(set, "id") == kAgentRecord) continue;  // The nodes keep the attributes that it lists.
       for (auto pair : elements(set))
         if (std::find(std::begin(kOwn), std::end(kOwn), attr(pair, "name")) == std::end(kOwn))
           set.remove_child(pair);

@@ -1,22 +1,12 @@
 #include "admin/edit/runtime_state.h"
 
+#include "admin/edit/agent_state.h"
+#include "admin/language/attributes.h"
 #include "admin/language/xml.h"
 #include "cib/document/options.h"
 
 namespace systole::crm {
 namespace {
-
-pugi::xml_node counterpart(pugi::xml_node parent, pugi::xml_node old) {
-  return parent.find_child_by_attribute(old.name(), "id", old.attribute("id").value());
-}
-
-// After what preceded it before, so that an unchanged configuration is equal in its order too.
-pugi::xml_node insert_in_place(pugi::xml_node parent, pugi::xml_node old) {
-  for (pugi::xml_node earlier = old.previous_sibling(); earlier; earlier = earlier.previous_sibling())
-    if (const pugi::xml_node there = counterpart(parent, earlier))
-      return parent.insert_copy_after(old, there);
-  return parent.prepend_copy(old);
-}
 
 // Of the sets of `old`, into `owner`.
 template <typename Wanted>
@@ -44,10 +34,9 @@ std::vector<std::string> keep_pairs(pugi::xml_node old, pugi::xml_node owner, co
 
 }  // namespace
 
-bool is_agents_object(pugi::xml_node object) {
-  if (name_of(object) == "rsc_location") return attr(object, "id").starts_with("drbd-fence-by-");
-  return name_of(object) == "cluster_property_set" && object.child("nvpair") &&
-         !object.find_child([](pugi::xml_node pair) {
+bool is_foreign_set(pugi::xml_node object) {
+  return name_of(object) == "cluster_property_set" && attr(object, "id") != kAgentRecord &&
+         object.child("nvpair") && !object.find_child([](pugi::xml_node pair) {
            return cib::find_option(cib::OptionScope::kCluster, attr(pair, "name")) != nullptr;
          });
 }

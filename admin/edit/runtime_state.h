@@ -1,14 +1,13 @@
-// What agents and administrators write into the configuration while the cluster runs, and no file of the
-// configuration lists: a node's standby, a database's replication state. Pure.
+// What is written into the configuration while the cluster runs, and no file of the configuration lists, such
+// as a node's standby. What is known to be an agent's is in agent_state.h. Pure.
 #pragma once
 
 #include "admin/edit/configuration.h"
 
 namespace systole::crm {
 
-// Whether it is a set of properties without any option of the cluster, such as mysql_replication, or the
-// constraint with which DRBD's handler keeps an outdated replica from being promoted.
-bool is_agents_object(pugi::xml_node object);
+// Whether it is a set of properties without any option of the cluster.
+bool is_foreign_set(pugi::xml_node object);
 
 // Puts the attributes of nodes that `before` has and `after` lacks back in their places, and names them.
 std::vector<std::string> keep_node_attributes(const Configuration& before, const Configuration& after);

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <variant>
+#include "admin/edit/agent_state.h"
 #include "admin/edit/configuration.h"
 #include "admin/edit/working_copy.h"
 #include "admin/session/session.h"
@@ -53,6 +54,7 @@ struct Change {
   WorkingCopy copy;
   std::vector<Order> orders;  // Sent after the copy is committed.
   Notes notes;                // With an error among them, the change must not be made.
+  AgentsParts agent_state;    // Where the change would have put back an old state of an agent.
 
   Configuration configuration() const { return Configuration(copy.mine.root()); }
   template <typename Kind>
@@ -60,6 +62,10 @@ struct Change {
     return orders.empty() ? nullptr : std::get_if<Kind>(&orders.front());
   }
   void tell(std::string text) { notes.push_back({.text = std::move(text)}); }
+  void tell(const AgentsPart& part) {
+    agent_state.push_back(part);
+    notes.push_back(part.note());
+  }
 };
 
 Result<void> send_orders(cli::Session& session, const std::vector<Order>& orders);

@@ -92,15 +92,26 @@ Result<void> add(Workspace& workspace, const PutObjects& request, Change& change
   auto attempt = change.copy.mine.clone();
   Configuration configuration(attempt.root());
   Definitions definitions(workspace, request.from, change.notes);
-  const auto also = put_objects(configuration, read.objects, request.how, &request.replaced,
-                                [&](const Object& object, const IdIndex& ids) {
-                                  return definitions.fit(object, configuration, ids, line_of(object));
-                                });
-  if (also)
+  auto also = put_objects(configuration, read.objects, request.how, &request.replaced,
+                          [&](const Object& object, const IdIndex& ids) {
+                            return definitions.fit(object, configuration, ids, line_of(object));
+                          });
+  const auto kept = also.and_then([&](const Words&) {
+    return request.keeps_agent_state ? keep_agent_state(change.configuration(), configuration)
+                                     : AgentsParts();
+  });
+  if (kept)
     append(change.notes, check_inactive(workspace, resources_lost(change.copy.mine, attempt), request.force));
   else
-    refuse(also.error().message);
+    refuse(kept.error().message);
   if (refuses(change.notes)) return give_up();
+  for (const AgentsPart& each : *kept) {
+    change.tell(each);
+    // A container that went with its last member is back.
+    std::erase_if(*also, [&](const std::string& text) {
+      return text.starts_with(fmt::format("{}:{} ", each.part.owner, each.part.name));
+    });
+  }
   keep_own_properties(change.configuration(), configuration);
   change.copy.mine = std::move(attempt);
   for (const auto& object : read.objects) note_origin(change.copy, object, line_of(object));

@@ -58,7 +58,8 @@ struct PutObjects {
   Configuration::Put how = Configuration::Put::kReplace;
   Words replaced;  // By replacement_key(). Those that are not among the objects are deleted.
   Definitions::From from = Definitions::From::kEditor;
-  bool force = false;  // As for Delete.
+  bool force = false;              // As for Delete.
+  bool keeps_agent_state = false;  // The objects may be from an earlier time.
 };
 struct Undo {
   std::string version;  // Empty: the newest change that can be undone.

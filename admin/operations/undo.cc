@@ -32,14 +32,31 @@ tl::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
               gap ? "Run undo on " + gap->holders : "`crm history log` lists other versions to name");
 }
 
-// The newest change that is neither the cluster's own, nor an undo, nor undone.
-Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries) {
+// Gives both sides the agents' present state, which is then no part of the change. Returns what that took
+// out.
+Result<AgentsParts> leave_out_agent_state(Sides& sides, const cib::Document& live) {
+  const Configuration present(live.root()), before(sides.before.root()), after(sides.after.root());
+  AgentsParts changed = differing_agent_state(present, before, after);
+  const auto kept =
+      keep_agent_state(present, after).and_then([&](auto&&) { return keep_agent_state(present, before); });
+  if (!kept) return kept;
+  for (AgentsPart& each : changed)
+    for (const AgentsPart& other : *kept)
+      if (other.part.key() == each.part.key()) each = other;
+  return changed;
+}
+
+// The newest change that is neither the cluster's own, nor an agent's, nor an undo, nor undone, nor
+// `skipped`.
+Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
+                                 const std::function<bool(Sides&)>& skipped = {}) {
   std::set<std::string> undone;
   for (const cli::JournalVersion& entry : entries) {
     if (!entry.patch.empty()) {
-      if (cib::Author::parse(entry.author).is_cluster() || undone.erase(entry.version) > 0) continue;
-      if (std::string target = cib::Author::parse(entry.author).undoes; !target.empty()) {
-        undone.insert(std::move(target));
+      cib::Author author = cib::Author::parse(entry.author);
+      if (author.is_cluster() || !author.agent.empty() || undone.erase(entry.version) > 0) continue;
+      if (!author.undoes.empty()) {
+        undone.insert(std::move(author.undoes));
         continue;
       }
     } else if (&entry == &entries.back()) {
@@ -47,11 +64,31 @@ Result<PastChange> newest_change(cli::Session& session, const std::vector<cli::J
     }
     auto sides = sides_of(session, entry.entry);
     if (!sides) return fail(sides.error());
-    if (!alters_configuration(*sides)) continue;
+    if (!alters_configuration(*sides) || (skipped && skipped(*sides))) continue;
     if (entry.patch.empty()) return not_one_change(entry);
     return PastChange{entry, std::move(*sides)};
   }
   return fail(Errc::kNotFound, "This node's journal has no change left to undo");
+}
+
+// It may have been a person's repair, or the write of an agent whose tool did not say so. To go on to the
+// change before it would be wrong in the first case, so the administrator has to name that one.
+tl::unexpected<Error> only_agent_state(cli::Session& session, const std::vector<cli::JournalVersion>& entries,
+                                       const cli::JournalVersion& entry, const AgentsParts& parts,
+                                       const cib::Document& live) {
+  const auto other = newest_change(session, entries, [&](Sides& sides) {
+    return leave_out_agent_state(sides, live) && !alters_configuration(sides);
+  });
+  const std::string what = parts.empty()
+                               ? "the record of agents' state"
+                               : fmt::format("the {}, which {} writes", parts.front().part.description(),
+                                             cib::agent_text(parts.front().agent));
+  return fail(
+      Errc::kInvalidConfig,
+      "Cannot undo {}, made by {}: it changed {}. Undo never puts an agent's state back; set or delete "
+      "that by itself{}",
+      entry.version, cli::printable(entry.author), cli::printable(what),
+      other ? ". To undo the newest other change: crm configure undo " + other->entry.version : "");
 }
 
 // After a merge several entries may have one version: the newest with a patch is the one in effect.
@@ -99,18 +136,24 @@ Result<void> add(Workspace& workspace, const Undo& request, Change& change) {
   if (!session) return fail(session.error());
   const auto entries = (*session)->history(kUndoDepth);
   if (!entries) return fail(entries.error());
-  const auto past = request.version.empty() ? newest_change(**session, *entries)
-                                            : named_change(**session, *entries, request.version);
+  auto past = request.version.empty() ? newest_change(**session, *entries)
+                                      : named_change(**session, *entries, request.version);
   if (!past) return fail(past.error());
+  const cli::JournalVersion& entry = past->entry;
+  const bool altered = alters_configuration(past->sides);
+  const auto agent_state = leave_out_agent_state(past->sides, change.copy.mine);
+  if (!agent_state) return fail(agent_state.error());
+  if (altered && !alters_configuration(past->sides))
+    return only_agent_state(**session, *entries, entry, *agent_state, change.copy.mine);
   auto result = reverted(*past, change.copy.mine);
   if (!result) return fail(result.error());
-  const cli::JournalVersion& entry = past->entry;
   change.copy.mine = std::move(*result);
   change.copy.remark = cib::undo_remark(entry.version);
   if (!change.copy.changed())
     return fail(Errc::kNotFound, "Nothing of {} is in effect, so there is nothing to undo", entry.version);
   change.tell(cli::printable(fmt::format("Undo of {}, made by {} at {}", entry.version, entry.author,
                                          utc_text(WallTime(Seconds(entry.when))))));
+  for (const AgentsPart& part : *agent_state) change.tell(part);
   return {};
 }
 

@@ -9,6 +9,7 @@
 #include "admin/session/host.h"
 #include "admin/session/local_agents.h"
 #include "admin/session/plain_answers.h"
+#include "admin/session/recorded_change.h"
 #include "cib/document/path_cost.h"
 #include "cib/document/portable.h"
 #include "cib/ops/op_target.h"
@@ -55,17 +56,36 @@ constexpr std::chrono::hours kFencingMost{24};
 
 class LiveSession : public Session {
  public:
-  LiveSession(Paths paths, std::string client, ipc::Identity who)
-      : paths_(std::move(paths)), client_name_(std::move(client)), who_(std::move(who)) {}
+  LiveSession(Paths paths, std::string client, ipc::Identity who, FindAgent find_agent = nullptr)
+      : paths_(std::move(paths)),
+        client_name_(std::move(client)),
+        who_(std::move(who)),
+        find_agent_(find_agent) {}
 
   Place place() const override { return Place::kLive; }
   std::string name() const override { return "live"; }
   void set_timeout(Duration timeout) override { usual_timeout_ = timeout; }
 
   Result<std::string> cib(cib::Op op, bool dry_run) override {
+    if (op.kind == cib::Op::Kind::kQuery || dry_run || cib::is_for_status(op))
+      return send(std::move(op), dry_run);
+    const auto agent = find_agent_ == nullptr ? std::nullopt : find_agent_();
+    auto [answer, recorded] =
+        send_recorded(std::move(op), agent, [this](cib::Op each) { return send(std::move(each), false); });
+    if (answer && !recorded)
+      std::fprintf(stderr,
+                   "%s: warning: The change was made, but the record of agents' state was not updated: %s\n",
+                   client_name_.c_str(), recorded.error().message.c_str());
+    return std::move(answer);
+  }
+
+  Result<std::string> send(cib::Op op, bool dry_run) {
     // A remark for the journal. A connection has one name for all its requests, so it needs its own.
-    if (const std::string remark = std::exchange(op.client, {}); !remark.empty())
-      return LiveSession(paths_, client_name_ + ' ' + remark, who_).cib(std::move(op), dry_run);
+    if (const std::string remark = std::exchange(op.client, {}); !remark.empty()) {
+      LiveSession remarked(paths_, client_name_ + ' ' + remark, who_);
+      remarked.set_timeout(usual_timeout_);
+      return remarked.send(std::move(op), dry_run);
+    }
     // What the daemon does not do on its main loop is done here.
     if (op.kind == cib::Op::Kind::kQuery && !op.xpath.empty() && !cib::is_cheap_path(op.xpath)) {
       auto whole = document();
@@ -390,7 +410,7 @@ class LiveSession : public Session {
       patch.kind = cib::Op::Kind::kPatch;
       patch.xml = cib::diff(*before, after, true);
       if (patch.xml.empty()) return std::string();
-      auto done = cib(std::move(patch), dry_run);
+      auto done = send(std::move(patch), dry_run);
       const bool overtaken =
           !done && (done.error().code == Errc::kOld || done.error().code == Errc::kConflict);
       if (!overtaken || attempt == kAttempts) return done;
@@ -544,6 +564,7 @@ class LiveSession : public Session {
   Paths paths_;
   std::string client_name_;
   ipc::Identity who_;
+  FindAgent find_agent_;
   bool user_judged_ = false;
   Duration usual_timeout_ = Seconds(30);
   std::string last_patch_;
@@ -553,9 +574,9 @@ class LiveSession : public Session {
 
 }  // namespace
 
-std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client,
-                                      const ipc::Identity& who) {
-  return std::make_unique<LiveSession>(paths, client, who);
+std::unique_ptr<Session> live_session(const Paths& paths, const std::string& client, const ipc::Identity& who,
+                                      FindAgent find_agent) {
+  return std::make_unique<LiveSession>(paths, client, who, find_agent);
 }
 
 }  // namespace systole::cli

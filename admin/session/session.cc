@@ -3,6 +3,7 @@
 #include <cstdlib>
 
 #include "admin/language/input_text.h"
+#include "admin/session/calling_agent.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
 #include "admin/session/live_session.h"
@@ -43,10 +44,7 @@ SessionChoice choice_from_environment() {
   return {variable("CIB_file"), variable("CIB_shadow"), variable("CIB_shadow_dir"), variable("CIB_user")};
 }
 
-bool run_by_agent() {
-  return !(variable("OCF_RESOURCE_INSTANCE") + variable("CRM_alert_kind") + variable("DRBD_RESOURCE"))
-              .empty();
-}
+bool run_by_agent() { return calling_agent().has_value(); }
 
 Result<std::string> shadow_path(const SessionChoice& choice, const Paths& paths, const std::string& name) {
   if (name.empty() || name[0] == '.' || name.find('/') != std::string::npos) {
@@ -75,7 +73,7 @@ Result<std::unique_ptr<Session>> open_session(const SessionChoice& choice, const
     if (!path) return fail(path.error());
     return on_file(Session::Place::kShadow, choice.shadow, *path);
   }
-  return live_session(paths, client, identity_named(choice.user));
+  return live_session(paths, client, identity_named(choice.user), calling_agent);
 }
 
 std::unique_ptr<Session> memory_session(cib::Document& document, const Paths& paths,

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "admin/session/document_session.h"
+#include "admin/session/recorded_change.h"
 #include "cib/acl/rights.h"
 #include "cib/document/values.h"
 #include "ipc/systole.pb.h"
@@ -21,6 +22,7 @@ struct FakeCluster {
   std::vector<Entry> journal;           // Oldest first.
   std::vector<std::string> requests;    // Those that are no change of the CIB: "fence node2".
   std::function<void()> before_commit;  // Called once, when a patch has been made and is not yet applied.
+  std::optional<std::string> agent;     // Who makes the changes; nothing: a person.
 
   std::unique_ptr<cli::Session> session(const std::string& user = "root");
 };
@@ -33,6 +35,12 @@ class FakeClusterSession : public cli::DocumentSession {
         author_(user) {}
 
   Result<std::string> cib(cib::Op op, bool dry_run) override {
+    if (op.kind == cib::Op::Kind::kQuery || dry_run) return send(std::move(op), dry_run);
+    return cli::send_recorded(std::move(op), cluster_.agent,
+                              [this](cib::Op each) { return send(std::move(each), false); })
+        .answer;
+  }
+  Result<std::string> send(cib::Op op, bool dry_run) {
     if (op.kind == cib::Op::Kind::kPatch && !dry_run && cluster_.before_commit)
       std::exchange(cluster_.before_commit, nullptr)();
     const std::string author =

@@ -1,5 +1,5 @@
-// Who made a change. The journal and the local API hold it as "root@n1 via crm undo 0.12.0", and only this
-// file knows that form. Pure.
+// Who made a change. The journal and the local API hold it as "root@n1 via crm undo 0.12.0" or "root@n1 via
+// crm_attribute agent=pgsql", and only this file knows that form. Pure.
 #pragma once
 
 #include <string>
@@ -7,16 +7,29 @@
 
 namespace systole::cib {
 
+// An agent is named by the id of its resource, or by one of these.
+inline constexpr const char *kAlertAgent = "(alert)", *kDrbdHandler = "(drbd)", *kUnknownAgent = "(unknown)";
+inline bool names_resource(std::string_view agent) { return !agent.empty() && !agent.starts_with('('); }
+std::string agent_text(std::string_view agent);  // "the agent of pgsql"
+
+// What a client appends to its name when it updates the record of agents' state.
+inline constexpr const char* kRecordRemark = "agent-record";
+
 struct Author {
   std::string user, node, client;
   std::string undoes;  // The version that the change takes back.
+  std::string agent;   // Empty: a person, the cluster, or a tool that does not say.
 
   static Author parse(std::string_view text);
   std::string text() const;
-  bool is_cluster() const { return user == "hacluster" && client.starts_with("crmd"); }
+  bool is_cluster() const {
+    return (user == "hacluster" && client.starts_with("crmd")) || client.ends_with(kRecordRemark);
+  }
 };
 
 // What a client appends to its name for a change that takes `version` back.
 std::string undo_remark(std::string_view version);
+// `remark`, which may be empty, for a change that an agent makes.
+std::string with_agent_remark(std::string remark, std::string_view agent);
 
 }  // namespace systole::cib

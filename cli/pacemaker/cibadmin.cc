@@ -48,7 +48,8 @@ Manual cibadmin_manual() {
         {{"query", 'Q', T::kNothing, "", "Print the CIB or the part chosen by --scope or --xpath"},
          {"create", 'C', T::kNothing, "", "Add an element; it must not be there yet"},
          {"modify", 'M', T::kNothing, "", "Merge an element into the one there"},
-         {"replace", 'R', T::kNothing, "", "Replace the CIB, a section or an element"},
+         {"replace", 'R', T::kNothing, "",
+          "Replace the CIB, a section or an element, agents' state included"},
          {"delete", 'D', T::kNothing, "", "Delete the first element that matches"},
          {"delete-all", 'd', T::kNothing, "", "With --xpath: delete all elements that match"},
          {"patch", 'P', T::kNothing, "", "Apply a patch made by crm_diff"},
@@ -232,8 +233,9 @@ int run_cibadmin(Context& context) {
   const std::string schema = op.kind == cib::Op::Kind::kUpgrade ? schema_of(**session) : "";
   const auto notes =
       op.kind == cib::Op::Kind::kUpgrade ? upgrade_notes(**session) : std::vector<std::string>();
-  const auto warnings = fit_backup(**session, op);
+  auto warnings = fit_backup(**session, op);
   if (!warnings) return refused(context, op, *command, warnings.error());
+  for (std::string& warning : replaced_agent_state(**session, op)) warnings->push_back(std::move(warning));
   const auto answer = (*session)->cib(op, parsed.has("dry-run"));
   if (!answer) return refused(context, op, *command, answer.error());
   for (const std::string& warning : *warnings)

@@ -1,5 +1,6 @@
 // crm_shadow: configurations to try changes on. They are files DIR/shadow.NAME, which CIB_shadow=NAME
 // selects.
+#include "admin/changes/replacement.h"
 #include "admin/session/host.h"
 #include "cib/ops/ops.h"
 #include "cli/tool/exit_codes.h"
@@ -184,13 +185,19 @@ class Shadow {
     if (!shadow) return answer_.fail(shadow.error());
     auto session = context_.open(live_);
     if (!session) return answer_.fail(session.error());
-    cib::Op op;
-    op.kind = cib::Op::Kind::kReplace;
-    op.force = true;
-    op.section = parsed_.has("all") ? "" : "configuration";
-    op.xml = cib::to_xml(parsed_.has("all") ? shadow->root() : shadow->section("configuration"));
-    const auto done = (*session)->cib(std::move(op));
-    return done ? answer_.finish() : answer_.fail(done.error());
+    if (parsed_.has("all")) {
+      const auto done = (*session)->cib(
+          {.kind = cib::Op::Kind::kReplace, .xml = cib::to_xml(shadow->root()), .force = true});
+      return done ? answer_.finish() : answer_.fail(done.error());
+    }
+    const auto base = read_file(shadow_base_path(path)).and_then([](const std::string& text) {
+      return cib::Document::parse(text);
+    });
+    const auto kept = crm::replace_configuration(**session, *shadow, base ? &*base : nullptr);
+    if (!kept) return answer_.fail(kept.error());
+    for (const crm::AgentsPart& part : *kept)
+      context_.console->err(fmt::format("crm_shadow: warning: {}\n", printable(part.note().text)));
+    return answer_.finish();
   }
 
   int erase(const std::string& name, const std::string& path) {

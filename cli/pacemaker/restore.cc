@@ -1,6 +1,8 @@
 #include "cli/pacemaker/restore.h"
 
+#include "admin/edit/agent_state.h"
 #include "admin/session/node_list.h"
+#include "cib/document/author.h"
 
 namespace systole::cli {
 namespace {
@@ -29,6 +31,24 @@ Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op) {
   for (NodeListChange& change : fit_node_list(saved, current->section("nodes"), info->nodes))
     warnings.push_back(std::move(change.message));
   if (!warnings.empty()) op.xml = cib::to_xml(backup->document_element());
+  return warnings;
+}
+
+std::vector<std::string> replaced_agent_state(Session& session, const cib::Op& op) {
+  if (session.place() != Session::Place::kLive || op.kind != cib::Op::Kind::kReplace ||
+      op.section == "status" || run_by_agent())
+    return {};
+  const auto current = session.document();
+  if (!current) return {};
+  cib::Document replaced = current->clone();
+  if (!cib::apply(replaced, op)) return {};
+  const crm::Configuration present(current->root());
+  std::vector<std::string> warnings;
+  for (const crm::AgentsPart& each :
+       crm::differing_agent_state(present, present, crm::Configuration(replaced.root())))
+    warnings.push_back(
+        fmt::format("This replaces the {}, which {} writes. `crm configure load replace` would keep it",
+                    each.part.description(), cib::agent_text(each.agent)));
   return warnings;
 }
 

@@ -10,4 +10,7 @@ namespace systole::cli {
 // difference. Input that is not XML is left for the operation to refuse.
 Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op);
 
+// A replacement is literal, as in Pacemaker. These warnings name the agents' state that it changes.
+std::vector<std::string> replaced_agent_state(Session& session, const cib::Op& op);
+
 }  // namespace systole::cli

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Debian's pgsql agent, set up as people do it: after each fault there is one primary at most, with every acknowledged row."""
 import os
+import time
 
-from pgsql_lab import ADDRESS, FAILING, JAM, PATIENCE, as_in_the_tutorial, database
+from pgsql_lab import ADDRESS, FAILING, JAM, PATIENCE, PREPARE, as_in_the_tutorial, database
 
 from harness import Cluster, deadline, expect, main  # pgsql_lab has put it on the path.
 
@@ -78,10 +79,39 @@ def failed_demotion(suite):
                 expect(fenced_nodes(lab) == fenced, f"fenced: {fenced_nodes(lab)}")
 
 
+def data_status(lab, node):
+    return lab.exec("n3", "crm_attribute", "-N", node, "-l", "forever", "-n", "pg-data-status", "-Gq").stdout.strip()
+
+
+def stale_replica(suite):
+    with database(suite, as_in_the_tutorial()) as (lab, client):
+        cluster = Cluster(lab)
+        with suite.step("after a backup, n2 goes into standby, n1 takes writes alone, and then n1 loses power"):
+            cluster.crm("n3", "configure", "save", "/run/good.crm")
+            cluster.crm("n3", "node", "standby", "n2")
+            client.wait(lambda: data_status(lab, "n2") == "DISCONNECT", "the agent's mark on n2")
+            client.expect_service_on("n1")
+            lab.kill("n1")
+            cluster.wait_online(*lab.names, seconds=PATIENCE)
+            client.wait(lambda: "pg_start_0" in cluster.view("n3").failures, "the agent's refusal to start on n1")
+        with suite.step("undo, load and apply end the standby, and n2 is not promoted"):
+            said = [cluster.crm("n3", "-F", "configure", *command.split()) for command in
+                    ("undo", "load replace /run/good.crm", "load update /run/good.crm", "apply --prune /run/good.crm")]
+            client.wait(lambda: cluster.view("n3").running_on("pg") == ["n2"], "the replica on n2")
+            time.sleep(30)  # The agent offers a replica for promotion after four monitors.
+            expect(not client.is_primary("n2") and data_status(lab, "n2") == "DISCONNECT", cluster.text("n3"))
+            expect("via crm at" in said[0].stdout, said[0].stdout)
+            expect(all("pg-data-status of node n2 stays as it is now" in each.stderr for each in said[1:]), said)
+        with suite.step("without its lock n1 is the primary again, with every row"):
+            lab.exec("n1", "sh", "-ec", f"{PREPARE}; rm /srv/pg/tmp/PGSQL.lock", check=True)
+            cluster.crm("n3", "resource", "cleanup", "pg")
+            client.expect_service_on("n1")
+
+
 def as_other_user(suite):
     suite.skip("pgsql", "its agent needs su, and each node its own port: run as root")
 
 
 if __name__ == "__main__":
-    SCENARIOS = [failed_address, blocked_stop, lost_primary, switchover, failed_demotion]
+    SCENARIOS = [failed_address, blocked_stop, lost_primary, switchover, failed_demotion, stale_replica]
     main("pgsql", *(SCENARIOS if os.geteuid() == 0 else [as_other_user]))

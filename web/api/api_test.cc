@@ -273,6 +273,23 @@ TEST_F(ApiTest, ATextEditKeepsTheChangesOfOthersOrConflicts) {
                     HasSubstr("primitive d"), Not(HasSubstr("primitive b")), Not(HasSubstr("primitive c"))));
 }
 
+TEST_F(ApiTest, AFormChangesAnAgentsStateButUndoAndAWholeTextDoNot) {
+  crm("configure primitive db Dummy\nnode standby node3\n");
+  cluster_.agent = "db";
+  crm("node attribute node2 set copy stale\n");
+  cluster_.agent.reset();
+  const Json pasted = text_edit(get("configuration"), "copy=stale", "copy=good rack=7");
+  EXPECT_THAT(preview(pasted)["warnings"].dump(),
+              HasSubstr("attribute copy of node node2 stays as it is now"));
+  act(pasted);
+  EXPECT_THAT(shown(), HasSubstr("copy=stale rack=7"));
+  act({{"action", "undo"}});
+  act({{"action", "undo"}});
+  EXPECT_THAT(shown(), AllOf(HasSubstr("copy=stale"), Not(HasSubstr("standby"))));
+  act({{"action", "attributes"}, {"node", "node2"}, {"values", {{"copy", "repaired"}}}});
+  EXPECT_THAT(shown(), HasSubstr("copy=repaired"));
+}
+
 TEST_F(ApiTest, TheCommandOfATextEditMakesTheSameChange) {
   crm("configure\nprimitive a Dummy description=\"it's $HOME\"\nprimitive b Dummy\ngroup g a b\n"
       "primitive c Dummy\nclone cc c\norder o Mandatory: cc g\nrsc_defaults priority=1 "

@@ -13,6 +13,8 @@ namespace {
 Result<Action> text_action(ActionRequest& request, const ConfigurationText& edited, bool from_form) {
   auto edit = prepare_edit(request.live, edited, request.private_parameters());
   if (!edit) return fail(edit.error());
+  // The text of a whole configuration may have been pasted from a backup.
+  edit->keeps_agent_state = !from_form && edited.base.size() > 1;
   if (from_form)
     for (crm::Object& object : edit->read.objects)
       object.line = 0;  // A form has no lines for messages to name.

@@ -230,17 +230,19 @@ class Timeline {
         object.name = node->second;
       if (objects.size() < kListedObjects) objects.push_back(object.name);
     }
-    const std::string user = cib::Author::parse(version.author).user;
-    return add(
-        {kChange,
-         version.when * 1000,
-         change_text(user, cib::note_for_display(version.note), patched) + switches_text(version.patch),
-         {{"version", version.version},
-          {"entry", version.entry},
-          {"user", user},
-          {"author", version.author},
-          {"note", version.note},
-          {"objects", objects}}});
+    const cib::Author author = cib::Author::parse(version.author);
+    const std::string who = author.agent.empty()
+                                ? author.user
+                                : fmt::format("On {}, {}", author.node, cib::agent_text(author.agent));
+    return add({kChange,
+                version.when * 1000,
+                change_text(who, cib::note_for_display(version.note), patched) + switches_text(version.patch),
+                {{"version", version.version},
+                 {"entry", version.entry},
+                 {"user", author.user},
+                 {"author", version.author},
+                 {"note", version.note},
+                 {"objects", objects}}});
   }
 
   cli::Session& cluster_;

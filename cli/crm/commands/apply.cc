@@ -72,7 +72,9 @@ void strip_nodes(const Configuration& after, const std::vector<Object>& objects,
 std::vector<ObjectChange> order_sets(const Configuration& after, const std::vector<Object>& objects) {
   std::map<std::string_view, Words> by_section;
   for (const Object& object : objects) {
-    if (!object.kind->attribute_set) continue;
+    if (!object.kind->attribute_set || object_id(object.node()) == kAgentRecord ||
+        !after.find(object_id(object.node())))
+      continue;
     Words& ids = by_section[object.kind->section];
     if (std::ranges::count(ids, object_id(object.node())) == 0) ids.push_back(object_id(object.node()));
   }
@@ -115,6 +117,20 @@ Words keep_runtime_state(const Configuration& before, const Configuration& after
   return kept;
 }
 
+// Once more, because the nodes that the file does not list were stripped. It is usual that a file lacks
+// agents' state, so that is a remark and no warning.
+Result<void> keep_what_agents_wrote(Change& change, Remarks& remarks) {
+  const auto more = keep_agent_state(Configuration(change.copy.base.root()), change.configuration());
+  if (!more) return fail(more.error());
+  std::ranges::copy(*more, std::back_inserter(change.agent_state));
+  for (const AgentsPart& each : change.agent_state) {
+    if (each.fate != AgentsPart::Fate::kKeptLacking) continue;
+    std::erase(change.notes, each.note());
+    remarks.kept.push_back(each.part.description());
+  }
+  return {};
+}
+
 // The change that makes `live` equal to the text.
 Result<Change> change_to(Shell& shell, cib::Document live, const std::string& text,
                          const ApplyRequest& request, Remarks& remarks) {
@@ -122,7 +138,8 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
                                  Configuration::Put::kReplace,
                                  {},
                                  Definitions::From::kFile,
-                                 request.delete_running || shell.options().force});
+                                 request.delete_running || shell.options().force,
+                                 true});
   PutObjects& put = std::get<PutObjects>(operation);
   const std::vector<Object>& objects = put.read.objects;
   std::set<std::string> named;
@@ -134,7 +151,7 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
   Words spared;
   for (const pugi::xml_node object : Configuration(live.root()).objects()) {
     if (name_of(object) == "node") continue;
-    const bool stays = !request.prune && !named.contains(replacement_key(object)) && is_agents_object(object);
+    const bool stays = !request.prune && !named.contains(replacement_key(object)) && is_foreign_set(object);
     (stays ? spared : put.replaced).push_back(replacement_key(object));
   }
   auto change = prepare(shell, std::move(live), operation);
@@ -142,10 +159,10 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
   std::ranges::move(undefined_references(*change, objects), std::back_inserter(change->notes));
   const Configuration before(change->copy.base.root()), after = change->configuration();
   for (const std::string& id : spared)
-    if (const pugi::xml_node object = after.find(id))
-      remarks.kept.push_back((name_of(object) == "rsc_location" ? "constraint " : "set of properties ") + id);
+    if (after.find(id)) remarks.kept.push_back("set of properties " + id);
   strip_nodes(after, objects, request.prune);
   if (!request.prune) std::ranges::move(keep_runtime_state(before, after), std::back_inserter(remarks.kept));
+  if (auto kept = keep_what_agents_wrote(*change, remarks); !kept) return fail(kept.error());
   remarks.reordered = order_sets(after, objects);
   keep_cluster_properties(before, after);
   // Other ids of the parts of an object are no reason for a new version.

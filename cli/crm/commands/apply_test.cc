@@ -51,10 +51,10 @@ TEST_F(ApplyTest, WhateverWasChangedByHandIsUndone) {
   }
 }
 
-TEST_F(ApplyTest, WhatAgentsAndTheClusterHaveWrittenStaysUnlessItIsPruned) {
+TEST_F(ApplyTest, WhatWasWrittenWhileTheClusterRanStaysUnlessItIsPruned) {
   apply(kFile);
   for (const char* command : {"node standby node1", "node attribute node2 set data-status SYNC",
-                              "-F configure property replication: db_REPL_INFO=node1",
+                              "-F configure property replication: source=node1",
                               "-F configure property last-lrm-refresh=17 cluster-name=shop"})
     run_ok(command);
   const std::string said = apply(kFile);
@@ -62,10 +62,10 @@ TEST_F(ApplyTest, WhatAgentsAndTheClusterHaveWrittenStaysUnlessItIsPruned) {
                            "set of properties replication", "unchanged: "})
     EXPECT_THAT(said, HasSubstr(part));
   apply(std::string(kFile) + "primitive c ocf:heartbeat:Dummy\n");
-  for (const char* part : {"standby=on", "SYNC", "db_REPL_INFO", "cluster-name=shop"})
+  for (const char* part : {"standby=on", "SYNC", "source", "cluster-name=shop"})
     EXPECT_THAT(shown(), HasSubstr(part));
   apply(kFile, "--prune");
-  for (const char* part : {"standby", "SYNC", "db_REPL_INFO"}) EXPECT_THAT(shown(), Not(HasSubstr(part)));
+  for (const char* part : {"standby", "SYNC", "source"}) EXPECT_THAT(shown(), Not(HasSubstr(part)));
   for (const char* part : {"rack=7", "node2", "cluster-name=shop"}) EXPECT_THAT(shown(), HasSubstr(part));
   apply("primitive a ocf:heartbeat:Dummy\nproperty other: stonith-enabled=false\n");
   EXPECT_THAT(shown(), HasSubstr("cluster-name=shop"));
@@ -83,7 +83,8 @@ TEST_F(ApplyTest, DrbdsFenceAndADrainStay) {
     EXPECT_THAT(said, HasSubstr(part));
   console_.input_text = file;
   run_ok("-F configure apply --prune -");
-  for (const char* part : {"drbd-fence", "drain"}) EXPECT_THAT(shown(), Not(HasSubstr(part)));
+  EXPECT_THAT(shown(), Not(HasSubstr("drain")));
+  EXPECT_THAT(shown(), HasSubstr("drbd-fence"));
 }
 
 TEST_F(ApplyTest, AFileMustDefineWhatItNames) {

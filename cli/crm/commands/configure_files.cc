@@ -25,8 +25,11 @@ bool put_text(Shell& shell, string_view text, bool xml, Configuration::Put how,
   if (!copy) return shell.error(copy.error());
   const Configuration current((*copy)->mine.root());
   const bool updates = how == Configuration::Put::kUpdate;
-  return edit_working(shell, PutObjects{read_objects(text, xml, updates ? &current : nullptr), how,
-                                        only == nullptr ? Words() : *only, from, shell.options().force});
+  // An agent that loads a file sets its own state.
+  const bool restores = from == Definitions::From::kFile && !cli::run_by_agent();
+  return edit_working(shell,
+                      PutObjects{read_objects(text, xml, updates ? &current : nullptr), how,
+                                 only == nullptr ? Words() : *only, from, shell.options().force, restores});
 }
 
 // It may have been the work of an hour.

@@ -3,7 +3,9 @@
 #include <algorithm>
 
 #include "admin/changes/dropped.h"
+#include "admin/edit/agent_state.h"
 #include "admin/language/xml.h"
+#include "cib/document/author.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commit.h"
 #include "cli/tool/output.h"
@@ -49,6 +51,15 @@ bool close_dropped(Shell& shell, const DroppedChanges& changes, std::string_view
   return true;
 }
 
+bool has_agent_state(const cli::DroppedChange& change, const cib::Document& live) {
+  if (!cib::Author::parse(change.author).agent.empty()) return true;
+  const auto before = cib::Document::parse(change.before), after = cib::Document::parse(change.after);
+  return before && after &&
+         !differing_agent_state(Configuration(live.root()), Configuration(before->root()),
+                                Configuration(after->root()))
+              .empty();
+}
+
 }  // namespace
 
 Result<std::string> dropped_patch(const cli::DroppedChange& change) {
@@ -82,6 +93,12 @@ bool run_reapply(Shell& shell, const Invocation& call) {
   WorkingCopy copy{live->clone(), live->clone()};
   DroppedChanges merged;
   for (const cli::DroppedChange& change : *changes) {
+    if (call.args.empty() && has_agent_state(change, *live)) {
+      shell.error(fmt::format(
+          "Change {} is an agent's state, which may be out of date. It is reapplied only if you name it",
+          dropped_title(change)));
+      continue;
+    }
     const auto conflicts = merge_dropped(change, copy.mine);
     if (conflicts.empty()) merged.push_back(change);
     for (const std::string& conflict : conflicts)

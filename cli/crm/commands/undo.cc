@@ -24,6 +24,7 @@ bool run_undo(Shell& shell, const Invocation& call) {
   });
   if (!change) return shell.error(change.error());
   shell.tell_outcome(change->notes);
+  shell.report(change->notes);
   WorkingCopy& copy = change->copy;
   if (dry_run) {
     const bool possible = rehearse_commit(shell, copy, shell.options().force, false);
@@ -43,7 +44,8 @@ Words undoable_versions(Shell& shell) {
       shell.session().and_then([](cli::Session* session) { return session->history(kOffered); });
   if (!entries) return versions;
   for (const cli::JournalVersion& entry : *entries)
-    if (!entry.patch.empty() && !cib::Author::parse(entry.author).is_cluster())
+    if (const auto author = cib::Author::parse(entry.author);
+        !entry.patch.empty() && !author.is_cluster() && author.agent.empty())
       versions.push_back(entry.version);
   return versions;
 }

@@ -1,6 +1,7 @@
 // The cib level: shadow configurations, to try changes out.
 #include <algorithm>
 
+#include "admin/changes/replacement.h"
 #include "admin/session/host.h"
 #include "cib/document/saved.h"
 #include "cib/ops/ops.h"
@@ -136,16 +137,13 @@ Result<cib::Document> read_shadow(Shell& shell, const std::string& name) {
   return read_document(*path);
 }
 
-bool replace_configuration(Shell& shell, const cib::Document& shadow) {
+bool replace_in_cluster(Shell& shell, const cib::Document* base, const cib::Document& shadow) {
   auto session = cluster(shell);
   if (!session) return shell.error(session.error());
-  cib::Op op;
-  op.kind = cib::Op::Kind::kReplace;
-  op.section = "configuration";
-  op.xml = cib::to_xml(shadow.section("configuration"));
-  op.force = shell.options().force;
-  auto done = (*session)->cib(std::move(op));
-  return done ? true : shell.error(done.error());
+  const auto kept = replace_configuration(**session, shadow, base);
+  if (!kept) return shell.error(kept.error());
+  for (const AgentsPart& part : *kept) shell.warn(part.note().text);
+  return true;
 }
 
 // What was changed in the shadow, and nothing else.
@@ -166,7 +164,8 @@ bool run_commit(Shell& shell, const Invocation& call) {
   const std::string base_path = cli::shadow_base_path(*path_of(shell, *name));
   auto base = read_document(base_path);
   const bool merge = base && !shell.options().force;
-  if (!(merge ? merge_into_cluster(shell, std::move(*base), *shadow) : replace_configuration(shell, *shadow)))
+  if (!(merge ? merge_into_cluster(shell, std::move(*base), *shadow)
+              : replace_in_cluster(shell, base ? &*base : nullptr, *shadow)))
     return false;
   // The next commit brings what is changed from here on.
   if (auto kept = cli::write_file(base_path, shadow->serialize(true)); !kept)
@@ -253,7 +252,7 @@ constexpr Command kCommands[] = {
              "stays.\n"
              "With `crm -F`, and for a shadow that was imported or began empty, the whole configuration "
              "becomes the "
-             "shadow's.",
+             "shadow's, but for the state that agents have written.",
      .run = run_commit,
      .args = {Arg::kShadow, Arg::kNone}},
     {.name = "reset",

@@ -343,9 +343,10 @@ constexpr Command kCommands[] = {
          "Commits the difference between the file and the cluster in one step, and says whether there was "
          "one. "
          "`-` is standard input. Node attributes that the file does not name are kept, and so are sets of "
-         "properties that agents have written.\n\n"
+         "properties without an option of the cluster. What an agent has written always keeps its present "
+         "value.\n\n"
          "  --dry-run         only show the difference and the transition\n"
-         "  --prune           delete those attributes and sets too\n"
+         "  --prune           delete those attributes and sets, but not what an agent has written\n"
          "  --delete-running  delete resources that still run; the cluster then stops them in any order\n\n"
          "  apply --dry-run /etc/cluster.crm",
      .run = run_apply,

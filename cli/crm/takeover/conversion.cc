@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "admin/edit/agent_state.h"
 #include "admin/findings/configuration.h"
 #include "admin/session/document_session.h"
 #include "admin/session/host.h"
@@ -126,6 +127,11 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     document.root().attribute("validate-with") = schema;
   if (!members.empty())
     judge_nodes(cli::fit_node_list(document.section("nodes"), current.section("nodes"), members), conversion);
+  // An import that is repeated finds what agents have written since the first.
+  const auto kept = keep_agent_state(Configuration(current.root()), Configuration(document.root()));
+  if (!kept) return fail(kept.error());
+  for (const AgentsPart& part : *kept)
+    if (part.fate != AgentsPart::Fate::kRestored) conversion.warnings.push_back(part.note().text);
   // These describe the running daemons.
   for (const char* name : {"dc-version", "cluster-infrastructure", "have-watchdog"})
     force_property(document, name, cli::property(current, name));

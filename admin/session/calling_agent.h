@@ -1,0 +1,15 @@
+// Whether an agent runs this tool: a resource, fence or alert agent, a handler of DRBD, or a program that one
+// of them has started, also through su or as a daemon.
+#pragma once
+
+#include <optional>
+#include <string>
+
+namespace systole::cli {
+
+// The agent, as in cib::Author. Nothing: a person runs the tool.
+std::optional<std::string> calling_agent();
+// The same for the process `self` of a directory that is laid out as /proc.
+std::optional<std::string> agent_behind(const std::string& proc);
+
+}  // namespace systole::cli

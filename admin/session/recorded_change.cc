@@ -1,0 +1,70 @@
+#include "admin/session/recorded_change.h"
+
+#include "admin/edit/agent_state.h"
+#include "admin/language/xml.h"
+#include "admin/session/document_session.h"
+#include "cib/document/author.h"
+
+namespace systole::cli {
+namespace {
+
+using SendOp = std::function<Result<std::string>(cib::Op)>;
+
+std::string record_path() {
+  return fmt::format("/cib/configuration/crm_config/cluster_property_set[@id='{}']", crm::kAgentRecord);
+}
+
+// Empty if the operation cannot be applied. The cluster will then say why.
+crm::RecordChange record_change_of(cib::Op op, const std::optional<std::string>& agent, const SendOp& send) {
+  if (!agent && !send({.xpath = record_path(), .no_children = true})) return {};
+  const auto before = send({}).and_then([](const std::string& xml) { return cib::Document::parse(xml); });
+  if (!before) return {};
+  op.force = op.keep_status = true;
+  // An agent that writes the value that is there already has written it all the same.
+  if (agent && op.kind == cib::Op::Kind::kModify)
+    crm::walk(before->section("configuration"), [](pugi::xml_node element) {
+      if (crm::name_of(element) == "nvpair" && crm::attr(element.parent(), "id") != crm::kAgentRecord)
+        element.attribute("value") = "#unwritten";
+    });
+  cib::Document after = before->clone();
+  if (!cib::apply(after, op)) return {};
+  const crm::Configuration old(before->root()), changed(after.root());
+  return agent ? crm::record_agents_change(old, changed, *agent) : crm::record_persons_change(old, changed);
+}
+
+Result<void> change_record(const crm::RecordChange& change, const std::string& remark, const SendOp& send) {
+  std::vector<cib::Op> ops;
+  for (const std::string& id : change.removed)
+    ops.push_back({.kind = cib::Op::Kind::kDelete,
+                   .xpath = fmt::format("{}/nvpair[@id={}]", record_path(), xpath_literal(id))});
+  if (!change.added.empty())
+    ops.push_back(
+        {.kind = cib::Op::Kind::kModify, .section = "crm_config", .xml = change.added, .allow_create = true});
+  for (cib::Op& op : ops) {
+    op.client = remark;
+    if (const auto done = send(std::move(op)); !done) return fail(done.error());
+  }
+  return {};
+}
+
+}  // namespace
+
+RecordedChange send_recorded(cib::Op op, const std::optional<std::string>& agent, const SendOp& send) {
+  const crm::RecordChange change = record_change_of(op, agent, send);
+  const auto with_agent = [&](const std::string& remark) {
+    return agent ? cib::with_agent_remark(remark, *agent) : remark;
+  };
+  const auto record = [&] { return change_record(change, with_agent(cib::kRecordRemark), send); };
+  op.client = with_agent(op.client);
+  // An agent's value is recorded before it can be seen, unless the change fits only the present version.
+  const bool names_version = op.kind == cib::Op::Kind::kPatch || op.xml.find("<cib") != std::string::npos;
+  if (agent && !names_version) {
+    Result<void> recorded = record();
+    return {send(std::move(op)), std::move(recorded)};
+  }
+  Result<std::string> answer = send(std::move(op));
+  Result<void> recorded = answer ? record() : Result<void>();
+  return {std::move(answer), std::move(recorded)};
+}
+
+}  // namespace systole::cli
