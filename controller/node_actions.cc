@@ -17,7 +17,7 @@ Runner::Effects Node::State::runner_effects() {
     pugi::xml_node state = change.append_child("status").append_child("node_state");
     state.append_attribute("id") = raw(parts.self.node);
     state.append_attribute("uname") = name.c_str();
-    append_results(state, results,
+    append_results(state, marked_for_recovery(results, name, replica.document(), parts.local_now()),
                    node_state(replica.document(), parts.self.node).child("lrm").child("lrm_resources"),
                    joining.attributes());
     replica.submit({.kind = cib::Op::Kind::kModify,

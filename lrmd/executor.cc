@@ -41,7 +41,13 @@ struct Job {
   OpStatus last_status{};
   WallTime changed_at{};
   bool alarmed = false;  // Its next run is due to a signal from systemd.
+  bool follows_failure = false;  // Its present run began when a monitor of the resource had failed.
   AgentLog output;
+
+  bool has_failed() const {
+    return reported &&
+           (last_status != OpStatus::kDone || (last_rc != ocf::kOk && last_rc != ocf::kRunningPromoted));
+  }
 };
 using JobPtr = std::shared_ptr<Job>;
 using RecurringKey = std::pair<std::string, std::int64_t>;  // Task, interval in ms.
@@ -159,6 +165,9 @@ void Executor::cancel(const std::string& resource, const std::string& task, Mill
     if (job != r->second.recurring.end()) {
       found = true;
       s.drop(job->second);
+      // It may hang as the last run did, and the recovery would wait for its timeout.
+      if (r->second.active == job->second && job->second->follows_failure && r->second.process != 0)
+        s.kill(resource);
       std::erase(r->second.queue, job->second);
       std::erase(r->second.delayed, job->second);
       r->second.recurring.erase(job);
@@ -188,11 +197,8 @@ bool Executor::withdraw(const std::string& resource, int call_id) {
 void Executor::report_failures_again(const std::string& resource) {
   const auto found = state_->resources.find(resource);
   if (found == state_->resources.end()) return;
-  for (auto& [key, job] : found->second.recurring) {
-    const bool good = job->last_status == OpStatus::kDone &&
-                      (job->last_rc == ocf::kOk || job->last_rc == ocf::kRunningPromoted);
-    job->reported = job->reported && good;
-  }
+  for (auto& [key, job] : found->second.recurring)
+    if (job->has_failed()) job->reported = false;
 }
 
 void Executor::forget(const std::string& resource) {
@@ -301,6 +307,8 @@ void Executor::State::begin(const std::string& name, Resource& resource, const J
   ++in_flight;
   job->started = ports.clock->now();
   job->run_at = ports.clock->wall();
+  job->follows_failure =
+      std::ranges::any_of(resource.recurring, [](const auto& each) { return each.second->has_failed(); });
   const auto program = find_agent(job->op.agent, paths, *ports.files);
   if (!program) return fail_to_begin(name, job, program.error());
   auto spec = invocation(job->op, *program, paths, node, inherited());
@@ -472,8 +480,7 @@ void Executor::State::deliver(const JobPtr& job, OpResult result) {
 }
 
 void Executor::State::schedule_again(const std::string& name, const JobPtr& job) {
-  const Time next = job->started + job->op.interval;
-  job->timer = ports.timers->after(next - ports.clock->now(), [this, name, job] {
+  job->timer = ports.timers->after(job->op.interval, [this, name, job] {
     job->timer = 0;
     enqueue(name, job);
   });

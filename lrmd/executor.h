@@ -2,7 +2,7 @@
 // stonith/). Parameters go in the environment or as arguments as the class demands, never through a shell.
 //
 // At most one operation of a resource runs at a time; others of it wait in order. A recurring operation runs
-// again `interval` after its last start (not overlapping), reports its first result and every change of its
+// again `interval` after the end of its last run, reports its first result and every change of its
 // result code, and pauses while another operation of its resource runs. A timeout kills the process group
 // and waits until it is reaped before the next operation starts.
 //
@@ -94,8 +94,8 @@ class Executor {
   int execute(Operation operation, Report report);
   // A call id for a result that no operation has: later than all so far, and earlier than all to come.
   int take_call_id();
-  // Stops a recurring operation; `done(false)` when there was none. A run in progress is let finish
-  // unreported.
+  // Stops a recurring operation; `done(false)` when there was none. A run in progress ends unreported.
+  // It is killed if it began after a recurring operation of the resource had failed.
   void cancel(const std::string& resource, const std::string& task, Milliseconds interval,
               std::function<void(bool)> done);
   // Takes back an operation that is not recurring, unreported. False: it has begun, or ended.

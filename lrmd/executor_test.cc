@@ -336,6 +336,29 @@ TEST_F(ExecutorTest, AMonitorIsCancelledWhileItRunsWithoutAReport) {
   EXPECT_TRUE(results.empty());
 }
 
+TEST_F(ExecutorTest, TheIntervalCountsFromTheEndOfARun) {
+  agent("M", "date +%s%3N >> $D/began; sleep 0.1; date +%s%3N >> $D/ended\n");
+  Operation op = operation("M", "monitor");
+  op.interval = Milliseconds(80);
+  executor->execute(op, collect());
+  ASSERT_TRUE(world.wait_until([&] { return lines("began") >= 2; }));
+  const std::string began = world.read("began");
+  EXPECT_GE(std::stoll(began.substr(began.find('\n'))) - std::stoll(world.read("ended")), 79);
+}
+
+TEST_F(ExecutorTest, AStopDoesNotWaitForAMonitorThatBeganAfterAFailure) {
+  agent("M",
+        "[ $1 = stop ] && exit 0; echo x >> $D/runs; [ -e $D/once ] && sleep 600; touch $D/once; exit 1\n");
+  Operation op = operation("M", "monitor");
+  op.interval = Milliseconds(5);
+  op.timeout = Seconds(600);
+  executor->execute(op, collect());
+  ASSERT_TRUE(world.wait_until([&] { return lines("runs") == 2; }));
+  executor->cancel("r", "monitor", op.interval, nullptr);
+  EXPECT_EQ(run(operation("M", "stop")).rc, ocf::kOk);
+  EXPECT_EQ(results.size(), 1U);
+}
+
 TEST_F(ExecutorTest, ASecondMonitorOfTheSameKindReplacesTheFirst) {
   agent("M", "exit ${OCF_RESKEY_rc}\n");
   Operation op = operation("M", "monitor");

@@ -3,6 +3,8 @@
 #include "cib/document/fail_counts.h"
 #include "controller/records/attributes.h"
 #include "controller/records/node_states.h"
+#include "pengine/analysis/left_alone.h"
+#include "pengine/observed/history.h"
 
 namespace systole::controller {
 
@@ -37,6 +39,20 @@ std::vector<cib::Op> Beginning::ops() const {
     op.client = clients::kPending;
   }
   return ops;
+}
+
+std::vector<HistoryUpdate> marked_for_recovery(std::vector<HistoryUpdate> results, const std::string& node,
+                                               const cib::Document& document, LocalTime now) {
+  const auto is_failed_monitor = [](const Recorded& op) { return op.interval_ms > 0 && has_failed(op); };
+  std::vector<std::string> failed;
+  for (const HistoryUpdate& result : results)
+    if (is_failed_monitor(result.op)) failed.push_back(result.op.resource);
+  const std::set<std::string> left_alone = pengine::left_alone(document, now, node, failed);
+  for (HistoryUpdate& result : results) {
+    if (!is_failed_monitor(result.op) || left_alone.contains(result.op.resource)) continue;
+    for (Entry& entry : result.entries) entry.emplace_back(pengine::engine::kNeedsRecovery, "true");
+  }
+  return results;
 }
 
 void append_results(pugi::xml_node state, const std::vector<HistoryUpdate>& results, pugi::xml_node histories,

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/local_time.h"
 #include "cib/ops/ops.h"
 #include "controller/records/results.h"
 
@@ -23,6 +24,11 @@ class Beginning {
   pugi::xml_node status_;
   std::string paths_;
 };
+
+// Marks the failures of recurring monitors, so that they are recovered even if the next run succeeds. An
+// administrator may stop and start a resource that is left alone, so its failures get no mark.
+std::vector<HistoryUpdate> marked_for_recovery(std::vector<HistoryUpdate> results, const std::string& node,
+                                               const cib::Document& document, LocalTime now);
 
 // Adds results and fail counts to `state`, a <node_state> with its id that is to be merged into the CIB.
 // `histories` and `attributes` are the node's <lrm_resources> and <transient_attributes> so far.

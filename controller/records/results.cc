@@ -6,6 +6,7 @@
 #include "base/ocf.h"
 #include "cib/document.h"
 #include "controller/records/properties.h"
+#include "pengine/observed/history.h"
 #include "pengine/observed/stop_records.h"
 
 namespace systole::controller {
@@ -235,7 +236,8 @@ void blank_stale_attributes(pugi::xml_node update, pugi::xml_node present) {
   for (pugi::xml_node op : update.children("lrm_rsc_op")) {
     const pugi::xml_node old =
         present.find_child_by_attribute("lrm_rsc_op", "id", op.attribute("id").value());
-    for (const char* name : {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot})
+    for (const char* name :
+         {kRestartDigest, kStartedDigest, pengine::kIdleSinceBoot, pengine::engine::kNeedsRecovery})
       if (!op.attribute(name) && old.attribute(name)) op.append_attribute(name);
   }
 }

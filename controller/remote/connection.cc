@@ -279,7 +279,9 @@ Result<void> Connection::on_results(const wire::FromRemote::Updates& results) {
                     [](const Entry& entry) { return entry.front().second.ends_with("_last_0"); });
     updates.push_back(std::move(*update));
   }
-  parts_.submit(remote_results(parts_.document(), writer_, updates),
+  parts_.submit(remote_results(parts_.document(), writer_,
+                               marked_for_recovery(updates, writer_.node, parts_.document(),
+                                                   LocalTime(parts_.ports.clock->wall()))),
                 [this, alive = of_link_.watch(), updates](const Result<cib::Applied>& applied) {
                   if (!alive) return;
                   recording_results_ = false;

@@ -17,6 +17,9 @@ constexpr int kPending = -1, kDone = 0, kCancelled = 1, kNotSupported = 3, kErro
               kErrorFatal = 6, kNotInstalled = 7, kNotConnected = 8, kNoDevice = 10, kNoSecrets = 11;
 }
 
+// The attribute of an entry that marks the failure of a recurring monitor while its resource was managed.
+inline constexpr const char* kNeedsRecovery = "needs-recovery";
+
 // One lrm_rsc_op.
 struct Entry {
   pugi::xml_node xml;

@@ -189,6 +189,13 @@ class Fold {
     }
   }
 
+  // A later run of the monitor that failed does not call off the recovery, for which dependent resources may
+  // have been stopped already.
+  bool awaits_recovery(const Incident& incident, const Entry& success) const {
+    return success.call == incident.entry->call && incident.policy != OnFail::kBlock && settings_.managed &&
+           incident.entry->xml.attribute(kNeedsRecovery).as_bool();
+  }
+
   // A monitor's result.
   void report(const Entry& entry, int exit_code) {
     const Incident* incident = unhealed();
@@ -202,7 +209,7 @@ class Fold {
           exit_code == ocf::kRunningPromoted ? Role::kPromoted : std::max(state_.role, Role::kStarted);
       if (entry.probe()) state_.definitive.push_back(&entry);
     }
-    if (same_monitor || exit_code == ocf::kNotRunning) heal();
+    if ((same_monitor && !awaits_recovery(*incident, entry)) || exit_code == ocf::kNotRunning) heal();
     if (entry.recurring()) keep_recurring(entry);
   }
 
