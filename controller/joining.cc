@@ -105,10 +105,10 @@ void Joining::report_if_asked() {
   if (phase_ == Phase::kReported) save_attributes();
   phase_ = Phase::kReporting;
   const pugi::xml_node present = attributes();
-  cib::Op op =
-      own_state(parts_.name, parts_.self, kNodeFeatureSet, had_quorum_,
-                parts_.runner.history().to_lrm(std::to_string(raw(parts_.self.node)), own.child("lrm")),
-                present ? cib::to_xml(present) : std::string());
+  cib::Op op = own_state(
+      parts_.name, parts_.self, kNodeFeatureSet, had_quorum_,
+      parts_.runner.history().to_lrm(std::to_string(raw(parts_.self.node)), own.child("lrm")),
+      present ? cib::to_xml(present) : std::string(), parts_.crashes.loop_ends(*parts_.ports.clock));
   op.when = parts_.ports.clock->wall();
   std::vector<std::string> told;
   for (const pugi::xml_node pair : pairs_of(present)) told.emplace_back(pair.attribute("name").value());

@@ -15,6 +15,7 @@
 #include "base/paths.h"
 #include "base/ports.h"
 #include "cib/replica/replica.h"
+#include "controller/local/crash_record.h"
 #include "controller/local/runner.h"
 #include "membership/membership.h"
 
@@ -31,6 +32,7 @@ class Joining {
     const membership::Membership& membership;
     cib::Replica& replica;
     const Runner& runner;
+    const CrashRecord& crashes;
   };
   explicit Joining(Parts parts);
   ~Joining() { alive_.end(); }

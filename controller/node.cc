@@ -4,6 +4,7 @@
 #include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 
+#include "controller/dc/cluster_properties.h"
 #include "controller/failure_log.h"
 #include "controller/fencing/fence_reaction.h"
 #include "controller/node_state.h"
@@ -101,12 +102,10 @@ Node::State::State(Parts p)
                 fence_for_dc(std::move(r), std::move(done));
               },
               [this](const std::string& target) { return fencer.withdraw(target); },
-              [this](NodeId node, Duration time) { parts.membership->keep_out(node, time); },
-              [this](const std::string& target) { return fencer.forecast(target); },
               [this] { answer_idle(); }, [this] { return parts.local_now(); }}),
       watchdog({parts.ports, parts.log.named("watchdog"), parts.self, name, parts.watchdog, &parts.config,
                 parts.membership, &bus, &replica, [this] { return parts.local_now(); }}),
-      joining({parts.ports, log, parts.paths, parts.self, name, *parts.membership, replica, runner}),
+      joining({parts.ports, log, parts.paths, parts.self, name, *parts.membership, replica, runner, crashes}),
       shutdown({parts.ports, log, name, parts.config, replica, runner, [this] { return parts.local_now(); },
                 [this] { return has_dc(); }, [this] { leave_ring(); },
                 [this] { return fencer.gives_power(); }, parts.stopped}) {
@@ -166,6 +165,7 @@ void Node::State::on_view(const membership::View& installed, const membership::Q
   engine.on_view(view, quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
   fencer.on_view(view, names, std::exchange(delays, ring.delays) != ring.delays);
+  crashes.note_running(time_to_be_fenced());
   early_query.on_view(view, names);
   replica.on_view(view, majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
@@ -202,6 +202,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
   joining.note_quorum(quorum.quorate);
   watchdog.on_quorum(quorum);
   fencer.on_quorum(quorum.quorate, has_sole_quorum(quorum));
+  crashes.note_running(time_to_be_fenced());
   engine.on_quorum(quorum);
   replica.on_quorum(majority.held(quorum));
   replica.set_changes_count(majority.held_for_changes(quorum));
@@ -210,6 +211,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
 // On a later turn: what is submitted from within would be sent twice.
 void Node::State::on_synced(const membership::View& at, const std::vector<NodeId>& joined) {
   majority.on_synced();
+  runner.look_for_leftovers();
   joining.on_synced(joined);
   parts.ports.timers->post([this, watch = alive.watch(), at, joined] {
     if (!watch || shutdown.left() || at != view || !replica.synced()) return;
@@ -224,6 +226,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
 void Node::State::configure_parts() {
   fencer.configure(replica.document());
   watchdog.configure();
+  crashes.note_running(time_to_be_fenced());
   runner.note_left_alone(parts.local_now());
   if (replica.synced()) runner.look_for_leftovers();
   early_query.on_change();
@@ -318,6 +321,7 @@ void Node::State::leave_ring() {
   fencer.on_quorum(false);  // It has no say any more: others take over what it is at.
   connections.close_all();
   watchdog.leave(runner.anything_active());
+  crashes.note_orderly_end();
   parts.membership->leave();
 }
 
@@ -330,6 +334,7 @@ Result<void> Node::start() {
   State& s = *state_;
   if (auto started = s.replica.start(); !started) return started;
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
+  s.crashes.note_running({});
   s.tell_nodelist();
   s.forget_old_delays(0);
   s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));

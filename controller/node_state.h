@@ -15,6 +15,7 @@
 #include "controller/dc/engine.h"
 #include "controller/fencing/watchdog_fencing.h"
 #include "controller/joining.h"
+#include "controller/local/crash_record.h"
 #include "controller/local/runner.h"
 #include "controller/majority.h"
 #include "controller/node.h"
@@ -57,6 +58,7 @@ struct Node::State {
   stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
   Runner::Effects runner_effects();                    // node_actions.cc
   Connection::Parts connection_parts();                // node_actions.cc
+  Milliseconds time_to_be_fenced() const;              // fencing/own_fencing.cc
   void end_view_of_connections();                      // node_actions.cc
   void answer_idle();
   void ask_idle(std::uint64_t id);
@@ -74,6 +76,7 @@ struct Node::State {
   lrmd::Executor executor;
   stonith::Fencer fencer;
   Runner runner;
+  CrashRecord crashes{*parts.ports.files, parts.paths, log};
   Connections connections{connection_parts()};
   RingChanges ring_changes;
   Clocks clocks;

@@ -16,6 +16,7 @@ class ServiceNotifier {
     std::size_t members = 0;
     bool quorate = false;
     std::string dc;  // Empty: none.
+    bool awaits_fencing = false;
   };
 
   // Removes NOTIFY_SOCKET from the environment, so that no child inherits it. Call it before any thread

@@ -19,6 +19,7 @@
 #include "cib/journal/sqlite_journal.h"
 #include "controller/api/service.h"
 #include "controller/dc/cluster_properties.h"
+#include "controller/local/crash_record.h"
 #include "controller/node.h"
 #include "controller/records/results.h"
 #include "daemon/agent_environment.h"
@@ -91,6 +92,8 @@ class Daemon {
   int run();
 
  private:
+  void stay_away(const controller::Absence& absence);
+  Result<void> join();
   Result<void> start_ring();
   void start_device();
   void read_certificates(const membership::ClusterConfig& config);
@@ -127,6 +130,7 @@ class Daemon {
   std::unique_ptr<controller::Service> service_;
   std::unique_ptr<ipc::Server> server_;
   std::unique_ptr<boost::asio::signal_set> signals_;
+  std::string why_absent_;  // Not empty: the node has not been made yet.
   bool asked_to_stop_ = false;
   int exit_ = 0;
 };
@@ -134,6 +138,28 @@ class Daemon {
 Result<void> Daemon::start() {
   // The local API's socket first: it tells whether another daemon is here already.
   if (auto listening = start_api(); !listening) return listening;
+  const auto absence = controller::CrashRecord(*files_, paths_, log_).note_start(runtime_.clock().now());
+  if (!absence) return join();
+  stay_away(*absence);
+  return {};
+}
+
+void Daemon::stay_away(const controller::Absence& absence) {
+  why_absent_ =
+      fmt::format("this node stays out of the cluster for up to {} s, so that the others can fence it: {}",
+                  std::chrono::ceil<Seconds>(absence.time).count(), absence.reason);
+  log_.error("{}", why_absent_);
+  runtime_.timers().after(absence.time, [this] {
+    log_.warning("This node has not been fenced, and joins the cluster now");
+    why_absent_.clear();
+    const auto joined = join();
+    if (joined) return;
+    exit_ = complain(joined.error());
+    runtime_.stop();
+  });
+}
+
+Result<void> Daemon::join() {
   node_list_.emplace(
       Ports{&runtime_.clock(), &runtime_.timers(), random_.get(), &runtime_.network(), files_.get()},
       log_.named("membership"), paths_, setup_);
@@ -298,7 +324,12 @@ Result<void> Daemon::start_api() {
   ipc::Server::Handler handler;
   handler.request = [this](ipc::Server::Connection from, const ipc::Peer& peer, ipc::Request request) {
     const controller::Service::Caller caller = caller_of(peer, request);
-    if (service_) service_->request(from, caller, std::move(request));
+    if (service_) return service_->request(from, caller, std::move(request));
+    ipc::Response refusal;
+    refusal.set_id(request.id());
+    refusal.set_error(static_cast<int>(Errc::kUnavailable) + 1);
+    refusal.set_message(why_absent_);
+    server_->send(from, refusal);
   };
   handler.closed = [this](ipc::Server::Connection connection) {
     if (service_) service_->closed(connection);
@@ -308,6 +339,7 @@ Result<void> Daemon::start_api() {
 }
 
 void Daemon::on_signal(int signal) {
+  if (!node_) return signal == SIGHUP ? log_.warning("Ignoring SIGHUP: {}", why_absent_) : runtime_.stop();
   if (signal == SIGHUP) {
     log_.notice("SIGHUP: reloading corosync.conf on all members");
     node_->reload_ring([this](const controller::RingChanges::Outcome& done) {
@@ -327,6 +359,7 @@ void Daemon::on_signal(int signal) {
 }
 
 void Daemon::notify_systemd() {
+  if (!node_) return notifier_.update({.awaits_fencing = true});
   const controller::NodeStatus status = node_->status();
   notifier_.update({.stopping = status.shutting_down,
                     .members = node_->view().members.size(),

@@ -7,6 +7,7 @@
 
 #include "admin/findings/configuration.h"
 #include "admin/findings/corosync_unit.h"
+#include "admin/findings/crash_loops.h"
 #include "admin/findings/dropped_changes.h"
 #include "admin/findings/failed_resources.h"
 #include "admin/findings/fence_events.h"
@@ -254,6 +255,11 @@ void Checks::check_nodes() {
     } else if (seen != nullptr && seen->flaps > 0) {
       note(fmt::format("{} left {} times recently", name, seen->flaps), "look at its links, load and log");
     }
+  }
+  if (in_.document != nullptr) {
+    Findings loops = crash_loop_findings(*in_.document, in_.now);
+    clean_ = clean_ && loops.empty();
+    append(findings_, std::move(loops));
   }
   good(fmt::format("all {} are members", info_.nodes.size()));
 }

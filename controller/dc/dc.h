@@ -42,11 +42,6 @@ inline bool excludes_others(const membership::Quorum& quorum) {
   return quorum.quorate && (2 * quorum.votes > quorum.expected_votes || decided);
 }
 
-// Whether a node with so many votes has quorum when its daemon starts and finds no other.
-inline bool starts_with_quorum(unsigned votes, const membership::Quorum& quorum) {
-  return !quorum.wait_for_all && votes >= quorum.threshold;
-}
-
 // Names of members that the document says are joining (join="pending").
 std::vector<std::string> joining_nodes(const cib::Document& document);
 

@@ -258,10 +258,7 @@ void Engine::on_outcome(const stonith::Outcome& outcome) {
       !mutation("older-life-confirmed"))
     return;
   tokens_.note_fencing();
-  if (raw(request.life.node) != 0) {
-    graces_.note_fenced(request.life.node);
-    effects_.keep_out(request.life.node, {});
-  }
+  graces_.note_fenced(request.life.node);
   fencing_.succeeded(request.target, request.life);
   if (acting_) confirm_down(request.target, request.life);
 }
@@ -504,16 +501,13 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
       continue;
     const pugi::xml_node state = node_state(document, node.id);
     if (!state) continue;
-    awaited[node.name] = graces_.to_restart(node.id, state, now);
-    const Graces::Refusal refusal = graces_.refusal(node.id, state, now);
+    // Without fencing, only the next daemon can tell what still runs there.
+    const Graces::Refusal refusal =
+        to_fence.contains(node.name) ? graces_.refusal(node.id, state, now) : Graces::Refusal::kNone;
+    if (refusal == Graces::Refusal::kNone) awaited[node.name] = graces_.to_restart(node.id, state, now);
     if (refusal == Graces::Refusal::kCrashLoop)
       log_.warning("Not waiting for the daemon of {} to restart: it has crashed {} times within {} minutes",
-                   node.name, Graces::kLoopCrashes, Graces::kLoopTime.count());
-    // A node that acts alone would run resources while it is kept out, or fence this one.
-    if (refusal == Graces::Refusal::kCrashLoop && to_fence.contains(node.name) && config_.quorum.enabled &&
-        !starts_with_quorum(node.votes, quorum_) &&
-        property(document, "no-quorum-policy", effects_.local_now()) != "ignore")
-      effects_.keep_out(node.id, effects_.forecast_fencing(node.name).most + Graces::kLoopKeptOut);
+                   node.name, kLoopCrashes, kLoopTime.count());
     if (refusal == Graces::Refusal::kNoProbes)
       log_.warning("Not waiting for the daemon of {} to restart: not all resources would be probed there",
                    node.name);

@@ -37,8 +37,6 @@ class Engine {
     std::function<Result<void>(const wire::Message&, membership::Delivery)> send;
     std::function<void(stonith::Request, std::function<void(const stonith::Outcome&)>)> fence;
     std::function<bool(const std::string& target)> withdraw_fencing;  // stonith::Fencer::withdraw()
-    std::function<void(NodeId, Duration)> keep_out;                   // Membership::keep_out()
-    std::function<stonith::Forecast(const std::string& target)> forecast_fencing;
     std::function<void()> idle;  // The cluster has become stable; may be said again.
     std::function<LocalTime()> local_now;
   };

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cib/document/values.h"
+#include "controller/records/configured.h"
 
 namespace systole::controller {
 namespace {
@@ -17,19 +17,6 @@ bool has_interrupted_action(pugi::xml_node state) {
   return static_cast<bool>(
       state.select_node("lrm/lrm_resources/lrm_resource[not(@class='stonith')]"
                         "/lrm_rsc_op[@op-status='-1'][@operation!='monitor']"));
-}
-
-// Only probes tell what a restarted daemon's node still runs. A resource that is banned there needs none.
-bool skips_probes(pugi::xml_node state) {
-  const pugi::xml_node configuration = state.parent().parent().child("configuration");
-  const auto switched_off = [](const pugi::xpath_node& pair) {
-    return cib::parse_boolean(pair.node().attribute("value").value()) == false;
-  };
-  return std::ranges::any_of(configuration.select_nodes("crm_config//nvpair[@name='enable-startup-probes']"),
-                             switched_off) ||
-         configuration.select_node(
-             "constraints/rsc_location[@resource-discovery='never']"
-             "[not(@score='-INFINITY' or rule[@score='-INFINITY'])]");
 }
 
 Time before(Time now, std::uint64_t age_ms) {
@@ -80,7 +67,7 @@ stonith::Grace Graces::to_boot(Duration deadtime, Time now) const {
 
 stonith::Grace Graces::to_restart(NodeId node, pugi::xml_node state, Time now) const {
   const Crash* crash = fresh_crash(node, state, now);
-  if (crash == nullptr || refusal(node, state, now) != Refusal::kNone) return {};
+  if (crash == nullptr) return {};
   return until(stonith::Grace::Kind::kRestart, crash->when + kRestart, now);
 }
 
@@ -89,7 +76,7 @@ Graces::Refusal Graces::refusal(NodeId node, pugi::xml_node state, Time now) con
   const auto recent = std::ranges::count_if(
       crashes_, [&](const Crash& crash) { return crash.life.node == node && now - crash.when <= kLoopTime; });
   if (recent >= kLoopCrashes) return Refusal::kCrashLoop;
-  if (skips_probes(state)) return Refusal::kNoProbes;
+  if (skips_probes(state.parent().parent())) return Refusal::kNoProbes;
   return has_interrupted_action(state) ? Refusal::kInterruptedAction : Refusal::kNone;
 }
 

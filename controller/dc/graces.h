@@ -9,6 +9,7 @@
 #include "base/ids.h"
 #include "base/time.h"
 #include "cib/document.h"
+#include "controller/local/crash_record.h"
 #include "controller/messages.pb.h"
 #include "stonith/fencer.h"
 
@@ -18,14 +19,8 @@ class Graces {
  public:
   // systemd waits 1 s before it restarts the daemon, which then has to read its journal and join.
   static constexpr Seconds kRestart{5};
-  // So many crashes within this time are a loop, which a restart will not end.
-  static constexpr unsigned kLoopCrashes = 3;
-  static constexpr std::chrono::minutes kLoopTime{10};
-  // A daemon that loops is back before a head start is over or a BMC has answered, which would cancel its
-  // fencing. So it is not admitted until it is fenced, or for this long after the fencer's wait.
-  static constexpr Seconds kLoopKeptOut{20};
 
-  // Why a node whose daemon has just crashed is not waited for.
+  // Why a node whose daemon has just crashed is fenced without that wait.
   enum class Refusal : std::uint8_t { kNone, kCrashLoop, kInterruptedAction, kNoProbes };
 
   explicit Graces(Time started) : started_(started) {}

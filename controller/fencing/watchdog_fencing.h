@@ -53,6 +53,8 @@ class WatchdogFencing final : public stonith::Fallback {
   // Just before this node leaves the ring. `active`: a resource may still be active here.
   void leave(bool active);
 
+  bool is_used() const { return asked_ && listed_ && unwanted_.empty(); }  // On this node.
+
   Result<Milliseconds> time_needed(const stonith::Request& request) const override;
   void fence(const stonith::Request& request, std::function<void(Result<void>)> done) override;
 

@@ -21,6 +21,19 @@ bool changes_state(const std::string& task) {
 
 bool is_probe(const wire::Action& a) { return a.task() == "monitor" && a.interval_ms() == 0; }
 
+wire::Action as_probe(wire::Action action) {
+  action.set_task("monitor");
+  action.set_interval_ms(0);
+  action.set_start_delay_ms(0);
+  action.set_expected_rc(ocf::kNotRunning);
+  action.set_key(operation_key(action.resource(), "monitor", 0));
+  return action;
+}
+
+std::string unasked_key(const wire::Action& action) {
+  return to_string(TransitionKey{0, 0, action.expected_rc(), kNoTransition});
+}
+
 bool finds_running(int rc, lrmd::OpStatus status) {
   return status == lrmd::OpStatus::kDone &&
          (effective_rc(rc) == ocf::kOk || effective_rc(rc) == ocf::kRunningPromoted);
@@ -47,7 +60,10 @@ Runner::Runner(Ports ports, Logger log, const std::string& started, std::string 
       executor_(executor),
       effects_(std::move(effects)),
       started_(*ports.files, started, log_),
-      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }) {}
+      unfinished_(*ports.files, started, log_),
+      reload_rules_(*ports.timers, executor, [this] { add_restart_records(); }) {
+  for (const auto& [resource, action] : unfinished_.inherited()) doubtful_.insert(resource);
+}
 
 Runner::~Runner() {
   alive_.end();
@@ -124,12 +140,24 @@ void Runner::run(const wire::Action& action, const std::string& key) {
   in_flight_[id_of(action)] = job;
   if (is_built_in(action)) return run_device(job);
   if (action.task() == "start" || action.task() == "migrate_from") started_.remember(action);
+  if (next_change(action.resource()) == job.get()) unfinished_.begins(started_.fitted(action));
   if (is_probe(action) || changes_state(action.task()))
     job->accepts =
         left_alone_.take_refresh(action.resource()) && is_probe(action) && started_.differs(action);
   job->call_id = executor_.execute(to_operation(job->accepts ? action : started_.fitted(action), key),
                                    [this, job](const lrmd::OpResult& result) { ended(job, result); });
   if (ReloadRules::concerns(action)) reload_rules_.learn(action);
+}
+
+// Null: no action that changes the resource's state is under way.
+const Runner::InFlight* Runner::next_change(const std::string& resource) const {
+  const InFlight* first = nullptr;
+  for (auto it = in_flight_.lower_bound({resource, "", 0});
+       it != in_flight_.end() && std::get<0>(it->first) == resource; ++it) {
+    if (changes_state(std::get<1>(it->first)) && (first == nullptr || it->second->number < first->number))
+      first = it->second.get();
+  }
+  return first;
 }
 
 void Runner::run_device(const InFlightPtr& job) {
@@ -225,9 +253,8 @@ void Runner::device_watched(const OpId& id, int call_id, int rc, const std::stri
   if (found == watched_.end() || found->second.call_id != call_id) return;
   Watched& w = found->second;
   const Time now = ports_.clock->now();
-  const Duration next = std::max(Duration::zero(), Milliseconds(w.action.interval_ms()) - (now - asked));
   ports_.timers->cancel(w.timer);
-  w.timer = ports_.timers->after(next, [this, id] { watch_device(id); });
+  w.timer = ports_.timers->after(Milliseconds(w.action.interval_ms()), [this, id] { watch_device(id); });
   if (w.reported && w.last_rc == rc) return;
   w.reported = true;
   w.last_rc = rc;
@@ -290,6 +317,7 @@ void Runner::erase(const std::string& resource) {
   break_off(resource);
   history_.erase(resource);
   started_.forget(resource);
+  unfinished_.forget(resource);
   doubtful_.erase(resource);
 }
 
@@ -311,10 +339,8 @@ void Runner::start_over() {
 Result<void> Runner::declare_failed(const std::string& resource, const std::string& reason) {
   const wire::Action* started = started_.find(resource);
   if (started == nullptr) return fail(Errc::kNotFound, "{} is not running there", resource);
-  for (const auto& [id, unused] : in_flight_) {
-    if (std::get<0>(id) == resource && changes_state(std::get<1>(id)))
-      return fail(Errc::kConflict, "a {} of {} is under way there", std::get<1>(id), resource);
-  }
+  if (const InFlight* change = next_change(resource))
+    return fail(Errc::kConflict, "a {} of {} is under way there", change->action.task(), resource);
   wire::Action action = *started;
   action.set_task(kDeclaredFailure);
   action.set_interval_ms(0);
@@ -341,6 +367,15 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)
     return run(job->action, job->key);
+  // Whatever the probe says, the resource counts as failed, so that it is stopped here.
+  if (const auto left = unfinished_.inherited().find(job->action.resource());
+      left != unfinished_.inherited().end() && is_probe(job->action)) {
+    const wire::Action probe = started_.fitted(job->action);
+    Recorded op = to_recorded(probe, result);
+    op.transition_key = job->key;
+    set_unknown_result(op, left->second);
+    return finish(probe, std::move(op), false);
+  }
   if (job->accepts) {
     // If it does not run as configured, it may still run as it was started, and then needs its restart.
     if (!finds_running(result.rc, result.status)) return run(job->action, job->key);
@@ -370,6 +405,7 @@ lrmd::OpResult Runner::without_agent(const InFlight& job, lrmd::OpResult result)
   const std::string &resource = job.action.resource(), &task = job.action.task();
   const bool starts = task == "start" || task == "migrate_from";
   if (starts && !job.was_active && !doubtful_.contains(resource)) started_.forget(resource);
+  if (!may_be_active(resource)) unfinished_.forget(resource);
   if (task == "stop" && !may_be_active(resource)) {
     log_.notice("{} has not run on this node and needs no stop ({})", resource, result.exit_reason);
     result.rc = ocf::kOk;
@@ -412,9 +448,10 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   const bool bad = has_failed(op);
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   if (executed) note_activity(action, op);
+  if (!is_built_in(action)) note_progress(op);
   // Without the CIB it is not known what was left to an administrator.
   op.idle_since_boot = op.task == "monitor" && is_inconclusive(op) && effects_.document() != nullptr &&
-                       started_.is_idle_since_boot(op.resource);
+                       started_.is_idle_since_boot(op.resource) && !unfinished_.contains(op.resource);
   const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started =
@@ -441,6 +478,12 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   auto failure = counts_as(op, action.start_failure_is_fatal(), action.stop_failure_is_fatal());
   waiting_.push_back({std::move(op), std::move(failure), std::move(needs_rules)});
   post_flush();
+}
+
+void Runner::note_progress(const Recorded& op) {
+  const InFlight* next = next_change(op.resource);
+  if (next == nullptr && (changes_state(op.task) || op.task == "monitor")) unfinished_.note_result(op);
+  if (next != nullptr && changes_state(op.task)) unfinished_.begins(started_.fitted(next->action));
 }
 
 void Runner::add_restart_records() {
@@ -521,8 +564,10 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   const wire::Action* action = started_.find(left.back());
   left.pop_back();
   if (action == nullptr || is_built_in(*action)) return stop_last(std::move(left), deadline, done);
-  lrmd::Operation stop = to_operation(*action, "");
-  stop.task = "stop";
+  wire::Action as_stop = *action;
+  as_stop.set_task("stop");
+  unfinished_.begins(as_stop);
+  lrmd::Operation stop = to_operation(as_stop, "");
   stop.interval = stop.start_delay = Milliseconds(0);
   // Half of what is left, as long as there are others: one that hangs does not keep them from being stopped.
   stop.timeout = std::chrono::ceil<Milliseconds>((deadline - now) / (left.empty() ? 1 : 2));
@@ -530,6 +575,7 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   executor_.execute(std::move(stop), [this, left, deadline, done](const lrmd::OpResult& result) {
     if (result.rc == ocf::kOk) {
       started_.forget(result.resource);
+      unfinished_.forget(result.resource);
     } else {
       log_.about(name_, result.resource).error("{} did not stop: {}", result.resource, result.exit_reason);
     }
@@ -538,25 +584,37 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
 }
 
 void Runner::look_for_leftovers() {
+  if (!std::exchange(told_interrupted_, true)) report_interrupted();
   if (started_.unseen().empty()) return;
   const cib::Document* document = effects_.document();
   const ConfiguredResources configured(document != nullptr ? document->section("resources")
                                                            : pugi::xml_node());
+  const bool dc_probes = document != nullptr && !skips_probes(document->root());
   for (const std::string& resource : std::set(started_.unseen())) {
-    if (configured.has(resource)) continue;
-    wire::Action probe = *started_.find(resource);
-    if (document != nullptr)
+    if (configured.has(resource) && dc_probes) continue;
+    if (document != nullptr && !configured.has(resource))
       log_.notice(
           "A previous incarnation of this daemon started {}, which is no longer configured; check whether it "
           "is still running",
           resource);
-    probe.set_task("monitor");
-    probe.set_interval_ms(0);
-    probe.set_start_delay_ms(0);
-    probe.set_expected_rc(ocf::kNotRunning);
-    probe.set_key(operation_key(resource, "monitor", 0));
-    perform(probe, to_string(TransitionKey{0, 0, ocf::kNotRunning, kNoTransition}),
-            epoch_seconds(ports_.clock->wall()));
+    const wire::Action probe = as_probe(*started_.find(resource));
+    perform(probe, unasked_key(probe), epoch_seconds(ports_.clock->wall()));
+  }
+}
+
+// At once, so that the node's first report has it.
+void Runner::report_interrupted() {
+  for (const auto& [resource, interrupted] : std::map(unfinished_.inherited())) {
+    if (interrupted.task().empty()) continue;
+    started_.seen(resource);
+    for (const wire::Action& action : {interrupted, as_probe(interrupted)}) {
+      // A migrated service may have arrived on the other node, where only that entry gets it stopped.
+      if (!is_probe(action) && !action.task().starts_with("migrate_")) continue;
+      Recorded op = pending(action, unasked_key(action), epoch_seconds(ports_.clock->wall()));
+      op.call_id = executor_.take_call_id();
+      set_unknown_result(op, interrupted);
+      finish(action, std::move(op), false);
+    }
   }
 }
 

@@ -23,6 +23,7 @@
 #include "controller/local/left_alone.h"
 #include "controller/local/reload_rules.h"
 #include "controller/local/started.h"
+#include "controller/local/unfinished.h"
 #include "controller/messages.pb.h"
 #include "controller/records/results.h"
 #include "lrmd/executor.h"
@@ -77,17 +78,16 @@ class Runner {
   // Its failures have been erased from the document: what fails still says so again.
   void failures_erased(const std::string& resource);
 
-  // What an earlier life of this daemon started and the configuration no longer has is looked for here: no DC
-  // asks for it. If it runs, history says so, and it is an orphan like others. For each new configuration. A
-  // remote node
-  // looks for all of it.
+  // Reports the actions that an earlier daemon has left unfinished. Probes what it has started and no DC may
+  // ask for: deleted resources, and all if probes are switched off or this is a remote node. Call it before
+  // the node reports its history, and for each new configuration.
   void look_for_leftovers();
   // What is unmanaged or in maintenance may be started by hand, so until the next boot this node does not
   // vouch that it is idle. For each new configuration.
   void note_left_alone(LocalTime now) { left_alone_.note(*effects_.document(), now); }
 
   const LocalHistory& history() const { return history_; }
-  bool ran_nothing() const { return history_.empty() && started_.empty(); }
+  bool ran_nothing() const { return history_.empty() && !anything_active(); }
   bool anything_active() const { return !started_.empty() || !doubtful_.empty(); }  // Or possibly active.
   // No operation is under way and no result waits.
   bool quiet() const;
@@ -131,6 +131,7 @@ class Runner {
   void tell_wait(const std::string& key, Duration most);
   Milliseconds missing_time(const wire::Action& action) const;
   void run(const wire::Action& action, const std::string& key);
+  const InFlight* next_change(const std::string& resource) const;
   void run_device(const InFlightPtr& job);
   void start_recurring(const wire::Action& action, const std::string& key);
   void record_late_start(const wire::Action& action, const std::string& key, int call_id);
@@ -146,6 +147,8 @@ class Runner {
   void finish(const wire::Action& action, Recorded op, bool executed = true);
   std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
   void note_activity(const wire::Action& action, const Recorded& op);
+  void note_progress(const Recorded& op);
+  void report_interrupted();
   void stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done);
   void add_restart_records();
   void post_flush();
@@ -164,6 +167,8 @@ class Runner {
   std::map<std::string, std::set<OpId>> recurring_;  // Of the executor, by resource.
   std::map<OpId, Watched> watched_;
   Started started_;
+  Unfinished unfinished_;
+  bool told_interrupted_ = false;
   LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.

@@ -21,12 +21,6 @@ std::map<std::string, std::string> parameters(const wire::Action& action) {
   return {action.parameters().begin(), action.parameters().end()};
 }
 
-// A resource's name is an XML id, which has no slash; a document that nothing has checked might.
-std::string file_in(const std::string& folder, std::string resource) {
-  std::replace(resource.begin(), resource.end(), '/', '%');
-  return folder + "/" + resource;
-}
-
 constexpr const char* kByHand = "-by-hand";  // Ends the name of the folder of what was left alone.
 
 }  // namespace
@@ -61,7 +55,7 @@ void Started::load() {
 }
 
 std::string Started::path(const std::string& resource) const {
-  return file_in(folder_, resource) + ".started";
+  return record_path(folder_, resource) + ".started";
 }
 
 void Started::store(const Entry& entry) {
@@ -90,7 +84,7 @@ void Started::remember_failed_stop(const wire::Action& stop) {
 void Started::remember_left_alone(const std::string& resource) {
   if (!left_alone_.insert(resource).second) return;
   auto done = files_.make_directory(folder_ + kByHand, 0700);
-  if (done) done = files_.write_atomic(file_in(folder_ + kByHand, resource), {}, 0600);
+  if (done) done = files_.write_atomic(record_path(folder_ + kByHand, resource), {}, 0600);
   if (!done)
     log_.warning("Could not save that {} may be started by hand; a daemon restart will lose that: {}",
                  resource, done.error().message);
@@ -98,7 +92,7 @@ void Started::remember_left_alone(const std::string& resource) {
 
 bool Started::is_idle_since_boot(const std::string& resource) const {
   if (contains(resource) || left_alone_.contains(resource)) return false;
-  const auto mark = files_.read(file_in(folder_ + kByHand, resource));
+  const auto mark = files_.read(record_path(folder_ + kByHand, resource));
   return !mark && mark.error().code == Errc::kNotFound;
 }
 

@@ -1,8 +1,16 @@
 #include "controller/local/started_format.h"
 
+#include <algorithm>
+
 #include "controller/messages.pb.h"
 
 namespace systole::controller {
+
+// A resource's name is an XML id, which has no slash; a document that nothing has checked might.
+std::string record_path(const std::string& folder, std::string resource) {
+  std::ranges::replace(resource, '/', '%');
+  return folder + "/" + resource;
+}
 
 Result<void> check_started_format(Files& files, const std::string& directory) {
   const auto names = files.list(directory);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "cib/document/values.h"
+
 namespace systole::controller {
 namespace {
 
@@ -20,6 +22,18 @@ bool is_part(std::string_view name) {
 }  // namespace
 
 std::string_view without_instance(std::string_view id) { return id.substr(0, id.rfind(':')); }
+
+bool skips_probes(pugi::xml_node cib) {
+  const pugi::xml_node configuration = cib.child("configuration");
+  const auto switched_off = [](const pugi::xpath_node& pair) {
+    return cib::parse_boolean(pair.node().attribute("value").value()) == false;
+  };
+  return std::ranges::any_of(configuration.select_nodes("crm_config//nvpair[@name='enable-startup-probes']"),
+                             switched_off) ||
+         configuration.select_node(
+             "constraints/rsc_location[@resource-discovery='never']"
+             "[not(@score='-INFINITY' or rule[@score='-INFINITY'])]");
+}
 
 ConfiguredResources::ConfiguredResources(pugi::xml_node element) {
   for (const pugi::xpath_node& found : element.select_nodes("descendant-or-self::primitive"))

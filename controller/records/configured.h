@@ -22,6 +22,9 @@ class ConfiguredResources {
   std::vector<std::string> bundles_;  // Prefixes of their parts: "b-".
 };
 
+// Whether the DC may leave out the probe of a resource on a node that it could run on. `cib` is the root.
+bool skips_probes(pugi::xml_node cib);
+
 // "r" of "r:0"; otherwise the same.
 std::string_view without_instance(std::string_view id);
 

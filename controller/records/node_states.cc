@@ -193,7 +193,8 @@ cib::Op leaving(const std::string& name, NodeId id) {
 }
 
 cib::Op own_state(const std::string& name, const NodeLife& self, const char* features, bool had_quorum,
-                  const std::string& lrm, const std::string& attributes) {
+                  const std::string& lrm, const std::string& attributes,
+                  std::optional<WallTime> crash_loop_until) {
   pugi::xml_document change;
   pugi::xml_node state = append_state(change, self.node, name);
   for (const auto& [key, value] : Pairs{{"in_ccm", "true"},
@@ -206,6 +207,7 @@ cib::Op own_state(const std::string& name, const NodeLife& self, const char* fea
     state.append_attribute(key) = value.c_str();
   }
   if (!had_quorum && !mutation("newcomer-trusted")) state.append_attribute("had-quorum") = "false";
+  if (crash_loop_until) state.append_attribute("crash-loop-until") = epoch_seconds(*crash_loop_until);
   for (const std::string* part : {&lrm, &attributes}) {
     if (!part->empty()) state.append_buffer(part->data(), part->size());
   }

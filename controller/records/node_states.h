@@ -61,7 +61,8 @@ cib::Op leaving(const std::string& name, NodeId id);
 // quorum in this life; if not, view_update() says when it is. `lrm` and `attributes` are children (XML),
 // possibly empty.
 cib::Op own_state(const std::string& name, const NodeLife& self, const char* features, bool had_quorum,
-                  const std::string& lrm, const std::string& attributes);
+                  const std::string& lrm, const std::string& attributes,
+                  std::optional<WallTime> crash_loop_until = {});
 
 // Whether a change, by its patch, says anew what has run on nodes. Erasing that is a cleanup: it makes nobody
 // believe that something is stopped.

@@ -41,8 +41,12 @@ class ProbePlanner {
 
  private:
   bool is_wanted(ResourceId id, NodeId node) const {
-    return !cluster_.observed[id].known.contains(node) && !config_[id].removed && could_run(id, node);
+    return !cluster_.observed[id].known.contains(node) && !config_[id].removed &&
+           (config_.policy.probes || is_under_way(id, node)) && could_run(id, node);
   }
+
+  // A restarted daemon probes what it had started, also where probes are switched off. Starts wait for that.
+  bool is_under_way(ResourceId id, NodeId node) const { return cluster_.observed[id].probing.contains(node); }
 
   void note(const Location& location) {
     if (location.discovery == Discovery::kAlways) return;
@@ -105,7 +109,7 @@ class ProbePlanner {
     // A bundle's connection is looked for once its container is up, wherever that is.
     if (resource.connects && top.kind == Resource::Kind::kBundle)
       return placement_[resource.container].node || !cluster_.observed[resource.container].active.empty();
-    return is_discovered(id, node_id);
+    return is_discovered(id, node_id) || is_under_way(id, node_id);
   }
 
   void probe(ResourceId id, NodeId node) {
@@ -161,7 +165,7 @@ bool has_unknown_resources(const Cluster& cluster, const Placement& placement, L
 }
 
 void add_probes(const Cluster& cluster, const Placement& placement, Lifecycles& out) {
-  if (cluster.config.policy.probes) ProbePlanner(cluster, placement, out).plan();
+  ProbePlanner(cluster, placement, out).plan();
 }
 
 }  // namespace systole::pengine::engine

@@ -76,6 +76,9 @@ class Fold {
 
   OnFail policy_for(const Entry& entry) const {
     if (blocks_instead_of_fencing(entry)) return OnFail::kBlock;
+    // The node's daemon ended during an action. No agent has failed, so on-fail does not apply.
+    const bool migrates = entry.task == Task::kMigrateTo || entry.task == Task::kMigrateFrom;
+    if (entry.status == op_status::kNotConnected && (entry.probe() || migrates)) return OnFail::kRestart;
     const OnFail policy = configured_policy(entry);
     // Without its agent a resource cannot be left as it is.
     return policy == OnFail::kIgnore && entry.status == op_status::kNotInstalled ? OnFail::kRestart : policy;

@@ -5,6 +5,7 @@
 #include "base/check.h"
 #include "controller/bus.h"
 #include "controller/dc/follower.h"
+#include "controller/local/crash_record.h"
 #include "controller/records/attributes.h"
 #include "membership/crypto/key.h"
 #include "sim/cluster/programs.h"
@@ -198,6 +199,11 @@ void Cluster::boot(Machine& m) {
   disturb();
   if (!m.host->up()) m.host->boot();
   const Ports ports = m.host->ports();
+  if (const auto absence =
+          controller::CrashRecord(*ports.files, {}, world_.logger(m.name)).note_start(ports.clock->now())) {
+    world_.trace(fmt::format("{} stays away: {}", m.name, absence->reason));
+    return boot_after(m, absence->time + Milliseconds(1));
+  }
   auto state = membership::RingState::begin_life(*ports.files, *ports.clock, "/var/lib/systole", m.id,
                                                  world_.logger(m.name), m.levels);
   if (!state) {

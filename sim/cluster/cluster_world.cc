@@ -19,6 +19,7 @@ void ClusterWorld::set_power(const std::string& node, bool on, const std::string
 }
 
 void ClusterWorld::host_lost(const std::string& node) {
+  ++losses_[node];
   std::erase_if(active_, [&](const auto& entry) { return entry.first.first == node; });
   std::erase_if(local_faults, [&](const auto& entry) {
     return entry.first.first == node &&
@@ -70,6 +71,43 @@ void ClusterWorld::promote(const std::string& node, const std::string& resource,
   const auto found = active_.find({node, resource});
   if (found == active_.end() || std::exchange(found->second.promoted, on) == on) return;
   tell({on ? Event::Kind::kPromoted : Event::Kind::kDemoted, node, resource, {}, {}});
+}
+
+// On a later turn, because the daemon may be ending with its host.
+void ClusterWorld::outlive(const std::string& node, const std::string& resource, const std::string& address,
+                           const std::string& action) {
+  world_.after(Duration::zero(), [this, node, resource, address, action, losses = losses_[node]] {
+    if (losses == losses_[node]) go_on(node, resource, address, action);
+  });
+}
+
+void ClusterWorld::go_on(const std::string& node, const std::string& resource, const std::string& address,
+                         const std::string& action) {
+  if (action == "start" || action == "migrate_from") activate(node, resource, address);
+  if (!active(node, resource, address) || (action == "demote" && !promoted(node, resource))) return;
+  if (action == "promote") promote(node, resource, true);
+  world_.trace(fmt::format("FAULT the {} of {} on {} outlives its agent", action, resource, node));
+  const Duration lasts = world_.random().between(Seconds(2), Seconds(60));
+  Activity& activity = active_.at({node, resource});
+  activity.unseen = action == "promote" || action == "demote" ? Unseen::kPromotion : Unseen::kAll;
+  activity.unseen_until = world_.now() + lasts;
+  world_.after(lasts, [this, node, resource, action, until = activity.unseen_until] {
+    const auto found = active_.find({node, resource});
+    if (found == active_.end() || found->second.unseen_until != until) return;
+    reveal(node, resource);
+    if (action == "demote") promote(node, resource, false);
+    if (action == "stop" || action == "migrate_to") die(node, resource);
+  });
+}
+
+void ClusterWorld::reveal(const std::string& node, const std::string& resource) {
+  const auto found = active_.find({node, resource});
+  if (found != active_.end()) found->second = {found->second.address, found->second.promoted};
+}
+
+ClusterWorld::Unseen ClusterWorld::unseen(const std::string& node, const std::string& resource) const {
+  const auto found = active_.find({node, resource});
+  return found == active_.end() ? Unseen::kNothing : found->second.unseen;
 }
 
 bool ClusterWorld::active(const std::string& node, const std::string& resource) const {

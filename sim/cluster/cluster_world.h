@@ -138,17 +138,30 @@ class ClusterWorld {
   // Where it is active (promoted) on hosts with power.
   std::vector<std::string> where(const std::string& resource) const;
   std::vector<std::string> where_promoted(const std::string& resource) const;
+  // An agent has been killed with its daemon, and the service goes on with the action, as a database does.
+  // For some seconds a monitor does not see that it still, or already, runs or is promoted.
+  void outlive(const std::string& node, const std::string& resource, const std::string& address,
+               const std::string& action);
+  void reveal(const std::string& node, const std::string& resource);  // An agent acts on it: that is over.
+  enum class Unseen : std::uint8_t { kNothing, kPromotion, kAll };
+  Unseen unseen(const std::string& node, const std::string& resource) const;
   struct Activity {
     std::string address;
     bool promoted = false;
+    Unseen unseen = Unseen::kNothing;
+    Time unseen_until{};
   };
   const std::map<std::pair<std::string, std::string>, Activity>& activities() const { return active_; }
 
  private:
+  void go_on(const std::string& node, const std::string& resource, const std::string& address,
+             const std::string& action);
+
   World& world_;
   std::function<void(const std::string&, bool, const std::string&)> power_;
   std::vector<Listener> listeners_;
   std::set<std::string> off_;
+  std::map<std::string, unsigned> losses_;            // How often each host has been lost.
   std::map<std::string, std::set<std::string>> cut_;  // By node: with two feeds, the devices that give none.
   std::map<std::pair<std::string, std::string>, Activity> active_;  // By node and resource.
 };

@@ -55,7 +55,11 @@ class SimProcesses : public Processes {
         clock_(*ports.clock),
         random_(*ports.random) {}
   ~SimProcesses() override {
-    for (auto& [id, running] : running_) ended(running, -1);
+    for (auto& [id, running] : running_) {
+      ended(running, -1);
+      if (running.acts_on)
+        world_.outlive(node_, running.event.resource, *running.acts_on, running.event.action);
+    }
   }
   SimProcesses(const SimProcesses&) = delete;
   SimProcesses& operator=(const SimProcesses&) = delete;
@@ -86,6 +90,7 @@ class SimProcesses : public Processes {
     if (found == running_.end() || (signal != SIGKILL && signal != SIGTERM)) return;
     if (signal == SIGTERM && chance(0.5)) return;  // Half of all programs that hang ignore it.
     timers_.cancel(found->second.timer);
+    found->second.acts_on.reset();
     finish_after(id, Milliseconds(1), {.end = ProcessResult::End::kKilledByUs, .code = signal});
   }
 
@@ -95,6 +100,7 @@ class SimProcesses : public Processes {
     Time since;
     Timers::Id timer = 0;
     ClusterWorld::Event event{};  // What was told at its start; no node: nothing.
+    std::optional<std::string> acts_on{};  // The address of a service that has yet to show the effect.
   };
 
   bool chance(double p) { return p > 0 && static_cast<double>(random_.below(1'000'000)) < p * 1e6; }
@@ -209,8 +215,9 @@ int SimProcesses::judge(const std::string& resource, const std::string& address)
   }
   if (chance(faults.monitor_fails)) return kFailed;
   set_score(resource);
-  if (!world_.active(node_, resource, address)) return kNotRunning;
-  return world_.promoted(node_, resource) ? kPromoted : kOk;
+  const ClusterWorld::Unseen unseen = world_.unseen(node_, resource);
+  if (!world_.active(node_, resource, address) || unseen == ClusterWorld::Unseen::kAll) return kNotRunning;
+  return world_.promoted(node_, resource) && unseen == ClusterWorld::Unseen::kNothing ? kPromoted : kOk;
 }
 
 void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
@@ -230,6 +237,7 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
   if (const auto error = world_.exec_errors.find(resource); error != world_.exec_errors.end())
     return finish_after(id, time, {.end = ProcessResult::End::kFailedToStart, .code = error->second});
   began(id, {Kind::kAgentRuns, node_, resource, action, node_, token, 0, false, when + of});
+  if (action != "monitor" && action != "notify") world_.reveal(node_, resource);
   if (fails_here(resource, action)) return exit_after(id, time, kFailed);
   if (const auto broken = world_.broken_agents.find(resource); broken != world_.broken_agents.end())
     return exit_after(id, time, action == "monitor" ? broken->second : kFailed);
@@ -248,8 +256,10 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
                      action == "migrate_to" || action == "migrate_from";
   if (!known) return exit_after(id, time, kUnimplemented);
   const bool failed = chance(fails), lies = action == "start" && chance(faults.start_lies);
+  if (!failed && !lies) running_[id].acts_on = address;
   // It has its effect at some moment of its run, not at its end.
   running_[id].timer = timers_.after(time / 2, [this, id, time, resource, address, action, failed, lies] {
+    running_[id].acts_on.reset();
     if (!failed && !lies) effect(resource, address, action);
     exit_after(id, time / 2, failed ? kFailed : kOk);
   });

@@ -12,6 +12,9 @@ constexpr FaultKind kKinds[] = {
     {"crash-daemon", 5, "kill -9 of a daemon; it is back in 50 ms to 20 s", &Injector::crash_daemon},
     {"crash-restart", 0, "a daemon crashes, and systemd restarts it", &Injector::crash_restart},
     {"crash-loop", 0, "the same three to eight times in a row", &Injector::crash_loop},
+    {"crash-in-action", 0,
+     "a daemon crashes during an action, which its service carries on; perhaps no fencing device works",
+     &Injector::crash_in_action},
     {"crash-at", 8, "a host or daemon dies after its next 1 to 400 events: at any point where code waits",
      &Injector::crash_at},
     {"crash-in-sync", 3, "a host or daemon dies while its disk writes: the write is torn",
@@ -229,7 +232,8 @@ void draw_power_faults(SeededRandom& random, Workload& w) {
 
 // Likewise.
 void draw_restarts(SeededRandom& random, Workload& w) {
-  for (const auto& [kind, often] : {std::pair{"crash-restart", 0.4}, std::pair{"crash-loop", 0.1}}) {
+  for (const auto& [kind, often] :
+       {std::pair{"crash-restart", 0.4}, std::pair{"crash-loop", 0.1}, std::pair{"crash-in-action", 0.3}}) {
     if (random.chance(often)) w.faults.push_back({kind, random.between({}, w.faults_end), random.next()});
   }
   std::ranges::stable_sort(w.faults, {}, &Fault::when);

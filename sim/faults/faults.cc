@@ -31,6 +31,8 @@ Injector::Injector(Cluster& cluster, const Workload& workload, Administration ad
     if (event.kind == ClusterWorld::Event::Kind::kAgentRuns && workload_.habits.contains(event.resource)) {
       if (auto waiting = next_agent_.extract(event.action)) waiting.mapped()(event.node);
     }
+    if (event.kind == ClusterWorld::Event::Kind::kAgentRuns && takes_agent_ && takes_agent_(event))
+      takes_agent_ = nullptr;
     if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
     if (event.action == "status" && next_reading_ && !cluster_.real().powered(event.node))
       std::exchange(next_reading_, nullptr)(event.node, event.by);
@@ -94,6 +96,25 @@ void Injector::crash_loop(Machine& m, SeededRandom& random) {
       if (round == flapping_) crash_restart(m, own);
     });
   }
+}
+
+void Injector::crash_in_action(Machine& m, SeededRandom& random) {
+  const bool not_fenced = random.chance(0.5);
+  const Time until = world_.now() + Seconds(20);
+  takes_agent_ = [this, own = SeededRandom(random.next()), until,
+                  round = flapping_](const ClusterWorld::Event& event) mutable {
+    if (world_.now() > until || round != flapping_) return true;
+    if (event.action == "monitor" || event.action == "notify" || own.chance(0.5)) return false;
+    world_.after(Milliseconds(1), [this, own, node = event.node]() mutable {
+      world_.trace("FAULT the daemon of " + node + " crashes during an action");
+      crash_restart(cluster_.machine(node), own);
+    });
+    return true;
+  };
+  // Then only the next daemon's report keeps the service from running twice.
+  if (not_fenced)
+    for (const char* device : {"fence_sim", "fence_sim2"}) cluster_.real().devices[device].fails = 1;
+  random.chance(0.5) ? admin_move(m, random) : admin_standby(m, random);
 }
 
 void Injector::crash_at(Machine& m, SeededRandom& random) {

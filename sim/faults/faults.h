@@ -46,6 +46,7 @@ class Injector : public Cluster::Observer {
   void crash_daemon(Cluster::Machine&, SeededRandom&);
   void crash_restart(Cluster::Machine&, SeededRandom&);
   void crash_loop(Cluster::Machine&, SeededRandom&);
+  void crash_in_action(Cluster::Machine&, SeededRandom&);
   void crash_at(Cluster::Machine&, SeededRandom&);
   void crash_in_sync(Cluster::Machine&, SeededRandom&);
   void die_young(Cluster::Machine&, SeededRandom&);
@@ -201,6 +202,8 @@ class Injector : public Cluster::Observer {
   std::function<void()> next_actions_;  // Runs when a DC's next actions are delivered.
   // By action: runs when an agent of a stack next begins that.
   std::map<std::string, std::function<void(const std::string& node)>> next_agent_;
+  // Is offered each agent that begins, until it returns true.
+  std::function<bool(const ClusterWorld::Event&)> takes_agent_;
   std::function<void(const std::string& target)> next_fencing_;
   std::function<void(const std::string& target, const std::string& by)> next_reading_;  // That it is off.
   // Datagrams that arrived, for the attacker, with who received them in which life.

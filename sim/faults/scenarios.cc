@@ -250,6 +250,18 @@ constexpr Scenario kScenarios[] = {
          add(w, random, random.chance(0.5) ? "admin-standby" : "admin-move", kUp + Seconds(20 * i));
        add(w, random, "agents-good", kUp + Seconds(90));
      }},
+    {{"interrupted-actions",
+      "daemons crash during actions that their services carry on: nothing runs or is promoted twice"},
+     2,
+     4,
+     [](SeededRandom& random, Workload& w) {
+       for (int i = 0; i < 4; ++i) {
+         const Duration at = kUp + Seconds(240 * i);
+         add(w, random, "crash-in-action", at);
+         if (random.chance(0.3)) add(w, random, "admin-cleanup", at + random.between({}, Seconds(40)));
+         add(w, random, "fencing-good", at + Seconds(60));
+       }
+     }},
     {{"postgres",
       "a database with addresses on its primary meets failures, stops that fail, and moves: it is served"},
      2,

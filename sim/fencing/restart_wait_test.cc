@@ -1,5 +1,6 @@
 // A daemon that has crashed on a host that lives gets the time that its restart takes.
 #include "controller/records/attributes.h"
+#include "controller/records/properties.h"
 #include "sim/testing/service_cluster.h"
 
 namespace systole::sim {
@@ -88,27 +89,41 @@ TEST_F(RestartWait, WithoutFencingACrashLoopIsNotKeptOut) {
   EXPECT_EQ(machine("n1").view.members.size(), 3U);
 }
 
-TEST_F(RestartWait, ANodeThatHasQuorumAloneIsNotKeptOut) {
+// It stays away, and so does not act alone while it is fenced.
+TEST_F(RestartWait, ACrashLoopIsFencedOnANodeThatHasQuorumAlone) {
   run({.nodes = 2,
        .home = "n2",
        .properties = {{"startup-fencing", "false"}},
        .quorum = {.wait_for_all = false}});
   crash_three_times("n1");
-  pass(Seconds(3));
-  EXPECT_EQ(machine("n2").view.members.size(), 2U);
   pass(Seconds(60));
+  EXPECT_EQ(fenced_, Names{"n1"});
   EXPECT_EQ(actions_, Names{});
 }
 
-TEST_F(RestartWait, ANodeThatIgnoresQuorumIsNotKeptOut) {
+TEST_F(RestartWait, ACrashLoopIsFencedOnANodeThatIgnoresQuorum) {
   run({.nodes = 2,
        .home = "n2",
        .properties = {{"startup-fencing", "false"}, {"no-quorum-policy", "ignore"}}});
   crash_three_times("n1");
-  pass(Seconds(3));
-  EXPECT_EQ(machine("n2").view.members.size(), 2U);
   pass(Seconds(60));
+  EXPECT_EQ(fenced_, Names{"n1"});
   EXPECT_EQ(actions_, Names{});
+}
+
+TEST_F(RestartWait, ACrashLoopThatCannotBeFencedIsReportedUntilItIsOver) {
+  run({.properties = {{"stonith-enabled", "false"}}});
+  const auto loop_ends = [this] {
+    pass(Seconds(3));
+    return controller::node_state(node("n1").cib().document(), "n3").attribute("crash-loop-until").as_llong();
+  };
+  EXPECT_EQ(loop_ends(), 0);
+  crash_three_times("n3");
+  const std::int64_t until = loop_ends();
+  EXPECT_NEAR(static_cast<double>(until - epoch_seconds(world_.wall())), 600 - 2 * 90, 5);
+  stop("n3");
+  start("n3");
+  EXPECT_EQ(loop_ends(), 0);
 }
 
 TEST_F(RestartWait, ACrashLoopIsFencedAfterALongWaitToo) {
