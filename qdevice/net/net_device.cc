@@ -71,7 +71,7 @@ void NetDevice::configure(const membership::ClusterConfig& config) {
   greeting_.settings.changed = before.changed;
   if (greeting_.settings.rules.nodes != before.rules.nodes)
     greeting_.settings.changed = std::max(before.changed + 1, view_.id.sequence << kChangesOfAView);
-  if (greeted_) hang_up();
+  if (greeted_) hang_up(true);
   ports_.timers->cancel(connect_timer_);
   dial();
 }
@@ -115,18 +115,20 @@ void NetDevice::failed(const std::string& why) {
   if (std::exchange(last_problem_, why) != why) log_.warning("{}", unreached());
   // A connection that breaks once costs no vote: the next one is there before it lapses.
   const bool lasted = greeted_ && now() - welcomed_ >= kRetry;
-  hang_up();
+  hang_up(lasted);
   connect_timer_ = ports_.timers->after(
       lasted ? kRetryAtOnce : std::min<Milliseconds>(kRetry, options_.timeout / 4), [this] { dial(); });
 }
 
-void NetDevice::hang_up() {
+// If the next connection is made at once, a view waits for it, but no longer than for a silent arbitrator.
+void NetDevice::hang_up(bool dials_at_once) {
+  const Time unanswered_since = beats_.empty() ? now() : beats_.begin()->second;
   connection_->close();
   greeted_ = false;
   beats_.clear();
   ports_.timers->cancel(beat_timer_);
   ports_.timers->cancel(connect_timer_);
-  keeper_.disconnected(now());
+  keeper_.disconnected(now(), dials_at_once ? unanswered_since + kSilence : now());
   flush();
 }
 

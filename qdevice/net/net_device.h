@@ -38,7 +38,7 @@ class NetDevice : public QuorumDevice {
   void dial();
   void failed(const std::string& why);
   std::string unreached() const;
-  void hang_up();
+  void hang_up(bool dials_at_once);
   void received(const std::string& frame);
   void welcomed();
   void voted(const wire::Vote& vote);

@@ -171,6 +171,48 @@ TEST_F(NetDeviceTest, AConnectionThatBreaksOnceCostsNoVote) {
   EXPECT_LE(arbitrator_->hellos.size(), 10U);
 }
 
+TEST_F(NetDeviceTest, AViewWaitsForTheNextConnectionIfOneBreaks) {
+  start(Mode::kOff);
+  std::uint64_t sequence = 5;
+  for (const bool view_comes_first : {true, false}) {
+    loop_.run(Seconds(2));
+    if (view_comes_first) view(++sequence, {1});
+    arbitrator_->break_off();
+    loop_.run(Milliseconds(10));
+    if (!view_comes_first) view(++sequence, {1});
+    loop_.run(Seconds(3));
+    EXPECT_NE(said_, false) << view_comes_first;
+    said_.reset();
+    vote(sequence, true);
+    loop_.run(Seconds(1));
+    EXPECT_EQ(said_, true) << view_comes_first;
+  }
+}
+
+TEST_F(NetDeviceTest, AViewDoesNotWaitIfTheNextConnectionFailsToo) {
+  start(Mode::kOff);
+  loop_.run(Seconds(2));
+  view(5, {1});
+  for (int i = 0; i < 2; ++i) {
+    arbitrator_->break_off();
+    loop_.run(Milliseconds(100));
+  }
+  EXPECT_EQ(said_, false);
+}
+
+TEST_F(NetDeviceTest, ABrokenConnectionDoesNotProlongTheWaitForASilentArbitrator) {
+  start(Mode::kOff);
+  loop_.run(Seconds(2));
+  arbitrator_->silent = true;
+  view(5, {1});
+  loop_.run(Milliseconds(1200));
+  arbitrator_->break_off();
+  loop_.run(Milliseconds(100));
+  EXPECT_EQ(said_, std::nullopt);
+  loop_.run(Milliseconds(700));
+  EXPECT_EQ(said_, false);
+}
+
 // The members of a view that waits go by the last one, which had the vote. Another side may have it already.
 TEST_F(NetDeviceTest, AViewDoesNotWaitForAnArbitratorThatIsSilent) {
   start(Mode::kOff);

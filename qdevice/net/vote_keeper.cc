@@ -26,7 +26,8 @@ void VoteKeeper::reported(Time now) {
   if (!reported_) reported_ = now;
 }
 
-void VoteKeeper::disconnected(Time now) {
+void VoteKeeper::disconnected(Time now, Time back_by) {
+  back_by_ = back_by;
   reported_.reset();
   connected_ = false;
   asked_back_ = false;
@@ -75,6 +76,7 @@ void VoteKeeper::counted(bool device_casts) {
 
 std::optional<Time> VoteKeeper::deadline() const {
   if (said_ == true) return lease_end_;
+  if (waits() && !connected_) return back_by_;
   return {};
 }
 
@@ -92,7 +94,7 @@ void VoteKeeper::settle(Time now) {
   if (vote_ == true && leased) say(true);
   if (vote_ == false) say(false);
   if (said_ == true && !leased) say(false);
-  if (!said_ && !connected_) say(false);  // Nobody to wait for.
+  if (!said_ && !connected_ && now >= back_by_) say(false);  // Nobody to wait for.
   if (asked_back_ && !counts_) {
     out_.confirm = ring_;
     asked_back_ = false;

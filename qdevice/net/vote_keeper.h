@@ -17,7 +17,8 @@ class VoteKeeper {
   void view(Time now, const RingId& ring);
   void connected(Time now);  // And greeted: beats and reports go now.
   void reported(Time now);   // The view, on this connection: it knows what counts here.
-  void disconnected(Time now);
+  // Until `back_by`, a view that has no word yet waits for the next connection.
+  void disconnected(Time now, Time back_by = Time::min());
   // It answers no beats: a view that has no word yet need not wait for one.
   void unheard(Time now);
   void refused(Time now);  // The arbitrator does not count on this node: what it voted is over.
@@ -27,7 +28,7 @@ class VoteKeeper {
   void counted(bool device_casts);
 
   bool waits() const { return !said_ && ring_.sequence != 0; }  // The ring, for a word on the view.
-  // When the lease ends, if that matters.
+  // When the lease or the wait for a connection ends, if that matters.
   std::optional<Time> deadline() const;
   bool counts() const { return counts_; }
   void advance(Time now);
@@ -49,7 +50,7 @@ class VoteKeeper {
   Duration lease_;
   RingId ring_;
   bool connected_ = false;
-  Time lease_end_;
+  Time lease_end_, back_by_ = Time::min();
   std::optional<Time> reported_;  // On this connection. Beats sent before renew nothing.
   std::optional<bool> vote_;      // The arbitrator's for this ring.
   bool counts_us_ = true;         // It does not refuse this node, as it may others of the ring.
