@@ -11,6 +11,11 @@ namespace {
 // By the index of the capacity's name; nothing where it is not asked for.
 using Demand = std::vector<std::optional<std::int64_t>>;
 
+// `arriving` leaves out those whose capacity is reserved on their nodes.
+struct Need {
+  Demand all, arriving;
+};
+
 void add_demand(const Board& board, ResourceId primitive, Demand& demand) {
   for (const Amount& amount : board.config().definition(primitive).utilization) {
     std::int64_t total = 0;
@@ -29,9 +34,13 @@ bool is_for_one_role(const Link& link) {
 // its roles can run elsewhere, and does not count.
 class Company {
  public:
-  Company(const Board& board, ResourceId primitive)
-      : board_(board), config_(board.config()), own_top_(config_[primitive].top) {
-    replica_home_ = config_[primitive].clone ? home_of(board.cluster(), primitive) : NodeId();
+  // `replica_home` is the node of an active instance of a clone. With it, the dependents that another
+  // instance serves are left out.
+  Company(const Board& board, ResourceId primitive, NodeId replica_home)
+      : board_(board),
+        config_(board.config()),
+        own_top_(config_[primitive].top),
+        replica_home_(replica_home) {
     promoted_ = board.cluster().observed[primitive].role == Role::kPromoted;
     meet(primitive);
     for (std::size_t next = 0; next < members_.size(); ++next) {
@@ -39,17 +48,27 @@ class Company {
       for (const Link* link : board.links().primaries(id))
         if (link->binds()) meet_all(link->primary);
       if (const ResourceId top = config_[id].top; top != own_top_ && has_instances(config_[top])) continue;
-      for (const Link* link : board.links().dependents(id))
-        if (link->binds() && !is_for_one_role(*link) && !has_other_instance(*link)) meet_all(link->dependent);
+      for (const Link* link : board.links().dependents(id)) {
+        if (!link->binds() || is_for_one_role(*link)) continue;
+        if (!has_other_instance(*link))
+          meet_all(link->dependent);
+        else if (const NodeId home = home_of(board.cluster(), link->dependent); home && home != replica_home_)
+          served_.insert(home);
+      }
     }
   }
 
-  // Without `anchored`, those are left out whose capacity is reserved on their nodes.
-  Demand demand(bool anchored) const {
-    Demand total(config_.utilization_names.size());
-    for (const ResourceId id : members_)
-      if (!board_.decided(id) && !board_.idle(id) && (anchored || !board_.anchor(id)))
-        add_demand(board_, id, total);
+  // The other nodes on which dependents are active that were left out.
+  const NodeSet& served() const { return served_; }
+
+  Need need() const {
+    const Demand nothing(config_.utilization_names.size());
+    Need total{nothing, nothing};
+    for (const ResourceId id : members_) {
+      if (board_.decided(id) || board_.idle(id)) continue;
+      add_demand(board_, id, total.all);
+      if (!board_.anchor(id)) add_demand(board_, id, total.arriving);
+    }
     return total;
   }
 
@@ -85,7 +104,8 @@ class Company {
   const Board& board_;
   const Configuration& config_;
   const ResourceId own_top_;
-  NodeId replica_home_;  // If the primitive is an active instance of a clone.
+  const NodeId replica_home_;
+  NodeSet served_;
   bool promoted_ = false;
   std::vector<ResourceId> members_;
   std::unordered_set<std::size_t> seen_;
@@ -102,13 +122,17 @@ const std::string* shortage(const Board& board, std::span<const std::int64_t> ro
 
 NodeId require_room(const Board& board, ResourceId primitive, Sheet& sheet) {
   if (board.config().utilization_names.empty() || board.anchor(primitive) || board.idle(primitive)) return {};
-  const Company company(board, primitive);
-  Demand demand = company.demand(true), arriving = company.demand(false);
+  const Company company(board, primitive,
+                        board.config()[primitive].clone ? home_of(board.cluster(), primitive) : NodeId());
+  Need need = company.need();
+  // An instance that moves to the node of a dependent must not take that dependent's room.
+  Need beside_dependent = company.served().empty() ? need : Company(board, primitive, {}).need();
   // What is reserved keeps newcomers out, and drives nothing away.
   const auto lack = [&](NodeId node) {
-    const std::string* name = shortage(board, board.room(node), demand);
+    const Need& here = company.served().contains(node) ? beside_dependent : need;
+    const std::string* name = shortage(board, board.room(node), here.all);
     if (name != nullptr || board.cluster().observed[primitive].on(node) != nullptr) return name;
-    return shortage(board, board.vacant(node), arriving);
+    return shortage(board, board.vacant(node), here.arriving);
   };
   NodeId roomiest;
   bool all_fit = false;
@@ -118,9 +142,9 @@ NodeId require_room(const Board& board, ResourceId primitive, Sheet& sheet) {
     if (!roomiest || compare_room(board, node, roomiest) > 0) roomiest = node;
   }
   if (!all_fit) {
-    demand.assign(demand.size(), std::nullopt);
-    add_demand(board, primitive, demand);
-    arriving = demand;
+    Demand alone(need.all.size());
+    add_demand(board, primitive, alone);
+    need = beside_dependent = {alone, alone};
   }
   for (const NodeId node : board.nodes_by_name())
     if (const std::string* name = board.usable(node) && sheet[node] >= 0 ? lack(node) : nullptr)
