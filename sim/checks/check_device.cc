@@ -31,6 +31,16 @@ class DeviceVotes : public Checker {
     return std::ranges::none_of(
         a.members, [&](const NodeLife& life) { return std::ranges::count(b.members, life) > 0; });
   }
+  // A majority that a node still believes in, as after a pause, does not rest on the device. That one of its
+  // members has restarted and is in the other view makes it no more of a rival than if it had only moved
+  // there.
+  static bool outlived(const Machine& old, const Machine& later) {
+    return !old.quorum.device_casts && std::ranges::any_of(old.view.members, [&](const NodeLife& was) {
+      return std::ranges::any_of(later.view.members, [&](const NodeLife& is) {
+        return is.node == was.node && is.incarnation > was.incarnation;
+      });
+    });
+  }
   void compare() {
     if (bench_.cluster.device() == nullptr) return;
     for (const auto& a : bench_.cluster.machines()) {
@@ -42,7 +52,7 @@ class DeviceVotes : public Checker {
     }
   }
   void judge(const Machine& a, const Machine& b) {
-    const bool quorum = a.quorum.quorate && b.quorum.quorate,
+    const bool quorum = a.quorum.quorate && b.quorum.quorate && !outlived(a, b) && !outlived(b, a),
                vote = a.quorum.device_casts && b.quorum.device_casts;
     if (!quorum && !vote) return;
     if (between_views(a) || between_views(b)) {
@@ -119,6 +129,7 @@ class DeviceVotes : public Checker {
       ++alive;
     }
     if (!well) ailed_ = world.ring_now();
+    ailed_ = std::max(ailed_, bench_.cluster.device()->died());
     const bool quorate = alive == 1 && last->member() && last->quorum.quorate;
     const bool known = quorate && last->quorum.device_casts;
     const bool lost = std::exchange(last_quorate_, known ? last : nullptr) == last && alive == 1 && !quorate;
