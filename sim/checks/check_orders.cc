@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <deque>
 
+#include "controller/actions.h"
 #include "controller/bus.h"
 #include "controller/messages.pb.h"
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
+#include "controller/remote.pb.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -38,14 +40,27 @@ class Orders : public Checker {
       for (const auto& action : *actions) {
         if (NodeId{action.node()} != m.id) continue;
         const std::string& node = actions == &batch.actions() ? m.name : action.node_name();
-        actions == &batch.actions() ? allow(allowed_[node], action, made_in)
-                                    : pass_on(allowed_[node], action, made_in);
+        if (actions == &batch.actions()) {
+          allow(allowed_[node], action, made_in);
+        } else {
+          const auto key =
+              controller::transition_key(action, static_cast<int>(batch.transition()), batch.uuid());
+          under_way_[{node, key}] = {action, made_in};
+        }
         if (action.task() == "stop" || action.task() == "demote")
           bench_.told_to_stop[{node, action.resource()}] = bench_.world().now();
         if (action.task() == "start" || action.task() == "migrate_from") may_come_up({action.resource()}, m);
         if (action.task() == "promote") may_come_up({action.resource(), true}, m);
       }
     }
+  }
+  // An order counts on a remote node from when it arrives there, and then as it does on a member.
+  void on_remote_message(const std::string& node, const std::string& from_holder) override {
+    controller::wire::ToRemote message;
+    if (!message.ParseFromString(from_holder)) return;
+    for (const auto& order : message.orders().orders())
+      if (const auto sent = under_way_.extract({node, order.transition_key()}))
+        allow(allowed_[node], sent.mapped().action, sent.mapped().view);
   }
   void on_send(Machine& m, ByteView bytes) override {
     controller::wire::Message message;
@@ -112,6 +127,11 @@ class Orders : public Checker {
     bool ever = false;
   };
   using Task = std::pair<std::string, std::string>;  // (resource, task)
+  // An order for a remote node that the holder of its connection has, and the node has not yet.
+  struct UnderWay {
+    controller::wire::Action action;
+    RingId view;
+  };
 
   // Who leaves without a DC, or learns that it counts as down, stops what it has.
   bool stops_by_itself(const Machine& m) const {
@@ -155,13 +175,6 @@ class Orders : public Checker {
     a.latest = action.digest();
     a.runs.push_back(view);
   }
-  // It reaches a remote node later, when the same one before it may have ended, or the opposite have begun.
-  static void pass_on(std::map<Task, Allowed>& allowed, const controller::wire::Action& action, RingId view) {
-    if (action.kind() != controller::wire::Action::RUN || action.interval_ms() > 0) return;
-    Allowed& a = allowed[{action.resource(), action.task()}];
-    a.ever = true;
-    a.runs.push_back(view);
-  }
   static bool has_actions(ByteView bytes, controller::wire::Message& message) {
     return !bytes.empty() && bytes[0] == static_cast<std::uint8_t>(controller::Channel::kController) &&
            message.ParseFromArray(bytes.data() + 1, static_cast<int>(bytes.size() - 1)) &&
@@ -193,7 +206,8 @@ class Orders : public Checker {
   std::map<std::string, std::string> last_on_;  // Where it was last started.
   std::map<std::string, Time>
       down_;  // Since when a monitor or a fencing has said so, and nothing started it.
-  std::map<std::string, std::map<Task, Allowed>> allowed_;  // By node.
+  std::map<std::string, std::map<Task, Allowed>> allowed_;             // By node.
+  std::map<std::pair<std::string, std::string>, UnderWay> under_way_;  // By node and transition key.
   std::set<NodeLife> counts_as_down_;
   std::map<std::string, std::uint64_t> tokens_;
   std::uint64_t asked_ = 0;

@@ -132,6 +132,9 @@ Cluster::Cluster(World& world, ClusterShape shape)
     machines_.push_back(std::move(m));
   }
   remotes_.emplace(real_, shape_.remotes, install_programs);
+  remotes_->on_message = [this](const std::string& node, const std::string& message) {
+    tell([&](Observer& o) { o.on_remote_message(node, message); });
+  };
   for (const auto& [name, remote] : remotes_->all()) {
     Machine& m = *stand_ins_.emplace_back(std::make_unique<Machine>());
     m.name = name;

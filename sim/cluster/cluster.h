@@ -83,6 +83,7 @@ class Cluster {
     virtual void on_quorum(Machine&) {}  // Of the same view, another one.
     virtual void on_message(Machine&, NodeId /*sender*/, ByteView) {}
     virtual void on_send(Machine&, ByteView) {}              // To all.
+    virtual void on_remote_message(const std::string& /*node*/, const std::string& /*from_holder*/) {}
     virtual void on_change(Machine&, const cib::Change&) {}  // After the change.
     virtual void on_fencing(Machine&, const stonith::Outcome&) {}
     virtual void on_plan(Machine&, WallTime /*now*/, bool /*same_again*/) {}

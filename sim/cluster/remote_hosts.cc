@@ -36,8 +36,8 @@ class StreamLink : public Link {
 
 class CallingLink : public StreamLink {
  public:
-  CallingLink(World& world, Host& member, RemoteHosts::Remote* remote, Events events)
-      : world_(world), member_(member), remote_(remote), events_(std::move(events)) {
+  CallingLink(World& world, RemoteHosts& remotes, Host& member, RemoteHosts::Remote* remote, Events events)
+      : world_(world), remotes_(remotes), member_(member), remote_(remote), events_(std::move(events)) {
     call_after(Stream::way(world));
   }
 
@@ -58,9 +58,10 @@ class CallingLink : public StreamLink {
     std::erase_if(remote_->streams, [](const auto& each) { return each.expired(); });
     remote_->streams.push_back(stream);
     remote_->node->accept(member_.name(), [&](Events its) {
-      its.received = [&world = world_, remote = remote_, from = member_.name(),
+      its.received = [&world = world_, &remotes = remotes_, remote = remote_, from = member_.name(),
                       received = its.received](const std::string& bytes) {
         if (std::exchange(remote->holder, from) != from) remote->held_since = world.now();
+        if (remotes.on_message) remotes.on_message(remote->host->name(), bytes);
         received(bytes);
       };
       auto link = std::make_unique<StreamLink>();
@@ -72,6 +73,7 @@ class CallingLink : public StreamLink {
   }
 
   World& world_;
+  RemoteHosts& remotes_;
   Host& member_;
   RemoteHosts::Remote* remote_;
   Events events_;
@@ -87,7 +89,8 @@ class SimDialer : public controller::Dialer {
     // A replica's key holds only for the host that it was started on.
     const bool elsewhere = remote != nullptr && remote->carrier != nullptr && !address.replica_host.empty() &&
                            remote->carrier->name() != address.replica_host;
-    return std::make_unique<CallingLink>(world_, member_, elsewhere ? nullptr : remote, std::move(events));
+    return std::make_unique<CallingLink>(world_, remotes_, member_, elsewhere ? nullptr : remote,
+                                         std::move(events));
   }
 
  private:

@@ -2,6 +2,7 @@
 // and members reach it by streams. A guest lives for as long as its container is really active somewhere.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -37,6 +38,9 @@ class RemoteHosts {
   std::map<std::string, Remote>& all() { return remotes_; }
   Remote* find(const std::string& name);
   std::unique_ptr<controller::Dialer> dialer(Host& member);
+
+  // Called with each message from a member, before the node's daemon reads it.
+  std::function<void(const std::string& node, const std::string& message)> on_message;
 
   void boot(Remote& remote);  // Starts the daemon, if there is a host for it.
   void boot_after(Remote& remote, Duration delay);
