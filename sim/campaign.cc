@@ -20,7 +20,7 @@ Finding cluster_seed(std::uint64_t seed, const CampaignOptions& options) {
   Finding f{seed, r.digest, r.events, 0, 0, seconds(r.simulated), r.violation, r.summary};
   f.node_seconds = r.nodes * f.seconds;
   f.rested = r.nodes * seconds(r.rested);
-  f.restless = r.restless;
+  f.restless_input = r.restless_input;
   if (f.violation.empty() && options.twice && run_seed(seed, options.seed).digest != r.digest) {
     f.violation = "D determinism: the same seed gave two stories";
   }
@@ -41,13 +41,13 @@ Finding ring_seed(std::uint64_t seed, const CampaignOptions& options) {
 struct Numbers {
   std::uint64_t digest, events;
   double node_seconds, rested, seconds, real;
-  bool restless;
+  std::size_t input_size;
 };
 
 std::string packed(const Finding& f) {
-  const Numbers n{f.digest, f.events, f.node_seconds, f.rested, f.seconds, f.real, f.restless};
+  const Numbers n{f.digest, f.events, f.node_seconds, f.rested, f.seconds, f.real, f.restless_input.size()};
   std::string out(reinterpret_cast<const char*>(&n), sizeof n);
-  return out + f.violation + '\n' + f.summary;
+  return out + f.restless_input + f.violation + '\n' + f.summary;
 }
 
 Finding unpacked(std::uint64_t seed, const std::string& text) {
@@ -59,15 +59,15 @@ Finding unpacked(std::uint64_t seed, const std::string& text) {
   }
   Numbers n{};
   std::memcpy(&n, text.data(), sizeof n);
-  const std::size_t end = text.rfind('\n');
+  const std::size_t begin = sizeof n + n.input_size, end = text.rfind('\n');
   f.digest = n.digest;
   f.events = n.events;
-  f.restless = n.restless;
+  f.restless_input = text.substr(sizeof n, n.input_size);
   f.node_seconds = n.node_seconds;
   f.rested = n.rested;
   f.seconds = n.seconds;
   f.real = n.real;
-  f.violation = text.substr(sizeof n, end - sizeof n);
+  f.violation = text.substr(begin, end - begin);
   f.summary = text.substr(end + 1);
   return f;
 }
@@ -108,7 +108,7 @@ CampaignResult run_campaign(const CampaignOptions& options) {
         Finding f = unpacked(seed, text);
         ++result.seeds;
         result.events += f.events;
-        result.restless += f.restless ? 1 : 0;
+        if (!f.restless_input.empty()) result.restless.push_back(f);
         result.node_seconds += f.node_seconds;
         result.rested += f.rested;
         result.seconds += f.seconds;
@@ -118,8 +118,8 @@ CampaignResult run_campaign(const CampaignOptions& options) {
         return options.enough == 0 || result.failures.size() < options.enough;
       });
   result.real = seconds_since(began);
-  std::sort(result.failures.begin(), result.failures.end(),
-            [](const Finding& a, const Finding& b) { return a.seed < b.seed; });
+  std::ranges::sort(result.failures, {}, &Finding::seed);
+  std::ranges::sort(result.restless, {}, &Finding::seed);
   return result;
 }
 

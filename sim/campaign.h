@@ -18,7 +18,7 @@ struct Finding {
   std::uint64_t seed = 0, digest = 0, events = 0;
   double node_seconds = 0, rested = 0, seconds = 0;  // Virtual, of all nodes; of it in rest; of virtual time.
   std::string violation, summary;                    // Violation empty: nothing found.
-  bool restless = false;
+  std::string restless_input;                        // As in SeedResult.
   double real = 0;  // Seconds that it took.
   std::string checker() const { return violation.substr(0, violation.find(':')); }
 };
@@ -33,11 +33,12 @@ struct CampaignOptions {
   std::function<void(std::uint64_t done, std::uint64_t failed, const Finding& latest)> progress;
 };
 struct CampaignResult {
-  std::uint64_t seeds = 0, events = 0, restless = 0;
+  std::uint64_t seeds = 0, events = 0;
   double node_seconds = 0, rested = 0, seconds = 0;
   double real = 0;                // Seconds that it took.
   Finding slowest;                // Of all seeds.
   std::vector<Finding> failures;  // By seed.
+  std::vector<Finding> restless;  // By seed: the clusters that never rest.
   std::map<std::string, std::uint64_t> by_checker() const;
 };
 

@@ -62,6 +62,16 @@ TEST(Checkers, WhoHasLeftTheRingNeedNotHearWhoDiesAfterwards) {
   cluster.end();
 }
 
+TEST(Campaign, AClusterThatNeverRestsIsNamedWithItsSchedulerInput) {
+  const CampaignResult result = run_campaign({.seed = {.scenario = "never-rests"}, .first = 7, .count = 1});
+  EXPECT_TRUE(result.failures.empty());
+  ASSERT_EQ(result.restless.size(), 1U);
+  EXPECT_EQ(result.restless[0].seed, 7U);
+  const auto input = cib::Document::parse(result.restless[0].restless_input);
+  ASSERT_TRUE(input);
+  EXPECT_FALSE(pengine::schedule(*input).decisions.empty());
+}
+
 TEST(Faults, LeavingOneOutChangesNoOther) {
   const Workload whole = draw_workload(9, Profile::kMixed);
   Drop drop;

@@ -42,13 +42,13 @@ class Run {
     checkers_.calm();
     if (workload_.has_bundle) looked_at_ = world_.now() + Bounds::kBundle;
     rest();
-    if (!checkers_.violation().empty() || restless_) {
+    if (!checkers_.violation().empty() || !restless_input_.empty()) {
       for (const auto& m : cluster_->machines())
         if (m->alive())
           world_.trace(fmt::format("DOCUMENT of {}: {}", m->name, m->node->cib().document().serialize()));
     }
     return {checkers_.violation(),           world_.digest(), world_.events(),     workload_.nodes,
-            world_.now().time_since_epoch(), world_.rested(), describe(workload_), restless_};
+            world_.now().time_since_epoch(), world_.rested(), describe(workload_), restless_input_};
   }
 
  private:
@@ -93,7 +93,8 @@ class Run {
 
   World world_;
   Workload workload_;
-  bool secret_seen_ = false, restless_ = false, planned_anew_ = false;
+  bool secret_seen_ = false, planned_anew_ = false;
+  std::string restless_input_;
   Time looked_at_{};  // Before that, what died while its monitor lied may not have been found.
   std::unique_ptr<Cluster> cluster_;
   Checkers checkers_;
@@ -125,9 +126,9 @@ bool Run::settle(Duration bound) {
   return false;
 }
 
-// A plan's outcome may make another placement the better one, as Pacemaker's rules have it: mostly once or
-// twice, for some configurations for ever (Pacemaker's own scheduler moves the same resources). They are
-// counted.
+// A plan's outcome may make another placement the better one: mostly once or twice, and for some
+// configurations for ever. tests/differential/restless.py checks that those do not rest under Pacemaker
+// either.
 void Run::rest() {
   Duration bound = Bounds::kRest + Bounds::kEachNode * cluster_->machines().size();
   for (int plans = 0; settle(bound); ++plans) {
@@ -139,7 +140,7 @@ void Run::rest() {
         checkers_.bench().violated("L6 no ping-pong",
                                    "the same again whenever it plans anew: " + left.action);
       world_.trace("RESTLESS whenever it plans anew something moves: " + left.action);
-      restless_ = true;
+      restless_input_ = left.input;
       return checkers_.at_rest();
     }
     if (Cluster::Machine* dc = cluster_->dc()) dc->node->recheck();

@@ -24,7 +24,8 @@ struct SeedResult {
   unsigned nodes = 0;
   Duration simulated{}, rested{};  // Of virtual time; of it, the ring's rest.
   std::string summary;
-  bool restless = false;  // Planned anew, it moves something every time.
+  // The scheduler's input if the cluster never rests, because every new plan moves something; else empty.
+  std::string restless_input;
   // Name of the checker.
   std::string checker() const { return violation.substr(0, violation.find(':')); }
 };

@@ -1,6 +1,9 @@
 // systole-sim: runs seeds of simulated clusters. `./dev sim` for people.
 #include <CLI/CLI.hpp>
 #include <cstdio>
+#include <filesystem>
+#include <fstream>
+#include <span>
 #include <thread>
 
 #include "base/command_line.h"
@@ -23,7 +26,7 @@ struct Arguments {
   std::uint64_t seed = 0;
   bool one = false, trace = false, trace_all = false, shrink = false, list = false, nightly = false,
        ring = false, mutate = false;
-  std::string profile = "mixed", mutation;
+  std::string profile = "mixed", mutation, restless_directory;
   std::vector<std::size_t> faults, resources, constraints;
 };
 
@@ -39,6 +42,24 @@ void print(const Arguments& a, const Finding& f, const Drop& drop) {
   std::printf("seed %llu: %s\n  (%s)\n  replay: %s\n", static_cast<unsigned long long>(f.seed),
               f.violation.c_str(), f.summary.c_str(), replay(a, f, drop).c_str());
   std::fflush(stdout);
+}
+
+// Names the seeds, and saves their scheduler inputs if that was asked for. False: one could not be saved.
+bool report_restless(const Arguments& a, std::span<const Finding> restless) {
+  const std::string& story = a.campaign.seed.scenario.empty() ? a.profile : a.campaign.seed.scenario;
+  for (const Finding& f : restless) {
+    fmt::print("seed {} never rests: every new plan moves something (RESTLESS in the trace)\n", f.seed);
+    if (a.restless_directory.empty()) continue;
+    const std::string path = fmt::format("{}/{}-{}.xml", a.restless_directory, story, f.seed);
+    std::error_code ignored;  // The file then cannot be written.
+    std::filesystem::create_directories(a.restless_directory, ignored);
+    if (!(std::ofstream(path) << f.restless_input << std::flush)) {
+      fmt::print(stderr, "cannot write {}: name a writable directory with --save-restless\n", path);
+      return false;
+    }
+    fmt::print("  its scheduler input is in {}\n", path);
+  }
+  return true;
 }
 
 void list() {
@@ -104,6 +125,7 @@ int run_one(Arguments& a) {
   std::printf("seed %llu: %s; digest %016llx, %llu events\n", static_cast<unsigned long long>(a.seed),
               f.summary.c_str(), static_cast<unsigned long long>(f.digest),
               static_cast<unsigned long long>(f.events));
+  if (!f.restless_input.empty() && !report_restless(a, {&f, 1})) return 2;
   if (f.violation.empty()) {
     std::printf("nothing found\n");
     return 0;
@@ -123,11 +145,7 @@ int run_many(Arguments& a) {
                    static_cast<unsigned long long>(count), static_cast<unsigned long long>(failed));
   };
   const CampaignResult r = run_campaign(a.campaign);
-  if (r.restless > 0)
-    std::printf(
-        "%llu clusters never rest: planned anew, their rules move something every time (RESTLESS in the "
-        "trace)\n",
-        static_cast<unsigned long long>(r.restless));
+  const bool saved = report_restless(a, r.restless);
   for (const Finding& f : r.failures) print(a, f, a.campaign.seed.drop);
   std::printf("%llu seeds, %zu failed; %llu events in %.1f s", static_cast<unsigned long long>(r.seeds),
               r.failures.size(), static_cast<unsigned long long>(r.events), r.real);
@@ -140,6 +158,7 @@ int run_many(Arguments& a) {
   }
   std::printf("; the slowest, seed %llu, took %.1f s\n", static_cast<unsigned long long>(r.slowest.seed),
               r.slowest.real);
+  if (!saved) return 2;
   return r.failures.empty() ? 0 : 1;
 }
 
@@ -160,6 +179,8 @@ void add_options(CLI::App& app, Arguments& a) {
                "with --seed: every line that a daemon logs, and the documents that failed");
   app.add_flag("--shrink", a.shrink, "with --seed: leave out what the failure does not need");
   app.add_flag("--twice", c.twice, "run each seed twice and compare the stories' digests");
+  app.add_option("--save-restless", a.restless_directory,
+                 "write the scheduler input of each cluster that never rests into this directory");
   app.add_option(
          "--profile", a.profile,
          "mixed; dense: fault upon fault; long: hours with a fault every few minutes; device: mixed, with a "
@@ -211,6 +232,10 @@ int main(int argc, char** argv) {
   }
   if ((a.trace || a.trace_all || a.shrink) && !a.one) {
     std::fprintf(stderr, "--trace, --trace-all and --shrink are for one seed: add --seed N\n");
+    return 2;
+  }
+  if (!a.restless_directory.empty() && (a.ring || a.shrink || a.mutate)) {
+    std::fprintf(stderr, "--save-restless has no effect with --ring, --shrink or --mutate: leave it out\n");
     return 2;
   }
   if ((a.mutate || !a.mutation.empty()) && !mutations_built()) {

@@ -14,6 +14,7 @@ The output of each job is kept in build/test-logs/.
 """
 import fnmatch
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -39,6 +40,9 @@ LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "qdevice_te
 WITHOUT_PROVIDER = ("test_loopback.py", "test_watchdog.py", "test_two_node_bench.py")
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
+# Seeds that once failed. What a seed draws changes with the simulator, so each of these faults has a test of its own too.
+MENDED_SEEDS = ["2921", "5036", "798564767"]
+RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
 
 Filter = Callable[[str], bool]
@@ -116,15 +120,22 @@ class Plan:
 
     def sim(self) -> None:
         program, seeds = "build/release/bin/systole-sim", int(os.environ.get("SYSTOLE_SIM_SEEDS", "120"))
-        jobs = [Job("sim-seeds", [program, "--twice", "--first", "1", "--seeds", str(seeds)]),
-                Job("sim-remote", [program, "--twice", "--profile", "remote", "--first", "1", "--seeds", str(seeds // 4)]),
-                Job("sim-large", [program, "--seed", LARGE_SEED])]
+        shutil.rmtree(RESTLESS, ignore_errors=True)
+        RESTLESS.mkdir(parents=True)
+        campaign = [program, "--twice", "--first", "1", "--save-restless", str(RESTLESS)]
+        jobs = [Job("sim-seeds", [*campaign, "--seeds", str(seeds)]),
+                Job("sim-remote", [*campaign, "--profile", "remote", "--seeds", str(seeds // 4)]),
+                Job("sim-restless", [*campaign, "--scenario", "never-rests", "--seeds", "1"]),
+                Job("sim-large", [program, "--seed", LARGE_SEED]),
+                *(Job(f"sim-{seed}", [program, "--seed", seed]) for seed in MENDED_SEEDS)]
         self.add("sim", jobs, self.programs(), background=True)
 
     def differential(self, seeds: str) -> None:
         job = Job("differential", [sys.executable, "tests/differential/main.py", seeds], results.of_script, 2 * 3600)
         sets = Job("attribute-sets", [sys.executable, "tests/differential/attribute_sets.py", seeds], results.of_script, 3600)
-        self.add(job.name, [job, sets], self.programs(), background=True)
+        inputs = ["tests/inputs/restless", *(str(RESTLESS) for stage in self.stages if stage.name == "sim")]
+        restless = Job("restless", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
+        self.add(job.name, [job, sets, restless], self.programs(), background=True)
 
     def models(self) -> None:
         self.add("models", [script("tests/models.py")], background=True)

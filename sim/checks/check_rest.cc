@@ -2,6 +2,7 @@
 // and everything runs where the document says.
 #include <algorithm>
 
+#include "controller/inputs/exported_xml.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -74,6 +75,7 @@ LeftToDo Rest::left_to_do() {
     return decision.action != "Restart" && decision.action != "Recover" && decision.action != "Reload" &&
            decision.action != "Fence";
   });
+  if (left.moves) left.input = controller::scheduler_input_xml(dc->node->cib().document(), planned_);
   return left;
 }
 

@@ -63,6 +63,7 @@ class Checker : public Cluster::Observer {
 struct LeftToDo {
   std::string action;  // Its first one; empty: nothing.
   bool moves = false;  // Services come, go or move, not only restart.
+  std::string input;   // If they do: the scheduler's input, as crm_simulate reads it.
 };
 
 // Whether a log line shows a key: it is longer than any digest, however it is written.

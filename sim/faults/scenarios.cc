@@ -43,7 +43,31 @@ void fail_in_turn(SeededRandom& random, Workload& w) {
   }
 }
 
+// Without stickiness, two instances of a unique clone swap their nodes in every plan. There is no fault.
+void swap_for_ever(SeededRandom&, Workload& w) {
+  w = {.scenario = w.scenario, .nodes = w.nodes};
+  for (const char* id : {"worker:0", "worker:1", "worker:2", "worker:3"})
+    w.services.push_back({id, "workers"});
+  w.services.push_back({"web", "web"});
+  w.steady = w.services.size();
+  w.faults_end = kUp;
+  w.cib =
+      R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration><crm_config>)"
+      R"(<cluster_property_set id="cib-bootstrap-options"><nvpair id="s" name="stonith-enabled" value="false"/>)"
+      R"(</cluster_property_set></crm_config><nodes/><resources><clone id="workers"><meta_attributes id="m">)"
+      R"(<nvpair id="m1" name="clone-max" value="4"/><nvpair id="m2" name="clone-node-max" value="2"/>)"
+      R"(<nvpair id="m3" name="globally-unique" value="true"/><nvpair id="m4" name="resource-stickiness" value="0"/>)"
+      R"(</meta_attributes><primitive id="worker" class="ocf" provider="pacemaker" type="Dummy"/></clone>)"
+      R"(<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/></resources><constraints>)"
+      R"(<rsc_location id="l1" rsc="workers" node="n1" score="300"/><rsc_location id="l2" rsc="web" node="n3" score="300"/>)"
+      R"(<rsc_colocation id="c" rsc="web" with-rsc="workers" score="100"/></constraints></configuration><status/></cib>)";
+}
+
 constexpr Scenario kScenarios[] = {
+    {{"never-rests", "every new plan moves instances of a clone, as under Pacemaker: the seed is reported"},
+     4,
+     4,
+     swap_for_ever},
     {{"join-and-die",
       "nodes join and die in the same round, again and again: no survivor stalls or dies (corosync 660, "
       "828)"},

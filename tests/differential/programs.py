@@ -35,13 +35,13 @@ class Program:
     def says(self, option):
         return subprocess.run([self.path, option], env=self.environment, capture_output=True, text=True, check=True).stdout
 
-    def run(self, text, output, *options):
+    def run(self, text, output, *options, now=NOW):
         """Returns (what the program wrote to the file that the option `output` names, None), or (None, its complaint)."""
         with tempfile.TemporaryDirectory(prefix="systole-differential-") as directory:
             source, result = pathlib.Path(directory, "input"), pathlib.Path(directory, "result")
             source.write_text(text)
             try:
-                done = subprocess.run([self.path, "-Q", "-t", NOW, "-x", source, output, result, *options], text=True,
+                done = subprocess.run([self.path, "-Q", "-t", now, "-x", source, output, result, *options], text=True,
                                       env={**self.environment, "TMPDIR": directory, "CIB_shadow_dir": directory},
                                       capture_output=True, timeout=TIME_LIMIT, check=False)
             except subprocess.TimeoutExpired:
@@ -50,8 +50,8 @@ class Program:
                 return None, f"crm_simulate ended with {done.returncode}: {' '.join((done.stdout + done.stderr).split())[-300:]}"
             return result.read_text(), None
 
-    def answer(self, text, output, *options):
-        result, complaint = self.run(text, output, *options)
+    def answer(self, text, output, *options, now=NOW):
+        result, complaint = self.run(text, output, *options, now=now)
         if complaint:
             raise ProgramError(complaint)
         return result
@@ -88,13 +88,13 @@ class Reference(Program):
         super().__init__(f"{root}/usr/sbin/crm_simulate", pacemaker_environment(root))
         self.version, self.cache = self.says("--version").splitlines()[0], cache
 
-    def run(self, text, output, *options):
+    def run(self, text, output, *options, now=NOW):
         if not self.cache:
-            return super().run(text, output, *options)
-        kept = pathlib.Path(self.cache, hashlib.sha256(repr((self.version, text, output, options)).encode()).hexdigest())
+            return super().run(text, output, *options, now=now)
+        kept = pathlib.Path(self.cache, hashlib.sha256(repr((self.version, text, output, options, now)).encode()).hexdigest())
         if kept.exists():
             return json.loads(gzip.decompress(kept.read_bytes()))
-        result, complaint = super().run(text, output, *options)
+        result, complaint = super().run(text, output, *options, now=now)
         if not complaint:
             unfinished = kept.with_suffix(f".{os.getpid()}")
             unfinished.write_bytes(gzip.compress(json.dumps([result, None]).encode(), 3))
