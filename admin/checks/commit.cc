@@ -36,6 +36,10 @@ Notes review(Workspace& workspace, const cib::Document& live, const cib::Documen
   if (gravest(notes) == Note::Severity::kRefusal) return notes;
   if (!scrutiny.force) append(notes, validate_changes(workspace, live, changed));
   add_consequences(workspace, live, changed, notes);
+  // The entries that an agent deletes are added again.
+  if (const Notes lost = check_record_kept(Configuration(live.root()), Configuration(changed.root()));
+      !lost.empty() && !cli::run_by_agent())
+    append(notes, lost);
   if (scrutiny.force)
     for (Note& note : notes) note.severity = std::min(note.severity, Note::Severity::kWarning);
   return notes;

@@ -62,9 +62,9 @@ struct Change {
     return orders.empty() ? nullptr : std::get_if<Kind>(&orders.front());
   }
   void tell(std::string text) { notes.push_back({.text = std::move(text)}); }
-  void tell(const AgentsPart& part) {
+  void tell(const AgentsPart& part, bool force) {
     agent_state.push_back(part);
-    notes.push_back(part.note());
+    notes.push_back(part.note(force));
   }
 };
 

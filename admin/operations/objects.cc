@@ -97,7 +97,8 @@ Result<void> add(Workspace& workspace, const PutObjects& request, Change& change
                             return definitions.fit(object, configuration, ids, line_of(object));
                           });
   const auto kept = also.and_then([&](const Words&) {
-    return request.keeps_agent_state ? keep_agent_state(change.configuration(), configuration)
+    return request.keeps_agent_state ? keep_agent_state_after_edits(Configuration(change.copy.base.root()),
+                                                                    change.configuration(), configuration)
                                      : AgentsParts();
   });
   if (kept)
@@ -105,8 +106,10 @@ Result<void> add(Workspace& workspace, const PutObjects& request, Change& change
   else
     refuse(kept.error().message);
   if (refuses(change.notes)) return give_up();
+  for (const AgentsPart& each : *kept) change.tell(each, request.may_lose_agent_state);
+  if (refuses(change.notes)) return give_up();
   for (const AgentsPart& each : *kept) {
-    change.tell(each);
+    if (each.is_lost()) continue;
     // A container that went with its last member is back.
     std::erase_if(*also, [&](const std::string& text) {
       return text.starts_with(fmt::format("{}:{} ", each.part.owner, each.part.name));

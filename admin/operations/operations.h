@@ -58,11 +58,13 @@ struct PutObjects {
   Configuration::Put how = Configuration::Put::kReplace;
   Words replaced;  // By replacement_key(). Those that are not among the objects are deleted.
   Definitions::From from = Definitions::From::kEditor;
-  bool force = false;              // As for Delete.
-  bool keeps_agent_state = false;  // The objects may be from an earlier time.
+  bool force = false;                 // As for Delete.
+  bool keeps_agent_state = false;     // The objects may be from an earlier time.
+  bool may_lose_agent_state = false;  // Even that of a service which stays.
 };
 struct Undo {
-  std::string version;  // Empty: the newest change that can be undone.
+  std::string version;                // Empty: the newest change that can be undone.
+  bool may_lose_agent_state = false;  // As for PutObjects.
 };
 // A restart, or the deletion of what is running.
 struct StopFirst {

@@ -42,8 +42,21 @@ Result<AgentsParts> leave_out_agent_state(Sides& sides, const cib::Document& liv
   if (!kept) return kept;
   for (AgentsPart& each : changed)
     for (const AgentsPart& other : *kept)
-      if (other.part.key() == each.part.key()) each = other;
+      if (other.part.key() == each.part.key() && !other.is_lost()) each = other;
   return changed;
+}
+
+// Adds what `result` has no room for. The sides cannot tell that, because later changes stay.
+Result<void> add_losses(const cib::Document& live, const cib::Document& result, AgentsParts& parts) {
+  const cib::Document trial = result.clone();
+  return keep_agent_state(Configuration(live.root()), Configuration(trial.root()))
+      .map([&](const AgentsParts& found) {
+        for (const AgentsPart& each : found) {
+          if (!each.is_lost()) continue;
+          std::erase_if(parts, [&](const AgentsPart& other) { return other.part.key() == each.part.key(); });
+          parts.push_back(each);
+        }
+      });
 }
 
 // The newest change that is neither the cluster's own, nor an agent's, nor an undo, nor undone, nor
@@ -141,19 +154,20 @@ Result<void> add(Workspace& workspace, const Undo& request, Change& change) {
   if (!past) return fail(past.error());
   const cli::JournalVersion& entry = past->entry;
   const bool altered = alters_configuration(past->sides);
-  const auto agent_state = leave_out_agent_state(past->sides, change.copy.mine);
+  auto agent_state = leave_out_agent_state(past->sides, change.copy.mine);
   if (!agent_state) return fail(agent_state.error());
   if (altered && !alters_configuration(past->sides))
     return only_agent_state(**session, *entries, entry, *agent_state, change.copy.mine);
   auto result = reverted(*past, change.copy.mine);
   if (!result) return fail(result.error());
+  if (auto added = add_losses(change.copy.mine, *result, *agent_state); !added) return added;
   change.copy.mine = std::move(*result);
   change.copy.remark = cib::undo_remark(entry.version);
   if (!change.copy.changed())
     return fail(Errc::kNotFound, "Nothing of {} is in effect, so there is nothing to undo", entry.version);
   change.tell(cli::printable(fmt::format("Undo of {}, made by {} at {}", entry.version, entry.author,
                                          utc_text(WallTime(Seconds(entry.when))))));
-  for (const AgentsPart& part : *agent_state) change.tell(part);
+  for (const AgentsPart& part : *agent_state) change.tell(part, request.may_lose_agent_state);
   return {};
 }
 

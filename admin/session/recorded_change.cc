@@ -58,12 +58,12 @@ RecordedChange send_recorded(cib::Op op, const std::optional<std::string>& agent
   op.client = with_agent(op.client);
   // An agent's value is recorded before it can be seen, unless the change fits only the present version.
   const bool names_version = op.kind == cib::Op::Kind::kPatch || op.xml.find("<cib") != std::string::npos;
-  if (agent && !names_version) {
-    Result<void> recorded = record();
-    return {send(std::move(op)), std::move(recorded)};
-  }
+  const bool beforehand = agent && !names_version;
+  // A replacement may bring a record without the new entries.
+  const bool afterwards = !beforehand || op.kind == cib::Op::Kind::kReplace;
+  Result<void> recorded = beforehand ? record() : Result<void>();
   Result<std::string> answer = send(std::move(op));
-  Result<void> recorded = answer ? record() : Result<void>();
+  if (answer && afterwards) recorded = record();
   return {std::move(answer), std::move(recorded)};
 }
 

@@ -3,6 +3,7 @@
 #include "admin/changes/replacement.h"
 #include "admin/session/host.h"
 #include "cib/ops/ops.h"
+#include "cli/pacemaker/restore.h"
 #include "cli/tool/exit_codes.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -186,18 +187,23 @@ class Shadow {
     auto session = context_.open(live_);
     if (!session) return answer_.fail(session.error());
     if (parsed_.has("all")) {
-      const auto done = (*session)->cib(
-          {.kind = cib::Op::Kind::kReplace, .xml = cib::to_xml(shadow->root()), .force = true});
-      return done ? answer_.finish() : answer_.fail(done.error());
+      const cib::Op op{.kind = cib::Op::Kind::kReplace, .xml = cib::to_xml(shadow->root()), .force = true};
+      const std::vector<std::string> warnings = replaced_agent_state(**session, op);
+      if (const auto done = (*session)->cib(op); !done) return answer_.fail(done.error());
+      for (const std::string& warning : warnings) warn(warning);
+      return answer_.finish();
     }
     const auto base = read_file(shadow_base_path(path)).and_then([](const std::string& text) {
       return cib::Document::parse(text);
     });
     const auto kept = crm::replace_configuration(**session, *shadow, base ? &*base : nullptr);
     if (!kept) return answer_.fail(kept.error());
-    for (const crm::AgentsPart& part : *kept)
-      context_.console->err(fmt::format("crm_shadow: warning: {}\n", printable(part.note().text)));
+    for (const crm::AgentsPart& part : *kept) warn(part.note().text);
     return answer_.finish();
+  }
+
+  void warn(const std::string& text) const {
+    context_.console->err(fmt::format("crm_shadow: warning: {}\n", printable(text)));
   }
 
   int erase(const std::string& name, const std::string& path) {

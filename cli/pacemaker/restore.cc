@@ -35,20 +35,24 @@ Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op) {
 }
 
 std::vector<std::string> replaced_agent_state(Session& session, const cib::Op& op) {
-  if (session.place() != Session::Place::kLive || op.kind != cib::Op::Kind::kReplace ||
-      op.section == "status" || run_by_agent())
+  using enum cib::Op::Kind;
+  const bool replaces = op.kind == kReplace || op.kind == kPatch;
+  const bool deletes = op.kind == kDelete || op.kind == kDeleteAll;
+  if (session.place() != Session::Place::kLive || !(replaces || deletes) || op.section == "status" ||
+      run_by_agent())
     return {};
   const auto current = session.document();
   if (!current) return {};
   cib::Document replaced = current->clone();
   if (!cib::apply(replaced, op)) return {};
-  const crm::Configuration present(current->root());
+  const crm::Configuration present(current->root()), after(replaced.root());
   std::vector<std::string> warnings;
   for (const crm::AgentsPart& each :
-       crm::differing_agent_state(present, present, crm::Configuration(replaced.root())))
+       replaces ? crm::differing_agent_state(present, present, after) : crm::AgentsParts())
     warnings.push_back(
         fmt::format("This replaces the {}, which {} writes. `crm configure load replace` would keep it",
                     each.part.description(), cib::agent_text(each.agent)));
+  for (const crm::Note& note : crm::check_record_kept(present, after)) warnings.push_back(note.text);
   return warnings;
 }
 

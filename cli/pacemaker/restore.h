@@ -10,7 +10,8 @@ namespace systole::cli {
 // difference. Input that is not XML is left for the operation to refuse.
 Result<std::vector<std::string>> fit_backup(Session& session, cib::Op& op);
 
-// A replacement is literal, as in Pacemaker. These warnings name the agents' state that it changes.
+// A replacement or a patch is literal, as in Pacemaker. These warnings name the agents' state that it
+// changes, and the entries of their record that it, or a deletion, removes.
 std::vector<std::string> replaced_agent_state(Session& session, const cib::Op& op);
 
 }  // namespace systole::cli

@@ -1,5 +1,7 @@
 #include <gmock/gmock.h>
 
+#include <cstdlib>
+
 #include "admin/edit/agent_state.h"
 #include "cli/crm/testing/cluster_test_support.h"
 #include "cli/tools.h"
@@ -7,6 +9,7 @@
 namespace systole::crm {
 namespace {
 
+using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -43,6 +46,11 @@ class AgentStateTest : public ClusterShellTest {
   std::string backup() const { return path("backup.crm"); }
   void save() { crm("configure save " + backup()); }
   std::string load() { return crm("configure load replace " + backup()); }
+  std::string forced(const std::string& arguments) { return tool(crm_tool, "-F " + arguments); }
+  std::string with_file(const std::string& command, const std::string& text) {
+    std::ofstream(path("other.crm")) << text;
+    return crm(fmt::format("configure {} {}", command, path("other.crm")));
+  }
   std::string newest_version() const { return cluster_.journal.back().version.version; }
 };
 
@@ -113,7 +121,7 @@ TEST_F(AgentStateTest, AValueThatWasRepairedByHandIsStillTheAgents) {
   load();
   EXPECT_THAT(shown(), Not(HasSubstr("copy=good")));
   attribute(fmt::format("-t crm_config -s {} -n node/node2/attribute/copy -D", kAgentRecord));
-  load();
+  with_file("load update", "node node2 attributes copy=good\n");
   EXPECT_THAT(shown(), HasSubstr("copy=good"));
 }
 
@@ -223,6 +231,164 @@ TEST_F(AgentStateTest, AShadowReplacesOnlyTheStateThatWasEditedInIt) {
   agent_sets("-N node2 -n copy -v stale");
   EXPECT_THAT(tool(cli::run_crm_shadow, "--force --commit old"), HasSubstr("copy of node node2 stays"));
   EXPECT_THAT(shown(), testing::AllOf(HasSubstr("copy=stale"), HasSubstr("copy=edited")));
+}
+
+TEST_F(AgentStateTest, ALoadAfterAnEraseInOneTransactionKeepsTheClustersState) {
+  agent_sets("-t crm_config -s replication -n source -v node1");
+  agent_sets("-N node2 -n copy -v good");
+  save();
+  agent_sets("-t crm_config -s replication -n source -v node3");
+  agent_sets("-N node2 -n copy -D");
+  crm("configure location drbd-fence-by-handler-r0-db db -inf: node2");
+  for (const char* removal : {"erase", "delete db"}) {
+    EXPECT_THAT(crm(fmt::format("configure\n{}\nload update {}\ncommit\n", removal, backup())),
+                HasSubstr("property source stays"));
+    EXPECT_THAT(shown(), AllOf(HasSubstr("source=node3"), HasSubstr("location drbd-fence-by"),
+                               Not(HasSubstr("copy=good"))))
+        << removal;
+  }
+}
+
+TEST_F(AgentStateTest, ALoadKeepsWhatItsTransactionHasSetOrDeletedByItself) {
+  agent_sets("-N node2 -n copy -v good");
+  crm("configure location drbd-fence-by-handler-r0-db db -inf: node2");
+  save();
+  agent_sets("-N node2 -n copy -v stale");
+  crm("configure\nnode node2 attributes copy=repaired\ndelete drbd-fence-by-handler-r0-db\nload update " +
+      backup() + "\ncommit\n");
+  EXPECT_THAT(shown(), AllOf(HasSubstr("copy=repaired"), Not(HasSubstr("location drbd-fence-by"))));
+}
+
+TEST_F(AgentStateTest, AFenceIsNotLostWithTheIdOfItsCloneUnlessThatIsForced) {
+  crm("configure clone ms-old db");
+  save();
+  crm("configure rename ms-old ms-new");
+  const std::string undo = "configure undo " + newest_version();
+  agent_runs("configure location drbd-fence-by-handler-r0 ms-new -inf: node2");
+  const std::string wanted = shown();
+  for (const std::string& command :
+       {undo, "configure load replace " + backup(), "configure apply " + backup(),
+        "configure apply --delete-running " + backup()}) {
+    EXPECT_THAT(crm(command, 1),
+                HasSubstr("drbd-fence-by-handler-r0, which the agent of db writes, would be"));
+    EXPECT_EQ(shown(), wanted) << command;
+  }
+  EXPECT_THAT(forced(undo), HasSubstr("drbd-fence-by-handler-r0, which the agent of db writes, is not kept"));
+  EXPECT_THAT(shown(), AllOf(HasSubstr("clone ms-old"), Not(HasSubstr("location drbd-fence-by"))));
+}
+
+TEST_F(AgentStateTest, AFenceThatFollowedARenameFollowsItsUndo) {
+  crm("configure clone ms-old db");
+  crm("configure location drbd-fence-by-handler-r0 ms-old -inf: node2");
+  const std::string wanted = shown();
+  crm("configure rename ms-old ms-new");
+  crm("configure undo");
+  EXPECT_EQ(shown(), wanted);
+}
+
+TEST_F(AgentStateTest, AConstraintGoesWithItsPrimitiveWithAWarning) {
+  agent_runs("configure location outdated web -inf: node2");
+  EXPECT_THAT(with_file("load replace", "primitive db ocf:heartbeat:Dummy\n"),
+              HasSubstr("constraint outdated, which the agent of db writes, is not kept"));
+}
+
+TEST_F(AgentStateTest, APatchAndAWholeShadowWarn) {
+  agent_sets("-N node2 -n copy -v good");
+  const cib::Document old = cluster_.document.clone();
+  tool(cli::run_crm_shadow, "--batch --create old");
+  agent_sets("-N node2 -n copy -v stale");
+  std::ofstream(path("patch.xml")) << cib::diff(cluster_.document, old, false);
+  EXPECT_THAT(tool(cli::run_cibadmin, "--patch -x " + path("patch.xml")),
+              HasSubstr("This replaces the attribute copy of node node2"));
+  agent_sets("-N node2 -n copy -v stale");
+  EXPECT_THAT(tool(cli::run_crm_shadow, "--force --all --commit old"),
+              HasSubstr("This replaces the attribute copy of node node2"));
+}
+
+TEST_F(AgentStateTest, AKnownNameWithoutItsResourceIsTheAdministrators) {
+  for (const char* value : {"first", "second"}) {
+    const std::string text = fmt::format(
+        "node node1 attributes backup-data-status={0} rmq-node-attr-last-known-mq={0}\n"
+        "property notes: backup_REPL_INFO={0}\n",
+        value);
+    EXPECT_THAT(with_file("load update", text), Not(HasSubstr("agent")));
+    for (const char* name : {"backup-data-status", "last-known-mq", "backup_REPL_INFO"})
+      EXPECT_THAT(shown(), HasSubstr(fmt::format("{}={}", name, value)));
+  }
+}
+
+TEST_F(AgentStateTest, AnAgentsReplacementLeavesItsNewEntryAndTheOthers) {
+  agent_sets("-N node2 -n copy -v good");
+  std::ofstream(path("properties.xml"))
+      << R"(<crm_config><cluster_property_set id="s"><nvpair id="p" name="source" value="node1"/>)"
+         "</cluster_property_set></crm_config>";
+  as_agent([&] { tool(cli::run_cibadmin, "--replace -o crm_config -x " + path("properties.xml")); });
+  EXPECT_THAT(cluster_.document.serialize(),
+              AllOf(HasSubstr("property/source"), HasSubstr("node/node2/attribute/copy")));
+}
+
+TEST_F(AgentStateTest, TheLossOfTheRecordIsToldAndCanBeUndone) {
+  std::ofstream(path("properties.xml")) << cib::to_xml(cluster_.document.section("crm_config"));
+  agent_sets("-N node2 -n copy -v good");
+  const std::string wanted = shown();
+  const auto expect_told_and_undone = [&](const std::string& said) {
+    EXPECT_THAT(said, HasSubstr("loses the entry node/node2/attribute/copy"));
+    EXPECT_THAT(shown(), Not(HasSubstr(kAgentRecord)));
+    crm("configure undo");
+    EXPECT_EQ(shown(), wanted);
+  };
+  expect_told_and_undone(crm(fmt::format("configure delete {}", kAgentRecord)));
+  expect_told_and_undone(tool(cli::run_cibadmin, "--replace -o crm_config -x " + path("properties.xml")));
+  expect_told_and_undone(
+      tool(cli::run_cibadmin, fmt::format("--delete -X '<cluster_property_set id=\"{}\"/>'", kAgentRecord)));
+}
+
+TEST_F(AgentStateTest, ABackupsEntriesCountWhenTheRecordIsLost) {
+  agent_sets("-N node2 -n copy -v good");
+  save();
+  agent_sets("-N node2 -n copy -v stale");
+  const std::string wanted = shown();
+  crm(fmt::format("configure delete {}", kAgentRecord));
+  EXPECT_THAT(load(), HasSubstr("attribute copy of node node2 stays"));
+  EXPECT_EQ(shown(), wanted);
+}
+
+TEST_F(AgentStateTest, ABackupsEntryDoesNotTakeAStandbyFromThePersonWhoSetItSince) {
+  agent_sets("-N node2 -n standby -v on");
+  save();
+  crm("node online node2");
+  load();
+  EXPECT_THAT(shown(), HasSubstr("standby=on"));
+  EXPECT_THAT(shown(), Not(HasSubstr("node/node2/attribute/standby")));
+}
+
+// A tool reads the environment with which its process began, so the load needs a new process.
+TEST_F(AgentStateTest, ALoadSaysWhenItCountsAsAnAgents) {
+  save();
+  const auto load_and_exit = [&] {
+    const bool said = load().find("This load counts as an agent's") != std::string::npos;
+    TearDown();
+    std::_Exit(said ? 0 : 1);
+  };
+  GTEST_FLAG_SET(death_test_style, "threadsafe");
+  ::setenv("OCF_RESOURCE_INSTANCE", "db", 1);
+  EXPECT_EXIT(load_and_exit(), testing::ExitedWithCode(0), "");
+  ::unsetenv("OCF_RESOURCE_INSTANCE");
+  EXPECT_THAT(load(), Not(HasSubstr("counts as an agent's")));
+}
+
+TEST_F(AgentStateTest, ApplySaysThatTheClusterStillDiffers) {
+  crm("resource meta web set target-role Started");
+  save();
+  agent_runs("resource meta web set target-role Stopped");
+  EXPECT_THAT(crm("configure apply " + backup()),
+              AllOf(HasSubstr("Not applied, because an agent writes it: meta attribute target-role of web"),
+                    HasSubstr("\nunchanged: the cluster still differs"), Not(HasSubstr("already has"))));
+  EXPECT_THAT(crm("configure apply --output-as=json " + backup()),
+              testing::ContainsRegex(R"("not_applied": ?\["meta attribute target-role of web"\])"));
+  crm("resource meta db set priority 5");
+  EXPECT_THAT(crm("configure apply " + backup()),
+              HasSubstr("\nchanged: the configuration was committed, but still differs"));
 }
 
 TEST_F(AgentStateTest, TheRecordForgetsAbsentPartsWhenItIsFull) {

@@ -50,6 +50,7 @@ std::optional<ApplyRequest> parse_apply(const Words& args) {
 // What the difference of the objects does not tell.
 struct Remarks {
   Words kept;                           // What stays although the file lacks it.
+  Words not_applied;                    // Agents' state that stays although the file has another value.
   std::vector<ObjectChange> reordered;  // Sections whose sets change their order.
 };
 
@@ -124,6 +125,7 @@ Result<void> keep_what_agents_wrote(Change& change, Remarks& remarks) {
   if (!more) return fail(more.error());
   std::ranges::copy(*more, std::back_inserter(change.agent_state));
   for (const AgentsPart& each : change.agent_state) {
+    if (each.fate == AgentsPart::Fate::kKept) remarks.not_applied.push_back(each.part.description());
     if (each.fate != AgentsPart::Fate::kKeptLacking) continue;
     std::erase(change.notes, each.note());
     remarks.kept.push_back(each.part.description());
@@ -139,7 +141,8 @@ Result<Change> change_to(Shell& shell, cib::Document live, const std::string& te
                                  {},
                                  Definitions::From::kFile,
                                  request.delete_running || shell.options().force,
-                                 true});
+                                 true,
+                                 shell.options().force});
   PutObjects& put = std::get<PutObjects>(operation);
   const std::vector<Object>& objects = put.read.objects;
   std::set<std::string> named;
@@ -185,6 +188,7 @@ std::string outcome_json(const WorkingCopy& copy, const ApplyRequest& request, c
                             {"after", definition(change.after)}};
   });
   json["kept"] = remarks.kept;
+  json["not_applied"] = remarks.not_applied;
   json["transition"] = nullptr;
   if (predictable)
     json["transition"] = cli::json_array(forecast(copy.base, copy.mine, now), [](const ForecastStep& step) {
@@ -207,9 +211,16 @@ std::string outcome_text(Shell& shell, const WorkingCopy& copy, const ApplyReque
   if (copy.changed()) text += preview_text(copy.base, copy.mine, now, partial) + '\n';
   for (const std::string& what : remarks.kept)
     text += fmt::format("Kept, although the file lacks it: {}\n", cli::printable(what));
-  if (!copy.changed()) return text + "unchanged: the cluster already has this configuration\n";
-  return text + (request.dry_run ? "would change: nothing was committed\n"
-                                 : "changed: the configuration was committed\n");
+  for (const std::string& what : remarks.not_applied)
+    text += fmt::format("Not applied, because an agent writes it: {}\n", cli::printable(what));
+  // Scripts read the first word of the last line.
+  const bool whole = remarks.not_applied.empty();
+  if (!copy.changed())
+    return text + (whole ? "unchanged: the cluster already has this configuration\n"
+                         : "unchanged: the cluster still differs from the file in what agents write\n");
+  if (request.dry_run) return text + "would change: nothing was committed\n";
+  return text + fmt::format("changed: the configuration was committed{}\n",
+                            whole ? "" : ", but still differs from the file in what agents write");
 }
 
 bool would_commit(Shell& shell, const WorkingCopy& copy, Scrutiny scrutiny) {

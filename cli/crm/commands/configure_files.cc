@@ -26,10 +26,14 @@ bool put_text(Shell& shell, string_view text, bool xml, Configuration::Put how,
   const Configuration current((*copy)->mine.root());
   const bool updates = how == Configuration::Put::kUpdate;
   // An agent that loads a file sets its own state.
-  const bool restores = from == Definitions::From::kFile && !cli::run_by_agent();
-  return edit_working(shell,
-                      PutObjects{read_objects(text, xml, updates ? &current : nullptr), how,
-                                 only == nullptr ? Words() : *only, from, shell.options().force, restores});
+  const bool loads = from == Definitions::From::kFile, restores = loads && !cli::run_by_agent();
+  if (loads && !restores)
+    shell.warn(
+        "This load counts as an agent's, so it replaces agents' state too. A person should run it from a "
+        "login without OCF_RESOURCE_INSTANCE, CRM_alert_kind and DRBD_RESOURCE");
+  const bool force = shell.options().force;
+  return edit_working(shell, PutObjects{read_objects(text, xml, updates ? &current : nullptr), how,
+                                        only == nullptr ? Words() : *only, from, force, restores, force});
 }
 
 // It may have been the work of an hour.

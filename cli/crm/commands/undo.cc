@@ -20,11 +20,11 @@ bool run_undo(Shell& shell, const Invocation& call) {
     return shell.error(
         "undo takes back a committed change; `commit` your changes first, or drop them with `refresh`");
   auto change = shell.fresh_document().and_then([&](cib::Document live) {
-    return prepare(shell, std::move(live), Undo{versions.empty() ? "" : versions[0]});
+    return prepare(shell, std::move(live), Undo{versions.empty() ? "" : versions[0], shell.options().force});
   });
   if (!change) return shell.error(change.error());
   shell.tell_outcome(change->notes);
-  shell.report(change->notes);
+  if (!shell.report(change->notes)) return false;
   WorkingCopy& copy = change->copy;
   if (dry_run) {
     const bool possible = rehearse_commit(shell, copy, shell.options().force, false);

@@ -33,4 +33,6 @@
           objects: "{{ (systole_applied.stdout | from_json).changes | map(attribute='object') | list }}"
           transition: "{{ (systole_applied.stdout | from_json).transition | default([], true) | map(attribute='text') | list }}"
           warnings: "{{ systole_applied.stderr_lines | map('regex_replace', systole_secret, systole_masked) | list }}"
-      when: systole_applied is changed
+      when: >-
+        systole_applied is changed
+        or (systole_applied is not skipped and (systole_applied.stdout | from_json).not_applied | default([]) | length > 0)
