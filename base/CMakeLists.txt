@@ -3,7 +3,7 @@ foreach(header directories.h features.h version.h)
 endforeach()
 # Heavy headers that nobody else includes; and libraries that tools do not need, and would load at each start.
 set_source_files_properties(os/asio_impl.cc command_line.cc os/local_socket.cc os/log_writer.cc os/system_random.cc
-                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+                            os/state_files.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 # Apart, so that agents can use it without loading the libraries of base.
 component(run_program SOURCES os/run_program.cc)
 component(base

@@ -7,7 +7,6 @@
 #include <thread>
 #include <utility>
 
-#include "base/os/asio_runtime.h"
 #include "daemon/startup.h"
 
 namespace systole::daemon {
@@ -68,7 +67,7 @@ void ConfigReader::read(Done done) {
 }
 
 ConfigReader::Loaded reload_config(const Paths& paths, NodeId self) {
-  const auto files = posix_files();
+  const auto files = daemon_files(paths);
   auto setup = load_config(*files, paths, self);
   if (!setup) return fail(setup.error());
   return controller::RingHost::Loaded{std::move(setup->config), std::move(setup->digest)};

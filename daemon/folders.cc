@@ -7,6 +7,7 @@
 
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
 #include <memory>
 
 #include "controller/inputs/input_archive.h"
@@ -21,16 +22,23 @@ struct Folder {
   unsigned mode;
   bool contents;  // What is in it is opened in place and must be the daemon's too; otherwise it is replaced.
   int flags = 0;  // O_NOFOLLOW: it lies in a folder of the daemon's user, who could put a link in its place.
+  bool needed = true;  // Otherwise the daemon starts without it when a full disk has no room for it.
 };
 
 // As Pacemaker has them: nobody outside haclient looks in.
 std::vector<Folder> folders(const Paths& paths) {
   return {{paths.state, 0750, true},
           {paths.run, 0750, false},  // Agents have theirs in it.
-          {paths.started(), 0700, true, O_NOFOLLOW},
-          {paths.cib, 0750, false},
-          {paths.pengine, 0750, false},
-          {controller::InputArchive::index_directory(paths.pengine), 0700, true, O_NOFOLLOW}};
+          {paths.started(), 0700, true, O_NOFOLLOW, false},
+          {paths.cib, 0750, false, 0, false},
+          {paths.pengine, 0750, false, 0, false},
+          {controller::InputArchive::index_directory(paths.pengine), 0700, true, O_NOFOLLOW, false}};
+}
+
+bool has_no_room_for(const std::string& directory) {
+  std::error_code error;
+  std::filesystem::create_directories(directory, error);
+  return error.value() == ENOSPC || error.value() == EDQUOT;
 }
 
 // By descriptor, never by name, and nothing with a second name: whoever could write here before must not have
@@ -85,7 +93,10 @@ Result<void> give_folder(const Folder& folder, const Identity& identity) {
 
 Result<void> make_folders(Files& files, const Paths& paths, const Identity& identity) {
   for (const Folder& folder : folders(paths)) {
-    if (auto made = files.make_directory(folder.path, folder.mode); !made) return made;
+    if (auto made = files.make_directory(folder.path, folder.mode); !made) {
+      if (!folder.needed && has_no_room_for(folder.path)) continue;
+      return made;
+    }
     if (::geteuid() != 0) continue;
     if (auto given = give_folder(folder, identity); !given) return given;
   }
@@ -94,7 +105,8 @@ Result<void> make_folders(Files& files, const Paths& paths, const Identity& iden
 
 Result<void> check_folders(const Paths& paths, const Identity& identity) {
   for (const Folder& folder : folders(paths)) {
-    if (::access(folder.path.c_str(), R_OK | W_OK | X_OK) == 0) continue;
+    if (::access(folder.path.c_str(), R_OK | W_OK | X_OK) == 0 || (!folder.needed && errno == ENOENT))
+      continue;
     return fail(Errc::kDenied,
                 "{} cannot write in {}: {}. Make its parent directories searchable (chmod a+x), or run as "
                 "another user (--user)",

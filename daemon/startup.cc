@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "base/features.h"
+#include "base/os/state_files.h"
 #include "cib/journal/sqlite_file.h"
 #include "controller/local/started_format.h"
 #include "daemon/host.h"
@@ -117,6 +118,11 @@ Result<std::string_view> printed(const ProcessResult& result) {
 }  // namespace
 
 std::string roster_path(const Paths& paths) { return paths.state + "/nodes"; }
+
+std::unique_ptr<Files> daemon_files(const Paths& paths) {
+  return state_files({paths.state + "/ring-", paths.state + "/quorum-", roster_path(paths),
+                      paths.run + "/joined", paths.run + "/crashes"});
+}
 
 std::string certificate_folder(const Paths& paths) {
   return paths.conf.substr(0, paths.conf.rfind('/')) + "/qdevice/net/tls";

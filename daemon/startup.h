@@ -35,6 +35,8 @@ Result<Setup> load_setup(Files& files, const Paths& paths);
 Result<Setup> load_config(Files& files, const Paths& paths, NodeId running = {});
 // Where discovered nodes are stored.
 std::string roster_path(const Paths& paths);
+// The daemon's files. Those that it needs in order to be a member can be written on a full disk.
+std::unique_ptr<Files> daemon_files(const Paths& paths);
 // Where the certificates for an arbitrator lie: beside corosync.conf, as corosync-qdevice's do.
 std::string certificate_folder(const Paths& paths);
 // Error where corosync.conf names another key file than this daemon uses: its next start would not find a key

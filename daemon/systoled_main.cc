@@ -15,6 +15,7 @@
 #include "base/features.h"
 #include "base/os/asio_runtime.h"
 #include "base/os/log_writer.h"
+#include "base/os/state_files.h"
 #include "base/version.h"
 #include "cib/journal/sqlite_journal.h"
 #include "controller/api/service.h"
@@ -166,9 +167,10 @@ Result<void> Daemon::join() {
   if (auto ring = start_ring(); !ring) return ring;
   start_device();
   start_node();
-  const std::string pid = std::to_string(::getpid()) + "\n";
-  if (auto written = files_->write_atomic(paths_.run + "/systoled.pid", as_bytes(pid), 0644); !written)
-    return written;
+  const std::string pid = std::to_string(::getpid()) + "\n", pid_file = paths_.run + "/systoled.pid";
+  (void)files_->remove(pid_file);  // That of a daemon that has crashed must not stay if the write fails.
+  if (auto written = files_->write_atomic(pid_file, as_bytes(pid), 0644); !written)
+    log_.warning("Running without a pid file: {}", written.error().message);
   for (const std::string& warning : setup_.config.warnings) log_.warning("{}: {}", paths_.conf, warning);
   log_.notice("node {} (id {}) of cluster {}, incarnation {}", setup_.name, raw(setup_.self),
               setup_.config.totem.cluster_name, raw(self_.incarnation));
@@ -440,7 +442,7 @@ int start(const std::string& helper_program, const std::string& user) {
   // Before anything is done to the folders: they are the running daemon's. And while this process may look at
   // the socket of one that ran as another user.
   if (auto room = ipc::make_room(paths.socket()); !room) return complain(room.error());
-  auto files = posix_files();
+  auto files = daemon_files(paths);
   auto setup = load_setup(*files, paths);
   if (!setup) return complain(setup.error());
   const auto identity = choose_identity(user, host_accounts());
@@ -463,10 +465,16 @@ int start(const std::string& helper_program, const std::string& user) {
   (*writer)->start();
   ::umask(0027);
   std::signal(SIGPIPE, SIG_IGN);
-  Daemon daemon(paths, std::move(*setup), std::move(log), *helper, std::move(files), std::move(notifier),
-                {watchdog.get(), settings.missing, settings.timeout});
-  if (const auto started = daemon.start(); !started) return complain(started.error());
-  return daemon.run();
+  std::optional<Daemon> daemon;
+  daemon.emplace(paths, std::move(*setup), log, *helper, std::move(files), std::move(notifier),
+                 stonith::LocalWatchdog{watchdog.get(), settings.missing, settings.timeout});
+  if (const auto started = daemon->start(); !started) return complain(started.error());
+  const int exit_status = daemon->run();
+  daemon.reset();  // Its threads write the state files.
+  if (auto written = write_back_state_files(paths.state); !written)
+    log.warning("Before a downgrade of this node, free some space, and start and stop this release once: {}",
+                written.error().message);
+  return exit_status;
 }
 
 }  // namespace

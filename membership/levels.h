@@ -25,6 +25,7 @@ inline constexpr Levels kLevels{3, 4};
 
 // What members do only if all of them can. The value is the level that introduced it.
 enum class Feature : std::uint8_t {
+  kMissedMajority = 4,    // A member tells of a view with a majority that its full disk has lost.
   kContinuedCibWins = 4,  // In a merge, a CIB that continues another one is preferred to it.
 };
 

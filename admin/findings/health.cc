@@ -33,7 +33,7 @@ namespace {
 using Grade = Finding::Grade;
 
 constexpr double kLossWrong = 0.05, kLossNoted = 0.01;
-constexpr std::uint64_t kDiskLeast = 64ULL << 20;
+constexpr std::uint64_t kDiskLeast = 64ULL << 20, kDiskFull = 1ULL << 20;
 constexpr std::int64_t kClockAhead = 60;    // Seconds.
 constexpr std::int64_t kClockOff = 10'000;  // Milliseconds.
 constexpr unsigned kSmallestPacket = 1280;
@@ -422,6 +422,11 @@ void Checks::check_clock() {
 
 void Checks::check_disk() {
   begin("disk");
+  for (const HealthInput::Disk& other : in_.other_disks) {
+    if (other.size > 0 && other.free < kDiskFull)
+      wrong(fmt::format("the disk of {} is full", printable(other.path)),
+            "free some space (df, df -i): until then, the daemon and the agents cannot write there");
+  }
   if (!in_.disk || in_.disk->size == 0) {
     note("its free space could not be determined", "check the state directory with df");
     return;
@@ -430,7 +435,10 @@ void Checks::check_disk() {
   const std::string text =
       fmt::format("{}: {} MiB of {} MiB are free", printable(disk.path), disk.free >> 20, disk.size >> 20);
   const std::string remedy = "free some space: a change that cannot be written is not acknowledged";
-  if (disk.free < kDiskLeast || disk.free < disk.size / 50)
+  if (disk.free < kDiskFull)
+    wrong(fmt::format("the disk of {} is full", printable(disk.path)),
+          "free some space (df, df -i): until then, this node does not store changes of the configuration");
+  else if (disk.free < kDiskLeast || disk.free < disk.size / 50)
     wrong(text, remedy);
   else if (disk.free < disk.size / 10)
     note(text, remedy);
@@ -572,6 +580,9 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   input.clock_synchronised = clock_synchronised();
   const std::string& state = context.paths.state;
   if (const auto space = disk_space(state)) input.disk = {state, space->free, space->size};
+  const Paths& paths = context.paths;
+  for (const std::string& path : {paths.run, paths.cib, paths.log.empty() ? "/var/log" : paths.log})
+    if (const auto space = disk_space(path)) input.other_disks.push_back({path, space->free, space->size});
   if (of_host)
     if (auto files = session.check_files()) input.files = std::move(*files);
   input.outages = forecast_fencing(session).map(outage_findings).value_or(Findings());

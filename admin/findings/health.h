@@ -31,6 +31,7 @@ struct HealthInput {
     std::uint64_t free = 0, size = 0;  // Bytes.
   };
   std::optional<Disk> disk;          // That the state is on.
+  std::vector<Disk> other_disks{};   // Of the other directories that the daemon writes in.
   std::optional<FilesOnDisk> files;  // Nothing: they could not be looked at.
 };
 

@@ -70,11 +70,13 @@ class StandardErrorSink : public DescriptorSink {
 };
 
 // A file that may be moved away (logrotate): within a second of that, what comes goes to a new one. Where
-// that cannot be made the old one goes on.
+// that cannot be made the old one goes on. While a full disk has no room for the first, standard error is
+// used.
 class FileSink : public DescriptorSink {
  public:
   explicit FileSink(std::string path) : path_(std::move(path)) {
-    if (!open()) throw std::system_error(errno, std::generic_category());
+    if (!open() && errno != ENOSPC && errno != EDQUOT)
+      throw std::system_error(errno, std::generic_category());
   }
 
  private:
@@ -96,9 +98,9 @@ class FileSink : public DescriptorSink {
   int descriptor() override {
     if (const auto now = Clock::now(); now >= check_at_) {
       check_at_ = now + std::chrono::seconds(1);
-      if (identity() != known_) (void)open();
+      if (!file_.open() || identity() != known_) (void)open();
     }
-    return file_.get();
+    return file_.open() ? file_.get() : STDERR_FILENO;
   }
 
   std::string path_;
@@ -207,7 +209,7 @@ void LogWriter::State::run() {
     if (gap > 0) {
       write({"", spdlog::level::warn,
              fmt::format(
-                 "[log] warning: {} log lines were dropped because the log could not be written fast enough",
+                 "[log] warning: {} log lines were dropped because the log was too slow or its disk was full",
                  gap)});
     }
     written += some.size();

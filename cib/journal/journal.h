@@ -10,6 +10,7 @@
 #include <string>
 #include <vector>
 
+#include "base/ids.h"
 #include "base/time.h"
 #include "cib/document.h"
 
@@ -45,6 +46,7 @@ class Journal {
     std::optional<Document> document;  // The newest good version; none: an empty journal.
     std::vector<std::string> damage;   // What was found broken, and what was done: for the log.
     Records records;
+    RingId unsaved_majority{};  // Of the last note_unsaved_majority().
   };
   virtual ~Journal() = default;
   virtual Result<Loaded> load() = 0;
@@ -81,8 +83,12 @@ class Journal {
   // for journals in memory: it runs both at once, on what history() returns.
   using Inspection = std::function<Result<void>(JournalReader&)>;
   virtual void inspect(Inspection work, std::function<void(Result<void>)> done);
-  // Adds or replaces all of `records` or none; `done` as for append(). The default stores nothing.
+  // Adds or replaces all of `records` or none; `done` as for append(). Refused records may still be stored
+  // once the disk has room. The default stores nothing.
   virtual void store(Records records, std::function<void(Result<void>)> done);
+  // Keeps the last view with a majority whose entry the disk has refused, in a place that a full disk still
+  // lets be written. Zero: there is none. The default keeps nothing.
+  virtual void note_unsaved_majority(RingId /*view*/) {}
 };
 
 }  // namespace systole::cib

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
 
 #include "base/os/fd.h"
@@ -70,6 +71,15 @@ Result<void> check_journal_format(const std::string& path) {
 // If this fails, SQLite fails too and reports the cause.
 void create_private_file(const std::string& path) {
   const Fd created(::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
+}
+
+bool has_no_room_for_log(const std::string& path) {
+  if (::access((path + "-wal").c_str(), F_OK) == 0) return false;
+  const std::string trial = path + ".trial";
+  if (!Fd(::open(trial.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600)).open())
+    return errno == ENOSPC || errno == EDQUOT;
+  ::unlink(trial.c_str());
+  return false;
 }
 
 Result<void> restrict_journal_files(const std::string& path) {

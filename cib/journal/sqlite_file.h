@@ -20,6 +20,10 @@ Result<void> check_journal_format(const std::string& path);
 // Creates an empty file with mode 0600 unless it exists. SQLite gives -wal and -shm the same mode.
 void create_private_file(const std::string& path);
 
+// Whether the journal has no write-ahead log, and its full file system does not let one be created. SQLite
+// cannot open it in the usual way then.
+bool has_no_room_for_log(const std::string& path);
+
 // Removes group and other permissions from the journal and from every file beside it whose name starts with
 // the journal's. Error: kIo, for the last file that failed.
 Result<void> restrict_journal_files(const std::string& path);

@@ -12,10 +12,12 @@
 #include <deque>
 #include <future>
 #include <mutex>
+#include <sstream>
 #include <system_error>
 #include <thread>
 
 #include "base/os/fd.h"
+#include "base/os/state_files.h"
 #include "cib/journal/journal_restore.h"
 #include "cib/journal/sqlite_file.h"
 #include "cib/journal/sqlite_store.h"
@@ -26,9 +28,21 @@ namespace {
 constexpr std::size_t kMaxBatch = 256;
 constexpr Milliseconds kQuiet{200};  // Without an entry, until the file is tidied.
 constexpr Milliseconds kReserve{2};  // Likewise, until a word in reserve is said.
+constexpr Seconds kRecordsRetry{2};  // Likewise, until refused records are tried again.
 constexpr std::size_t kReaders = 4;
 constexpr std::size_t kAll = static_cast<std::size_t>(-1);
 constexpr const char* kSuffixes[] = {"", "-wal", "-shm"};  // Of SQLite's files.
+
+// The file `majority` has one line: this prefix, the format's version, and a view's sequence and
+// representative.
+constexpr std::string_view kMajorityPrefix = "systole-majority ";
+constexpr StoredFormat kMajorityFormat{"majority file", 1};
+constexpr const char* kMajorityKey = "";  // Of the record that is written to that file instead of the table.
+
+std::string majority_text(RingId view) {
+  return fmt::format("{}{} {} {}\n", kMajorityPrefix, kMajorityFormat.newest, view.sequence,
+                     raw(view.representative));
+}
 
 bool exists(const std::string& path, std::uint64_t* size = nullptr) {
   struct stat status {};
@@ -88,6 +102,7 @@ struct SqliteJournal::State {
   };
 
   Result<Loaded> load();
+  Result<RingId> read_majority() const;
   Result<Restored> read_good(Records& records, std::vector<std::string>& damage);
   Restored salvage(Records& records);
   Result<void> write_repaired(const Restored& restored, const Records& records, const std::string& aside);
@@ -97,6 +112,7 @@ struct SqliteJournal::State {
   void write(std::vector<Waiting> batch);
   Result<void> attach();
   void write_records(std::vector<Waiting> batch);
+  Result<void> store_records(Records records);
   void tidy();
   void append(Waiting waiting);
   void speak(const std::vector<Waiting>& batch);
@@ -105,11 +121,15 @@ struct SqliteJournal::State {
 
   const std::string path;
   const std::string repaired = path + ".repaired";  // A new file, until the damaged one is out of its place.
+  const std::string majority_path = path.substr(0, path.rfind('/') + 1) + "majority";
+  const std::unique_ptr<Files> files = state_files({majority_path});
   Timers& timers;
   Logger log;
   std::optional<SqliteStore> store;  // Of the worker once it runs.
   bool gap = true;                   // The worker's: only a whole document may follow.
   bool untidy = false;               // The worker's.
+  Records unsaved;                   // The worker's: refused, and to be tried again.
+  bool has_majority_file = false;    // Likewise.
   Word reserve;                      // Likewise: kept back.
 
   std::mutex mutex;
@@ -145,7 +165,9 @@ Result<Restored> SqliteJournal::State::read_good(Records& records, std::vector<s
   std::uint64_t size = 0;
   if (exists(path, &size) && size == 0)
     return fail(Errc::kCorrupt, "the journal {} is empty (0 bytes): it was truncated", path);
-  auto opened = SqliteStore::attach(path, SqliteStore::Mode::kWrite);
+  const bool writable = !has_no_room_for_log(path);  // Otherwise each write tries to open it again.
+  auto opened =
+      SqliteStore::attach(path, writable ? SqliteStore::Mode::kWrite : SqliteStore::Mode::kReadOnly);
   if (!opened) return fail(std::move(opened.error()));
   if (auto ok = opened->check(); !ok) return fail(std::move(ok.error()));
   const std::int64_t whole = opened->newest_whole();
@@ -170,6 +192,7 @@ Result<Restored> SqliteJournal::State::read_good(Records& records, std::vector<s
   auto stored = opened->records();
   if (!stored) return fail(std::move(stored.error()));
   records = std::move(*stored);
+  if (!writable) return restored;
   opened->drop_autoincrement();
   store.emplace(std::move(*opened));
   return restored;
@@ -237,11 +260,32 @@ Result<void> SqliteJournal::State::exchange(const std::string& aside) {
   return sync_folder(path);
 }
 
+Result<RingId> SqliteJournal::State::read_majority() const {
+  const auto content = files->read(majority_path);
+  if (!content && content.error().code == Errc::kNotFound) return RingId{};
+  if (!content) return fail(content.error());
+  const std::string_view text = as_text(*content);
+  if (auto known = kMajorityFormat.check(majority_path, version_after(kMajorityPrefix, text)); !known)
+    return fail(std::move(known.error()));
+  std::istringstream fields{std::string(text)};
+  std::string word;
+  std::uint64_t sequence = 0;
+  std::uint32_t representative = 0;
+  fields >> word >> word >> sequence >> representative;
+  const RingId view{sequence, NodeId{representative}};
+  if (majority_text(view) == text) return view;
+  log.warning("Ignoring the damaged file {}", majority_path);
+  return RingId{};
+}
+
 Result<Journal::Loaded> SqliteJournal::State::load() {
   if (auto supported = check_journal_format(path); !supported) return fail(std::move(supported.error()));
+  const auto majority = read_majority();
+  if (!majority) return fail(majority.error());
   if (auto restricted = restrict_journal_files(path); !restricted)
     log.warning("{}", restricted.error().message);
   Loaded loaded;
+  loaded.unsaved_majority = *majority;
   if (!exists(path) && exists(repaired)) {
     const std::string kept = aside();
     if (auto ok = exchange(kept); !ok) return fail(std::move(ok.error()));
@@ -290,6 +334,8 @@ void SqliteJournal::store(Records records, std::function<void(Result<void>)> don
   state_->append({{}, {}, std::move(done), false, std::move(records)});
 }
 
+void SqliteJournal::note_unsaved_majority(RingId view) { store({{kMajorityKey, majority_text(view)}}, {}); }
+
 void SqliteJournal::State::append(Waiting waiting) {
   {
     const std::lock_guard lock(mutex);
@@ -334,6 +380,11 @@ void SqliteJournal::State::work() {
         tidy();
         continue;
       }
+      if (!unsaved.empty() && !wake.wait_for(lock, kRecordsRetry, called)) {
+        lock.unlock();
+        (void)store_records({});
+        continue;
+      }
       wake.wait(lock, called);
       if (queue.empty()) return;
       const bool entries = queue.front().records.empty();  // A batch is of one kind.
@@ -366,10 +417,23 @@ Result<void> SqliteJournal::State::attach() {
 void SqliteJournal::State::write_records(std::vector<Waiting> batch) {
   Records records;
   for (auto w = batch.rbegin(); w != batch.rend(); ++w) records.merge(w->records);  // The newest wins.
+  const Result<void> result = store_records(std::move(records));
+  answer(std::move(batch), result);
+}
+
+// Together with those that were refused before.
+Result<void> SqliteJournal::State::store_records(Records records) {
+  records.merge(std::exchange(unsaved, {}));
+  if (auto majority = records.extract(kMajorityKey)) {
+    if (!files->write_atomic(majority_path, as_bytes(majority.mapped()), 0600))
+      unsaved.insert(std::move(majority));
+  }
+  if (records.empty()) return {};
   Result<void> result = attach();
   if (result) result = store->store(records);
   untidy = true;
-  answer(std::move(batch), result);
+  if (!result) unsaved.merge(records);
+  return result;
 }
 
 void SqliteJournal::State::write(std::vector<Waiting> batch) {
@@ -394,6 +458,10 @@ void SqliteJournal::State::write(std::vector<Waiting> batch) {
   if (result) speak(batch);
   if (!result) store.reset();  // Opened anew for the next attempt: nothing half done stays.
   answer(std::move(batch), result);
+  // A full disk takes new content for a file that exists, but no new file.
+  if (result && !has_majority_file)
+    has_majority_file = exists(majority_path) ||
+                        files->write_atomic(majority_path, as_bytes(majority_text({})), 0600).has_value();
 }
 
 // Only the newest word may be kept back: so it waits for no more than the end of its author's changes.

@@ -36,6 +36,7 @@ class SqliteJournal : public Journal {
   void read_history(std::size_t most, History done) override;
   void inspect(Inspection work, std::function<void(Result<void>)> done) override;  // Likewise.
   void store(Records records, std::function<void(Result<void>)> done) override;
+  void note_unsaved_majority(RingId view) override;  // In the file `majority` beside the journal.
 
   struct State;
 

@@ -586,5 +586,40 @@ TEST_F(SqliteJournalTest, AJournalOfTheFirstVersionIsTakenOver) {
   EXPECT_EQ(load().document->digest(), document_.digest());
 }
 
+TEST_F(SqliteJournalTest, AnUnsavedMajorityIsKeptThoughNoFileCanBeMade) {
+  write_good(1);
+  close();
+  EXPECT_EQ(load().unsaved_majority, RingId{});
+  fs::create_directory(directory_ / "majority.new");
+  const RingId view{1234, NodeId{2}};
+  journal_->note_unsaved_majority(view);
+  close();
+  const auto loaded = load();
+  EXPECT_EQ(loaded.unsaved_majority, view);
+  EXPECT_TRUE(loaded.records.empty());
+}
+
+TEST_F(SqliteJournalTest, RefusedRecordsAreStoredOnceThereIsRoom) {
+  write_good(1);
+  const auto store = [this](const std::string& key) {
+    std::optional<bool> stored;
+    journal_->store({{key, "text"}}, [&](const Result<void>& result) { stored = result.has_value(); });
+    loop_.run_until([&] { return stored.has_value(); });
+    return stored.value_or(false);
+  };
+  const auto handler = std::signal(SIGXFSZ, SIG_IGN);
+  rlimit old{};
+  getrlimit(RLIMIT_FSIZE, &old);
+  const rlimit none{0, old.rlim_max};
+  setrlimit(RLIMIT_FSIZE, &none);
+  const bool without_room = store("refused");
+  setrlimit(RLIMIT_FSIZE, &old);
+  EXPECT_FALSE(without_room);
+  EXPECT_TRUE(store("later"));
+  std::signal(SIGXFSZ, handler);
+  close();
+  EXPECT_EQ(load().records, (Journal::Records{{"later", "text"}, {"refused", "text"}}));
+}
+
 }  // namespace
 }  // namespace systole::cib

@@ -65,6 +65,13 @@ void put(sqlite3_stmt* to, int index, std::uint64_t value) {
   sqlite3_bind_int64(to, index, static_cast<sqlite3_int64>(value));
 }
 
+// Under this name SQLite reads the file alone, and needs no write-ahead log.
+std::string immutable_uri(const std::string& path) {
+  std::string uri = "file:";
+  for (const char letter : path) uri += fmt::format("%{:02X}", static_cast<unsigned char>(letter));
+  return uri + "?immutable=1";
+}
+
 StoredEntry read_row(sqlite3_stmt* row) {
   StoredEntry out;
   out.sequence = out.entry.sequence = sqlite3_column_int64(row, 0);
@@ -132,10 +139,15 @@ Result<void> SqliteStore::run(const char* sql) {
 Result<SqliteStore> SqliteStore::attach(const std::string& path, Mode mode) {
   SqliteStore store;
   store.path_ = path;
-  const int flags =
-      mode == Mode::kReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+  int flags = mode == Mode::kReadOnly ? SQLITE_OPEN_READONLY : SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE;
+  std::string name = path;
+  if (has_no_room_for_log(path)) {
+    if (mode == Mode::kWrite) return fail(Errc::kIo, "cannot write the journal {}: its disk is full", path);
+    name = immutable_uri(path);
+    flags |= SQLITE_OPEN_URI;
+  }
   if (mode == Mode::kWrite) create_private_file(path);
-  if (sqlite3_open_v2(path.c_str(), &store.db_, flags, kLocking) != SQLITE_OK)
+  if (sqlite3_open_v2(name.c_str(), &store.db_, flags, kLocking) != SQLITE_OK)
     return store.failure("cannot open");
   sqlite3_busy_timeout(store.db_, 2000);
   if (mode == Mode::kReadOnly) return store;

@@ -50,10 +50,11 @@ Keeper::~Keeper() {
   timers_.cancel(retry_);
 }
 
-Result<Document> Keeper::load(Journal::Records* records) {
+Result<Document> Keeper::load(Journal::Records* records, RingId* unsaved_majority) {
   auto loaded = journal_.load();
   if (!loaded) return fail(std::move(loaded.error()));
   if (records != nullptr) *records = std::move(loaded->records);
+  if (unsaved_majority != nullptr) *unsaved_majority = loaded->unsaved_majority;
   for (const std::string& damage : loaded->damage) log_.error("{}", damage);
   if (!loaded->document) {
     log_.notice("the journal holds no configuration: starting with an empty one");

@@ -23,7 +23,7 @@ class Keeper {
   ~Keeper();
 
   // The document from the disk, or an empty one. Its status is empty, its num_updates zero.
-  Result<Document> load(Journal::Records* records = nullptr);
+  Result<Document> load(Journal::Records* records = nullptr, RingId* unsaved_majority = nullptr);
   // The document is now at a new configuration version. `word`: to be said as soon as it is on the disk, on
   // any thread. What journaled() tells of it may wait for collect().
   void changed(const Op& op, const Applied& applied, const std::string& author, Journal::Word word);

@@ -192,8 +192,9 @@ Replica::~Replica() = default;
 
 Result<void> Replica::start() {
   Journal::Records records;
-  auto loaded = state_->keeper.load(&records);
+  auto loaded = state_->keeper.load(&records, &state_->missed_majority);
   if (!loaded) return fail(std::move(loaded.error()));
+  state_->noted_majority = state_->missed_majority;
   state_->document = std::move(*loaded);
   state_->document.track_digest();
   state_->stamped.reset();

@@ -75,8 +75,14 @@ struct Replica::State {
   // replica_sync.cc
   void on_view(const membership::View& v, bool majority_of_votes);
   MajorityMark known_mark() const;
-  void mark_majority() { mark = {view.id, document.version().epoch}; }
+  void mark_majority() {
+    mark = {view.id, document.version().epoch};
+    missed_majority = {};
+  }
   void keep_mark();
+  void note_unsaved_majority();
+  bool is_status_outdated() const;
+  void erase_status();
   void begin_round(std::uint32_t next);
   void on_state(NodeId sender, StateMessage message);
   void on_document(NodeId sender, const DocumentMessage& message);
@@ -93,7 +99,7 @@ struct Replica::State {
   void complete();
   void take_over_table();
   void resume_pending();
-  std::vector<NodeId> joined() const;
+  std::vector<NodeId> joined(bool all) const;
   std::string name_of_source() const {
     return effects.name_of ? effects.name_of(source) : fmt::format("node {}", raw(source));
   }
@@ -126,6 +132,10 @@ struct Replica::State {
   bool has_majority = false, changes_count = false;
   std::map<NodeId, unsigned> votes;  // Of all configured nodes.
   MajorityMark mark;                 // Of this life; the document's own is in cib/@update-quorum.
+  // A view with a majority that an earlier life was in, and whose mark its disk refused. Zero: none, or this
+  // life has been in such a view since.
+  RingId missed_majority;
+  RingId noted_majority;  // What the journal was last given as its unsaved majority.
   SyncId sync_id() const { return {view.id, round}; }
 
   std::map<NodeId, StateMessage> states;  // Of this round.

@@ -37,6 +37,33 @@ MajorityMark Replica::State::known_mark() const {
 // in the last view with a majority: what those saw end well may have come back since, and be active.
 void Replica::State::keep_mark() {
   keeper.keep_mark(fmt::format("{}.{}.{}", mark.view.sequence, raw(mark.view.representative), mark.epoch));
+  note_unsaved_majority();
+}
+
+// A full disk refuses the mark, and the node may restart all the same. Its next life then knows of that view,
+// though it cannot claim to have that view's CIB.
+void Replica::State::note_unsaved_majority() {
+  const RingId unsaved = keeper.failing() ? std::max(missed_majority, mark.view) : missed_majority;
+  if (std::exchange(noted_majority, unsaved) != unsaved) journal.note_unsaved_majority(unsaved);
+}
+
+// Whether a member was in a later view with a majority than the chosen CIB. The nodes that this CIB calls down
+// may have come back in that view.
+bool Replica::State::is_status_outdated() const {
+  return std::ranges::any_of(states, [this](const auto& state) {
+    return state.second.missed_majority > chosen_mark.view;
+  });
+}
+
+// With its mark, that member's CIB would have won, and a restarted node's status is empty.
+void Replica::State::erase_status() {
+  log.warning(
+      "The cluster had quorum in a view that no member has a record of, because a disk was full: the state of "
+      "absent nodes is unknown");
+  Document erased = document.clone();
+  erased.section("status").remove_children();
+  erased.track_digest();
+  replace(std::move(erased), kMajorityNote);
 }
 
 void Replica::State::on_view(const membership::View& v, bool majority_of_votes) {
@@ -66,6 +93,8 @@ void Replica::State::begin_round(std::uint32_t next) {
   message.durable = keeper.journaled().has_value();
   message.journaled = keeper.journaled().value_or(Version{});
   message.applied = applied;
+  if (view.speaks(membership::Feature::kMissedMajority) && missed_majority > message.majority.view)
+    message.missed_majority = missed_majority;
   channel.send(encode(message));
 }
 
@@ -181,12 +210,12 @@ void Replica::State::reread() {
   replace(std::move(*read), "as it was read again");
 }
 
-std::vector<NodeId> Replica::State::joined() const {
+std::vector<NodeId> Replica::State::joined(bool all) const {
   const StateMessage& chosen_state = states.at(source);
   std::vector<NodeId> out;
   for (const NodeLife& member : view.members) {
     const StateMessage& state = states.at(member.node);
-    if (state.lineage == RingId{} || state.lineage != chosen_state.lineage ||
+    if (all || state.lineage == RingId{} || state.lineage != chosen_state.lineage ||
         state.stamp != chosen_state.stamp)
       out.push_back(member.node);
   }
@@ -210,7 +239,9 @@ void Replica::State::complete() {
   disks.clear();
   for (const auto& [node, state] : states)
     if (state.stamp == states.at(source).stamp && state.durable) disks[node].journaled = state.journaled;
-  const std::vector<NodeId> newcomers = joined();
+  const bool outdated = is_status_outdated();
+  if (outdated) erase_status();
+  const std::vector<NodeId> newcomers = joined(outdated);
   lineage = view.id;
   mark = chosen_mark;
   if (has_majority) mark_majority();

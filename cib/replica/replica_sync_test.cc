@@ -325,5 +325,38 @@ TEST(ReplicaSync, MembersBeginARoundTogetherWhateverTheirClocksSay) {
   }
 }
 
+// Node 3 still calls node 2 down, and only node 1 was there when it came back.
+TEST(ReplicaSync, AStatusIsErasedIfAFullDiskHasLostALaterMajority) {
+  for (const bool witnessed : {false, true}) {
+    SCOPED_TRACE(witnessed);
+    TestBus bus(3);
+    bus.view({1, 3}, true);
+    bus.run();
+    bus.node(1).journal.full = true;
+    bus.submit(3, make_primitive("a"));
+    bus.submit(3, status_change("2", "offline"));
+    bus.run();
+    bus.view({3});
+    bus.view({1, 2}, true);
+    bus.run();
+    bus.crash(1);
+    bus.start(1);
+    bus.view(witnessed ? std::vector{1U, 2U, 3U} : std::vector{1U, 3U}, true);
+    bus.run();
+    EXPECT_EQ(bus.node(3).replica->document().section("status").first_child().empty(), !witnessed);
+    EXPECT_EQ(bus.resources(1), "a ");
+    EXPECT_EQ(bus.digest(1), bus.digest(3));
+    EXPECT_EQ(std::ranges::count(bus.node(3).joined, NodeId{3}), 1);
+
+    bus.submit(3, status_change("2", "online"));
+    bus.node(1).journal.full = false;
+    bus.run();
+    bus.view({1, 3}, true);
+    bus.run();
+    EXPECT_FALSE(bus.node(3).replica->document().section("status").first_child().empty()) << "erased again";
+    EXPECT_EQ(bus.node(1).journal.unsaved_majority, RingId{});
+  }
+}
+
 }  // namespace
 }  // namespace systole::cib

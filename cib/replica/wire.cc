@@ -108,6 +108,7 @@ struct Encoder {
     w.number<std::uint8_t>(m.durable);
     w.put(m.journaled);
     w.put(m.applied);
+    if (m.missed_majority != RingId{}) w.put(m.missed_majority);
   }
   void operator()(const DocumentMessage& m) const {
     w.put(m.sync);
@@ -149,6 +150,7 @@ Message read_message(std::uint8_t type, Reader& r) {
       m.durable = r.flag();
       m.journaled = r.version();
       m.applied = r.table();
+      if (!r.done()) m.missed_majority = r.ring();
       return m;
     }
     case 2: {

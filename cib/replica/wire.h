@@ -63,6 +63,8 @@ struct StateMessage {
   bool durable = false;
   Version journaled;  // When durable: the version up to which it is on the disk.
   AppliedTable applied;
+  // The sender was in this later view with a majority, but its disk lost that. Zero: none; it is not sent then.
+  RingId missed_majority{};
 };
 struct DocumentMessage {
   SyncId sync;

@@ -76,6 +76,7 @@ class FakeJournal : public Journal {
     }
     loaded.document = std::move(document);
     loaded.records = records;
+    loaded.unsaved_majority = unsaved_majority;
     return loaded;
   }
   void append(JournalEntry entry, std::function<void(Result<void>)> done) override {
@@ -99,6 +100,7 @@ class FakeJournal : public Journal {
     for (auto& [key, text] : more) records[key] = std::move(text);
     done({});
   }
+  void note_unsaved_majority(RingId view) override { unsaved_majority = view; }
   void release() {
     while (!waiting_.empty()) {
       Waiting w = std::move(waiting_.front());
@@ -128,6 +130,7 @@ class FakeJournal : public Journal {
 
   std::vector<JournalEntry> disk;
   Records records;
+  RingId unsaved_majority;
   bool full = false;
 
  private:
@@ -292,6 +295,7 @@ class TestBus {
   void view(const std::vector<unsigned>& members, bool majority = false) {
     membership::View v;
     v.id = {++ring_, NodeId{members.front()}};
+    v.level = level;
     for (const unsigned id : members) v.members.push_back(node(id).life);
     for (const unsigned id : members) {
       node(id).view = v;
@@ -369,6 +373,7 @@ class TestBus {
   FakeWorld world;
   bool hold_disks = false, refuse_sending = false;
   bool shares = false;  // Nodes that start from now on have Effects::share.
+  std::uint8_t level = membership::kLevels.newest;  // Of the views from now on.
   std::size_t longest_frame = 0;
   Duration hears_later{};  // Each member, than the one before.
 

@@ -91,7 +91,7 @@ Result<std::string> InputArchive::write(const PreparedInput& input) {
   if (!compressed) return fail(compressed.error());
   const std::string index = index_text(input);
   const std::size_t series = input.note.series;
-  const Entry entry{fmt::format("{}-{}", kInputSeries[series], next_number_[series]++), series,
+  const Entry entry{fmt::format("{}-{}", kInputSeries[series], next_number_[series]), series,
                     to_ms(input.at.time_since_epoch()), compressed->size() + index.size()};
   auto written = files_.write_atomic(index_path(entry), as_bytes(index), kPrivateFile).and_then([&] {
     return files_.write_atomic(input_path(entry), as_bytes(*compressed), kPrivateFile);
@@ -100,6 +100,7 @@ Result<std::string> InputArchive::write(const PreparedInput& input) {
     remove(entry);
     return fail(std::move(written.error()));
   }
+  ++next_number_[series];
   entries_.push_back(entry);
   return input_path(entry);
 }

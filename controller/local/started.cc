@@ -66,9 +66,11 @@ void Started::store(const Entry& entry) {
   auto done = files_.make_directory(folder_, 0700);
   if (done)
     done = files_.write_atomic(path(entry.action.resource()), as_bytes(kept.SerializeAsString()), 0600);
-  if (!done)
-    log_.warning("Could not save the start parameters of {}; a daemon restart will lose them: {}",
-                 entry.action.resource(), done.error().message);
+  if (done) return;
+  log_.warning("Could not save the start parameters of {}; a daemon restart will lose them: {}",
+               entry.action.resource(), done.error().message);
+  // A full /run still takes that empty mark, so the next daemon does not take the resource for idle.
+  remember_left_alone(entry.action.resource());
 }
 
 void Started::remember(const wire::Action& action) {

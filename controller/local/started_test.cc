@@ -109,6 +109,17 @@ TEST_F(StartedTest, ADamagedFileIsNotHeededAndAFullDiskNoObstacle) {
   EXPECT_TRUE(started.differs(action("vip", "stop", "10.0.0.2")));
 }
 
+TEST_F(StartedTest, WhatWasStartedWithAFullRunDirectoryIsNotIdleForTheNextDaemon) {
+  struct : membership::MemoryFiles {
+    Result<void> write_atomic(const std::string& path, ByteView content, unsigned mode) override {
+      full = !content.empty();
+      return MemoryFiles::write_atomic(path, content, mode);
+    }
+  } without_blocks;
+  Started(without_blocks, "/run/started", Logger()).remember(action("vip", "start", "10.0.0.1"));
+  EXPECT_FALSE(Started(without_blocks, "/run/started", Logger()).is_idle_since_boot("vip"));
+}
+
 TEST(Started, WhatCannotBeLookedAtIsSaidToBe) {
   struct : membership::MemoryFiles {
     Result<std::vector<std::string>> list(const std::string& folder) override {

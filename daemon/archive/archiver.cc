@@ -11,7 +11,7 @@ namespace systole::daemon {
 namespace {
 
 constexpr std::size_t kMostQueuedBytes = 64U << 20, kMostQueuedTasks = 256;
-constexpr Seconds kExportDelay{1}, kFinishWithin{2};
+constexpr Seconds kExportDelay{1}, kFinishWithin{2}, kArchiveRetry{5};
 constexpr int kArchiverNice = 10;
 constexpr const char* kInputSubject = "a scheduler input";
 constexpr const char* kExportSubject = "cib.xml";
@@ -50,7 +50,13 @@ void Archiver::work() {
   ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), kArchiverNice);
   for (;;) {
     std::unique_lock lock(mutex_);
-    changed_.wait(lock, [this] { return end_by_ || !queue_.empty(); });
+    const auto called = [this] { return end_by_ || !queue_.empty(); };
+    if (!failures_.empty() && !changed_.wait_for(lock, kArchiveRetry, called)) {
+      lock.unlock();
+      retry();
+      continue;
+    }
+    changed_.wait(lock, called);
     if (end_by_ && (queue_.empty() || Time::clock::now() > *end_by_)) return;
     const Task task = std::move(queue_.front());
     queue_.pop_front();
@@ -60,35 +66,44 @@ void Archiver::work() {
   }
 }
 
+void Archiver::retry() {
+  std::unique_lock lock(mutex_);
+  const auto failures = failures_;
+  lock.unlock();
+  for (const auto& [subject, failure] : failures) report(subject, failure.again(), failure.again);
+}
+
 // A failure is logged when it begins, not each time.
-void Archiver::report(const std::string& subject, const Result<void>& result) {
+void Archiver::report(const std::string& subject, const Result<void>& result, const Attempt& again) {
   const std::lock_guard lock(mutex_);
   if (result) {
     failures_.erase(subject);
     return;
   }
   const std::string message = fmt::format("Could not save {}: {}", subject, result.error().message);
-  if (failures_.insert_or_assign(subject, message).second) log_.warning("{}", message);
+  if (failures_.insert_or_assign(subject, Failure{message, again}).second) log_.warning("{}", message);
 }
 
 std::vector<std::string> Archiver::warnings() const {
   const std::lock_guard lock(mutex_);
   std::vector<std::string> messages;
   messages.reserve(failures_.size());
-  for (const auto& entry : failures_) messages.push_back(entry.second);
+  for (const auto& entry : failures_) messages.push_back(entry.second.message);
   return messages;
 }
 
 void Archiver::save(controller::PreparedInput input) {
-  const std::size_t bytes = input.xml.size();
-  auto run = [this, saved = std::move(input)] {
-    report(kInputSubject, inputs_.save(saved).map([&](const std::string& path) {
-      if (!path.empty() && saved.note.transition != 0)
-        log_.info("Saved the input of transition {} as {}", saved.note.transition, path);
-      if (!path.empty() && saved.note.saved) timers_.post(std::bind_front(saved.note.saved, path));
-    }));
+  const auto kept = std::make_shared<const controller::PreparedInput>(std::move(input));
+  const Attempt again = [this, kept] { return inputs_.save(*kept).map([](const std::string&) {}); };
+  auto run = [this, kept, again] {
+    const auto saved = inputs_.save(*kept).map([&](const std::string& path) {
+      if (!path.empty() && kept->note.transition != 0)
+        log_.info("Saved the input of transition {} as {}", kept->note.transition, path);
+      if (!path.empty() && kept->note.saved) timers_.post(std::bind_front(kept->note.saved, path));
+    });
+    report(kInputSubject, saved, again);
   };
-  if (!enqueue({std::move(run), bytes})) report(kInputSubject, queue_full());
+  if (!enqueue({std::move(run), kept->xml.size()})) report(kInputSubject, queue_full(), again);
 }
 
 void Archiver::answer(const ipc::InputRequest& request, std::function<void(const ipc::Response&)> done) {
@@ -118,12 +133,11 @@ void Archiver::flush_export() {
   if (document == nullptr) return;
   std::string xml = controller::configuration_xml(*document);
   const std::size_t bytes = xml.size();
-  auto run = [this, text = std::move(xml), version = document->version(),
-              has_resources = !document->section("resources").first_child().empty()] {
-    report(kExportSubject, export_.write(text, has_resources).and_then([&] {
-      return export_.add_checkpoint(text, version);
-    }));
+  Attempt attempt = [this, text = std::move(xml), version = document->version(),
+                     has_resources = !document->section("resources").first_child().empty()] {
+    return export_.write(text, has_resources).and_then([&] { return export_.add_checkpoint(text, version); });
   };
+  auto run = [this, write = std::move(attempt)] { report(kExportSubject, write(), write); };
   if (!enqueue({std::move(run), bytes})) export_soon(*document);
 }
 

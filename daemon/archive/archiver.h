@@ -1,5 +1,6 @@
 // Archiver: writes scheduler inputs and cib.xml, and searches the inputs, on a thread of low priority.
 // Neither the main loop nor the scheduler waits for it; if the disk falls behind, inputs are dropped.
+// The last input and the last cib.xml that could not be written are tried again until there is room.
 #pragma once
 
 #include <condition_variable>
@@ -38,9 +39,16 @@ class Archiver {
     std::size_t bytes = 0;
   };
 
+  using Attempt = std::function<Result<void>()>;
+  struct Failure {
+    std::string message;
+    Attempt again;
+  };
+
   bool enqueue(Task task);  // False: the queue is full.
   void work();
-  void report(const std::string& subject, const Result<void>& result);
+  void retry();
+  void report(const std::string& subject, const Result<void>& result, const Attempt& again);
 
   Timers& timers_;
   Logger log_;
@@ -52,7 +60,7 @@ class Archiver {
   std::condition_variable changed_;
   std::deque<Task> queue_;
   std::size_t queued_bytes_ = 0;
-  std::map<std::string, std::string> failures_;  // By subject.
+  std::map<std::string, Failure> failures_;  // By subject.
   std::optional<Time> end_by_;
   std::thread thread_;
 };

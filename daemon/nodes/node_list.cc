@@ -122,6 +122,7 @@ Roster NodeList::wanted_roster() {
 void NodeList::discover() {
   if (!node_->config().discovery) return;
   timer_ = ports_.timers->after(kAnnounceEvery, [this] { discover(); });
+  if (unsaved_) save_roster();
   announcer_->announce(roster_);
   if (reloading_ || ports_.clock->now() < next_reload_ || !node_->cib().synced() ||
       node_->status().shutting_down)
@@ -148,10 +149,14 @@ void NodeList::roster_changed(const ClusterConfig& config) {
     if (!roster_.nodes.contains(node.id)) log_.notice("Found node {} at {}", raw(node.id), node.addresses[0]);
   }
   if (std::exchange(roster_, now) == now) return;
-  if (const auto written = ports_.files->write_atomic(roster_path(paths_), as_bytes(to_text(now)), 0640);
-      !written)
-    log_.error("Could not save the list of discovered nodes: {}", written.error().message);
+  save_roster();
   if (announcer_) announcer_->announce(roster_);
+}
+
+void NodeList::save_roster() {
+  const auto written = ports_.files->write_atomic(roster_path(paths_), as_bytes(to_text(roster_)), 0640);
+  if (!std::exchange(unsaved_, !written) && !written)
+    log_.error("Could not save the list of discovered nodes; retrying: {}", written.error().message);
 }
 
 }  // namespace systole::daemon

@@ -27,6 +27,7 @@ class NodeList {
   void discover();
   membership::Roster wanted_roster();
   void roster_changed(const membership::ClusterConfig& config);
+  void save_roster();
 
   Ports ports_;
   Logger log_;
@@ -40,6 +41,7 @@ class NodeList {
   Time began_, next_reload_;
   Timers::Id timer_ = 0;
   bool reloading_ = false;
+  bool unsaved_ = false;  // The disk has refused the roster.
   std::set<NodeId> strangers_;
 };
 

@@ -52,7 +52,7 @@ Result<void> DeviceVote::set(const RingId& view, const QuorumDeviceVote& vote) {
   if (std::exchange(told_, said) == said) return {};
   note_own_vote(vote);
   // Others may have the vote soon, so here it ends at once: the ring may already be held up by a member that
-  // sleeps. Where it has broken up nobody will hear of this, and with a full disk no other may follow for
+  // sleeps. Where it has broken up nobody will hear of this, and with a failed disk no other may follow for
   // long.
   if (!vote.casts) {
     if (context_.ring.state() == RingStatus::State::kOperational)

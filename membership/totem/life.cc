@@ -92,8 +92,10 @@ Result<RingState> RingState::begin_life(Files& files, const Clock& clock, const 
 Result<void> RingState::recall(const Logger& log) {
   const auto content = files_->read(quorum_path_);
   if (!content) {
-    if (content.error().code == Errc::kNotFound) return {};
-    return fail(content.error());
+    if (content.error().code != Errc::kNotFound) return fail(content.error());
+    // A full disk takes new content for a file that exists, but no new file.
+    (void)files_->write_atomic(quorum_path_, as_bytes(to_text(quorum_)), 0640);
+    return {};
   }
   if (const auto parsed = parse_quorum_memory(as_text(*content))) {
     quorum_ = *parsed;

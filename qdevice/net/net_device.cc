@@ -189,7 +189,7 @@ void NetDevice::beat() {
   message.mutable_beat()->set_number(next_beat_);
   beats_[next_beat_++] = now();
   connection_->send(message);
-  if (after_ > 0) say_(view_.id, {.after = after_});  // It has not come about yet: a full disk, perhaps.
+  if (after_ > 0) say_(view_.id, {.after = after_});  // It has not come about yet: a failed disk, perhaps.
   if (beats_.size() >= kUnanswered && beats_.begin()->second + kSilence < now()) {
     keeper_.unheard(now());
     flush();

@@ -13,6 +13,7 @@
 #include "base/command_line.h"
 #include "base/directories.h"
 #include "base/os/log_writer.h"
+#include "base/os/state_files.h"
 #include "qdevice/qnetd/server.h"
 
 namespace systole::qdevice {
@@ -199,7 +200,7 @@ int run_qnetd(int argc, char** argv) {
     std::fprintf(stderr, "systole-qnetd: --out needs --sign CLUSTER\n");
     return 64;
   }
-  const auto files = posix_files();
+  const auto files = state_files({o.state});
   if (o.init) return init(*files, o);
   if (!o.sign.empty()) return sign(*files, o);
   return serve(*files, o);

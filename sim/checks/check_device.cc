@@ -82,7 +82,7 @@ class DeviceVotes : public Checker {
     bool some = false, may = false;
     for (const auto& m : bench_.cluster.machines()) {
       if (!m->alive()) continue;
-      well &= !m->host->paused() && !m->disk.faults.full && bench_.cluster.device()->works_for(*m->host);
+      well &= !m->host->paused() && !m->disk.faults.read_only && bench_.cluster.device()->works_for(*m->host);
       some |= m->quorum.quorate;
       may |= m->member() && may_win(m->view.members.size());
     }
@@ -123,7 +123,7 @@ class DeviceVotes : public Checker {
     const Machine* last = nullptr;
     std::size_t alive = 0;
     for (const auto& m : bench_.cluster.machines()) {
-      well &= bench_.cluster.device()->works_for(*m->host) && !m->disk.faults.full;
+      well &= bench_.cluster.device()->works_for(*m->host) && !m->disk.faults.read_only;
       if (!m->alive()) continue;
       last = m.get();
       ++alive;

@@ -65,7 +65,7 @@ class Fencing : public Checker {
   }
 
  private:
-  // The DC records a stop as timed out when a member with a full disk never answers it.
+  // The DC records a stop as timed out when a member with a read-only disk never answers it.
   void note_unanswered_stop(const Machine& m, const std::string& xml) {
     pugi::xml_document written;
     written.load_string(xml.c_str());
@@ -73,7 +73,7 @@ class Fencing : public Checker {
         written.select_node("//node_state[.//lrm_rsc_op[@operation='stop'][@op-status='2']]").node();
     const auto member =
         std::ranges::find(m.view.members, NodeId{state.attribute("id").as_uint()}, &NodeLife::node);
-    if (member != m.view.members.end() && bench_.cluster.machine(member->node)->disk.faults.full)
+    if (member != m.view.members.end() && bench_.cluster.machine(member->node)->disk.faults.read_only)
       stop_failed_.insert(*member);
   }
   void power_lost(const Event& event) {

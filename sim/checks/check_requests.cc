@@ -65,7 +65,8 @@ class Requests : public Checker {
     bench_.violated("S18 maintenance",
                     fmt::format("{} asks for the fencing of {} in maintenance mode", m.name, request.target));
   }
-  // Who is asleep, or has no ring that takes messages (with a full disk it joins none), hears of it later.
+  // Who is asleep, or has no ring that takes messages (with a read-only disk it joins none), hears of it
+  // later.
   void look() {
     const Time now = bench_.world().now();
     bench_.world().after(Seconds(5), [this] { look(); });
@@ -73,7 +74,7 @@ class Requests : public Checker {
     for (const auto& m : bench_.cluster.machines()) {
       if (!open_[m->id].empty()) bench_.await_fencing.insert(m->id);
       for (auto& [target, open] : open_[m->id]) {
-        const bool cut_off = m->host->paused() || m->disk.faults.full || !bench_.world().whole();
+        const bool cut_off = m->host->paused() || m->disk.faults.read_only || !bench_.world().whole();
         if (!m->alive() || cut_off) {
           open.due = std::max(open.due, now + kMargin);
           open.latest = std::max(open.latest, now + kMargin);

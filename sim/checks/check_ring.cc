@@ -162,7 +162,8 @@ class Departures : public Checker {
         if (m->host->paused_until() >= death.when) return;
       }
       // Who cannot store a ring's number goes alone when it has tried once more. Others wait for a slow disk.
-      const bool slow = last_change_ > death.when || death.at->host->files().full || slow_disk_ >= death.when;
+      const bool slow =
+          last_change_ > death.when || death.at->host->files().read_only || slow_disk_ >= death.when;
       if (bound == kOut && slow) return expect(death, kOutInTurmoil);
       bench_.violated("L9 silent hosts", fmt::format("{} still has {} in its view {} ms after it died",
                                                      death.at->name, death.name, bound / Milliseconds(1)));

@@ -386,7 +386,7 @@ class Agents : public Checker {
     for (const auto& m : bench_.cluster.machines()) {
       const bool settled = m->alive() && !m->host->paused() && world.now() - changed_[m->id] > Seconds(120) &&
                            maintained_[m->id] == Time{};
-      if (!settled || quorate(*m) || m->disk.faults.full) continue;
+      if (!settled || quorate(*m) || m->disk.faults.read_only) continue;
       for (const auto& service : bench_.workload.services) {
         // What a lost ticket has frozen stays.
         if (bench_.workload.ticket_freezes() && std::ranges::count(bench_.workload.ticketed, service.id) > 0)

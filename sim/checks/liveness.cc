@@ -56,9 +56,9 @@ bool Liveness::is_well(const Cluster::Machine& dc) {
   if (ails > 0 || in_maintenance(dc)) return false;
   return std::ranges::all_of(dc.view.members, [&](const NodeLife& life) {
     const Cluster::Machine& m = *bench_.cluster.machine(life.node);
-    return m.alive() && m.life == life && m.view == dc.view && !m.host->paused() && !m.host->files().full &&
+    return m.alive() && m.life == life && m.view == dc.view && !m.host->paused() &&
            m.host->write_takes == Duration{} && m.disk.faults.fails + m.disk.faults.slow == 0 &&
-           !m.disk.faults.full;
+           !m.disk.faults.read_only;
   });
 }
 

@@ -7,6 +7,7 @@ namespace systole::sim {
 
 Result<cib::Journal::Loaded> SimJournal::load() {
   Loaded loaded;
+  loaded.unsaved_majority = disk_.unsaved_majority;
   for (const cib::JournalEntry& entry : disk_.entries) {
     if (!entry.document.empty()) {
       auto document = cib::Document::parse(entry.document);

@@ -14,7 +14,8 @@ struct DiskFaults {
   Duration least{std::chrono::microseconds(100)}, most{Milliseconds(3)};
   double slow = 0;   // A sync that takes up to 2 s.
   double fails = 0;  // A sync that ends with an I/O error; the entries are not there.
-  bool full = false;
+  bool full = false;       // No entry is taken.
+  bool read_only = false;  // Nor is the unsaved majority. Only together with `full`.
   unsigned lies = 0;  // So many of the last entries are gone when power is lost.
 };
 
@@ -22,6 +23,7 @@ struct DiskFaults {
 struct Disk {
   DiskFaults faults;
   std::vector<cib::JournalEntry> entries;  // Synced, oldest first.
+  RingId unsaved_majority{};
   bool power_lost = false;                 // Now: set before a life ends that way.
   std::uint64_t lied = 0;                  // Entries that were said to be there and are not.
   std::size_t pending = 0;                 // Entries that a sync is at.
@@ -37,6 +39,9 @@ class SimJournal : public cib::Journal {
   Result<Loaded> load() override;
   void append(cib::JournalEntry entry, std::function<void(Result<void>)> done) override;
   Result<std::vector<cib::JournalEntry>> history(std::size_t most) override;
+  void note_unsaved_majority(RingId view) override {
+    if (!disk_.faults.read_only) disk_.unsaved_majority = view;
+  }
 
  private:
   struct Waiting {

@@ -47,7 +47,7 @@ constexpr FaultKind kKinds[] = {
     {"freeze", 1, "the whole network stands still for 5 to 90 s", &Injector::freeze},
     {"network-good", 4, "no datagram is lost, late or corrupted", &Injector::network_good},
     {"disk-fails", 2, "a disk's syncs fail or take up to 2 s", &Injector::disk_fails},
-    {"disk-full", 2, "a disk is full", &Injector::disk_full},
+    {"disk-full", 2, "a disk is full; one in four takes no write at all", &Injector::disk_full},
     {"disk-lies", 1, "a disk says that it has written what the next power loss will take",
      &Injector::disk_lies},
     {"disk-good", 4, "all disks work", &Injector::disk_good},

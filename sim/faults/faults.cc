@@ -354,7 +354,10 @@ void Injector::disk_fails(Machine& m, SeededRandom& random) {
   m.host->write_takes = Seconds(2);
 }
 
-void Injector::disk_full(Machine& m, SeededRandom&) { m.disk.faults.full = m.host->files().full = true; }
+void Injector::disk_full(Machine& m, SeededRandom& random) {
+  m.disk.faults.full = m.host->files().full = true;
+  m.disk.faults.read_only = m.host->files().read_only = random.chance(0.25);
+}
 
 void Injector::disk_lies(Machine& m, SeededRandom& random) {
   m.disk.faults.lies = 1 + static_cast<unsigned>(random.below(3));
@@ -364,7 +367,7 @@ void Injector::disk_good(Machine&, SeededRandom&) {
   for (const auto& m : cluster_.machines()) {
     m->host->write_takes = {};
     m->disk.faults = {};
-    m->host->files().full = false;
+    m->host->files().full = m->host->files().read_only = false;
   }
 }
 
@@ -520,7 +523,7 @@ void Injector::calm() {
   for (const auto& m : cluster_.machines()) {
     m->disk.faults = {};
     m->host->write_takes = {};
-    m->host->files().full = false;
+    m->host->files().full = m->host->files().read_only = false;
     m->host->after_events(0, nullptr);
   }
   put_right_ = true;

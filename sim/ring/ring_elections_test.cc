@@ -136,17 +136,17 @@ TEST_F(RingElections, WhoLeavesInOrderIsNotWaitedFor) {
 TEST_F(RingElections, NothingIsSeatedWhileADiskRefusesItThatIsNeeded) {
   build(5, last_man_standing());
   part({{0, 1, 2}, {3}, {4}});
-  cluster->host(1).files().full = true;
+  cluster->host(1).files().read_only = true;
   world->run_for(Seconds(4));
   EXPECT_EQ(quorum(0).expected_votes, 5U);
-  cluster->host(1).files().full = false;
+  cluster->host(1).files().read_only = false;
   ASSERT_TRUE(cluster->run_until([&] { return quorum(0).expected_votes == 3; }, Seconds(3)));
 }
 
 // Those whose disks take it are enough, where no later quorum can be had without one of them.
-TEST_F(RingElections, OneFullDiskDoesNotEndElections) {
+TEST_F(RingElections, OneReadOnlyDiskDoesNotEndElections) {
   build(8, last_man_standing());
-  cluster->host(7).files().full = true;
+  cluster->host(7).files().read_only = true;
   for (std::size_t i = 0; i < 5; ++i) {
     cluster->power_off(i);
     world->run_for(Seconds(4));
@@ -155,7 +155,7 @@ TEST_F(RingElections, OneFullDiskDoesNotEndElections) {
   membership::QuorumOptions q;
   q.auto_tie_breaker = true;
   build(6, q);
-  cluster->host(5).files().full = true;
+  cluster->host(5).files().read_only = true;
   cluster->power_off(0);
   world->run_for(Seconds(3));
   for (const std::size_t i : {4U, 5U}) cluster->power_off(i);

@@ -257,7 +257,8 @@ void Scenario::fault() {
       draw_conditions();
       break;
     case 13:
-      cluster_.host(i).files().full = random_.chance(0.3);
+      cluster_.host(i).files().read_only = random_.chance(0.3);
+      cluster_.host(i).files().full = true;  // For good: the ring must not need room.
       break;
   }
   if (random_.chance(0.3)) attack();
@@ -300,7 +301,7 @@ void Scenario::heal() {
   world_.heal();
   world_.network = {};
   for (std::size_t i = 0; i < count_; ++i) {
-    cluster_.host(i).files().full = false;
+    cluster_.host(i).files().read_only = false;
     cluster_.host(i).write_takes = {};
     if (!cluster_.running(i) && random_.chance(0.7)) start(i);
   }

@@ -266,9 +266,9 @@ TEST_F(RingSim, WaitForAllIsInheritedFromThoseWhoHaveSeenAll) {
   EXPECT_TRUE(cluster->quorum(1).quorate);
 }
 
-TEST_F(RingSim, ANodeWhoseDiskIsFullJoinsNoNewRingUntilItHasSpace) {
+TEST_F(RingSim, ANodeWhoseDiskIsReadOnlyJoinsNoNewRingUntilItCanWrite) {
   build(3);
-  cluster->host(2).files().full = true;
+  cluster->host(2).files().read_only = true;
   for (int i = 0; i < 80; ++i) {  // Uses up the sequences reserved on disk.
     cluster->leave(1);
     world.run_for(Milliseconds(300));
@@ -278,13 +278,13 @@ TEST_F(RingSim, ANodeWhoseDiskIsFullJoinsNoNewRingUntilItHasSpace) {
   world.run_for(Seconds(3));
   ASSERT_TRUE(cluster->view(0).has_value());
   EXPECT_EQ(cluster->view(0)->members.size(), 2U);
-  cluster->host(2).files().full = false;
+  cluster->host(2).files().read_only = false;
   time_to_agree();
 }
 
 // Its last reserved sequence is for a ring of its own: or it would have no view, and take its old one for
 // true.
-TEST(RingDisk, WhoseDiskIsFullKnowsThatItIsAlone) {
+TEST(RingDisk, WhoseDiskIsReadOnlyKnowsThatItIsAlone) {
   for (int before = 0; before < 4; ++before) {
     World world{42};
     RingCluster cluster(world, 3, RingCluster::make_config(3), Logger());
@@ -293,7 +293,7 @@ TEST(RingDisk, WhoseDiskIsFullKnowsThatItIsAlone) {
       ASSERT_TRUE(cluster.run_until([&] { return cluster.view(0) && cluster.view(0)->members.size() > 1; },
                                     Seconds(5)));
       world.run_for(Seconds(3));
-      if (i == before) cluster.host(2).files().full = true;
+      if (i == before) cluster.host(2).files().read_only = true;
       cluster.power_off(1);
       world.run_for(Seconds(3));
       ASSERT_TRUE(cluster.start(1));
@@ -306,9 +306,9 @@ TEST(RingDisk, WhoseDiskIsFullKnowsThatItIsAlone) {
 
 // Sixteen nodes: those that wait for it may not take each other's last words for a refusal when they give it
 // up.
-TEST_F(RingSim, WhoseDiskIsFullKeepsTheOthersFromNothing) {
+TEST_F(RingSim, WhoseDiskIsReadOnlyKeepsTheOthersFromNothing) {
   build(16);
-  cluster->host(4).files().full = true;
+  cluster->host(4).files().read_only = true;
   // The next life of a node brings a ring number that nobody has stored yet.
   cluster->power_off(9);
   ASSERT_TRUE(cluster->run_until([&] { return cluster->view(0)->members.size() == 15; }, Seconds(3)));

@@ -5,6 +5,9 @@ namespace systole::sim {
 namespace {
 
 bool in_memory(const std::string& path) { return path.starts_with("/run/"); }
+bool is_state_file(const std::string& path) {
+  return path.find("/ring-") != std::string::npos || path.find("/quorum-") != std::string::npos;
+}
 
 }  // namespace
 
@@ -20,7 +23,9 @@ Result<Bytes> SimFiles::read(const std::string& path) {
 }
 
 Result<void> SimFiles::write_atomic(const std::string& path, ByteView content, unsigned mode) {
-  if (full && !in_memory(path)) return fail(Errc::kIo, "cannot write {}: No space left on device", path);
+  const bool needs_room = !is_state_file(path) || !files_.contains(path);
+  if ((read_only || (full && needs_room)) && !in_memory(path))
+    return fail(Errc::kIo, "cannot write {}: No space left on device", path);
   files_[path] = {Bytes(content.begin(), content.end()), mode};
   if (waits && !in_memory(path)) waits();
   return {};
@@ -59,7 +64,9 @@ Result<void> SimFiles::remove(const std::string& path) {
 }
 
 Result<void> SimFiles::make_directory(const std::string& path, unsigned /*mode*/) {
-  if (full && !in_memory(path)) return fail(Errc::kIo, "cannot create {}: No space left on device", path);
+  if (directories_.contains(path)) return {};
+  if ((full || read_only) && !in_memory(path))
+    return fail(Errc::kIo, "cannot create {}: No space left on device", path);
   directories_.insert(path);
   return {};
 }

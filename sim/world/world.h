@@ -60,7 +60,9 @@ enum class Loop : std::uint8_t { kMain, kRing };
 // in memory: never full, never waited for, gone with the host.
 class SimFiles : public Files {
  public:
-  bool full = false;  // Writes fail with kIo.
+  // Writes fail with kIo, except to the ring and quorum state, if their files exist (base/os/state_files.h).
+  bool full = false;
+  bool read_only = false;  // Those fail too.
   // Called for each write: whoever asked for it waits.
   std::function<void()> waits;
   void lose_memory();
