@@ -397,7 +397,9 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
        "WRONG clock the clock of gamma is 12 s ahead of this host's"},
       {[](auto& in) { in.clock_synchronised = false; }, "note clock this host's clock is not synchronised"},
       {[](auto& in) { in.disk->free = 4096; }, "WRONG disk the disk of /var/lib/systole is full"},
-      {[](auto& in) { in.other_disks = {{"/run/systole", 0, 1ULL << 30}, {"/var/log", 2ULL << 20, 1ULL << 30}}; },
+      {[](auto& in) {
+         in.other_disks = {{"/run/systole", 0, 1ULL << 30}, {"/var/log", 2ULL << 20, 1ULL << 30}};
+       },
        "WRONG disk the disk of /run/systole is full"},
       {[](auto& in) { in.disk->free = 30ULL << 20; }, "WRONG disk /var/lib/systole: 30 MiB"},
       {[](auto& in) { in.disk->free = 900ULL << 20; }, "note disk /var/lib/systole: 900 MiB"},
@@ -473,6 +475,28 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   input.info.ring_state = "GATHER";
   EXPECT_TRUE(has(said("ring"), "Corosync, the membership provider, is not running")) << said("ring");
   EXPECT_FALSE(has(said("ring"), "GATHER")) << said("ring");
+}
+
+TEST_F(Health, NamesTheNodeWithTheOlderFileAndGivesNoAdviceOnVotes) {
+  input.info.config_version = 2;
+  input.info.other_confs = {{3, 1}};
+  expect_one(
+      "WRONG nodes gamma (3) runs with an older corosync.conf: its config_version is 1, and that of alpha "
+      "(1) is 2");
+  input.info.other_confs = {{3, 2}};
+  expect_one("WRONG nodes the corosync.conf that gamma (3) runs with lists other nodes");
+
+  input.info.other_confs = {{2, 3}};
+  input.info.nodes.pop_back();
+  input.info.votes = 2;
+  for (const bool quorate : {true, false}) {
+    input.info.quorate = quorate;
+    const std::string text = health_text(check_health(input));
+    EXPECT_NE(text.find("WRONG  nodes    alpha (1) runs with an older corosync.conf"), std::string::npos)
+        << text;
+    for (const char* advice : {"quorumtool", "expected_votes", "two_node"})
+      EXPECT_EQ(text.find(advice), std::string::npos) << text;
+  }
 }
 
 TEST_F(Health, AFencingThatSucceededLaterIsWell) {

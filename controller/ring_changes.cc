@@ -122,6 +122,7 @@ Result<void> RingChanges::take(const RingChange& change, Result<RingHost::Loaded
 }
 
 void RingChanges::changed(const RingChange& change, const Result<void>& outcome) {
+  if (change.kind == RingChange::Kind::kNodes) return take_nodes(*change.config);
   if (change.kind == RingChange::Kind::kConfiguration) {
     if (prepared_.config && prepared_.id == change.id) {
       auto prepared = std::exchange(prepared_, {});
@@ -134,6 +135,12 @@ void RingChanges::changed(const RingChange& change, const Result<void>& outcome)
     return;
   }
   answer(change, outcome);
+}
+
+void RingChanges::take_nodes(membership::ClusterConfig config) {
+  if (host_.name_nodes) host_.name_nodes(config);
+  made_(config);
+  if (host_.configured) host_.configured(config);
 }
 
 // One after the other: an older key that came late would take the newer one's place.

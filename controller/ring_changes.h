@@ -35,6 +35,8 @@ struct RingHost {
   Bytes digest;  // Of the corosync.conf that this node has started with.
   // corosync.conf was changed in the running ring: what the host itself takes from it. May be empty.
   std::function<void(const membership::ClusterConfig& config)> configured;
+  // Enters the names that were learned while the daemon ran. May be empty.
+  std::function<void(membership::ClusterConfig& config)> name_nodes;
 };
 
 // What the next start of this node would find on its disk.
@@ -71,6 +73,7 @@ class RingChanges {
   void take_new_key(std::vector<std::string> warnings, const Done& done);
   Result<void> take(const membership::RingChange& change, Result<RingHost::Loaded> loaded);
   void store(Bytes key, bool next, std::function<void(const Result<void>&)> done);
+  void take_nodes(membership::ClusterConfig config);
   void store_first();
   void key_stored(const membership::RingChange& change, const Result<void>& stored);
   void answer(const membership::RingChange& change, const Result<void>& outcome);

@@ -27,6 +27,7 @@ inline constexpr Levels kLevels{3, 4};
 enum class Feature : std::uint8_t {
   kMissedMajority = 4,    // A member tells of a view with a majority that its full disk has lost.
   kContinuedCibWins = 4,  // In a merge, a CIB that continues another one is preferred to it.
+  kNodelists = 4,         // Nodes whose corosync.conf seems to differ send each other their nodelists.
 };
 
 }  // namespace systole::membership

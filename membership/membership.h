@@ -82,11 +82,14 @@ struct RingChange {
   enum class Kind : std::uint8_t {
     kConfiguration = 1,  // `payload` is a digest of the text of the new corosync.conf.
     kKey = 2,            // `payload` is the new cluster key.
+    // Never proposed. This node alone has taken `config`, which has the nodes of a newer corosync.conf.
+    kNodes = 3,
   };
   Kind kind = Kind::kConfiguration;
   std::uint64_t id = 0;
   NodeId proposer{};
   Bytes payload;
+  std::shared_ptr<const ClusterConfig> config = nullptr;
 };
 
 // The members of the view that have missed several heartbeats. They stay members until the token is lost.
@@ -174,6 +177,13 @@ struct RingStatus {
   // Why this node gets no vote of its quorum device, though its view may have it by others. Empty: all is
   // well, or there is no device.
   std::string device_problem;
+  std::uint64_t config_version = 0;  // Of the corosync.conf that this node runs with.
+  // A node that runs with another one. If the version is the same, it lists other nodes.
+  struct OtherConf {
+    NodeId node{};
+    std::uint64_t config_version = 0;
+  };
+  std::vector<OtherConf> other_confs;
 };
 
 // What another program that does the ring's work (Corosync) tells of itself: the keys of its configuration

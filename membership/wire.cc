@@ -321,7 +321,7 @@ std::optional<ByteView> decode_aside(ByteView frame) {
 }
 
 std::optional<FrameType> frame_type(ByteView frame) {
-  if (frame.empty() || frame[0] < 1 || frame[0] > static_cast<std::uint8_t>(FrameType::kTokenSeen)) return {};
+  if (frame.empty() || frame[0] < 1 || frame[0] > static_cast<std::uint8_t>(FrameType::kNodelist)) return {};
   return static_cast<FrameType>(frame[0]);
 }
 

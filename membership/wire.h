@@ -42,6 +42,7 @@ enum class FrameType : std::uint8_t {
   kProbeReply = 11,
   kAside = 12,  // Not the protocol's: Membership::tell.
   kTokenSeen = 13,
+  kNodelist = 14,  // Not the protocol's: node/conf_watch.h.
 };
 
 // The unit of ordering: it has one sequence number of its ring, and holds chunks of messages (packing.h) or,

@@ -104,6 +104,8 @@ class Checks {
 
   // Why this node takes no frames of one that is missing; null: none were refused that it needs.
   const ClusterInfo::Refused* refused_of(const ClusterInfo::Node& node) const;
+  // Then this node's nodelist may not be the cluster's, and advice on votes that rests on it is dangerous.
+  bool confs_differ() const { return !info_.other_confs.empty(); }
   // A missing node runs: what is meant for nodes that are off would make two clusters of one.
   bool missing_runs() const {
     return std::ranges::any_of(info_.nodes, [this](const auto& node) {
@@ -125,6 +127,7 @@ class Checks {
   void check_level();
   void check_nodes();
   void check_quorum();
+  void check_confs();
   // Corosync counts no votes for a device whose client is not running.
   bool has_device() const { return info_.device_votes > 0 || !info_.device_problem.empty(); }
   void check_device();
@@ -205,8 +208,26 @@ const ClusterInfo::Refused* Checks::refused_of(const ClusterInfo::Node& node) co
   return node.member || latest == info_.refused.end() ? nullptr : &*latest;
 }
 
+void Checks::check_confs() {
+  std::map<std::uint32_t, std::uint64_t> versions = info_.other_confs;
+  versions[info_.local_id] = info_.config_version;
+  const auto newest = std::ranges::max_element(versions, {}, [](const auto& node) { return node.second; });
+  for (const auto& [id, version] : versions) {
+    if (version < newest->second)
+      wrong(fmt::format("{} runs with an older corosync.conf: its config_version is {}, and that of {} is {}",
+                        node_name(info_, id), version, node_name(info_, newest->first), newest->second),
+            fmt::format("copy corosync.conf from {} to all nodes, and run: crm cluster reload",
+                        node_name(info_, newest->first)));
+    else if (id != info_.local_id && version == info_.config_version)
+      wrong(fmt::format("the corosync.conf that {} runs with lists other nodes than this node's",
+                        node_name(info_, id)),
+            "copy the right corosync.conf to all nodes, and run: crm cluster reload");
+  }
+}
+
 void Checks::check_nodes() {
   begin("nodes");
+  check_confs();
   const bool twin = std::ranges::any_of(info_.refused, [](const auto& r) { return r.reason == "twin"; });
   for (const auto& node : info_.nodes) {
     const std::string name = node_name(info_, node.id);
@@ -266,6 +287,7 @@ void Checks::check_nodes() {
 
 // What brings votes back that are expected and not here.
 std::string Checks::votes_remedy() const {
+  if (confs_differ()) return "first give all nodes the same corosync.conf: see the entries above";
   if (missing_runs()) return "fix what keeps the running nodes out: see their entries above";
   if (members() < info_.nodes.size()) return "bring the missing nodes back";
   if (has_device() && !info_.device_casts) return "restore the quorum device's vote";
@@ -301,16 +323,16 @@ void Checks::check_device() {
 void Checks::check_quorum() {
   if (info_.engine && info_.engine->settings.empty()) return;  // Only Corosync knows, and it is not running.
   begin("quorum");
+  const bool may_be_off = !missing_runs() && !confs_differ();
   if (!info_.quorate && info_.waiting_for_all) {
     wrong(fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
-          missing_runs() ? votes_remedy()
-                         : fmt::format("start the missing nodes; if you have verified that they are off: {}",
-                                       pengine::kCancelWaitForAll));
-    if (!missing_runs() && info_.votes >= info_.threshold)
-      findings_.back().fixes = {{Fix::Kind::kStopWaiting}};
+          !may_be_off ? votes_remedy()
+                      : fmt::format("start the missing nodes; if you have verified that they are off: {}",
+                                    pengine::kCancelWaitForAll));
+    if (may_be_off && info_.votes >= info_.threshold) findings_.back().fixes = {{Fix::Kind::kStopWaiting}};
   } else if (!info_.quorate) {
     wrong(fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
-          members() < info_.nodes.size() && !missing_runs()
+          members() < info_.nodes.size() && may_be_off
               ? votes_remedy() +
                     "; if you have verified that they are off and will stay off: corosync-quorumtool -e VOTES"
               : votes_remedy());
@@ -320,7 +342,7 @@ void Checks::check_quorum() {
          votes_remedy());
   }
   check_device();
-  if (info_.nodes.size() == 2 && !info_.two_node && !has_device())
+  if (info_.nodes.size() == 2 && !info_.two_node && !has_device() && !confs_differ())
     note("two nodes without two_node and without a device: the loss of one stops the other",
          "set two_node: 1 in the quorum section of corosync.conf, or add a quorum device");
   good(fmt::format("{} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold));

@@ -93,6 +93,9 @@ void add_ring(ipc::Status& out, const membership::RingStatus& ring) {
     member.set_device_casts(said != ring.device.end() && said->second.casts);
   }
   out.set_device_problem(ring.device_problem);
+  out.set_config_version(ring.config_version);
+  for (const auto& other : ring.other_confs)
+    (*out.mutable_other_confs())[raw(other.node)] = other.config_version;
   for (const auto& peer : ring.peers) {
     ipc::Status::Peer& p = *out.add_peers();
     p.set_id(raw(peer.life.node));

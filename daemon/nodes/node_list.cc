@@ -53,6 +53,7 @@ void NodeList::extend(controller::RingHost& host) {
     learn_names();
     configured(config);
   };
+  host.name_nodes = [this](ClusterConfig& config) { keep_names(node_->config(), config); };
   if (!host.store_key) return;
   host.store_key = [this, store = host.store_key](const Bytes& key, bool next,
                                                   std::function<void(Result<void>)> done) {

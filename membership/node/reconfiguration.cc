@@ -27,10 +27,7 @@ Result<void> Reconfiguration::propose(RingChange::Kind kind, Bytes payload) {
 }
 
 void Reconfiguration::take_message(NodeId sender, ByteView message) {
-  if (Reader r(message); r.u8() == kConfigVersion) {
-    const std::uint64_t version = r.u64();
-    if (r.done() && sender != context_.self.node) on_config_version(sender, version);
-  }
+  if (confs_.take_message(sender, message)) return;
   if (auto change = decode_proposal(message)) on_proposal(sender, std::move(*change));
   if (const auto answer = decode_prepared(message)) on_prepared(sender, answer->id, answer->problem);
 }
@@ -72,29 +69,31 @@ void Reconfiguration::on_proposal(NodeId sender, RingChange change) {
   prepared(id, fail(Errc::kUnsupported, "this node cannot change its ring while it runs"), nullptr);
 }
 
-// A node that was down while corosync.conf was changed may run with an old one.
-void Reconfiguration::announce_config_version() {
-  const std::uint64_t version = context_.config.totem.config_version;
-  if (version == 0 || context_.judge.view().members.size() < 2) return;
-  Bytes message;
-  Writer w(message);
-  w.u8(kConfigVersion);
-  w.u64(version);
-  (void)context_.send(std::move(message));
+void Reconfiguration::take_frame(NodeId sender, ByteView frame) {
+  const auto type = frame_type(frame);
+  if (type == FrameType::kHeartbeat && confs_.should_tell(sender)) {
+    Bytes own{static_cast<std::uint8_t>(FrameType::kNodelist)};
+    encode_nodelist(own, context_.config);
+    links_.send(sender, own, Links::Way::kBest);
+  }
+  if (type != FrameType::kNodelist) return;
+  // Later, because the links are in the middle of receiving.
+  if (auto theirs = decode_nodelist(frame.subspan(1)))
+    context_.host.post_step([this, sender, list = std::move(*theirs)] { take_nodelist(sender, list); });
 }
 
-void Reconfiguration::on_config_version(NodeId sender, std::uint64_t theirs) {
-  const std::uint64_t own = context_.config.totem.config_version;
-  if (theirs == own || own == 0) {
-    other_versions_.erase(sender);
-    return;
-  }
-  const auto [known, first] = other_versions_.try_emplace(sender, theirs);
-  if (std::exchange(known->second, theirs) == theirs && !first) return;
-  context_.log.warning(
-      "{} runs with {} corosync.conf, config_version {}, and this node with {}: copy the newest to all "
-      "nodes, then run  crm cluster reload",
-      context_.name_of(sender), theirs < own ? "an older" : "a newer", theirs, own);
+void Reconfiguration::take_nodelist(NodeId sender, const Nodelist& theirs) {
+  if (change_) return;  // It comes again.
+  auto next = confs_.take_nodelist(sender, theirs);
+  if (!next) return;
+  const auto config = std::make_shared<const ClusterConfig>(std::move(*next));
+  const auto links = links_.prepare(*config);
+  if (!links) return context_.log.error("Could not use the newer nodelist: {}", links.error().message);
+  links_.apply(**links);
+  context_.host.apply(*config);
+  if (handler_.changed) handler_.changed({RingChange::Kind::kNodes, 0, sender, {}, config}, {});
+  context_.host.judge_again();
+  elections_.remember();
 }
 
 bool Reconfiguration::hears_others() const {
@@ -165,6 +164,7 @@ void Reconfiguration::make_change() {
     return conclude(fail(Errc::kInvalidArgument, "another node answered in this node's name"));
   links_.apply(*change_->links);
   context_.host.apply(*change_->config);
+  confs_.reloaded();
   conclude({});
   context_.host.judge_again();
   elections_.remember();
@@ -211,6 +211,7 @@ void Reconfiguration::adopt_key() {
 }
 
 void Reconfiguration::add_to(RingStatus& status) const {
+  confs_.add_to(status);
   status.key.next = next_key_.empty() ? 0 : key_fingerprint(next_key_);
   status.key.phase = !next_key_.empty() ? "receive-only" : !old_key_.empty() ? "both" : "settled";
   if (change_ && change_->what.kind == RingChange::Kind::kKey)

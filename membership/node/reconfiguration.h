@@ -9,11 +9,11 @@
 // still has the new key, and uses it when it sees that another member does.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 
 #include "base/timer.h"
+#include "membership/node/conf_watch.h"
 #include "membership/node/elections.h"
 #include "membership/transport/links.h"
 
@@ -28,6 +28,7 @@ class Reconfiguration {
         links_(links),
         elections_(elections),
         handler_(handler),
+        confs_(context),
         key_(std::move(key)),
         next_key_(std::move(next_key)),
         change_timer_(*context.ports.timers),
@@ -36,9 +37,10 @@ class Reconfiguration {
   Result<void> propose(RingChange::Kind kind, Bytes payload);
   void prepared(std::uint64_t id, Result<void> ready, std::shared_ptr<const ClusterConfig> config);
   void take_message(NodeId sender, ByteView message);
+  void take_frame(NodeId sender, ByteView frame);  // Of any type.
 
   void view_changes();
-  void announce_config_version();
+  void view_installed() { confs_.view_installed(); }
   void votes_changed();
   void follow_key_in_use();
   void add_to(RingStatus& status) const;
@@ -56,7 +58,7 @@ class Reconfiguration {
 
   void on_proposal(NodeId sender, RingChange change);
   void on_prepared(NodeId sender, std::uint64_t id, const std::string& problem);
-  void on_config_version(NodeId sender, std::uint64_t theirs);
+  void take_nodelist(NodeId sender, const Nodelist& theirs);
   Result<void> prepare_configuration(std::shared_ptr<const ClusterConfig> config);
   bool hears_others() const;
   void report_ready(const Result<void>& ready);
@@ -68,9 +70,9 @@ class Reconfiguration {
   Links& links_;
   Elections& elections_;
   const Membership::Handler& handler_;
-  std::optional<Change> change_;                    // Under way.
-  std::map<NodeId, std::uint64_t> other_versions_;  // Of corosync.conf, as the log has reported them.
-  Bytes key_, next_key_, old_key_;                  // The last two are accepted, but not used to send.
+  ConfWatch confs_;
+  std::optional<Change> change_;    // Under way.
+  Bytes key_, next_key_, old_key_;  // The last two are accepted, but not used to send.
   Timer change_timer_, key_timer_;
 };
 

@@ -213,6 +213,7 @@ void RingNode::received(NodeLife from, ByteView frame) {
   }
   ring_.receive(now, from, frame);
   if (const auto aside = decode_aside(frame)) told(from, *aside);
+  changes_->take_frame(from.node, frame);
 }
 
 void RingNode::told(NodeLife from, ByteView message) {
@@ -321,7 +322,7 @@ void RingNode::install(const Delivered::Installed& installed) {
   elections_.view_installed();
   tell_facts();
   tell_of_nodelist();
-  changes_->announce_config_version();
+  changes_->view_installed();
   // The others shall count the votes as this node does.
   if (judge_.ahead()) renew(view.id, view.id.sequence);
   device_.view_installed(handler_.ask_device != nullptr);

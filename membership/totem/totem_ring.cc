@@ -172,6 +172,7 @@ void TotemRing::dispatch(NodeLife from, Peer& peer, ByteView frame) {
       with(decode_probe(frame), [this](Probe&) { pass_knock_on(); });
       break;
     case FrameType::kAside:
+    case FrameType::kNodelist:
       good = true;
       break;
   }

@@ -79,6 +79,9 @@ struct ClusterInfo {
   std::vector<Link> links;       // With `ring` only.
   std::vector<Refused> refused;  // The trouble that began last comes first.
   std::vector<Peer> peers;
+  std::uint64_t config_version = 0;  // Of the corosync.conf that this node runs with.
+  // The versions of nodes that run with another one. Where that is the same, the nodelists differ.
+  std::map<std::uint32_t, std::uint64_t> other_confs;
   unsigned level = 0;                   // In use.
   Levels levels;                        // This node's.
   std::uint32_t key = 0, next_key = 0;  // Fingerprints; next: during a rotation.

@@ -265,7 +265,8 @@ TEST_F(RingChanges, AReloadThatIsCutOffLeavesNoTwoQuorums) {
   for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     begin(seed);
     const ClusterConfig before = RingCluster::make_config(seed % 2 == 0 ? 5 : 4);
-    const ClusterConfig after = RingCluster::make_config(seed % 2 == 0 ? 4 : 5);
+    ClusterConfig after = RingCluster::make_config(seed % 2 == 0 ? 4 : 5);
+    after.totem.config_version = 1;  // Otherwise a side that lacks n5 cannot rejoin one that has admitted it.
     build(RingCluster::make_config(5), before);
     if (seed % 2 == 0) cluster->power_off(4);
     work(Seconds(2));
@@ -278,11 +279,11 @@ TEST_F(RingChanges, AReloadThatIsCutOffLeavesNoTwoQuorums) {
     }
     work(Seconds(3));
     EXPECT_FALSE(quorate(0) && quorate(2)) << seed << cluster->describe();
-    world->heal();
-    work(Seconds(3));
     const auto told = cluster->told(0);
     ++(!told.empty() && told.back().problem.empty() ? made : missed);
-    EXPECT_EQ(reload(after), "") << seed << cluster->describe();
+    world->heal();
+    work(Seconds(3));
+    EXPECT_EQ(change(RingChange::Kind::kConfiguration, {1}), "") << seed << cluster->describe();
     for (const std::size_t i : {0U, 1U})
       EXPECT_EQ(cluster->quorum(i).expected_votes, after.nodes.size()) << seed;
   }

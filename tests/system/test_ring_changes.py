@@ -301,5 +301,34 @@ def renamed(suite):
             cluster.wait("n1", lambda v: v.online == ["n1", "n2"], 5, "web3 gone")
 
 
+@own_ring("the nodelist")
+def outdated_file(suite):
+    with suite.laboratory(3, options={"totem.config_version": "2"}, start=False) as lab:
+        cluster = Cluster(lab)
+        health = lambda node: lab.exec(node, "crm", "cluster", "health").stdout
+        with open(lab.disk("n1", "/etc/corosync/corosync.conf"), encoding="utf-8") as file:
+            newer = file.read()
+        with suite.step("n1's file is from before n3 was added: n3 joins all the same, and n1 as DC gives it a service"):
+            older = re.sub(r"  node \{[^}]*name: n3[^}]*\}\n", "", newer).replace("config_version: 2", "config_version: 1")
+            rewrite(lab, lambda _: older, ["n1"])
+            for node in ("n1", "n2"):
+                lab.start(node)
+            cluster.wait_online("n1", "n2")
+            lab.start("n3")
+            cluster.wait_online(*lab.names)
+            cluster.load("n1", "property stonith-enabled=false", "primitive web ocf:pacemaker:Dummy", "location home web 100: n3")
+            cluster.wait_running("web", "n3")
+        with suite.step("every member's health check names n1, and gives no advice on votes"):
+            for node in lab.names:
+                text = health(node)
+                expect("WRONG  nodes    n1 (1) runs with an older corosync.conf" in text, text)
+                expect("quorumtool" not in text and "two_node" not in text, text)
+        with suite.step("the advised reload ends that"):
+            rewrite(lab, lambda _: newer, ["n1"])
+            lab.exec("n1", "crm", "cluster", "reload", check=True)
+            for node in lab.names:
+                wait_for(lambda n=node: "older corosync.conf" not in health(n), 15, "no word of an older file", every=0.3)
+
+
 if __name__ == "__main__":
-    main("ring-changes", reloads, keys, key_elsewhere, silent_dns, warnings, longer_nodelist, renamed)
+    main("ring-changes", reloads, keys, key_elsewhere, silent_dns, warnings, longer_nodelist, renamed, outdated_file)
