@@ -25,11 +25,16 @@ Ancestry::Step Ancestry::make_step(Version version, const std::string& digest, s
 Ancestry Ancestry::from_journal(const Document& document, const std::vector<JournalEntry>& history) {
   Ancestry ancestry;
   ancestry.steps_.clear();
+  bool descends = true;  // An adopted or restored CIB need not descend from the entry before.
   for (const JournalEntry& entry : history) {
     Step step = make_step(entry.version, entry.digest, Author::parse(entry.author).node);
-    if (!ancestry.steps_.empty() && step.version >= ancestry.steps_.front().version) break;
-    ancestry.steps_.push_front(std::move(step));
-    if (entry.patch.empty()) break;  // An adopted or restored CIB need not descend from the entry before.
+    std::deque<Step>& steps = ancestry.steps_;
+    if (!descends && step.version == steps.front().version && step.digest == steps.front().digest)
+      steps.pop_front();  // It was only written again.
+    else if (!descends || (!steps.empty() && step.version >= steps.front().version))
+      break;
+    steps.push_front(std::move(step));
+    descends = !entry.patch.empty();
   }
   return !ancestry.steps_.empty() && ancestry.ends_at(document) ? ancestry : Ancestry(document);
 }
@@ -68,6 +73,10 @@ void Ancestry::add(const Document& document, std::string origin) {
 bool Ancestry::ends_at(const Document& document) const {
   const Step step = make_step(document.version(), document.configuration_digest(), {});
   return step.version == head() && contains(step);
+}
+
+bool Ancestry::passes_through(const Document& document) const {
+  return contains(make_step(document.version(), document.configuration_digest(), {}));
 }
 
 bool Ancestry::contains(const Step& step) const {

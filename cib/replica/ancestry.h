@@ -27,6 +27,7 @@ class Ancestry {
   void add(const Document& document, std::string origin);
   Version head() const { return steps_.back().version; }
   bool ends_at(const Document& document) const;
+  bool passes_through(const Document& document) const;  // Its configuration is one of these versions.
 
   // The versions after the result are not ancestors of `winner`. Where the two do not reach back far enough
   // to tell, the versions up to `seen_by_majority` are taken to be, since no merge drops those.

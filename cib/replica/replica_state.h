@@ -93,6 +93,8 @@ struct Replica::State {
   void give_up(const std::string& why);
   void request_resync();
   void choose();
+  bool may_continue(const StateMessage& state) const;
+  void continue_chosen(const std::string& xml);
   bool adopt(const std::string& xml);
   void reread();
   void replace(Document other, const std::string& note);

@@ -4,6 +4,10 @@
 // then the highest version; among several documents of that version the one that most members have, then the
 // greater digest. The lowest node that has it sends it when somebody needs it. The place of the last
 // statement or of the document in the total order is where the view is synced.
+//
+// A quorum device can give the later majority to a side that lacks a change of an earlier one. If a member
+// may have such a change, the first round ends without an agreement. Each member whose configuration
+// continues the chosen one joins it with the chosen status, and so wins the second round.
 #include <algorithm>
 #include <charconv>
 
@@ -16,6 +20,23 @@ namespace systole::cib {
 namespace {
 constexpr Duration kForgotten = std::chrono::minutes(1);  // After the last attempt.
 constexpr Duration kHearOthers = Seconds(1);
+
+// The configuration and version of `own`, with all that `other` says of the running cluster.
+Document with_status_of(const Document& own, const Document& other) {
+  Document joined = own.clone();
+  pugi::xml_node root = joined.root();
+  for (const pugi::xml_attribute attribute : own.root().attributes())
+    if (classify_root_attribute(attribute.name()) == RootAttribute::kRuntime)
+      root.remove_attribute(attribute.name());
+  for (const pugi::xml_attribute attribute : other.root().attributes())
+    if (classify_root_attribute(attribute.name()) == RootAttribute::kRuntime) root.append_copy(attribute);
+  root.remove_child("status");
+  root.append_copy(other.section("status"));
+  joined.set_version({own.version().admin_epoch, own.version().epoch, 0});
+  joined.track_digest();
+  return joined;
+}
+
 }  // namespace
 
 // cib/@update-quorum ("sequence.representative.epoch"), or what this life knows if that is later.
@@ -47,18 +68,18 @@ void Replica::State::note_unsaved_majority() {
   if (std::exchange(noted_majority, unsaved) != unsaved) journal.note_unsaved_majority(unsaved);
 }
 
-// Whether a member was in a later view with a majority than the chosen CIB. The nodes that this CIB calls down
-// may have come back in that view.
+// Whether a member was in a later view with a majority than the chosen CIB. The nodes that this CIB calls
+// down may have come back in that view.
 bool Replica::State::is_status_outdated() const {
-  return std::ranges::any_of(states, [this](const auto& state) {
-    return state.second.missed_majority > chosen_mark.view;
-  });
+  return std::ranges::any_of(
+      states, [this](const auto& state) { return state.second.missed_majority > chosen_mark.view; });
 }
 
 // With its mark, that member's CIB would have won, and a restarted node's status is empty.
 void Replica::State::erase_status() {
   log.warning(
-      "The cluster had quorum in a view that no member has a record of, because a disk was full: the state of "
+      "The cluster had quorum in a view that no member has a record of, because a disk was full: the state "
+      "of "
       "absent nodes is unknown");
   Document erased = document.clone();
   erased.section("status").remove_children();
@@ -139,8 +160,35 @@ void Replica::State::choose() {
 
 void Replica::State::on_document(NodeId sender, const DocumentMessage& message) {
   if (message.sync != sync_id() || !chosen || synced || sender != source) return;
+  if (std::ranges::any_of(states, [this](const auto& state) { return may_continue(state.second); })) {
+    if (may_continue(states[self.node])) continue_chosen(message.xml);
+    return begin_round(round + 1);
+  }
   if (states[self.node].stamp != states[source].stamp && !adopt(message.xml)) return request_resync();
   complete();
+}
+
+// Whether a majority has seen a later configuration of that member than the chosen one. All decide this
+// alike.
+bool Replica::State::may_continue(const StateMessage& state) const {
+  const Version &chosen_version = states.at(source).stamp.version, &version = state.stamp.version;
+  return round == 0 && view.speaks(membership::Feature::kContinuedCibWins) &&
+         version.admin_epoch == chosen_version.admin_epoch &&
+         std::min(version.epoch, state.majority.epoch) > chosen_version.epoch;
+}
+
+// The status is that of the later majority, which knows what has happened to nodes and resources since. The
+// mark is its mark too, unchanged: a member that is absent now may have more of that majority's changes.
+void Replica::State::continue_chosen(const std::string& xml) {
+  const auto chosen_document = Document::parse(xml, kMaxWritten);
+  if (!chosen_document || !ancestry.passes_through(*chosen_document)) return;
+  log.notice("This node's CIB {} continues the CIB {} of {}, so its later changes take effect",
+             to_string(ancestry.head()), to_string(chosen_document->version()), name_of_source());
+  mark = chosen_mark;
+  lineage = {};
+  for (const auto& [life, theirs] : states.at(source).applied) applied[life].add(theirs);
+  replace(with_status_of(document, *chosen_document), kMajorityNote);
+  keep_mark();
 }
 
 bool Replica::State::adopt(const std::string& xml) {

@@ -358,5 +358,122 @@ TEST(ReplicaSync, AStatusIsErasedIfAFullDiskHasLostALaterMajority) {
   }
 }
 
+// A quorum device has given its vote to node 1 alone, which has added "late", and then to node 2 alone.
+class ContinuedCib : public ::testing::Test {
+ protected:
+  void SetUp() override {
+    bus_.shares = true;
+    for (const unsigned id : {1U, 2U, 3U}) restart(id);
+    meet({1, 2, 3});
+    change(1, make_primitive("early"));
+    meet({1});
+    change(1, make_primitive("late"));
+    change(1, status_change("3", "offline"));
+    meet({2});
+    change(2, status_change("3", "online"));
+  }
+  void meet(const std::vector<unsigned>& members, bool majority = true) {
+    bus_.view(members, majority);
+    bus_.run();
+  }
+  void change(unsigned id, Op op) {
+    bus_.submit(id, std::move(op));
+    bus_.run();
+  }
+  void restart(unsigned id) {
+    bus_.crash(id);
+    bus_.start(id);
+  }
+  std::string state_of_third(unsigned id) {
+    return bus_.node(id).replica->document().section("status").first_child().attribute("crmd").value();
+  }
+  std::size_t dropped() { return bus_.node(1).replica->dropped_changes().size(); }
+
+  TestBus bus_{3};
+};
+
+TEST_F(ContinuedCib, WinsWithTheStatusOfTheLaterMajority) {
+  const int synced = bus_.node(2).synced;
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(2), "early late ");
+  EXPECT_EQ(state_of_third(1), "online");
+  EXPECT_EQ(bus_.digest(1), bus_.digest(2));
+  EXPECT_EQ(bus_.node(2).synced, synced + 1) << "the DC must not plan with the older configuration";
+  EXPECT_EQ(bus_.node(2).joined, (std::vector{NodeId{1}, NodeId{2}}));
+  EXPECT_EQ(dropped(), 0U);
+  for (const unsigned id : {1U, 2U}) restart(id);
+  meet({2, 3});
+  EXPECT_EQ(bus_.resources(3), "early late ");
+}
+
+TEST_F(ContinuedCib, WinsLongAfterAndAcrossARestartAndAFullDisk) {
+  bus_.node(1).journal.full = true;
+  meet({1});
+  bus_.node(1).journal.full = false;
+  bus_.run();
+  restart(1);
+  for (int i = 0; i < 20; ++i) meet({2, 3});
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(3), "early late ");
+}
+
+TEST_F(ContinuedCib, LosesOnceTheOtherSideHasChangedAnythingEvenIfThatWasUndone) {
+  Op removal = make_primitive("other");
+  removal.kind = Op::Kind::kDelete;
+  meet({1});
+  for (const char* id : {"a", "b"}) change(1, make_primitive(id));
+  meet({2});
+  change(2, make_primitive("other"));
+  change(2, removal);
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(1), "early ");
+  EXPECT_EQ(dropped(), 3U);
+}
+
+TEST_F(ContinuedCib, LosesInAViewWithAMemberOfThePreviousRelease) {
+  bus_.level = 3;
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(1), "early ");
+  EXPECT_EQ(bus_.digest(1), bus_.digest(2));
+  EXPECT_EQ(dropped(), 1U);
+}
+
+TEST_F(ContinuedCib, AChangeThatNoMajorityHasSeenDoesNotCome) {
+  meet({3}, false);
+  change(3, make_primitive("without-quorum"));
+  meet({2, 3});
+  EXPECT_EQ(bus_.resources(3), "early ");
+  EXPECT_EQ(bus_.node(3).replica->dropped_changes().size(), 1U);
+}
+
+TEST_F(ContinuedCib, InAMinorityItDoesNotOutrankALaterChangeOfTheMajority) {
+  meet({1});
+  change(1, make_primitive("later"));
+  meet({2, 3});
+  bus_.crash(2);
+  change(3, make_primitive("acknowledged"));
+  bus_.start(2);
+  meet({1, 2}, false);
+  EXPECT_EQ(bus_.resources(2), "early late later ");
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(1), "early acknowledged ");
+}
+
+TEST_F(ContinuedCib, AChangeThatIsStillPendingIsNotAppliedTwice) {
+  meet({1});
+  bus_.hold_disks = true;
+  const auto& answer = bus_.submit(1, counting_change());
+  bus_.run();
+  const std::string counted = bus_.counter(1);
+  meet({2});
+  meet({1, 2});
+  bus_.hold_disks = false;
+  for (const unsigned id : {1U, 2U}) bus_.node(id).journal.release();
+  bus_.run();
+  ASSERT_TRUE(answer.has_value());
+  EXPECT_TRUE(answer->has_value());
+  EXPECT_EQ(bus_.counter(2), counted);
+}
+
 }  // namespace
 }  // namespace systole::cib

@@ -1,5 +1,7 @@
 #include "cib/replica/wire.h"
 
+#include <utility>
+
 #include "base/codec.h"
 
 namespace systole::cib {
@@ -190,6 +192,12 @@ void Sequences::insert(std::uint64_t n) {
     ++low;
     above.erase(above.begin());
   }
+}
+
+void Sequences::add(const Sequences& other) {
+  low = std::max(low, other.low);
+  for (const std::uint64_t n : std::exchange(above, {})) insert(n);
+  for (const std::uint64_t n : other.above) insert(n);
 }
 
 Bytes encode(const Message& message) {

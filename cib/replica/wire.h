@@ -23,6 +23,7 @@ struct Sequences {
   std::set<std::uint64_t> above;
   bool contains(std::uint64_t n) const { return n <= low || above.contains(n); }
   void insert(std::uint64_t n);
+  void add(const Sequences& other);
   bool operator==(const Sequences&) const = default;
 };
 using AppliedTable = std::map<NodeLife, Sequences>;  // Part of the replicated state.
@@ -63,7 +64,8 @@ struct StateMessage {
   bool durable = false;
   Version journaled;  // When durable: the version up to which it is on the disk.
   AppliedTable applied;
-  // The sender was in this later view with a majority, but its disk lost that. Zero: none; it is not sent then.
+  // The sender was in this later view with a majority, but its disk lost that. Zero: none; it is not sent
+  // then.
   RingId missed_majority{};
 };
 struct DocumentMessage {

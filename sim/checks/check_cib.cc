@@ -1,5 +1,7 @@
-// S8 and S9: one document under one version, and digests and journals that are the document's.
+// S8 and S9: one document under one version, none that gives way to its own past, and digests and journals
+// that are the document's.
 #include "cib/schema/schema.h"
+#include "controller/dc/dc.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -11,10 +13,14 @@ class Documents : public Checker {
  public:
   using Checker::Checker;
 
-  void on_boot(Machine& m) override { survivors_[m.id].clear(); }
+  void on_boot(Machine& m) override {
+    survivors_[m.id].clear();
+    keep_journaled_past(m);
+  }
   void on_transitional(Machine& m, const membership::View& v) override { survivors_[m.id] = v.members; }
   void on_view(Machine& m, const membership::View&) override { survivors_[m.id].clear(); }
   void on_change(Machine& m, const cib::Change& change) override {
+    if (change.configuration) follow_past(m, change);
     if (!m.node->cib().synced()) return;
     const cib::Document& document = m.node->cib().document();
     const std::string digest = document.digest();
@@ -54,6 +60,47 @@ class Documents : public Checker {
   }
 
  private:
+  struct Step {
+    std::uint64_t admin_epoch = 0, epoch = 0;
+    std::string digest;
+    bool with_quorum = false;  // The change that led here was made in a view that excluded all others.
+    bool is(const cib::Version& version, const std::string& other) const {
+      return admin_epoch == version.admin_epoch && epoch == version.epoch && digest == other;
+    }
+  };
+
+  // Also with a quorum device, a change that was made with quorum is not dropped for a CIB that has nothing
+  // new.
+  void follow_past(const Machine& m, const cib::Change& change) {
+    std::vector<Step>& past = pasts_[m.id];
+    const std::string digest = m.node->cib().document().configuration_digest();
+    Step step{change.after.admin_epoch, change.after.epoch, digest};
+    if (change.op != nullptr) {
+      step.with_quorum = controller::excludes_others(m.quorum) && survivors_[m.id].empty();
+    } else {
+      const auto again =
+          std::ranges::find_if(past, [&](const Step& s) { return s.is(change.after, digest); });
+      if (again != past.end() && m.view.speaks(membership::Feature::kContinuedCibWins) &&
+          std::any_of(again + 1, past.end(), [](const Step& s) { return s.with_quorum; }))
+        bench_.violated("S8 continued CIB",
+                        fmt::format("{} went back from {} to {}", m.name, cib::to_string(change.before),
+                                    cib::to_string(change.after)));
+      past.clear();
+    }
+    past.push_back(std::move(step));
+  }
+  // A restarted daemon knows the steps that its disk has taken without a gap.
+  void keep_journaled_past(const Machine& m) {
+    const auto journaled = [&](const Step& step) {
+      return std::ranges::any_of(m.disk.entries, [&](const cib::JournalEntry& entry) {
+        return step.is(entry.version, entry.digest) && entry.note != cib::kMajorityNote &&
+               (!entry.patch.empty() || &step == &pasts_[m.id].front());
+      });
+    };
+    if (!std::ranges::all_of(pasts_[m.id], journaled)) pasts_[m.id].clear();
+  }
+
+  std::map<NodeId, std::vector<Step>> pasts_;  // Each node's configurations since it last took over a CIB.
   // At the end of a view those that do not go on together may have seen less of it.
   std::map<NodeId, std::vector<NodeLife>> survivors_;
   std::map<std::tuple<RingId, std::vector<NodeLife>, cib::Version>, std::string> digests_;

@@ -36,6 +36,7 @@ constexpr CheckerName kNames[] = {
      "set"},
     {"S7 outsiders", "no altered, foreign or repeated datagram is taken"},
     {"S8 one document", "members of a view have one document under one version"},
+    {"S8 continued CIB", "no node drops a change that was made with quorum for a CIB that its own continues"},
     {"S8 acknowledged change",
      "what was acknowledged is still so in the end, set or deleted, after crashes and power losses"},
     {"S9 valid", "every configuration on the way is a valid document"},

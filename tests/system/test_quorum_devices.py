@@ -301,5 +301,35 @@ def steps_of_disk(suite, lab, cluster, path, ping):
             expect("The quorum disk /run/lab/qdisk failed" in lab.log(node), lab.log(node)[-2000:])
 
 
+@own_ring("the quorum devices")
+def change_of_an_absent_node(suite):
+    with suite.laboratory(2, token=1000, start=False) as lab:
+        if lab.loopback:
+            return suite.skip("the change of an absent node", "it needs network namespaces")
+        cluster = Cluster(lab)
+        subprocess.run([f"{binaries()}/mkqdisk", "-c", lab.shared("qdisk"), "-l", lab.lab["name"], "-s", "516"], check=True,
+                       stdout=subprocess.DEVNULL)
+        configure(lab, "    model: disk\n    votes: 1\n    timeout: 3000\n    disk {\n      device: /run/lab/qdisk\n"
+                       "      interval: 300\n    }\n")
+        has_vote = lambda node: wait_for(lambda: quorum(lab, node)[:2] == (True, 2), 30, f"quorum for {node} alone", every=0.1)
+        with suite.step("n1 stops a service while it is alone; then n2 carries on alone, without that change"):
+            cluster.wait_online("n1", "n2", seconds=60)
+            cluster.load("n1", "property stonith-enabled=false", "primitive web ocf:pacemaker:Dummy")
+            lab.stop("n2")
+            has_vote("n1")
+            cluster.crm("n1", "-w", "resource", "stop", "web")
+            lab.stop("n1")
+            lab.start("n2")
+            has_vote("n2")
+            cluster.wait_running("web", "n2", asking="n2")
+        with suite.step("when n1 returns, its change takes effect, and nothing is dropped"):
+            lab.start("n1")
+            cluster.wait_online("n1", "n2")
+            cluster.wait("n2", lambda view: view.resource("web").get("role") == "Stopped", 20, "web stopped")
+            health = lab.exec("n1", "crm", "cluster", "health").stdout
+            expect("dropped" not in health, health)
+    return None
+
+
 if __name__ == "__main__":
-    main("quorum-devices", arbitrator, late_certificates, disk, late_disk, mistyped_heuristics)
+    main("quorum-devices", arbitrator, late_certificates, disk, late_disk, mistyped_heuristics, change_of_an_absent_node)
