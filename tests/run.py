@@ -2,11 +2,12 @@
 """./dev test [PART... | all | changed [REV]]: runs tests, and ends with one line that counts the test cases.
 
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
-  default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core
+  default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core chaos-few
   further parts   unit servers fencing lvs clients migration storage corosync web remote differential asan tsan deadlines
                   mutants fuzz tutorials
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
+  chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
   changed [REV]   what the difference from REV (default: main) touches, with sanitizers and lint
   built NAME      the unit suites that are built in build/NAME, as by a cross build
 
@@ -24,10 +25,10 @@ from tools import history, results, suites
 from tools.jobs import CORES, ROOT, Job, Runner, Stage
 
 DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance", "differential-few", "system", "browser",
-           "readme", "asan-core"]
+           "readme", "asan-core", "chaos-few"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
 NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "remote", "differential",
-         "tutorials", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
+         "tutorials", "chaos", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -44,6 +45,7 @@ LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 MENDED_SEEDS = ["2921", "5036", "798564767"]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
+FEW_ROUNDS = ["16", "58"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
 
 Filter = Callable[[str], bool]
 
@@ -137,6 +139,14 @@ class Plan:
         restless = Job("restless", [sys.executable, "tests/differential/restless.py", *inputs], results.of_script)
         self.add(job.name, [job, sets, restless], self.programs(), background=True)
 
+    def chaos(self, parts: list[str]) -> None:
+        campaign = [sys.executable, "tests/chaos/main.py"]
+        if "chaos-few" in parts:
+            rounds = Job("chaos-few", [*campaign, "--seed", *FEW_ROUNDS], results.of_script)
+            self.add(rounds.name, [rounds, script("tests/chaos/test_judge.py", "chaos-")], self.programs())
+        if "chaos" in parts:
+            self.add("chaos", [Job("chaos", campaign, results.of_script)], self.programs())
+
     def models(self) -> None:
         self.add("models", [script("tests/models.py")], background=True)
 
@@ -161,6 +171,7 @@ def plan_parts(parts: list[str]) -> Plan:
     if "corosync" in parts:
         paths = [path for path in scripts_in("system") + scripts_in("fencing") if not path.endswith(WITHOUT_PROVIDER)]
         plan.real("corosync", paths, "corosync-", CORES + 1, SYSTOLE_LAB_PROVIDER="corosync")
+    plan.chaos(parts)
     if "conformance" in parts:
         plan.real("conformance", scripts_in("conformance"))
     for part, whole, path, scenario in (("browser", "web", "tests/web/test_browser.py", "failover"),
