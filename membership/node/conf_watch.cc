@@ -88,7 +88,7 @@ std::optional<ClusterConfig> ConfWatch::take_nodelist(NodeId sender, const Nodel
   if (theirs.config_version <= std::max(own.totem.config_version, taken_version_) || !context_.settled())
     return {};
   auto next = with_newer_nodes(own, theirs, context_.judge.view().members);
-  if (!next || !is_safe(*next)) return {};
+  if (!next || !is_safe(*next) || absent_may_have_quorum(sender)) return {};
   // two_node implies wait_for_all. A DC that alone waits for all nodes would stop the services of the others.
   if (next->nodes.size() > 2) next->quorum.two_node = false;
   taken_version_ = theirs.config_version;
@@ -107,6 +107,27 @@ bool ConfWatch::is_safe(const ClusterConfig& next) const {
   return then.own_votes() >= std::max(context_.judge.own_votes(), context_.judge.listed_votes()) &&
          quorum.expected_votes >= context_.quorum.expected_votes &&
          (context_.quorum.quorate || !quorum.quorate);
+}
+
+// The absent nodes may run with this node's list, and the nodes of the newer one could then make a second
+// quorum with this node. The threshold is that of the file, because members with the newer one may have raised
+// this view's.
+bool ConfWatch::absent_may_have_quorum(NodeId sender) const {
+  const QuorumOptions& options = context_.config.quorum;
+  unsigned absent = 0;
+  for (const ConfiguredNode& node : context_.config.nodes) {
+    if (node.id != sender && std::ranges::count(context_.judge.view().members, node.id, &NodeLife::node) == 0)
+      absent += node.votes;
+  }
+  if (absent == 0) return false;
+  // With these options, fewer than half of the votes can be a quorum.
+  if (options.two_node || options.last_man_standing || options.allow_downscale ||
+      (options.device_votes && options.device.master_wins))
+    return true;
+  const unsigned expected =
+      std::min(options.expected_votes.value_or(context_.judge.own_votes()), context_.quorum.expected_votes);
+  const unsigned votes = absent + options.device_votes.value_or(0);
+  return 2 * votes > expected || (options.auto_tie_breaker && 2 * votes == expected);
 }
 
 void ConfWatch::add_to(RingStatus& status) const {

@@ -34,6 +34,7 @@ class ConfWatch {
   std::map<NodeId, RingStatus::OtherConf> others() const;
   void log_version(NodeId sender, std::uint64_t theirs);
   bool is_safe(const ClusterConfig& next) const;
+  bool absent_may_have_quorum(NodeId sender) const;
 
   const RingContext& context_;
   std::map<NodeId, std::uint64_t> announced_;  // Other versions than this node's, in this view.

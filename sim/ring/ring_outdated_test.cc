@@ -29,7 +29,7 @@ class OutdatedConf : public ::testing::Test {
     return text;
   }
 
-  static constexpr std::size_t kHosts = 6;
+  static constexpr std::size_t kHosts = 7;
   World world_{11};
   RingCluster cluster_{world_, kHosts, RingCluster::make_config(kHosts), Logger()};
 };
@@ -46,7 +46,7 @@ TEST_F(OutdatedConf, AMemberAdmitsTheNodesOfTheNewerFileAndAllNameIt) {
   EXPECT_EQ(others(2), "n1=1 ");
   for (const std::size_t i : {0U, 1U}) EXPECT_EQ(cluster_.quorum_losses(i), 0U);
 
-  cluster_.partition({{0}, {1, 2}, {3, 4, 5}});
+  cluster_.partition({{0}, {1, 2}, {3, 4, 5, 6}});
   world_.run_for(Seconds(5));
   EXPECT_FALSE(cluster_.quorum(0).quorate) << "its file says two_node";
   EXPECT_TRUE(cluster_.quorum(1).quorate);
@@ -88,7 +88,7 @@ TEST_F(OutdatedConf, ANodeThatReplacesAnotherIsAdmitted) {
 
 // The three nodes that the newer file has removed still run, and have quorum by the older one.
 TEST_F(OutdatedConf, AShorterListIsNotTakenBecauseItCouldMakeASecondQuorum) {
-  cluster_.partition({{0, 1}, {2, 3, 4}, {5}});
+  cluster_.partition({{0, 1}, {2, 3, 4}, {5, 6}});
   for (const std::size_t i : {0U, 2U, 3U, 4U}) start(i, 1, {1, 2, 3, 4, 5});
   start(1, 2, {1, 2, 6});
   world_.run_for(Seconds(10));
@@ -96,6 +96,29 @@ TEST_F(OutdatedConf, AShorterListIsNotTakenBecauseItCouldMakeASecondQuorum) {
   EXPECT_FALSE(cluster_.quorum(0).quorate);
   EXPECT_FALSE(cluster_.quorum(1).quorate);
   EXPECT_EQ(others(1), "n1=1 ");
+}
+
+TEST_F(OutdatedConf, AListThatReplacesANodeIsNotTakenWhileAbsentNodesMayHaveQuorum) {
+  cluster_.partition({{0, 1, 5}, {2, 3, 4}, {6}});
+  for (const std::size_t i : {0U, 2U, 3U, 4U}) start(i, 1, {1, 2, 3, 4, 5});
+  for (const std::size_t i : {1U, 5U}) start(i, 2, {1, 2, 3, 4, 6});
+  world_.run_for(Seconds(10));
+  EXPECT_TRUE(cluster_.quorum(2).quorate);
+  for (const std::size_t i : {0U, 1U, 5U}) EXPECT_FALSE(cluster_.quorum(i).quorate) << i;
+}
+
+TEST_F(OutdatedConf, ALongerListIsTakenOnlyOnceAbsentNodesCannotHaveQuorum) {
+  cluster_.partition({{0, 1, 5, 6}, {2, 3, 4}});
+  for (const std::size_t i : {0U, 2U, 3U, 4U}) start(i, 1, {1, 2, 3, 4, 5});
+  for (const std::size_t i : {1U, 5U, 6U}) start(i, 2, {1, 2, 3, 4, 5, 6, 7});
+  world_.run_for(Seconds(10));
+  EXPECT_TRUE(cluster_.quorum(2).quorate);
+  for (const std::size_t i : {0U, 1U, 5U, 6U}) EXPECT_FALSE(cluster_.quorum(i).quorate) << i;
+
+  world_.heal();
+  world_.run_for(Seconds(20));
+  ASSERT_TRUE(agree()) << cluster_.describe();
+  EXPECT_EQ(cluster_.quorum(0).votes, 7U);
 }
 
 TEST_F(OutdatedConf, AMemberOfThePreviousReleaseIsNamedAndStaysAMember) {
