@@ -436,6 +436,12 @@ Result<void> drop_privileges(Files& files, const Paths& paths, const Setup& setu
   return {};
 }
 
+void write_back_state(const Paths& paths, const Logger& log) {
+  if (auto written = write_back_state_files(state_prefixes(paths)); !written)
+    log.warning("Before a downgrade of this node, free some space, and start and stop this release once: {}",
+                written.error().message);
+}
+
 int start(const std::string& helper_program, const std::string& user) {
   const Paths paths = paths_from_environment();
   ServiceNotifier notifier = ServiceNotifier::take_from_environment();
@@ -462,6 +468,7 @@ int start(const std::string& helper_program, const std::string& user) {
   Logger log((*writer)->sink(), "systoled", level_of(setup->config));
   if (auto dropped = drop_privileges(*files, paths, *setup, *identity, log); !dropped)
     return complain(dropped.error());
+  write_back_state(paths, log);  // The last run may have crashed.
   (*writer)->start();
   ::umask(0027);
   std::signal(SIGPIPE, SIG_IGN);
@@ -471,9 +478,7 @@ int start(const std::string& helper_program, const std::string& user) {
   if (const auto started = daemon->start(); !started) return complain(started.error());
   const int exit_status = daemon->run();
   daemon.reset();  // Its threads write the state files.
-  if (auto written = write_back_state_files(paths.state); !written)
-    log.warning("Before a downgrade of this node, free some space, and start and stop this release once: {}",
-                written.error().message);
+  write_back_state(paths, log);
   return exit_status;
 }
 

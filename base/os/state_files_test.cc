@@ -61,6 +61,14 @@ TEST_F(StateFilesTest, APowerLossBetweenResizingAndWritingLeavesAWholeText) {
   EXPECT_EQ(read(), "old text\n");
 }
 
+TEST_F(StateFilesTest, WritingBackRemovesZeroBytesFromStateFilesOnly) {
+  std::filesystem::resize_file(path_, 20);
+  std::filesystem::copy_file(path_, directory_ + "/journal");
+  ASSERT_TRUE(write_back_state_files({directory_ + "/sta", directory_ + "/missing"}));
+  EXPECT_EQ(read_plainly(), "old text\n");
+  EXPECT_EQ(std::filesystem::file_size(directory_ + "/journal"), 20U);
+}
+
 TEST_F(StateFilesTest, MoreThanASectorIsNeverOverwrittenBecauseItCouldTear) {
   refuse_new_files();
   const std::string text(513, 'x');
@@ -82,7 +90,7 @@ TEST_F(StateFilesTest, WhereOverwritingFailsAnAttributeHoldsTheContentUntilThere
   ASSERT_TRUE(write_without_blocks("a longer text\n"));
   EXPECT_EQ(read(), "a longer text\n");
   EXPECT_EQ(read_plainly(), "old text\n");
-  ASSERT_TRUE(write_back_state_files(directory_));
+  ASSERT_TRUE(write_back_state_files({path_}));
   EXPECT_EQ(read_plainly(), "a longer text\n");
   EXPECT_EQ(files_->status(path_)->mode, 0640U);
 }
