@@ -159,12 +159,15 @@ void Keeper::append(JournalEntry entry, Journal::Word word, bool quiet) {
   const auto done = [this, version, is_whole, chain,
                      alive = std::weak_ptr(chain_)](const Result<void>& result) {
     const auto current = alive.lock();
-    if (!current || *current != chain) return;  // Of a document that is no longer ours.
+    if (!current) return;
+    --unanswered_;
+    if (*current != chain) return;  // Of a document that is no longer ours.
     if (result)
       written(version, is_whole);
     else
       refused_by_disk(version, result.error());
   };
+  ++unanswered_;
   if (!quiet) return journal_.append(std::move(entry), done);
   if (word.say) {
     word.say = [say = std::move(word.say), alive = std::weak_ptr(chain_)] {

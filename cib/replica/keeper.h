@@ -37,6 +37,8 @@ class Keeper {
 
   const std::optional<Version>& journaled() const { return journaled_; }
   bool failing() const { return failing_; }
+  // The journal has confirmed the document and the mark as they are now.
+  bool stored_all() const { return !failing_ && unanswered_ == 0; }
   const Version& refused() const { return refused_; }  // The newest version that could not be written.
   const std::string& reason() const { return reason_; }
 
@@ -60,6 +62,7 @@ class Keeper {
   Version refused_;
   std::string reason_;
   std::size_t patches_ = 0, patch_bytes_ = 0;
+  std::size_t unanswered_ = 0;  // Entries of append() that the journal has not answered yet.
   Timers::Id retry_ = 0;
   std::string mark_;       // Of keep_mark(); empty: the document's own.
   bool mark_due_ = false;  // It came while the disk refused, and was not given to it since.

@@ -62,9 +62,10 @@ void Replica::State::keep_mark() {
 }
 
 // A full disk refuses the mark, and the node may restart all the same. Its next life then knows of that view,
-// though it cannot claim to have that view's CIB.
+// though it cannot claim to have that view's CIB. The note is lowered only once the journal has the mark.
 void Replica::State::note_unsaved_majority() {
-  const RingId unsaved = keeper.failing() ? std::max(missed_majority, mark.view) : missed_majority;
+  RingId unsaved = keeper.failing() ? std::max(missed_majority, mark.view) : missed_majority;
+  if (!keeper.stored_all()) unsaved = std::max(unsaved, noted_majority);
   if (std::exchange(noted_majority, unsaved) != unsaved) journal.note_unsaved_majority(unsaved);
 }
 
@@ -96,6 +97,7 @@ void Replica::State::on_view(const membership::View& v, bool majority_of_votes) 
   channel.new_view();
   shared.new_view();
   resync_asked = attempts = 0;
+  first_choice.reset();
   begin_round(0);
 }
 
@@ -161,6 +163,7 @@ void Replica::State::choose() {
 void Replica::State::on_document(NodeId sender, const DocumentMessage& message) {
   if (message.sync != sync_id() || !chosen || synced || sender != source) return;
   if (std::ranges::any_of(states, [this](const auto& state) { return may_continue(state.second); })) {
+    first_choice = states[source].stamp.version;
     if (may_continue(states[self.node])) continue_chosen(message.xml);
     return begin_round(round + 1);
   }
@@ -283,6 +286,11 @@ void Replica::State::take_over_table() {
 }
 
 void Replica::State::complete() {
+  if (const auto first = std::exchange(first_choice, std::nullopt); first && document.version().epoch > first->epoch)
+    log.warning(
+        "The CIB {} of {} continues the cluster's CIB {}, so its later changes take effect, even if they were "
+        "dropped and dismissed before: check the configuration",
+        to_string(document.version()), name_of_source(), to_string(*first));
   take_over_table();
   disks.clear();
   for (const auto& [node, state] : states)

@@ -325,6 +325,27 @@ TEST(ReplicaSync, MembersBeginARoundTogetherWhateverTheirClocksSay) {
   }
 }
 
+TEST(ReplicaSync, AnUnsavedMajorityStaysNotedUntilALaterMarkIsOnTheDisk) {
+  TestBus bus(3);
+  FakeJournal& journal = bus.node(1).journal;
+  journal.full = true;
+  bus.view({1, 2}, true);
+  bus.run();
+  const RingId noted = journal.unsaved_majority;
+  ASSERT_NE(noted, RingId{});
+  bus.crash(1);
+  bus.start(1);
+  bus.hold_disks = true;
+  bus.view({1, 3}, true);
+  bus.run();
+  EXPECT_EQ(journal.unsaved_majority, noted);
+
+  bus.hold_disks = journal.full = false;
+  journal.release();
+  bus.run();
+  EXPECT_EQ(journal.unsaved_majority, RingId{});
+}
+
 // Node 3 still calls node 2 down, and only node 1 was there when it came back.
 TEST(ReplicaSync, AStatusIsErasedIfAFullDiskHasLostALaterMajority) {
   for (const bool witnessed : {false, true}) {
