@@ -46,10 +46,11 @@ void Joining::on_view() {
   view_is_new_ = true;
 }
 
-void Joining::on_synced(const std::vector<NodeId>& joined) {
+void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
   const bool joins = std::exchange(view_is_new_, false) && std::ranges::count(joined, parts_.self.node) > 0;
   if (joins && phase_ == Phase::kReported) phase_ = Phase::kUnreported;
-  if (predecessor_ == joined_record(known_life(parts_.replica.document(), parts_.name).incarnation))
+  if (kept_place &&
+      predecessor_ == joined_record(known_life(parts_.replica.document(), parts_.name).incarnation))
     inherit_attributes();
 }
 

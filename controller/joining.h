@@ -41,7 +41,8 @@ class Joining {
 
   void on_view();  // Before the replica hears of it.
   void note_quorum(bool quorate) { had_quorum_ |= quorate; }
-  void on_synced(const std::vector<NodeId>& joined);
+  // Without `kept_place`, a restarted daemon inherits nothing: its scores could depose a newer primary.
+  void on_synced(const std::vector<NodeId>& joined, bool kept_place);
   void on_change(const cib::Change& change);
   void report_if_asked();  // When the CIB is synced, and after each change of its status.
 

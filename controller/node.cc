@@ -212,7 +212,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
 void Node::State::on_synced(const membership::View& at, const std::vector<NodeId>& joined) {
   majority.on_synced();
   runner.look_for_leftovers();
-  joining.on_synced(joined);
+  joining.on_synced(joined, engine.has_kept_own_place());
   parts.ports.timers->post([this, watch = alive.watch(), at, joined] {
     if (!watch || shutdown.left() || at != view || !replica.synced()) return;
     configure_parts();
@@ -335,6 +335,7 @@ Result<void> Node::start() {
   if (auto started = s.replica.start(); !started) return started;
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
   s.crashes.note_running({});
+  if (s.crashes.follows_crash()) s.runner.note_crash();
   s.tell_nodelist();
   s.forget_old_delays(0);
   s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));

@@ -519,6 +519,14 @@ TransitionRunner::Awaited Engine::awaited_nodes(const pengine::Graph& graph) con
   return awaited;
 }
 
+bool Engine::has_kept_own_place() const {
+  const cib::Document& document = replica_.document();
+  const stonith::Grace left =
+      graces_.to_restart(self_.node, node_state(document, self_.node), ports_.clock->now());
+  return left.kind != stonith::Grace::Kind::kNone ||
+         property_is(document, "stonith-enabled", true, effects_.local_now());
+}
+
 void Engine::complete() {
   const TransitionRunner::Ending ending = runner_.complete();
   // One that fails at once would do so for ever: ever longer pauses keep it from eating the machine.

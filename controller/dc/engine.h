@@ -69,6 +69,8 @@ class Engine {
 
   bool acting() const { return acting_; }
   bool idle() const;
+  // After a crash of this node's daemon: whether its resources cannot have been recovered without a fencing.
+  bool has_kept_own_place() const;
   const char* state() const;
 
  private:

@@ -37,6 +37,7 @@ class CrashRecord {
   void note_running(Milliseconds fencing_takes);
   void note_orderly_end();
 
+  bool follows_crash() const { return !crashes_.empty(); }  // The previous daemon did not end in order.
   // Until when the recent crashes count as a loop, if they do.
   std::optional<WallTime> loop_ends(const Clock& clock) const;
 

@@ -8,13 +8,18 @@
 
 namespace systole::controller {
 
-// Only with a record does it count that a resource is idle, and a record is older than the boot.
-void LeftAlone::note(const cib::Document& document, LocalTime now) {
-  std::vector<std::string> suspects;
+std::set<std::string> LeftAlone::suspects(const cib::Document& document, LocalTime now) const {
+  std::set<std::string> names;
   for (const pengine::StopFailureRecord& record : pengine::stop_failure_records(document))
     if (record.failure.node == node_)
-      std::ranges::move(pengine::suspects_of(document, now, record), std::back_inserter(suspects));
-  for (const std::string& resource : pengine::left_alone(document, now, node_, suspects))
+      std::ranges::move(pengine::suspects_of(document, now, record), std::inserter(names, names.end()));
+  return names;
+}
+
+// Only with a record does it count that a resource is idle, and a record is older than the boot.
+void LeftAlone::note(const cib::Document& document, LocalTime now) {
+  const std::set<std::string> names = suspects(document, now);
+  for (const std::string& resource : pengine::left_alone(document, now, node_, {names.begin(), names.end()}))
     started_.remember_left_alone(resource);
 }
 

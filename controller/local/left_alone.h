@@ -16,6 +16,8 @@ class LeftAlone {
  public:
   LeftAlone(Started& started, std::string node) : started_(started), node_(std::move(node)) {}
 
+  // The resources for whose failed stop this node was fenced, and those that are tied to them.
+  std::set<std::string> suspects(const cib::Document& document, LocalTime now) const;
   // Until the next boot, this node does not vouch that what is left alone now is idle.
   void note(const cib::Document& document, LocalTime now);
   // A cleanup has erased the histories of these resources.

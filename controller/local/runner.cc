@@ -46,6 +46,12 @@ bool is_inconclusive(const Recorded& op) {
          rc != ocf::kFailedPromoted;
 }
 
+// The agent says that nothing runs with these parameters, or that it cannot work with them.
+bool rules_out_parameters(int rc) {
+  return rc == ocf::kNotRunning || rc == ocf::kInvalidArgs || rc == ocf::kNotInstalled ||
+         rc == ocf::kNotConfigured;
+}
+
 Milliseconds later(unsigned refusals) {
   return std::min(kRetryMost, kFirstRetry * (1U << std::min(refusals, 10U)));
 }
@@ -362,7 +368,27 @@ void Runner::failures_erased(const std::string& resource) {
   }
 }
 
+// Whether the scheduler will take this failed probe to mean that the resource is stopped.
+bool Runner::counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const {
+  const Recorded op = to_recorded(job.action, result);
+  return is_probe(job.action) && !is_built_in(job.action) && result.executed && is_unused(op) &&
+         left_alone_.suspects(*effects_.document(), LocalTime(ports_.clock->wall())).contains(op.resource);
+}
+
+// The resource may have been started at boot. On a broken node the stop fails too, which changes nothing.
+void Runner::stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed) {
+  job->stopped = true;
+  lrmd::Operation stop = to_operation(job->action, "");
+  stop.task = "stop";
+  stop.start_delay = Milliseconds(0);
+  tell_wait(job->key, stop.timeout);
+  log_.about(name_, stop.resource)
+      .notice("The probe of {} has failed; stopping it in case it was started at boot", stop.resource);
+  executor_.execute(std::move(stop), [this, job, probed](const lrmd::OpResult&) { ended(job, probed); });
+}
+
 void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
+  if (!job->stopped && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)
@@ -383,9 +409,18 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
     started_.remember(job->action);
   }
   // It does not run as it was started; perhaps as the configuration has it now.
-  if (job->action.task() == "monitor" && result.rc == ocf::kNotRunning && started_.differs(job->action)) {
+  if (is_probe(job->action) && result.executed && rules_out_parameters(result.rc) &&
+      started_.differs(job->action)) {
     started_.forget(job->action.resource());
     return run(job->action, job->key);
+  }
+  // It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
+  if (ran_at_crash_.erase(job->action.resource()) > 0 && !is_built_in(job->action) && is_probe(job->action) &&
+      result.rc == ocf::kNotRunning) {
+    Recorded op = to_recorded(job->action, result);
+    op.transition_key = job->key;
+    set_missing_after_crash(op);
+    return finish(job->action, std::move(op), false);
   }
   lrmd::OpResult keyed = result.executed ? result : without_agent(*job, result);
   keyed.transition_key = job->key;
@@ -438,6 +473,12 @@ std::int64_t Runner::at_dc(std::int64_t changed) const {
                        Milliseconds(500));  // Nearest.
 }
 
+// Without the CIB it is not known what was left to an administrator.
+bool Runner::is_unused(const Recorded& op) const {
+  return op.task == "monitor" && is_inconclusive(op) && effects_.document() != nullptr &&
+         started_.is_idle_since_boot(op.resource) && !unfinished_.contains(op.resource);
+}
+
 void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   op.changed = at_dc(op.changed);
   // A new DC's clock may be behind the last one's: a failure is not older than the success before it.
@@ -449,9 +490,7 @@ void Runner::finish(const wire::Action& action, Recorded op, bool executed) {
   if (!bad || op.task.starts_with("migrate_")) op.changed = std::max(op.changed, action.earliest_stamp());
   if (executed) note_activity(action, op);
   if (!is_built_in(action)) note_progress(op);
-  // Without the CIB it is not known what was left to an administrator.
-  op.idle_since_boot = op.task == "monitor" && is_inconclusive(op) && effects_.document() != nullptr &&
-                       started_.is_idle_since_boot(op.resource) && !unfinished_.contains(op.resource);
+  op.idle_since_boot = is_unused(op);
   const bool active = op.rc == ocf::kOk || op.rc == ocf::kRunningPromoted;
   // A change of role does not apply new parameters, so a restart or reload that was due still is.
   const bool as_started =
@@ -582,6 +621,8 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
     stop_last(left, deadline, done);
   });
 }
+
+void Runner::note_crash() { ran_at_crash_ = started_.unseen(); }
 
 void Runner::look_for_leftovers() {
   if (!std::exchange(told_interrupted_, true)) report_interrupted();

@@ -78,6 +78,8 @@ class Runner {
   // Its failures have been erased from the document: what fails still says so again.
   void failures_erased(const std::string& resource);
 
+  // The previous daemon has crashed. What it ran is stopped here even if its first probe does not find it.
+  void note_crash();
   // Reports the actions that an earlier daemon has left unfinished. Probes what it has started and no DC may
   // ask for: deleted resources, and all if probes are switched off or this is a remote node. Call it before
   // the node reports its history, and for each new configuration.
@@ -106,6 +108,7 @@ class Runner {
     int call_id = 0;           // The executor's; 0: it is built in.
     bool was_active = false;   // The resource may have been active here when this was asked for.
     bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
+    bool stopped = false;      // A probe that stop_after_probe() has followed.
     bool dropped = false;      // It is built in, and its result is not to be recorded.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
@@ -140,6 +143,9 @@ class Runner {
   void cancel_recurring(const std::string& resource);
   void break_off(const std::string& resource);
   bool has_news(const std::string& resource) const;
+  bool is_unused(const Recorded& op) const;  // A failed monitor of what has not run here since the boot.
+  bool counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const;
+  void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
   bool may_be_active(const std::string& resource) const;
   lrmd::OpResult without_agent(const InFlight& job, lrmd::OpResult result);
@@ -169,6 +175,7 @@ class Runner {
   Started started_;
   Unfinished unfinished_;
   bool told_interrupted_ = false;
+  std::set<std::string> ran_at_crash_;  // Until the first result of each.
   LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.

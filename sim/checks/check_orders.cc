@@ -11,6 +11,7 @@
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/remote.pb.h"
+#include "pengine/observed/stop_records.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -88,6 +89,7 @@ class Orders : public Checker {
       down_.erase(event.resource);
     if (event.kind == Kind::kStarted) last_on_[event.resource] = event.node;
     const bool ends = event.kind == Kind::kAgentEnds;
+    if (is_stop_after_failed_probe(event)) return;
     if ((!ends && event.kind != Kind::kAgentRuns) || event.action == "monitor" || event.action == "notify")
       return;
     Machine& m = bench_.cluster.machine(event.node);
@@ -133,6 +135,18 @@ class Orders : public Checker {
     RingId view;
   };
 
+  // A node that was fenced for a failed stop follows a failed probe with one stop. Sees every event.
+  bool is_stop_after_failed_probe(const Event& event) {
+    const std::pair key{event.node, event.resource};
+    if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code != 0 && event.code != 7)
+      failed_monitors_.insert(key);
+    if (event.kind != Kind::kAgentRuns || failed_monitors_.erase(key) == 0 || event.action != "stop")
+      return false;
+    const Machine& m = bench_.cluster.machine(event.node);
+    if (!m.alive() || !allowed_[m.name][{event.resource, "stop"}].runs.empty()) return false;
+    return std::ranges::any_of(pengine::stop_failure_records(m.node->cib().document()),
+                               [&](const auto& record) { return record.failure.node == m.name; });
+  }
   // Who leaves without a DC, or learns that it counts as down, stops what it has.
   bool stops_by_itself(const Machine& m) const {
     return m.alive() && (m.node->status().shutting_down || counts_as_down_.contains(m.life));
@@ -209,6 +223,7 @@ class Orders : public Checker {
   std::map<std::string, std::map<Task, Allowed>> allowed_;             // By node.
   std::map<std::pair<std::string, std::string>, UnderWay> under_way_;  // By node and transition key.
   std::set<NodeLife> counts_as_down_;
+  std::set<std::pair<std::string, std::string>> failed_monitors_;  // Node and resource, until its next run.
   std::map<std::string, std::uint64_t> tokens_;
   std::uint64_t asked_ = 0;
 };

@@ -3,6 +3,11 @@
 from harness import Cluster, expect, main, wait_for
 
 OLD, NEW, OTHER = "10.77.0.100", "10.77.0.101", "10.77.0.102"
+# Like many agents, it checks its parameters before every action. /srv/code is its answer to bad ones.
+CHECKING = """#!/bin/sh
+[ "$1" = meta-data ] || [ -e "$OCF_RESKEY_file" ] || exit "$(cat /srv/code)"
+exec /usr/lib/systole/agents/pacemaker/Dummy "$@"
+"""
 
 
 def address(cluster, name, value):
@@ -15,6 +20,18 @@ def only_on_one(cluster, *addresses):
     wait_for(lambda: all(len(cluster.holders(a)) == (1 if a in addresses else 0) for a in (OLD, NEW, OTHER)), 10,
              f"{' and '.join(addresses) or 'none'} on one node, the others on none",
              last=lambda: str({a: cluster.holders(a) for a in (OLD, NEW, OTHER)}))
+
+
+def wait_blocked(cluster):
+    wait_for(lambda: "(blocked)" in cluster.text("n1"), 20, "app blocked", last=lambda: cluster.text("n1"))
+
+
+def move_file_and_clean_up(cluster, old, new):
+    cluster.lab.exec("n1", "mv", old, new, check=True)
+    cluster.lab.exec("n1", "crm_resource", "--force", "-r", "app", "-p", "file", "-v", new, check=True)
+    wait_blocked(cluster)
+    cluster.crm("n1", "resource", "cleanup", "app")
+    cluster.idle("n1")
 
 
 def while_it_runs(suite):
@@ -30,6 +47,21 @@ def while_it_runs(suite):
         with suite.step("a resource is deleted while it runs: its address goes"):
             lab.exec("n1", "cibadmin", "--delete", "--xml-text", '<primitive id="vip"/>', check=True)
             only_on_one(cluster)
+        with suite.step("a file moves, and the stop with its old name fails: a cleanup finds the service under the new one"):
+            lab.exec("n1", "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/checking", input=CHECKING, check=True)
+            lab.write("n1", "/srv/old", "")
+            lab.write("n1", "/srv/code", "6")
+            cluster.load("n1", "primitive app ocf:test:checking params file=/srv/old")
+            cluster.wait_running("app", "n1")
+            move_file_and_clean_up(cluster, "/srv/old", "/srv/new")
+            cluster.wait_running("app", "n1")
+        with suite.step("after a generic error the old name stays in use, until a refresh in maintenance"):
+            lab.write("n1", "/srv/code", "1")
+            move_file_and_clean_up(cluster, "/srv/new", "/srv/newer")
+            wait_blocked(cluster)
+            cluster.crm("n1", "resource", "maintenance", "app", "on")
+            cluster.crm("n1", "resource", "refresh", "app")
+            cluster.wait_running("app", "n1")
 
 
 def while_the_daemon_is_away(suite):

@@ -19,9 +19,9 @@ status) [ -e /run/stubborn ] || exit 3 ;;
 esac
 """
 DATABASE = """#!/bin/sh
-# An init script that fails on the node that /run/lab/broken names, also after a reboot.
+# An init script that fails on the node that /run/lab/broken names, also after a reboot. "status n2" names one action there.
 echo "$1 $(hostname)" >>/run/lab/calls
-grep -qx "$(hostname)" /run/lab/broken 2>/dev/null && exit 4
+grep -qxe "$(hostname)" -e "$1 $(hostname)" /run/lab/broken 2>/dev/null && exit 4
 case $1 in
 start) touch "/run/${0##*/}" ;;
 stop) rm -f "/run/${0##*/}" ;;
@@ -185,6 +185,12 @@ def broken_node(suite):
             wait_kept_off()
         with suite.step("a cleanup without a repair changes nothing"):
             cluster.crm("n1", "resource", "cleanup", "db")
+            wait_kept_off()
+        with suite.step("a copy that the cluster did not start there, and whose probe fails, is stopped"):
+            files.write(lab.shared("broken"), "status n2\n")
+            lab.exec("n2", "/etc/init.d/db", "start", check=True)
+            cluster.crm("n1", "resource", "cleanup", "db")
+            wait_for(lambda: lab.exec("n2", "test", "-e", "/run/db").returncode != 0, PATIENCE, "the end of the second copy")
             wait_kept_off()
         with suite.step("after a repair and a cleanup the service returns"):
             os.unlink(lab.shared("broken"))
