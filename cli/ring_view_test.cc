@@ -314,12 +314,6 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.info.peers[0].quarantine_ms = 8200; },
        "WRONG nodes beta (2) left 0 times recently and is kept out for 9 s"},
       {[](auto& in) {
-         in.info.levels.newest = 3;
-         in.info.peers[0].levels = in.info.peers[1].levels = {2, 3};
-         in.info.peers[0].levels.newest = 2;
-       },
-       "note ring the cluster uses protocol level 2, and this node supports 3: it waits for beta (2)"},
-      {[](auto& in) {
          in.info.nodes[1].member = false;
          in.info.peers[0].levels = {1, 1};
        },
@@ -379,21 +373,13 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
        "note links there is one network only"},
       {[](auto& in) { in.info.nodes[2].addresses[1].clear(); },
        "note links gamma (3) has only one network, and the others have more"},
-      {[](auto& in) {
-         in.info.refused = {{"10.9.9.9", "auth", 4}};
-       },
+      {[](auto& in) { in.info.refused = {{"10.9.9.9", "auth", 4}}; },
        "note frames 4 of 10.9.9.9 were refused"},
-      {[](auto& in) {
-         in.info.refused = {{"10.9.9.9", "impostor", 4}};
-       },
+      {[](auto& in) { in.info.refused = {{"10.9.9.9", "impostor", 4}}; },
        "note frames 4 of 10.9.9.9 were refused recently: in the name of a node that has another"},
-      {[](auto& in) {
-         in.last_change = JournalVersion{"0.9.0", "root@beta", "", "", 1'700'000'300};
-       },
+      {[](auto& in) { in.last_change = JournalVersion{"0.9.0", "root@beta", "", "", 1'700'000'300}; },
        "WRONG clock the last change (root@beta) is dated 300 s ahead"},
-      {[](auto& in) {
-         in.info.clock_ahead_ms = {{"beta", -9'000}, {"gamma", 12'500}};
-       },
+      {[](auto& in) { in.info.clock_ahead_ms = {{"beta", -9'000}, {"gamma", 12'500}}; },
        "WRONG clock the clock of gamma is 12 s ahead of this host's"},
       {[](auto& in) { in.clock_synchronised = false; }, "note clock this host's clock is not synchronised"},
       {[](auto& in) { in.disk->free = 4096; }, "WRONG disk the disk of /var/lib/systole is full"},
@@ -438,11 +424,6 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   input.info.nodes[1].member = input.info.nodes[2].member = false;
   input.info.peers[0].heard = input.info.peers[1].heard = false;
   EXPECT_TRUE(has(said("links"), "none: this node is the only member")) << said("links");
-
-  input.info.levels.newest = 3;  // A new cluster: those that are not started have said nothing.
-  for (auto& peer : input.info.peers) peer.levels = {};
-  EXPECT_TRUE(has(said("ring"), "start them")) << said("ring");
-  EXPECT_FALSE(has(said("ring"), "upgrade")) << said("ring");
 
   input.info.quorate = false;
   input.info.waiting_for_all = true;

@@ -217,9 +217,18 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
     if (!watch || shutdown.left() || at != view || !replica.synced()) return;
     configure_parts();
     engine.on_synced(view, joined);
+    look_at_releases();
     joining.report_if_asked();
     if (!joined.empty()) connections.report_again();
     for (const auto& [id, unused] : waiting_idle) ask_idle(id);
+  });
+}
+
+// On a later turn, because it may submit a change or leave the ring.
+void Node::State::look_at_releases() {
+  parts.ports.timers->post([this, watch = alive.watch()] {
+    if (watch && !shutdown.left() && replica.synced())
+      releases.look(replica.document(), view, quorum.quorate);
   });
 }
 
@@ -248,6 +257,7 @@ void Node::State::on_change(const cib::Change& change) {
       parts.config.find(change.op->origin) != nullptr)
     clocks.heard(change.op->origin, change.op->when, parts.ports.clock->wall(), parts.ports.clock->now());
   if (change.op != nullptr && change.op->client == clients::kFencing) connections.on_fencing();
+  if (change.op != nullptr && change.op->client == clients::kJoin) look_at_releases();
   if (change.configuration) configure_parts();
   dampener.on_cib_change();
   if (engine.acting() && change.op != nullptr && change.op->client == clients::kResult)

@@ -19,6 +19,7 @@
 #include "controller/local/runner.h"
 #include "controller/majority.h"
 #include "controller/node.h"
+#include "controller/release_watch.h"
 #include "controller/remote/connections.h"
 #include "controller/ring_changes.h"
 #include "controller/shutdown.h"
@@ -55,6 +56,7 @@ struct Node::State {
   void configure(const membership::ClusterConfig& config);
   void configure_parts();  // From the CIB.
   void tell_nodelist();
+  void look_at_releases();
   stonith::EarlyQuery::Effects early_query_effects();  // fencing/early_query_effects.cc
   Runner::Effects runner_effects();                    // node_actions.cc
   Connection::Parts connection_parts();                // node_actions.cc
@@ -86,6 +88,8 @@ struct Node::State {
   Joining joining;
   Shutdown shutdown;
   Majority majority;
+  ReleaseWatch releases{
+      log, {[this] { shutdown.request(); }, [this](const std::string& node) { shutdown.ask_for(node); }}};
   stonith::EarlyQuery early_query{parts.ports, parts.log.named("stonith"), name, early_query_effects()};
 
   membership::View view;

@@ -41,6 +41,7 @@ class Shutdown {
   Shutdown& operator=(const Shutdown&) = delete;
 
   void request();           // Asks the DC to stop everything here.
+  void ask_for(const std::string& node);  // Records in the CIB that this member is to shut down.
   void on_status_change();  // It may have been requested from another node.
   // Without the DC. What is not managed keeps running. `at_once`: the stops have no order.
   void go_unasked(const char* why, bool at_once = false);
@@ -55,7 +56,6 @@ class Shutdown {
   enum class Phase : std::uint8_t { kRunning, kWaitingForDc, kStoppingHere, kHurrying, kLeft };
   void note_request();
   bool is_asked_in_cib() const;
-  void ask_dc();
   void watch();
   std::set<std::string> unmanaged() const;
   void stop_here(const char* why, bool at_once, const std::set<std::string>& kept, Duration linger = {});

@@ -172,8 +172,8 @@ Result<void> Daemon::join() {
   if (auto written = files_->write_atomic(pid_file, as_bytes(pid), 0644); !written)
     log_.warning("Running without a pid file: {}", written.error().message);
   for (const std::string& warning : setup_.config.warnings) log_.warning("{}: {}", paths_.conf, warning);
-  log_.notice("node {} (id {}) of cluster {}, incarnation {}", setup_.name, raw(setup_.self),
-              setup_.config.totem.cluster_name, raw(self_.incarnation));
+  log_.notice("node {} (id {}) of cluster {}, incarnation {}, Systole " SYSTOLE_VERSION, setup_.name,
+              raw(setup_.self), setup_.config.totem.cluster_name, raw(self_.incarnation));
   return node_->start().map([this] { services_->started(*node_); });
 }
 

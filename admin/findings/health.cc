@@ -17,6 +17,7 @@
 #include "admin/findings/missing_secrets.h"
 #include "admin/findings/options.h"
 #include "admin/findings/outage.h"
+#include "admin/findings/releases.h"
 #include "admin/findings/services.h"
 #include "admin/findings/weak_spots.h"
 #include "admin/session/fence_requests.h"
@@ -51,6 +52,7 @@ class Checks {
   std::vector<Finding> run() {
     check_ring();
     check_nodes();
+    if (in_.document != nullptr) append(findings_, release_findings(releases_of(*in_.document, &info_)));
     check_quorum();
     check_links();
     check_refused();
@@ -124,7 +126,6 @@ class Checks {
   }
 
   void check_ring();
-  void check_level();
   void check_nodes();
   void check_quorum();
   void check_confs();
@@ -175,28 +176,7 @@ void Checks::check_ring() {
   if (!info_.key_waiting_for.empty())
     note(fmt::format("a key rotation is waiting for {} nodes", info_.key_waiting_for.size()),
          "systole ring -1 names them");
-  check_level();
   good(fmt::format("{}, view {}, DC {}", info_.ring_state, view_id(info_), info_.dc));
-}
-
-// The ring's level rises once all nodes are here and speak a higher one: an upgrade is not over, or nodes are
-// not there yet.
-void Checks::check_level() {
-  if (info_.level >= info_.levels.newest) return;
-  std::vector<std::string> names;
-  bool upgrade = false;
-  for (const auto& node : info_.nodes) {
-    const auto* seen = peer(node.id);
-    const bool older =
-        seen != nullptr && seen->levels.newest != 0 && seen->levels.newest < info_.levels.newest;
-    upgrade |= older;
-    if (!node.member || older) names.push_back(node_name(info_, node.id));
-  }
-  if (names.empty()) return;
-  note(fmt::format("the cluster uses protocol level {}, and this node supports {}: it waits for {}",
-                   info_.level, info_.levels.newest, fmt::join(names, ", ")),
-       fmt::format("{}; remove permanently retired nodes from corosync.conf and run: crm cluster reload",
-                   upgrade ? "finish the upgrade" : "start them"));
 }
 
 const ClusterInfo::Refused* Checks::refused_of(const ClusterInfo::Node& node) const {

@@ -1,5 +1,6 @@
 #include "admin/session/plain_answers.h"
 
+#include "cib/document/member_release.h"
 #include "ipc/systole.pb.h"
 
 namespace systole::cli {
@@ -97,7 +98,8 @@ ClusterInfo plain_info(const ipc::Status& s) {
   info.state = s.state();
   info.ring_state = s.ring_state();
   info.synced = s.synced();
-  info.tells_view = s.takes_groups();
+  info.release = s.release();
+  if (info.release.empty()) info.release = s.takes_groups() ? cib::kPreviousRelease : cib::kFirstRelease;
   info.read_only = s.read_only();
   info.partial_view = s.partial_view();
   info.warnings = {s.warnings().begin(), s.warnings().end()};

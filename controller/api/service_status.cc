@@ -1,7 +1,10 @@
 // The local API's answer to what the ring, the node and its configuration are like now.
+#include "base/version.h"
+#include "cib/document/member_release.h"
 #include "controller/api/ring_report.h"
 #include "controller/api/service_state.h"
 #include "controller/dc/cluster_properties.h"
+#include "controller/records/properties.h"
 
 namespace systole::controller {
 
@@ -25,6 +28,11 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
       if (life.node != configured.id) continue;
       m.set_member(true);
       m.set_incarnation(raw(life.incarnation));
+      const pugi::xml_node state = node_state(node.cib().document(), life.node);
+      const auto release = cib::member_release(state);
+      if (!release || state.attribute("incarnation").as_ullong() != m.incarnation()) continue;
+      m.set_release(release->name);
+      m.set_level(release->level);
     }
   }
   out.set_ring_sequence(view.id.sequence);
@@ -48,6 +56,7 @@ void Service::State::status(const ipc::StatusRequest& body, const Reply& reply) 
   const NodeStatus now = node.status();
   out.set_dc(now.dc);
   out.set_dc_version(kDcVersion);
+  out.set_release(SYSTOLE_VERSION);
   out.set_state(now.state);
   out.set_synced(now.synced);
   out.set_shutting_down(now.shutting_down);

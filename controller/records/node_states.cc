@@ -4,6 +4,8 @@
 #include <iterator>
 
 #include "base/mutation.h"
+#include "base/version.h"
+#include "cib/document/member_release.h"
 #include "controller/records/properties.h"
 #include "controller/records/remote_states.h"
 
@@ -203,6 +205,8 @@ cib::Op own_state(const std::string& name, const NodeLife& self, const char* fea
                                         {"expected", "member"},
                                         {"crm_feature_set", features},
                                         {"connects", "true"},
+                                        {cib::kReleaseAttribute, SYSTOLE_VERSION},
+                                        {cib::kLevelAttribute, std::to_string(membership::kLevels.newest)},
                                         {"incarnation", incarnation_text(self)}}) {
     state.append_attribute(key) = value.c_str();
   }

@@ -56,7 +56,7 @@ bool needs_confirmation(const cib::Document& document, const NodeLife& fenced, c
 // `shutdown` of a node has been acted on: it leaves now, in good order.
 cib::Op leaving(const std::string& name, NodeId id);
 
-// A member's own node_state, whole; `connects` in it says that it can hold connections to remote nodes.
+// A member's own node_state, whole; a DC of release 0.2.0 gives remote nodes only to one with `connects`.
 // `features`: of the newest level of the protocol that it speaks. `had_quorum`: it has been in a view with
 // quorum in this life; if not, view_update() says when it is. `lrm` and `attributes` are children (XML),
 // possibly empty.

@@ -71,9 +71,9 @@ struct ClusterInfo {
   std::string state;       // Of the local controller: "S_IDLE"…
   std::string ring_state;  // "OPERATIONAL"…
   bool synced = false, shutting_down = false;
-  // Of the user who asked, as in ipc::Status. An older daemon says neither.
+  std::string release;  // Of this node's daemon.
+  // Of the user who asked, as in ipc::Status.
   bool read_only = false, partial_view = false;
-  bool tells_view = true;             // False: the daemon is too old to report those two.
   std::vector<std::string> warnings;  // Of this node: alert agents that fail, files that cannot be saved.
   std::map<std::string, std::uint64_t> counters;
   std::vector<Link> links;       // With `ring` only.

@@ -27,6 +27,8 @@ StatusData gather(const StatusInput& input, const StatusOptions& options) {
   data.input = &input;
   data.options = &options;
   data.view = view_cluster(*input.document, input.now, input.pending);
+  data.releases = releases_of(*input.document, input.info ? &*input.info : nullptr);
+  data.view.mixed = data.view.mixed || data.releases.mixed();
   if (input.info) {
     // What the daemon says now is newer than what the document remembers.
     data.view.quorate = input.info->quorate;

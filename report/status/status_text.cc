@@ -71,6 +71,7 @@ class Text {
     first_ = false;
     if (o_.stack) item("Stack: " + printable(view_.stack));
     if (o_.dc) item("Current DC: " + dc());
+    if (o_.dc) releases();
     if (o_.times) {
       item("Last updated: " + ctime_text(epoch_seconds(data_.input->now)));
       item("Last change:  " + last_change());
@@ -81,6 +82,14 @@ class Text {
       text_ += "\n              *** Resource management is DISABLED ***\n";
       text_ += "  The cluster will not attempt to start, stop or recover services\n";
     }
+  }
+
+  // Only during an upgrade, so that the summary is otherwise Pacemaker's.
+  void releases() {
+    const Releases& releases = data_.releases;
+    if (releases.mixed()) item(coloured("Releases: " + releases.members_text(), kYellow));
+    if (!releases.outdated_daemon.empty())
+      item(coloured("Restart needed: " + releases.outdated_text(), kYellow));
   }
 
   std::string dc() const {

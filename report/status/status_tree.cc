@@ -54,6 +54,8 @@ class Tree {
   void resource_into(xml_node parent, const ResourceView& r) { resource(parent, r); }
 
  private:
+  // pcs validates the XML against Pacemaker's schema, which has no place for them.
+  bool names_releases() const { return o_.format == StatusFormat::kJson; }
   bool has(bool section) const { return section || !o_.chosen; }
 
   void daemon() {
@@ -61,6 +63,9 @@ class Tree {
     set(n, "sys_from", "systoled");
     set(n, "state", "running");
     set(n, "last_updated", iso_text(epoch_seconds(data_.input->now)));
+    if (!names_releases()) return;
+    set(n, "release", data_.input->info->release);
+    set(n, "older_than_package", !data_.releases.outdated_daemon.empty());
   }
 
   void summary() {
@@ -133,6 +138,8 @@ class Tree {
       // What a node does not say is from before nodes said it.
       if (node.kind == NodeView::Kind::kMember && node.online)
         set(n, "feature_set", node.feature_set.empty() ? "<3.15.1" : node.feature_set);
+      if (const std::string release = data_.releases.of(node.name); names_releases() && !release.empty())
+        set(n, "release", release);
       set(n, "shutdown", node.shutdown);
       set(n, "expected_up", node.expected_up);
       set(n, "is_dc", node.is_dc);

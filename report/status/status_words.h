@@ -2,6 +2,7 @@
 #pragma once
 
 #include "report/status/cluster_view.h"
+#include "report/status/releases.h"
 #include "report/status/status.h"
 
 namespace systole::cli {
@@ -11,6 +12,7 @@ struct StatusData {
   const StatusInput* input = nullptr;
   const StatusOptions* options = nullptr;
   ClusterView view;
+  Releases releases;
   std::vector<FenceEvent> fencing;  // Newest first; those that `fence_history` wants.
 };
 StatusData gather(const StatusInput& input, const StatusOptions& options);

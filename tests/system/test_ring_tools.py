@@ -90,6 +90,17 @@ def ring_and_health(suite, lab):
         ring = json.loads(tool(lab, "n1", "systole", "ring", "--output-as=json"))
         expect(len(ring["links"][0]["link"]) == 4, ring["links"])
         expect(all(link["up"] and link["latency_us"] > 0 for link in ring["links"][0]["link"]), ring["links"])
+    with suite.step("status, health, the log and a report name the release of each member"):
+        release = tool(lab, "n1", "systoled", "--version").split()[1]
+        members = f"{release} on n1, n2, n3"
+        expect(f"Releases:  {members}\n" in (said := tool(lab, "n1", "crm", "cluster", "status")), said)
+        expect(re.search(rf"^ok +release +Systole {members}$", said := tool(lab, "n1", "crm", "cluster", "health", code=1), re.M), said)
+        nodes = json.loads(tool(lab, "n1", "crm_mon", "-1", "--output-as=json"))["nodes"][0]["node"]
+        expect([node["release"] for node in nodes] == [release] * 3, nodes)
+        expect("release" not in (said := tool(lab, "n1", "crm_mon", "-1", "--output-as=xml")), said)
+        expect(f"Node n3 runs Systole {release} (protocol level 4)" in lab.log("n1"), "the log does not name it")
+        said = tool(lab, "n1", "sh", "-c", "crm report -S -d /tmp/report >/dev/null && cat /tmp/report/versions.txt")
+        expect(f"Daemon: Systole {release}\nMembers: {members}\n" in said and f"Kernel: Linux {os.uname().release}" in said, said)
     with suite.step("crm cluster health finds nothing wrong but that there is no fencing"):
         wrong, code = findings(lab, "n1")
         expect(code == 1 and len(wrong) == 1 and wrong[0].startswith("fencing"), wrong)

@@ -16,6 +16,7 @@
 #include "cli/crm/commands/explain_time.h"
 #include "cli/crm/commands/move.h"
 #include "cli/crm/commands/report_nodes.h"
+#include "cli/crm/commands/report_versions.h"
 #include "cli/crm/support/conf_options.h"
 #include "cli/crm/support/scratch.h"
 #include "cli/crm/support/tools.h"
@@ -134,6 +135,8 @@ class ReportCollector {
       text += cib::to_xml(patch->document_element(), true);
     }
   }
+
+  void add_versions() { files_["versions.txt"] = versions_text(shell_); }
 
   void add_command(const std::string& name, const Words& command) {
     CapturingConsole console;
@@ -314,6 +317,7 @@ bool make_report(Shell& shell, const ReportRequest& request) {
   ReportCollector report(shell, std::move(*redactor));
   report.add_cib();
   report.add_history();
+  report.add_versions();
   report.add_command("status.txt", {"status", "full"});
   report.add_command("explain.txt", {"explain"});
   report.add_command("verify.txt", {"verify"});

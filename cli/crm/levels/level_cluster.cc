@@ -8,6 +8,7 @@
 #include "cli/crm/shell.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
+#include "report/status/releases.h"
 #include "report/status/ring_view.h"
 
 namespace systole::crm {
@@ -78,10 +79,16 @@ bool run_status(Shell& shell, const Invocation& call) {
   if (!session) return shell.error(session.error());
   auto info = (*session)->info(true);
   if (!info) return shell.error(info.error());
-  shell.out(fmt::format("Node {} of cluster {}\n  State:     {}{}\n  DC:        {}\n\n",
+  shell.out(fmt::format("Node {} of cluster {}\n  State:     {}{}\n  DC:        {}\n",
                         cli::printable(info->local_node), cli::printable(info->cluster_name), info->state,
                         info->shutting_down ? ", shutting down" : "", info->dc.empty() ? "NONE" : info->dc));
-  shell.out(cli::ring_text({std::move(*info), shell.context().now()}));
+  if (const auto document = (*session)->document()) {
+    const cli::Releases releases = cli::releases_of(*document, &*info);
+    if (!releases.members.empty()) shell.out(fmt::format("  Releases:  {}\n", releases.members_text()));
+    if (!releases.outdated_daemon.empty())
+      shell.out(fmt::format("  Note:      {}\n", releases.outdated_text()));
+  }
+  shell.out("\n" + cli::ring_text({std::move(*info), shell.context().now()}));
   return true;
 }
 

@@ -1,0 +1,29 @@
+#include "admin/findings/releases.h"
+
+#include "cib/document/member_release.h"
+
+namespace systole::cli {
+
+// An upgrade passes through these states and checks the health at each step, so they are only notes.
+Findings release_findings(const Releases& releases) {
+  Findings findings;
+  const auto add = [&findings](Finding::Grade grade, std::string text, std::string remedy) {
+    findings.push_back({grade, "release", std::move(text), std::move(remedy)});
+  };
+  if (releases.mixed())
+    add(Finding::Grade::kNote, "the members run different releases: " + releases.members_text(),
+        "finish the upgrade or the downgrade, one node after the other");
+  if (releases.outdated_daemon == cib::kFirstRelease) {
+    add(Finding::Grade::kWrong, releases.outdated_text() + ", and the two cannot be in one cluster",
+        fmt::format("install {} on all nodes first, or stop the whole cluster for the upgrade",
+                    cib::kPreviousRelease));
+  } else if (!releases.outdated_daemon.empty()) {
+    add(Finding::Grade::kNote, releases.outdated_text(),
+        "restart it, which moves this node's resources: crm cluster restart");
+  }
+  if (findings.empty() && !releases.members.empty())
+    add(Finding::Grade::kGood, "Systole " + releases.members_text(), "");
+  return findings;
+}
+
+}  // namespace systole::cli
