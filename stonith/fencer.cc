@@ -69,7 +69,7 @@ void Fencer::on_view(const membership::View& view, const std::vector<std::string
   }
   s.race.on_view(before.size() > 1);
   s.orders.clear();
-  const std::set<RequestId> spared = s.executions.on_view(s.race);
+  const std::set<RequestId> spared = s.executions.on_view();
   const auto stayed = [&](const NodeLife& member) { return std::ranges::count(before, member) != 0; };
   if (!std::ranges::all_of(view.members, stayed)) {
     const auto first = std::ranges::find_if(view.members, stayed);

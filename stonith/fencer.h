@@ -91,7 +91,7 @@ enum class Wait : std::uint8_t {
   kBoot,             // Grace::Kind::kBoot
   kRestart,          // Grace::Kind::kRestart
   kHeadStart,        // The other of two nodes may be fencing this one: stonith-head-start.
-  kTurn,             // The same with stonith-head-start=turns, or beside an older release.
+  kTurn,             // The same with stonith-head-start=turns.
   kConfiguredDelay,  // pcmk_delay_base, pcmk_delay_max, priority-fencing-delay, or the request's own.
   kEarlierOrder,     // An order to fence this node may still take effect.
   kRateLimit,        // A minority has lost more nodes than it has members.

@@ -25,7 +25,7 @@ struct Fencer::State {
   void on(NodeId sender, const Confirmed& confirmed);
   void on(NodeId sender, const HistoryPage& page);
   void on(NodeId, const Details& details) { history.note(details); }
-  void on(NodeId sender, const TakesTurns& message) { race.on(sender, message); }
+  void on(NodeId, const TakesTurns&) {}
   void on(NodeId sender, const Waiting& waiting);
   void on(NodeId sender, const Timings& timings);
   void on(NodeId, const Unknown&) {}

@@ -15,7 +15,7 @@ namespace systole::stonith {
 // In a cluster of two, alone, facing the other: the lower node id fences at once, the higher one waits this
 // long, unless delays have `decided` who goes first. Who has `slept` waits twice that longer. This is too
 // short for slow devices, so it is used only where quorum lets just one of the two fence; otherwise
-// requests/race.h decides. The oldest release always uses it.
+// requests/race.h decides.
 constexpr Milliseconds kTieBreak{1500};
 Milliseconds tie_break(std::size_t nodes, NodeId self, std::size_t view_size, NodeId target, bool decided,
                        bool slept);

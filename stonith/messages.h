@@ -59,7 +59,7 @@ struct Details {
   };
   std::vector<Entry> entries;  // Those that do not fit into 60 KiB are left out.
 };
-// The sender keeps to requests/turns.h. Older versions ignore it, and do not send it.
+// Only release 0.2.0 reads it, and without it takes turns with the sender instead of using the head start.
 struct TakesTurns {
   Incarnation incarnation{};
   bool knows_head_start = false;  // It keeps to requests/head_start.h if the other node does.

@@ -9,7 +9,7 @@ struct Sides {
   cib::Document before, after;  // Without status.
 };
 
-// `entry` is JournalVersion::entry. Errors: kUnsupported if the daemon is too old, kNotFound, kDenied.
+// `entry` is JournalVersion::entry. Errors: kNotFound, kDenied.
 Result<Sides> sides_of(cli::Session& session, std::int64_t entry);
 
 }  // namespace systole::crm

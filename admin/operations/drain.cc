@@ -42,24 +42,6 @@ void warn_of_refusals(const balancer::Config& config, const DirectorResource& di
   }
 }
 
-// The agent of the previous release lacks the parameters evict and revision. A change of either restarts its
-// director, and so does any change while its configuration is wrong.
-void refuse_older_directors(Workspace& workspace, const std::string& id, Change& change) {
-  if (!workspace.live()) return;
-  const auto survey = survey_directors(workspace, {id});
-  if (!survey) return;  // The resource is not in the cluster yet.
-  for (const auto& [node, status] : survey->reports.at(id)) {
-    if (status ? status->contains("revision") : status.error().code == Errc::kNotFound) continue;
-    change.notes.push_back({Note::Severity::kError, Note::Kind::kConsequence, id,
-                            status ? fmt::format("{} on {} runs the previous release, and this change would "
-                                                 "restart it; upgrade that node first",
-                                                 id, node)
-                                   : fmt::format("{} on {} could not be asked for its release ({}). This "
-                                                 "change would restart a director of the previous release",
-                                                 id, node, status.error().message)});
-  }
-}
-
 // A director keeps a server that is no longer configured until it has reloaded, and the connections have
 // ended.
 bool has_server(Workspace& workspace, const DirectorResource& director, const Endpoint& server) {
@@ -75,7 +57,7 @@ Result<std::string> drain_in(DirectorResource& director, const Endpoint& server,
   const std::string name = pattern_text(server);
   if (now ? director.evicts(server) : director.drains(server))
     return fmt::format("{} is already drained in {}", name, director.id);
-  // An evicted server is in both lists, because a director of an earlier release reads only the first.
+  // An evicted server is in both lists.
   if (!director.drains(server)) director.drained.push_back(name);
   if (now) director.evicted.push_back(name);
   if (config) warn_of_refusals(*config, director, server, change);
@@ -113,10 +95,6 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
         request.on ? drain_in(director, *server, request.now, change) : undrain_in(director, *server);
     if (!line) return fail(line.error());
     if (line->empty()) continue;
-    const auto config = director.config();
-    if (request.now ||
-        (!config && config.error().code != Errc::kNotFound && config.error().code != Errc::kIo))
-      refuse_older_directors(workspace, director.id, change);
     store_drained(configuration, director);
     change.tell(*line);
     found = true;
@@ -131,7 +109,7 @@ Result<void> add(Workspace& workspace, const Drain& request, Change& change) {
   return {};
 }
 
-Result<void> add(Workspace& workspace, const ReloadDirectors& request, Change& change) {
+Result<void> add(Workspace&, const ReloadDirectors& request, Change& change) {
   Configuration configuration = change.configuration();
   const auto directors = director_resources(configuration, request.directors);
   if (!directors) return fail(directors.error());
@@ -142,7 +120,6 @@ Result<void> add(Workspace& workspace, const ReloadDirectors& request, Change& c
       return fail(Errc::kInvalidArgument,
                   "{} has no configfile; a change of its parameters applies by itself", director.id);
     }
-    refuse_older_directors(workspace, director.id, change);
     const std::uint32_t revision = number_from<std::uint32_t>(director.parameter("revision")).value_or(0);
     set_resource_attribute(configuration, director.primitive, "instance_attributes", "revision",
                            std::to_string(revision + 1));

@@ -6,7 +6,7 @@
 
 namespace systole::cli {
 
-// Fails, naming each member that failed or is too old. `what` is the subject: "Storing secret p of r".
+// Fails, naming each member that failed. `what` is the subject: "Storing secret p of r".
 Result<void> all_members_did(const ipc::Response& response, const std::string& what);
 
 // A program's request waits like the cluster's own. A test is a person's request that all members watch.
@@ -19,7 +19,7 @@ Result<void> query_device(Session& session, const std::string& device, Milliseco
 Result<void> clean_fence_history(Session& session, const std::string& target);
 Result<ipc::FenceCheck> check_fencing(Session& session, const std::string& target,
                                       Milliseconds query_timeout);
-// Only the forecast for each node. kUnsupported: the daemon is too old.
+// Only the forecast for each node.
 Result<ipc::FenceCheck> forecast_fencing(Session& session);
 Result<ipc::HostState> host_state(Session& session, std::uint32_t node);
 

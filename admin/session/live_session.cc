@@ -100,7 +100,6 @@ class LiveSession : public Session {
     if (!decoded) return decoded;
     op.xml = std::move(*decoded);
     if (op.kind == cib::Op::Kind::kReplace && op.section.empty()) keep_feature_set(op.xml);
-    const bool configures = op.kind != cib::Op::Kind::kQuery && !dry_run && !cib::is_for_status(op);
     Request request;
     ipc::CibRequest& body = *request.mutable_cib();
     body.set_kind(wire_kind(op.kind));
@@ -114,9 +113,7 @@ class LiveSession : public Session {
     body.set_dry_run(dry_run);
     auto response = call(std::move(request));
     if (!response) return fail(response.error());
-    if (response->acceptance() == Response::WITHOUT_QUORUM ||
-        (response->acceptance() == Response::UNREPORTED && configures && lacks_quorum()))
-      warn_without_quorum();
+    if (response->acceptance() == Response::WITHOUT_QUORUM) warn_without_quorum();
     cib::make_portable(*response->mutable_text());
     return std::move(*response->mutable_text());
   }
@@ -191,9 +188,6 @@ class LiveSession : public Session {
   }
 
   Result<std::string> history_difference(std::int64_t entry) override {
-    if (entry == 0)
-      return fail(Errc::kUnsupported,
-                  "The daemon on this node is too old to show this entry; upgrade and restart it");
     Request request;
     request.mutable_history()->set_entry(entry);
     auto response = call(std::move(request));
@@ -205,9 +199,6 @@ class LiveSession : public Session {
     Request request;
     request.mutable_dropped()->mutable_close()->Add(close.begin(), close.end());
     const auto response = call(std::move(request));
-    if (!response && response.error().code == Errc::kUnsupported)
-      return fail(Errc::kUnsupported,
-                  "The daemon on this node is too old to list dropped changes; use an upgraded node");
     if (!response) return fail(response.error());
     std::vector<DroppedChange> changes;
     for (const auto& c : response->dropped())
@@ -223,7 +214,7 @@ class LiveSession : public Session {
       if (!local) return fail(local.error());
       node = std::move(*local);
     }
-    // First, so that a value that is written meanwhile is not missed. Older daemons refuse the request.
+    // First, so that a value that is written meanwhile is not missed.
     Request request;
     request.mutable_attribute()->set_kind(ipc::AttributeRequest::WAITING);
     const ipc::Response waiting = call(std::move(request)).value_or(ipc::Response());
@@ -450,11 +441,6 @@ class LiveSession : public Session {
     return std::vector<std::string>(all.begin(), all.end());
   }
 
-  bool lacks_quorum() {
-    const auto now = info(false);
-    return now && !now->quorate;
-  }
-
   // Once for a command that makes several changes, and again for the next command in a shell.
   void warn_without_quorum() {
     constexpr Seconds kPause{2};
@@ -479,7 +465,7 @@ class LiveSession : public Session {
     std::fprintf(stderr, "%s: %s\n", client_name_.c_str(), why.c_str());
   }
 
-  // An older daemon ignores Request.user and judges by who runs this program. What pcsd, as root, asks in the
+  // Release 0.1.0 may ignore Request.user and judge by who runs this program. What pcsd, as root, asks in the
   // name of a user whom ACLs restrict must not be done with root's rights.
   Result<void> judge_user() {
     if (std::exchange(user_judged_, true) || who_.user.empty() || who_.user == "root" ||
@@ -488,14 +474,7 @@ class LiveSession : public Session {
     Request status;
     status.mutable_status();
     const auto daemon = call(std::move(status));
-    const auto has_only_local_groups = [this] {
-      const auto local = ipc::groups_of(who_.user);
-      return std::ranges::all_of(
-          who_.groups, [&](const std::string& group) { return std::ranges::count(local, group) > 0; });
-    };
-    if (daemon && daemon->status().enforces_acls() &&
-        (daemon->status().takes_groups() || has_only_local_groups()))
-      return {};
+    if (daemon && daemon->status().takes_groups()) return {};
     // The user's ACLs may hide that they are enabled.
     const auto now = LiveSession(paths_, client_name_, {}).document();
     if (now && !is_true(property(*now, "enable-acl"))) return {};

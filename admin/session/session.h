@@ -36,7 +36,7 @@ struct FilesOnDisk {
 struct JournalVersion {
   std::string version, author, note, patch;
   std::int64_t when = 0;   // Unix seconds; 0: not recorded.
-  std::int64_t entry = 0;  // Its number in this node's journal; 0: the daemon is too old to say.
+  std::int64_t entry = 0;  // Its number in this node's journal.
 };
 
 // A configuration change that was lost when partitions merged.
@@ -87,8 +87,7 @@ class Session {
   virtual Result<std::vector<JournalVersion>> history(unsigned most) = 0;  // Newest first.
   // A patch for a journal entry that holds a whole CIB; empty if the configuration did not change.
   virtual Result<std::string> history_difference(std::int64_t entry);
-  // Removes the ids in `close` from the list on all nodes, and returns the rest, oldest first. kUnsupported:
-  // the daemon is too old.
+  // Removes the ids in `close` from the list on all nodes, and returns the rest, oldest first.
   virtual Result<std::vector<DroppedChange>> dropped_changes(const std::vector<std::string>& close);
 
   // -- Transient node attributes (status section). Values like "+=2" and "++" count.

@@ -95,8 +95,7 @@ void DrainProgress::add(const DirectorReports& reports, const balancer::Endpoint
         const bool applied = !takes_clients && (!evicted || entry.value("evicted", nlohmann::json()) == true);
         if (!applied && std::ranges::count(pending, director->node) == 0) pending.push_back(director->node);
         found = true;
-        // A director of the previous release reports only the active ones.
-        connections += std::max(count_in(entry, "open_connections"), count_in(entry, "active_connections"));
+        connections += count_in(entry, "open_connections");
         persistent_clients += evicted ? 0 : count_in(entry, "persistent_clients");
       }
     }

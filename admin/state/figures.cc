@@ -85,9 +85,7 @@ Result<ipc::Availability> read_availability(cli::Session& session, const ipc::Av
   *question.mutable_availability() = request;
   auto response = session.ask_daemon(question, Seconds(30));
   if (response) return std::move(*response->mutable_availability());
-  if (response.error().code != Errc::kUnsupported) return fail(std::move(response.error()));
-  return fail(Errc::kUnsupported,
-              "The daemon on this node is too old to keep an availability record; ask an upgraded node");
+  return fail(std::move(response.error()));
 }
 
 Figures figures_of(const ipc::Availability::Resource& resource) {

@@ -9,7 +9,7 @@
 
 namespace systole::crm {
 
-// Errors: kUnsupported if the daemon is too old; kNotFound for a resource; kDenied; kUnavailable.
+// Errors: kNotFound for a resource; kDenied; kUnavailable.
 Result<ipc::Availability> read_availability(cli::Session& session, const ipc::AvailabilityRequest& request);
 
 // Unknown time is in none of them. Each is empty if there is nothing to divide by.

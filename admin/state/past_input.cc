@@ -37,10 +37,7 @@ InputChoice choose_input(const ipc::Response& found, std::int64_t at_ms) {
 Result<ipc::Response> ask_for_inputs(cli::Session& session, const ipc::InputRequest& body) {
   ipc::Request request;
   *request.mutable_input() = body;
-  auto response = session.ask_daemon(request, kInputSearchWait);
-  if (!response && response.error().code == Errc::kUnsupported)
-    return fail(Errc::kUnsupported, "The daemon on this node is too old to save scheduler inputs");
-  return response;
+  return session.ask_daemon(request, kInputSearchWait);
 }
 
 Result<cib::Document> fetch_input(cli::Session& session, const ipc::SavedInput& input) {

@@ -6,7 +6,6 @@
 #include <set>
 
 #include "admin/findings/outage.h"
-#include "admin/session/daemon_words.h"
 #include "admin/session/plain_answers.h"
 #include "base/shell_quoted.h"
 #include "cli/tool/output.h"
@@ -91,7 +90,7 @@ class CheckJudge {
     }
     for (const std::string& conflict : target.conflicts()) {
       // A node may be left without a watchdog on purpose; judge_reach() says if it then has no way at all.
-      if (is_watchdog_problem(target, conflict))
+      if (conflict == target.watchdog_problem())
         note(conflict);
       else
         wrong(conflict, "change one of these settings");

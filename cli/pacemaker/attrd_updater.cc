@@ -97,9 +97,7 @@ int run_attrd_updater(Context& context) {
   if (verb == "update-delay" || (verb == "update-both" && *dampen && pattern.empty())) {
     if (name.empty() || !*dampen) return answer.usage("--update-delay needs --name and --delay");
     const auto set = (*session)->set_dampening(name, **dampen);
-    // An older daemon takes the delay only with a value.
-    const bool with_value = verb == "update-both" && (set || set.error().code == Errc::kUnsupported);
-    if (!with_value) return answer.finish(set);
+    if (verb != "update-both" || !set) return answer.finish(set);
   }
   AttributeCommand command;
   command.verb = verb == "delete" ? AttributeCommand::Verb::kDelete : AttributeCommand::Verb::kSet;

@@ -203,14 +203,6 @@ TEST_F(FencingRequestsTest, WithoutATestTheWrongNodeIsStillCutOnlyOnce) {
   EXPECT_EQ(miswired("n1"), (Names{"n2", "n4"}));
 }
 
-TEST_F(FencingRequestsTest, BesideAnOlderDaemonATargetThatSurvivesItsTestLeaves) {
-  services.erase("n5");
-  cluster->fence_lies = true;
-  fire("n4");
-  cluster->run_for(Seconds(10));
-  EXPECT_EQ(cluster->node("n1").view().members.size(), 4U);
-}
-
 TEST_F(FencingRequestsTest, NoFailureIsToldAfterTheSuccessThatItHasCrossed) {
   EXPECT_THAT(outcomes_if_the_target_rejoins_early(), ElementsAre(true));
 }

@@ -112,25 +112,6 @@ void Service::State::ask_fencer(stonith::Request request, bool test, const Reply
   node.fencer().fence(std::move(request), test ? WiringWatch::Done(answer) : wiring.screened(answer));
 }
 
-// The members are asked first whether they watch tests: an older daemon would believe a success at once.
-void Service::State::test_fencing(stonith::Request request, const Reply& reply) {
-  Request question;
-  question.mutable_fence()->set_test(true);
-  poll.ask(question, 2 * MemberPoll::kReceiptWait,
-           [this, request = std::move(request), reply,
-            view = node.view().id.sequence](const Result<MemberPoll::Answers>& answers) {
-             if (!answers) return reply(fail(answers.error()));
-             const bool agreed = std::ranges::all_of(*answers, [](const MemberPoll::Answer& answer) {
-               return answer.summary.state() == ipc::NodeAnswer::DONE ||
-                      answer.summary.state() == ipc::NodeAnswer::ABSENT;
-             });
-             const auto announced = wiring.announce_test(request, ports.clock->wall(),
-                                                         agreed ? std::optional(view) : std::nullopt);
-             if (!announced) return reply(announced);
-             ask_fencer(request, true, reply);
-           });
-}
-
 void Service::State::fence(const ipc::FenceRequest& body, const std::string& user, const std::string& client,
                            const Reply& reply) {
   Response response;
@@ -155,8 +136,11 @@ void Service::State::fence(const ipc::FenceRequest& body, const std::string& use
           user, node.name());
       request.by_administrator = body.by_person();
       reply.arm();
-      if (body.test() && request.action != "on") return test_fencing(std::move(request), reply);
-      return ask_fencer(std::move(request), false, reply);
+      const bool test = body.test() && request.action != "on";
+      if (const auto announced = test ? wiring.announce_test(request, ports.clock->wall()) : Result<void>();
+          !announced)
+        return reply(announced);
+      return ask_fencer(std::move(request), test, reply);
     }
     case ipc::FenceRequest::CONFIRM:
       // One that was taken out of corosync.conf after it was lost has yet to be confirmed.

@@ -117,7 +117,6 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
   void fence(const ipc::FenceRequest& body, const std::string& user, const std::string& client,
              const Reply& reply);
   void ask_fencer(stonith::Request request, bool test, const Reply& reply);
-  void test_fencing(stonith::Request request, const Reply& reply);
   NodeId target_id(const stonith::Request& request) const;
   void note_fenced(const stonith::Outcome& outcome);
   void host_state(const std::string& id, const Reply& reply);

@@ -24,7 +24,7 @@ class Recorder {
  public:
   using Save = std::function<void(const Batch&)>;  // Gets what is new to the record. Must not block.
   static constexpr Seconds kHeartbeat{10};         // How often the recorder vouches for the time since.
-  static constexpr Seconds kGreetingWait{2};       // For members that do not greet: older daemons.
+  static constexpr Seconds kGreetingWait{2};       // For members that are still reading their record.
 
   // Before the node's first view. The node must not call its observers after the recorder is destroyed.
   Recorder(Ports ports, Logger log, Node& node, Save save);

@@ -16,8 +16,8 @@ class AvailabilityRecorder : public testing::Test {
     Record disk;
   };
 
-  void start(const Names& old_daemons = {}) {
-    for (const char* name : {"n1", "n2", "n3"}) old_daemons.contains(name) ? cluster.boot(name) : boot(name);
+  void start(const Names& silent = {}) {
+    for (const char* name : {"n1", "n2", "n3"}) silent.contains(name) ? cluster.boot(name) : boot(name);
     ASSERT_TRUE(cluster.settle());
     cluster.configure(
         "resources",
@@ -122,7 +122,7 @@ TEST_F(AvailabilityRecorder, APartitionWithoutQuorumRecordsNothingAndLearnsTheRe
   EXPECT_EQ(causes_on("n3"), "");
 }
 
-TEST_F(AvailabilityRecorder, OldDaemonsMayBeDcAndRunTheResource) {
+TEST_F(AvailabilityRecorder, AMemberThatDoesNotGreetMayBeDcAndRunTheResource) {
   start({"n1"});
   cluster.dies("n1", "r");
   pass(5);

@@ -19,10 +19,7 @@ MemberPoll::MemberPoll(Ports ports, Logger log, Node& node, Handler handler)
 
 MemberPoll::~MemberPoll() {
   alive_.end();
-  for (const auto& [id, round] : rounds_) {
-    timers_.cancel(round.deadline);
-    timers_.cancel(round.receipts);
-  }
+  for (const auto& [id, round] : rounds_) timers_.cancel(round.deadline);
 }
 
 void MemberPoll::ask(const ipc::Request& request, Duration timeout,
@@ -60,8 +57,8 @@ void MemberPoll::on_message(NodeId sender, Shared kind, ByteView body) {
   const int size = static_cast<int>(body.size());
   if (kind == Shared::kQuestion) {
     if (ipc::Request request; request.ParseFromArray(body.data(), size)) on_question(sender, request);
-  } else if (kind == Shared::kReceipt || kind == Shared::kAnswer) {
-    if (ipc::Response response; response.ParseFromArray(body.data(), size)) on_reply(sender, kind, response);
+  } else if (kind == Shared::kAnswer) {
+    if (ipc::Response response; response.ParseFromArray(body.data(), size)) on_answer(sender, response);
   }
 }
 
@@ -76,25 +73,14 @@ void MemberPoll::on_question(NodeId, const ipc::Request& request) {
   handler_(request, [reply](const ipc::Response& response) { reply(Shared::kAnswer, response); });
 }
 
-void MemberPoll::on_reply(NodeId sender, Shared kind, const ipc::Response& response) {
+void MemberPoll::on_answer(NodeId sender, const ipc::Response& response) {
   const std::uint64_t id = response.id();
   const auto found = rounds_.find(id);
   if (found == rounds_.end()) return;
   Round& round = found->second;
-  // Counted from the first receipt, so that a ring that is re-forming does not make members look old.
-  if (round.receipts == 0) {
-    round.receipts = timers_.after(kReceiptWait, [this, id] {
-      settle(
-          id, [](const Asked& asked) { return !asked.received; }, ipc::NodeAnswer::OLD_DAEMON,
-          fmt::format("its daemon is too old for this request (no receipt within {} s)",
-                      kReceiptWait.count()));
-    });
-  }
   const auto is_sender = [sender](const Asked& asked) { return asked.life.node == sender; };
   const auto asked = std::ranges::find_if(round.nodes, is_sender);
   if (asked == round.nodes.end() || asked->settled) return;
-  asked->received = true;
-  if (kind == Shared::kReceipt) return;
   asked->answer.response = response;
   settle(id, is_sender, response.error() == 0 ? ipc::NodeAnswer::DONE : ipc::NodeAnswer::FAILED,
          response.message());
@@ -127,7 +113,6 @@ void MemberPoll::settle(std::uint64_t id, const std::function<bool(const Asked&)
   Round round = std::move(found->second);
   rounds_.erase(found);
   timers_.cancel(round.deadline);
-  timers_.cancel(round.receipts);
   Answers answers;
   for (Asked& asked : round.nodes) answers.push_back(std::move(asked.answer));
   round.done(answers);

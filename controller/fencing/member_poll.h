@@ -1,5 +1,4 @@
-// MemberPoll: puts a request of the local API to every member and collects the answers. A member first
-// acknowledges the request; an old daemon ignores these messages, and is recognised by that.
+// MemberPoll: puts a request of the local API to every member and collects the answers.
 #pragma once
 
 #include <map>
@@ -14,7 +13,7 @@ namespace systole::controller {
 // The first byte of what Node::share() carries. Unknown kinds are ignored.
 enum class Shared : std::uint8_t {
   kQuestion = 1,
-  kReceipt,
+  kReceipt,  // Only release 0.2.0 reads it, and without it gives up on the member after 5 s.
   kAnswer,
   kHistoryDigest,
   kHistoryPage,
@@ -32,7 +31,6 @@ class MemberPoll {
   using Answers = std::vector<Answer>;  // One for each configured node.
   using Respond = std::function<void(const ipc::Response&)>;
   using Handler = std::function<void(const ipc::Request&, const Respond&)>;
-  static constexpr Seconds kReceiptWait{5};
 
   // `handler` does this node's part of every request, its own included.
   MemberPoll(Ports ports, Logger log, Node& node, Handler handler);
@@ -45,17 +43,17 @@ class MemberPoll {
  private:
   struct Asked {
     NodeLife life;
-    bool received = false, settled = false;
+    bool settled = false;
     Answer answer;
   };
   struct Round {
     std::vector<Asked> nodes;
     std::function<void(const Result<Answers>&)> done;
-    Timers::Id deadline = 0, receipts = 0;
+    Timers::Id deadline = 0;
   };
 
   void on_question(NodeId sender, const ipc::Request& request);
-  void on_reply(NodeId sender, Shared kind, const ipc::Response& response);
+  void on_answer(NodeId sender, const ipc::Response& response);
   // Settles the nodes that `which` selects with this state, and ends the round if none is left.
   void settle(std::uint64_t id, const std::function<bool(const Asked&)>& which, ipc::NodeAnswer::State state,
               const std::string& message);

@@ -72,16 +72,15 @@ bool WiringWatch::left_cleanly(const NodeLife& life) const {
   return expected == "down" || std::ranges::count(node_.membership().status().said_goodbye, life) != 0;
 }
 
-Result<void> WiringWatch::announce_test(const stonith::Request& request, WallTime now,
-                                        std::optional<std::uint64_t> agreed_in) {
+Result<void> WiringWatch::announce_test(const stonith::Request& request, WallTime now) {
   ipc::FenceTest test;
   test.set_target(request.target);
   test.set_action(request.action);
   test.set_origin(request.origin);
   test.set_began_ns(now.time_since_epoch().count());
-  test.set_view_sequence(agreed_in.value_or(0));
+  test.set_view_sequence(node_.view().id.sequence);
   for (const WiredLevel& level : wired_levels(node_.fencer(), request.target, request.action))
-    if (agreed_in && level.proves_power_off) test.add_held_levels(level.name);
+    if (level.proves_power_off) test.add_held_levels(level.name);
   return share(node_, Shared::kFenceTest, test.SerializeAsString());
 }
 

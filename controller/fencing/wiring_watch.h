@@ -28,10 +28,8 @@ class WiringWatch {
   WiringWatch(const WiringWatch&) = delete;
   WiringWatch& operator=(const WiringWatch&) = delete;
 
-  // Tells all members that `request` follows as a test. `agreed_in`: the sequence number of the view whose
-  // members all have a WiringWatch; without it no success is held back.
-  Result<void> announce_test(const stonith::Request& request, WallTime now,
-                             std::optional<std::uint64_t> agreed_in);
+  // Tells all members that `request` follows as a test.
+  Result<void> announce_test(const stonith::Request& request, WallTime now);
 
   // For Fencer::fence(): `done` does not get a success while that is held back.
   Done screened(Done done);

@@ -20,7 +20,7 @@ constexpr std::array<WaitWords, static_cast<std::size_t>(FenceWait::kOther) + 1>
     {"boot", "{0} to boot and join (dc-deadtime)"},
     {"restart", "the daemon of {0} to restart"},
     {"head-start", "the head start of {0} in a fence race (stonith-head-start)"},
-    {"turn", "the turn of {0} in a fence race (stonith-head-start=turns, or an older release)"},
+    {"turn", "the turn of {0} in a fence race (stonith-head-start=turns)"},
     {"configured-delay", "the configured fencing delay"},
     {"earlier-order", "the end of an earlier order to fence the requesting node"},
     {"rate-limit", "the rate limit of a partition without a majority"},

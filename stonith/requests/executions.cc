@@ -119,12 +119,11 @@ std::vector<std::pair<Executions::Key, std::string>> Executions::objections() co
   return found;
 }
 
-std::set<RequestId> Executions::on_view(const Race& race) {
+std::set<RequestId> Executions::on_view() {
   std::set<RequestId> spared;
   // The other of two nodes has probably died of this order. If it lives, it has heard of it and waits.
   for (auto& [key, execution] : running_)
-    if (execution.shot->has_ordered() && roster_.left_alone(execution.request, execution.grounds) &&
-        race.heeds_orders(execution.request.target))
+    if (execution.shot->has_ordered() && roster_.left_alone(execution.request, execution.grounds))
       execution.grounds.majority = false;
   for (const auto& [key, why] : objections()) {
     const Execution& execution = running_.at(key);

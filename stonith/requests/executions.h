@@ -4,7 +4,7 @@
 #include <map>
 
 #include "stonith/requests/device_pool.h"
-#include "stonith/requests/race.h"
+#include "stonith/requests/roster.h"
 #include "stonith/shot.h"
 
 namespace systole::stonith {
@@ -30,7 +30,7 @@ class Executions {
   bool carries_out(const Request& request) const;
 
   // After the roster has it. Returns the requests whose target has rejoined before a device had the order.
-  std::set<RequestId> on_view(const Race& race);
+  std::set<RequestId> on_view();
   void on_quorum_lost();  // In the same view.
   void on_heard(const RequestId& success);
   // The request is over: nobody waits for this node's part in it any more.

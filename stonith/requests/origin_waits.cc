@@ -16,9 +16,7 @@ std::string reason_for(Wait wait, const std::string& target) {
     case Wait::kEarlierOrder:
       return fmt::format("because an earlier order of {} to fence this node may still take effect", target);
     case Wait::kTurn:
-      return fmt::format(
-          "to avoid a fence race: it is the turn of {} (stonith-head-start=turns, or an older release)",
-          target);
+      return fmt::format("to avoid a fence race: it is the turn of {} (stonith-head-start=turns)", target);
     default:
       return fmt::format("to avoid a fence race: {} may be fencing this node (stonith-head-start)", target);
   }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 #include "base/mutation.h"
 #include "stonith/guard.h"
@@ -75,13 +76,6 @@ void Race::expect(Threat threat, const Request& request, const std::string& exec
   if (threat == Threat::kOrphaned || threat == Threat::kCalledOff) orphaned_ = exposed_;
 }
 
-// An older release counts on the turns.
-bool Race::takes_turns(const std::string& peer) const {
-  if (devices_.registry().takes_turns) return true;
-  const auto life = roster_.last_life(peer);
-  return life && (runs_oldest_release(peer) || !peers_.at(life->node).knows_head_start);
-}
-
 Milliseconds Race::head_start(const std::string& one, const std::string& other) const {
   if (const auto configured = devices_.registry().head_start) return *configured;
   return automatic_head_start(std::max(time_to_stop(one, other), time_to_stop(other, one)));
@@ -100,38 +94,19 @@ std::optional<Milliseconds> Race::time_to_stop(const std::string& target, const 
   return times_.longest(target, plan);
 }
 
-bool Race::runs_oldest_release(const std::string& peer) const {
-  const auto life = roster_.last_life(peer);
-  if (!life) return false;
-  const auto announced = peers_.find(life->node);
-  return announced == peers_.end() || announced->second.incarnation != life->incarnation;
-}
-
-// That release does not wait for an order against itself, but it lets the lower node id go first.
-bool Race::heeds_orders(const std::string& peer) const {
-  return !runs_oldest_release(peer) || context_.self.node < roster_.id_of(peer);
-}
-
-// How long that release waits before its attempt; nothing if the target runs a newer one.
-std::optional<Milliseconds> Race::wait_of_oldest_release(const Request& request) const {
-  if (!runs_oldest_release(request.target)) return std::nullopt;
-  const Milliseconds by_id = tie_break(2, roster_.id_of(request.target), 1, context_.self.node, false, false);
-  return request.delay > Milliseconds::zero() ? by_id : std::max(by_id, devices_.registry().priority_delay);
-}
-
 // If this node fenced the other now, both could end up off.
 Milliseconds Race::orphaned_order_wait(const Request& request) const {
   const std::string& target = request.target;
   if (roster_.nodes() != 2 || !cuts(request.action) || target == context_.name || roster_.faces(target))
     return {};
-  const Time until = takes_turns(target) ? orphaned_.by_turns : orphaned_.by_head_start;
+  const Time until = takes_turns() ? orphaned_.by_turns : orphaned_.by_head_start;
   return std::chrono::ceil<Milliseconds>(std::max(until - context_.now(), Duration::zero()));
 }
 
 Start Race::start(const Request& request, Time ready, bool missed) {
   if (mutation("no-tie-break")) return {ready};
   if (roster_.fences_alone() || mutation("fixed-tie-break")) return start_by_quorum(request, ready);
-  if (takes_turns(request.target)) return start_by_turns(request, ready, missed);
+  if (takes_turns()) return start_by_turns(request, ready, missed);
   return start_by_head_start(request, ready, missed);
 }
 
@@ -148,8 +123,8 @@ Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
   const Turns turns =
       two_node_turns(devices_.usual_plan(peer, context_.name), devices_.usual_plan(context_.name, peer),
                      context_.self.node < roster_.id_of(peer));
-  // An older release grants no grace to a crashed daemon, so the turns count from the request. The first
-  // node grants none either, because it would miss its turn.
+  // For a crashed daemon the turns count from the request. The first node grants it no grace, because it
+  // would miss its turn.
   const bool restart = request.grace.kind == Grace::Kind::kRestart;
   if (restart && turns.first_start == Milliseconds::zero()) ready = context_.now();
   const Time origin = began_.value_or(restart ? context_.now() : ready);
@@ -158,8 +133,6 @@ Start Race::start_by_turns(const Request& request, Time ready, bool missed) {
   if (!missed) earliest = std::max<Duration>(earliest, context_.now() - origin + request.delay);
   // After a pause the other node's schedule is ahead of this one's.
   if (roster_.slept()) earliest = std::max<Duration>(earliest, turns.end_of_others_first());
-  if (const auto wait = wait_of_oldest_release(request); wait && turns.other > Milliseconds::zero())
-    earliest = std::max<Duration>(earliest, *wait + turns.other);
   began_ = origin;
   return {origin + next_turn(turns, earliest), Wait::kTurn, true};
 }
@@ -254,7 +227,7 @@ void Race::forecast_race(const std::string& target, const Plan& plan, Forecast& 
   };
   if (roster_.fences_alone() && !lower_id) return add(kTieBreak, kTieBreak + priority, Wait::kHeadStart);
   if (roster_.fences_alone() || theirs.empty()) return add(zero, priority, Wait::kNone);
-  if (takes_turns(target == context_.name ? executor : target)) {
+  if (takes_turns()) {
     const Turns turns = two_node_turns(plan, theirs, lower_id);
     const Duration most = next_turn(turns, priority);
     return add(turns.first_start, most, most > zero ? Wait::kTurn : Wait::kNone);

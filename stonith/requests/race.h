@@ -1,9 +1,7 @@
 // Race: when one of two nodes may fence the other. It applies the head start (head_start.h) or the turns
-// (turns.h) to what this node knows: when it lost the other, whether it stood still, which release the other
-// runs, and whether an order against itself may still take effect.
+// (turns.h) to what this node knows: when it lost the other, whether it stood still, and whether an order
+// against itself may still take effect.
 #pragma once
-
-#include <map>
 
 #include "stonith/requests/device_pool.h"
 #include "stonith/requests/device_times.h"
@@ -31,7 +29,6 @@ class Race {
   Race& operator=(const Race&) = delete;
 
   void on_view(bool had_company);  // After the roster has it.
-  void on(NodeId sender, const TakesTurns& message) { peers_[sender] = message; }
 
   // `executor` may have given a device the order to fence this node, and nobody can take that back.
   enum class Threat {
@@ -48,8 +45,6 @@ class Race {
   Start start(const Request& request, Time ready, bool missed);
   // For the other node while it is a member: how long its own cancelled order may still take effect.
   Milliseconds orphaned_order_wait(const Request& request) const;
-  // Whether the other node, once alone, leaves time to an order that began while both were members.
-  bool heeds_orders(const std::string& peer) const;
   Forecast forecast(const std::string& target) const;
 
   Result<void> check_invariants() const;
@@ -60,11 +55,9 @@ class Race {
     Time by_turns{}, by_head_start{};
   };
 
-  bool runs_oldest_release(const std::string& peer) const;  // It does not even take turns.
-  bool takes_turns(const std::string& peer) const;
+  bool takes_turns() const { return devices_.registry().takes_turns; }
   Milliseconds head_start(const std::string& one, const std::string& other) const;
   std::optional<Milliseconds> time_to_stop(const std::string& target, const std::string& executor) const;
-  std::optional<Milliseconds> wait_of_oldest_release(const Request& request) const;
   Start start_by_quorum(const Request& request, Time ready) const;
   Start start_by_turns(const Request& request, Time ready, bool missed);
   bool yields(const Request& request, const Place& place, const Delays& delays, Duration grace) const;
@@ -79,7 +72,6 @@ class Race {
   const DevicePool& devices_;
   const DeviceTimes& times_;
   std::function<bool()> lacks_carrier_;
-  std::map<NodeId, TakesTurns> peers_;
   Exposure exposed_;   // To any order against this node.
   Exposure orphaned_;  // To one that was cancelled, or whose executor has left.
 

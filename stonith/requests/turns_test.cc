@@ -129,27 +129,12 @@ TEST(Turns, ANodeThatMissesTheStartOfItsTurnWaitsForTheNext) {
   EXPECT_EQ(c.plant.calls, std::vector<std::string>{"n2 pdu off n1"});
 }
 
-TEST(Turns, TheLowerNodeYieldsToTheOldestRelease) {
+TEST(Turns, AreNotTakenMerelyBecauseTheOtherNodeHasNotSpokenYet) {
   TestCluster c(2, device("pdu", {}));
-  // The other has restarted, and does not announce that it takes turns.
-  const NodeLife restarted{NodeId{2}, Incarnation{2}};
   membership::View view;
-  view.members = {c.nodes[1]->life, restarted};
+  view.members = {c.nodes[1]->life, {NodeId{2}, Incarnation{2}}};
   c.nodes[1]->fencer->on_view(view, {"n1", "n2"});
-  EXPECT_EQ(first_order(c, 1), Seconds(44));
-}
-
-TEST(Turns, AreTakenBesideAReleaseThatKnowsNoHeadStart) {
-  for (const unsigned node : {1U, 2U}) {
-    TestCluster c(2, device("pdu", {}));
-    // As that release announces itself: the incarnation, and nothing after it.
-    Order announcement;
-    announcement.attempt = 2;
-    announcement.already_failed = {std::string("\1\0\0\0\0\0\0\0", 8)};
-    c.deliver(3 - node, encode(announcement));
-    EXPECT_EQ(c.nodes[node]->fencer->forecast("n1").wait, Wait::kTurn);
-    EXPECT_EQ(first_order(c, node), Seconds(node == 1 ? 0 : 22));
-  }
+  EXPECT_EQ(first_order(c, 1), Seconds(0));
 }
 
 TEST(Turns, NobodyWaitsForTheTimeoutWhereOnlyOneSideHasQuorum) {

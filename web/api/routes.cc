@@ -159,9 +159,7 @@ class Api {
 
   // No work is spent on the body of a user who may change nothing.
   Result<Json> action_body(const Request& request, cli::Session& cluster) const {
-    auto info = cluster.info();
-    if (info && !info->tells_view)
-      info = sight(request, cluster).map([](const Sight& seen) { return seen.info(); });
+    const auto info = cluster.info();
     if (!info) return fail(info.error());
     if (info->read_only)
       return fail(Errc::kDenied, "Permission denied: user {} may not change any part of the CIB",

@@ -16,8 +16,8 @@ std::string configured_id(std::string_view instance) {
 
 // These come from what the daemon has told the user itself, not from the CIB.
 bool is_about_membership(const cli::Finding& finding) {
-  constexpr std::string_view kAreas[] = {"ring",   "nodes", "quorum", "links",
-                                         "frames", "clock", "daemon", "changes"};
+  constexpr std::string_view kAreas[] = {"ring",  "nodes",  "quorum",  "links",  "frames",
+                                         "clock", "daemon", "changes", "release"};
   return std::ranges::count(kAreas, finding.area) > 0;
 }
 
@@ -37,13 +37,10 @@ Result<Sight> Sight::read(cli::Session& cluster, const ipc::Identity& who, const
                           bool ring) {
   auto info = cluster.info(ring);
   if (!info) return fail(info.error());
-  const bool in_doubt =
-      !info->tells_view && !who.user.empty() && who.user != "root" && who.user != "hacluster";
-  const bool reads_whole = info->partial_view || in_doubt;
-  auto document = reads_whole ? connect({})->document() : cluster.document();
+  auto document = info->partial_view ? connect({})->document() : cluster.document();
   if (!document) return fail(document.error());
   Sight sight(std::move(*info), std::move(*document));
-  if (sight.info_.partial_view || (in_doubt && cib::is_true(cli::property(sight.whole_, "enable-acl"))))
+  if (sight.info_.partial_view)
     sight.restrict_to(cib::acl::permissions_of(sight.whole_, {who.user, who.groups}));
   return sight;
 }

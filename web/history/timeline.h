@@ -55,7 +55,7 @@ struct TimelineQuery {
   std::string kind = {}, resource = {}, search = {}, node = {};
 };
 
-// A source that the user may not read, or that the daemon is too old for, becomes a note.
+// A source that the user may not read becomes a note.
 Result<TimelinePage> timeline(cli::Session& cluster, const TimelineQuery& query);
 
 Result<Mask> read_mask(cli::Session& cluster);  // For the passwords that are configured now.
