@@ -8,6 +8,7 @@
 #include "controller/inputs/input_archive.h"
 #include "ipc/systole.pb.h"
 #include "membership/testing/memory_files.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::controller {
 namespace {
@@ -110,6 +111,28 @@ TEST_F(SavedInputs, TheTotalSizeIsBoundedButTheNewestStays) {
   EXPECT_THAT(inputs(), ElementsAre("pe-input-20.bz2"));
 }
 
+TEST_F(SavedInputs, ThoseOfRelease020AreFoundAndOpenWhole) {
+  const std::filesystem::path stored = fixtures::path("../893dac9d/pengine");
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(stored))
+    if (entry.is_regular_file())
+      files.files["/pe/" + entry.path().lexically_relative(stored).string()] = {
+          to_bytes(fixtures::read_file(entry.path()))};
+  restart();
+  ipc::InputRequest request;
+  request.set_at_ms(INT64_MAX);
+  request.set_resource("web");
+  const ipc::Response found = archive->answer(request).value();
+  ASSERT_EQ(found.inputs_size(), 1);
+  const ipc::SavedInput& input = found.inputs(0);
+  EXPECT_TRUE(input.acts_on_resource());
+  EXPECT_GT(input.transition(), 0U);
+  EXPECT_FALSE(input.cause().empty());
+  EXPECT_THAT(input.decisions(), ElementsAre(HasSubstr("web")));
+  const auto document = cib::parse_saved(fetch(input.name()).value().inputs(0).content());
+  EXPECT_EQ(document.value().root().attribute("execution-date").as_llong(), input.at_ms() / 1000);
+  EXPECT_TRUE(document->section("resources").find_child_by_attribute("id", "web"));
+}
+
 TEST_F(SavedInputs, AFullDiskIsAnErrorAndLeavesNothing) {
   files.full = true;
   EXPECT_FALSE(archive->save(prepare_input({.limits = limits}, cib_with_a_group(), {})));
@@ -142,6 +165,20 @@ TEST(CibExportTest, PacemakersFileStaysUntilThereIsAResourceAndIsThenKept) {
                    .value()
                    .section("status")
                    .first_child());
+}
+
+TEST(CibExportTest, ThatOfRelease020OpensWholeAndIsTakenForOurOwn) {
+  const std::string stored = fixtures::content("../893dac9d/cib.xml");
+  const auto document = cib::Document::parse(stored);
+  ASSERT_TRUE(document);
+  EXPECT_TRUE(document->section("resources").find_child_by_attribute("id", "web"));
+  membership::MemoryFiles files;
+  files.files["/c/cib.xml"] = {to_bytes(stored)};
+  CibExport exported(files, Logger(), "/c");
+  exported.start(document->version());
+  ASSERT_TRUE(exported.write(configuration_xml(*document), true));
+  EXPECT_THAT(*files.list("/c"), ElementsAre("cib.xml"));
+  EXPECT_EQ(as_text(files.files["/c/cib.xml"].content), stored);
 }
 
 TEST(CibExportTest, AnExportThatIsNewerThanTheJournalIsKept) {

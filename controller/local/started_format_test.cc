@@ -29,6 +29,16 @@ TEST(StartedFormat, AnUnnumberedRecordOpensWholeAndIsWrittenAsVersion1) {
   EXPECT_TRUE(check_started_format(files, "/run"));
 }
 
+TEST(StartedFormat, AMarkOfRelease020SaysThatItsResourceMayHaveBeenStartedByHand) {
+  membership::MemoryFiles files;
+  for (const auto& mark : std::filesystem::directory_iterator(fixtures::path("../893dac9d/started-by-hand")))
+    files.files["/run/started-by-hand/" + mark.path().filename().string()] = {
+        to_bytes(fixtures::read_file(mark.path()))};
+  const Started started(files, "/run/started", Logger());
+  EXPECT_FALSE(started.is_idle_since_boot("web"));
+  EXPECT_TRUE(started.is_idle_since_boot("db"));
+}
+
 TEST(StartedFormat, ANewerRecordIsRefused) {
   membership::MemoryFiles files;
   wire::Started record;

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "membership/quorum/quorum.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::membership {
 namespace {
@@ -113,6 +114,14 @@ TEST(Roster, TurningTwoNodeOffIsAWarning) {
     EXPECT_THAT(config.warnings,
                 testing::ElementsAre(testing::ContainsRegex("two_node is off.* 3 expected")));
   }
+}
+
+TEST(StoredRoster, ThatOfRelease020OpensWhole) {
+  const std::string stored = fixtures::content("../893dac9d/nodes");
+  const auto roster = parse_roster(stored, "nodes");
+  ASSERT_TRUE(roster);
+  EXPECT_EQ(roster->nodes.size(), 2U);
+  EXPECT_EQ(to_text(*roster), stored);
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include "stonith/requests/device_times.h"
 #include "stonith/requests/head_start.h"
 #include "stonith/testing/two_nodes.h"
+#include "tests/fixtures/fixtures.h"
 
 namespace systole::stonith {
 namespace {
@@ -495,6 +496,16 @@ TEST(Fencing, ThatCostsTheQuorumIsASuccessOnlyIfTheTargetReadsAsOff) {
     EXPECT_EQ(c.nodes[1]->fencer->history().size(), 1U);
     EXPECT_EQ(c.plant.calls, Orders{"n1 pdu off n3"});
   }
+}
+
+TEST(DeviceTimes, ThoseOfRelease020OpenWhole) {
+  const std::string stored = fixtures::content("../893dac9d/fencing-times");
+  DeviceTimes times;
+  ASSERT_TRUE(times.load(stored));
+  ASSERT_EQ(times.entries().size(), 2U);
+  EXPECT_EQ(times.entries()[0].target, "n2");
+  EXPECT_EQ(times.longest("n3", {{1, {{.device = "pdu"}}}}), times.entries()[1].took);
+  EXPECT_EQ(times.text(), stored);
 }
 
 TEST(DeviceTimes, KeepTheLastThreeOfEachNodeThroughTheirText) {
