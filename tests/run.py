@@ -4,7 +4,7 @@
 Without a name it runs the default parts, as CI does. docs/design/testing.md describes each part.
   default parts   layout fmt lint models sim unit-long conformance differential-few system browser readme asan-core chaos-few
   further parts   unit servers fencing lvs clients migration storage corosync web remote differential asan tsan deadlines
-                  mutants fuzz tutorials
+                  mutants fuzz tutorials upgrade
   other builds    debian12 debian13 source-package rpm minimal arm64
   all             every part
   chaos           random faults against real daemons; by itself it takes options: ./dev test chaos --help
@@ -28,7 +28,7 @@ DEFAULT = ["layout", "fmt", "lint", "models", "sim", "unit-long", "conformance",
            "readme", "asan-core", "chaos-few"]
 BUILDS = ["debian12", "debian13", "source-package", "rpm", "minimal", "arm64"]
 NAMED = ["unit", "servers", "fencing", "lvs", "clients", "migration", "storage", "corosync", "web", "remote", "differential",
-         "tutorials", "chaos", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
+         "tutorials", "chaos", "upgrade", "asan", "tsan", "deadlines", "mutants", "fuzz", *BUILDS]
 # What has threads, and so can have races: layout.py keeps threads out of all other folders but the clients'. These suites,
 # and what tests/system/races.py needs.
 THREADED = ["agents_test", "base_test", "cib_test", "crm_shell_test", "daemon_parts_test", "ipc_test", "membership_test",
@@ -162,7 +162,10 @@ def is_simulated(suite: str) -> bool:
 def plan_parts(parts: list[str]) -> Plan:
     plan = Plan()
     plan.sources(parts)
-    for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web"):
+    if {"upgrade", "fencing", "web", "corosync"} & set(parts):  # They have clusters of two releases.
+        job = Job("build-previous", [sys.executable, "-m", "lab.previous_release"], results.of_build, 7200, {"PYTHONPATH": "tests"})
+        plan.add(job.name, [job], plan.programs())
+    for part in ("system", "servers", "tutorials", "fencing", "lvs", "clients", "migration", "storage", "web", "upgrade"):
         if part in parts:
             plan.real(part, scripts_in(part), at_once=CORES + 1 if part == "system" else 1)
     if "remote" in parts:

@@ -1,19 +1,16 @@
 #!/usr/bin/env python3
-"""Two nodes behind fence_ipmilan: who is switched off, how often, and what the fencing waits for.
-
-SYSTOLE_OLD_BIN names the programs of a release that takes turns, for a cluster of two versions.
-"""
+"""Two nodes behind fence_ipmilan: who is switched off, how often, and what the fencing waits for."""
 import contextlib
 import math
 import os
 import re
-import shutil
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
 
-from harness import expect, files, main, wait_for  # noqa: E402
+from harness import expect, main, wait_for  # noqa: E402
+from lab import previous_release  # noqa: E402
 from pair import LAB, NODES, PATIENCE, SERVICE_NET, Fencing, Pair, other  # noqa: E402
 
 HEAD_START, CONFIGURED = "(stonith-head-start)", "configured delay"
@@ -30,12 +27,10 @@ esac
 
 @contextlib.contextmanager
 def case(suite, sentence, holder, fencing=Fencing(), old=None):
-    """One step in a cluster of its own. The node `old` runs the daemon of SYSTOLE_OLD_BIN."""
-    with suite.laboratory(2, daemon=["/srv/systoled"] if old else None, **LAB) as lab, suite.step(sentence):
+    """One step in a cluster of its own. The node `old` runs the previous release."""
+    with suite.laboratory(2, daemon=previous_release.DAEMON if old else None, **LAB) as lab, suite.step(sentence):
         if old:
-            os.symlink(f"{files.LAB_BIN}/systoled", lab.disk(other(old), "/srv/systoled"))
-            for program in ("systoled", "systole-execd"):
-                shutil.copy(f"{os.environ['SYSTOLE_OLD_BIN']}/{program}", lab.disk(old, f"/srv/{program}"))
+            previous_release.install(lab, old)
         with Pair(lab, fencing, holder) as pair:
             yield pair
             expect(not pair.active_twice(), "the service was active twice")
@@ -207,9 +202,6 @@ def slow_bmc(suite):
 
 
 def two_versions(suite):
-    if not os.environ.get("SYSTOLE_OLD_BIN"):
-        suite.skip("a cluster with an older release", "SYSTOLE_OLD_BIN is not set")
-        return
     for old in NODES:
         for what, fencing in (("no delay", Fencing()), ("a delay that protects n2", Fencing(n2="pcmk_delay_base=5s")),
                               ("a priority that protects n2", Fencing(properties="priority-fencing-delay=5s"))):

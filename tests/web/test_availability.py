@@ -1,18 +1,14 @@
 #!/usr/bin/env python3
-"""The availability record against a client that pings the service every 10 ms.
-
-SYSTOLE_OLD_BIN names the programs of a release without the record, for a cluster of two versions.
-"""
+"""The availability record against a client that pings the service every 10 ms."""
 import json
 import os
-import shutil
-import subprocess
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
 
 from harness import FENCING, Cluster, Watch, deadline, expect, main, wait_for  # noqa: E402
+from lab import previous_release  # noqa: E402
 
 VIP = "10.77.0.100"
 MONITOR = 1.0  # Seconds.
@@ -182,30 +178,20 @@ def clean_restart(suite):
 
 
 def old_dc(suite):
-    old = os.environ.get("SYSTOLE_OLD_BIN")
-    if not old:
-        suite.skip("a cluster with an older release", "SYSTOLE_OLD_BIN is not set")
-        return
-    with suite.laboratory(3, token=1000) as lab, Watch(lab, VIP) as ping:
+    with suite.laboratory(3, token=1000, start=False, daemon=previous_release.DAEMON) as lab, Watch(lab, VIP) as ping:
         cluster = Cluster(lab)
-        with suite.step("the failure of a resource on a DC of an older release is recorded by the others"):
-            cluster.wait_online(*lab.names, seconds=60)
-            lab.stop("n1")
-            for program in ("systoled", "systole-execd"):
-                shutil.copy(f"{old}/{program}", lab.disk("n1", f"/srv/{program}"))
-            daemon = lab.spawn("n1", "/srv/systoled", stderr=subprocess.DEVNULL)
-            try:
-                configure(lab, cluster)
-                move(cluster, "n1")
-                expect("too old" in cluster.crm("n1", "availability", check=False).stderr, "n1 is not an older daemon")
-                wait_for(lambda: figures(lab, "n3")["state"] == "up" and ping.answered_since(time.time() - 0.1), 30, "it is up")
-                count = len(figures(lab, "n3")["outages"])
-                since, _ = time.time(), remove_address(lab, cluster)
-                compare(ping, since, recovered(lab, "n3", count + 1), "failure", False, MONITOR)
-                same_everywhere(lab, ["n2", "n3"])
-                expect(cluster.view("n2").dc == "n1", "n1 is not the DC")
-            finally:
-                lab.end_of(daemon)
+        with suite.step("the failure of a resource on a DC of the previous release is in every node's record"):
+            previous_release.install(lab, "n1")
+            for node in lab.names:
+                lab.start(node)
+            configure(lab, cluster)
+            move(cluster, "n1")
+            wait_for(lambda: figures(lab, "n3")["state"] == "up" and ping.answered_since(time.time() - 0.1), 30, "it is up")
+            count = len(figures(lab, "n3")["outages"])
+            since, _ = time.time(), remove_address(lab, cluster)
+            compare(ping, since, recovered(lab, "n3", count + 1), "failure", False, MONITOR)
+            same_everywhere(lab, lab.names)
+            expect(cluster.view("n2").dc == "n1", "n1 is not the DC")
 
 
 if __name__ == "__main__":

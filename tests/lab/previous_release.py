@@ -1,0 +1,83 @@
+"""The previous release of Systole: built once from this checkout's history, and installed on single nodes of a lab.
+
+    python3 -m lab.previous_release      builds it unless it is cached, and prints where its programs are
+
+SYSTOLE_OLD_BIN names another directory of its programs instead.
+"""
+import fcntl
+import os
+import shutil
+import subprocess
+
+from . import files, packages
+from .client import ROOT, Lab, LabError
+
+COMMIT, VERSION = "893dac9d", "0.2.0"
+_PARTS = {"bin": files.LAB_BIN, "resource.d": files.LAB_AGENTS}  # Of a build directory, and where a node has them.
+_CHOICE, _INSTALL = "/srv/previous-release", "/srv/install-release"
+# The lab has mounted this checkout's programs. The previous release's are mounted over them while the node has chosen it.
+_INSTALL_SCRIPT = """#!/bin/sh -e
+if [ -e {choice} ] && [ ! -e /run/previous-release ]; then
+    {mount}
+    touch /run/previous-release
+elif [ ! -e {choice} ] && [ -e /run/previous-release ]; then
+    umount --lazy {targets}
+    rm /run/previous-release
+fi
+"""
+# For Lab.up(daemon=...). The choice is on the node's disk, so it outlasts a reboot.
+DAEMON = ["/bin/sh", "-ec", f"[ ! -e {_INSTALL} ] || {_INSTALL}; exec {files.LAB_BIN}/systoled"]
+
+
+def _build(target: str) -> None:
+    source = f"{target}.source"
+    shutil.rmtree(source, ignore_errors=True)
+    os.makedirs(source)
+    archive = subprocess.run(["git", "archive", COMMIT], cwd=ROOT, capture_output=True, check=False)
+    if archive.returncode != 0:
+        raise LabError(f"the previous release is built from commit {COMMIT}, which this checkout lacks: run  git fetch --unshallow,"
+                       f" or set SYSTOLE_OLD_BIN. {archive.stderr.decode(errors='replace').strip()}")
+    subprocess.run(["tar", "-x", "-C", source], input=archive.stdout, check=True)
+    built = subprocess.run(["./dev", "build", "release", "node"], cwd=source, text=True, stdout=subprocess.PIPE,
+                           stderr=subprocess.STDOUT, check=False)
+    if built.returncode != 0:
+        raise LabError(f"release {VERSION} cannot be built in {source}:\n{built.stdout[-3000:]}")
+    for part in _PARTS:
+        shutil.copytree(f"{source}/build/release/{part}", f"{source}/result/{part}", symlinks=True)
+    os.rename(f"{source}/result", target)
+    shutil.rmtree(source)
+
+
+def programs() -> str:
+    """The directory of its programs. The first call on a machine builds them, which takes as long as ./dev build."""
+    if given := os.environ.get("SYSTOLE_OLD_BIN"):
+        return os.path.abspath(given)
+    target = f"{os.path.dirname(packages.cache_directory())}/release-{COMMIT}"
+    os.makedirs(os.path.dirname(target), exist_ok=True)
+    with open(f"{target}.lock", "w", encoding="utf-8") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.isdir(target):
+            _build(target)
+    return f"{target}/bin"
+
+
+def install(lab: Lab, node: str, previous: bool = True) -> None:
+    """Gives the node the previous release's programs and agents, or this checkout's again.
+
+    As with a package, a running daemon is not restarted. The lab must have been made with daemon=DAEMON.
+    """
+    build = os.path.dirname(programs())
+    mount = "\n    ".join(f"mount --bind '{build}/{part}' {target}" for part, target in _PARTS.items())
+    lab.write(node, _INSTALL, _INSTALL_SCRIPT.format(choice=_CHOICE, mount=mount, targets=" ".join(_PARTS.values())), 0o755)
+    if previous:
+        lab.write(node, _CHOICE, "")
+    elif os.path.exists(lab.disk(node, _CHOICE)):
+        os.remove(lab.disk(node, _CHOICE))
+    lab.exec(node, _INSTALL, check=True)
+
+
+if __name__ == "__main__":
+    try:
+        print(programs())
+    except LabError as error:
+        raise SystemExit(str(error)) from None
