@@ -415,7 +415,6 @@ std::string reason_text(const Reason& r) {
     case Cause::kNodeKind:
       if (r.id == "cluster-node")
         return "a remote or guest node's connection and container run on cluster nodes only";
-      if (r.id == "release") return "the node runs an earlier release, which cannot connect to remote nodes";
       if (r.id == "bundle" && r.other.empty()) return "it runs only inside the containers of its bundle";
       if (r.id == "bundle")
         return fmt::format("the node belongs to {}: only that bundle's resource runs there", r.other);

@@ -26,7 +26,7 @@ enum class Cause : std::uint8_t {
   kMultiple,      // Active on several nodes, multiple-active=stop_only.
   kExclusive,     // resource-discovery=exclusive names other nodes.
   kInstances,  // The clone's own limits: of `limit` an instance is there, or (id "clone-max") all are placed.
-  kNodeKind,   // Such a resource never runs on such a node; id: "cluster-node", "release", "own-guest" or
+  kNodeKind,   // Such a resource never runs on such a node; id: "cluster-node", "own-guest" or
                // "bundle".
   kPromotion,  // The agent's promotion score for this instance, or (other: the clone) what the clone is worth
                // there.

@@ -58,7 +58,6 @@ struct Node {
   Kind kind = Kind::kCluster;
   bool listed = false;      // It has an entry in the nodes section.
   bool votes_only = false;  // type="ping": it runs nothing.
-  bool connects = true;     // False: it runs a release of Systole that has no remote nodes.
   ResourceId connection;    // Of a remote or guest node.
   ResourceId container;     // Of a guest node: the resource that it runs in.
   ResourceId bundle;        // Of a bundle's node.

@@ -37,8 +37,6 @@ void add_transient_attributes(Reading& reading, pugi::xml_node state, Node& node
     std::erase_if(node.capacity, [&](const Amount& configured) { return configured.name == amount.name; });
     node.capacity.push_back(amount);
   }
-  node.connects =
-      !state.attribute("incarnation") || state.attribute("connects") || state.attribute("remote_node");
   if (const pugi::xml_attribute features = state.attribute("crm_feature_set"))
     node.attributes.emplace("#feature-set", features.value());
 }

@@ -30,7 +30,7 @@ struct Term {
     kExclusive,     // resource-discovery=exclusive names other nodes.
     kInstances,     // The node has or awaits `limit` instances of the clone `other`. id "clone-max": the
                     // cluster has them. id "clone": the clone's own score there is negative.
-    kNodeKind,      // It never runs on such a node. id: "cluster-node", "release", "own-guest" or "bundle".
+    kNodeKind,      // It never runs on such a node. id: "cluster-node", "own-guest" or "bundle".
     kPromotion,     // The promotion score that the agent has set.
     kNewcomer,      // no-quorum-policy=freeze, and the node has had no quorum since it started.
     kNotEnabled,    // symmetric-cluster=false, and no location constraint names the node.

@@ -173,10 +173,6 @@ class Standing {
       for (const NodeId node : remote_nodes_)
         sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "cluster-node"}, node);
 
-    if (resource.connects || (resource.hosts && config_[resource.hosts].bundle))
-      for (const NodeId node : config_.nodes.ids())
-        if (!config_[node].connects) sheets_[id].ban({.kind = Term::Kind::kNodeKind, .id = "release"}, node);
-
     // A guest cannot hold the connection of a bundle, so the container goes there only if it is told to.
     if (resource.hosts && config_[resource.hosts].bundle)
       for (const NodeId node : remote_nodes_)
