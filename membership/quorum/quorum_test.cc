@@ -436,7 +436,6 @@ TEST(TieBreaker, WhoKnowsAnotherNodelistThanTheOthersWinsNoTie) {
     ViewFacts facts;
     facts.add({.expected_votes = 4, .last_quorate = {7, NodeId{2}}, .listed_votes = others});
     View view = view_of(10, {2, 3});
-    EXPECT_FALSE(judge.judge(view, facts).by_tie_breaker) << "a ring that does not tell of nodelists";
     EXPECT_EQ(judge.judge(view, facts).by_tie_breaker, others == 3) << others;
   }
 }
