@@ -66,12 +66,31 @@ TEST(ReleaseWatch, ADaemonThatArrivesAtAClusterThatIsTooOldLeavesItAlone) {
   membership::View view;
   // What an earlier incarnation of n1 has written says nothing about this one.
   view.members = {{NodeId{1}, Incarnation{8}}, {NodeId{2}, Incarnation{9}}};
-  watch.look(*document, view, true);
+  watch.look(*document, view, true, true);
   EXPECT_THAT(done, ::testing::IsEmpty());
   view.members[0].incarnation = Incarnation{7};
-  watch.look(*document, view, true);
-  watch.look(*document, view, true);
+  watch.look(*document, view, true, false);
+  EXPECT_THAT(done, ::testing::IsEmpty()) << "it would be fenced if it left before it has joined";
+  watch.look(*document, view, true, true);
+  watch.look(*document, view, true, true);
   EXPECT_THAT(done, ::testing::ElementsAre("leave"));
+}
+
+TEST(ReleaseWatch, ADaemonThatHasHadQuorumDismissesAMemberThatIsTooOldOnce) {
+  const auto document = cib::Document::parse(
+      R"(<cib><configuration/><status><node_state id="1" uname="n1" join="member" incarnation="7"/>)"
+      R"(<node_state id="2" uname="n2" join="member" incarnation="9" release="0.3.0"/></status></cib>)");
+  ASSERT_TRUE(document);
+  std::vector<std::string> done;
+  ReleaseWatch watch(Logger(), {[&] { done.emplace_back("leave"); },
+                                [&](const std::string& node) { done.push_back("dismiss " + node); }});
+  membership::View view;
+  view.members = {{NodeId{2}, Incarnation{9}}};
+  watch.look(*document, view, true, true);
+  view.members.insert(view.members.begin(), {NodeId{1}, Incarnation{7}});
+  watch.look(*document, view, true, true);
+  watch.look(*document, view, true, true);
+  EXPECT_THAT(done, ::testing::ElementsAre("dismiss n1"));
 }
 
 }  // namespace
