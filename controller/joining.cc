@@ -54,6 +54,13 @@ void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
     inherit_attributes();
 }
 
+// Fencing erases the incarnation, and a clean shutdown does not.
+bool Joining::has_outlived_fencing() const {
+  const pugi::xml_node state = own_state_in(parts_.replica.document());
+  return !predecessor_.empty() && !withheld_ && !state.attribute("incarnation") &&
+         std::string_view(state.attribute("expected").value()) == "down";
+}
+
 void Joining::on_change(const cib::Change& change) {
   if (phase_ != Phase::kReported && change.status && change.op != nullptr &&
       change.op->client != clients::kJoin)
@@ -97,7 +104,7 @@ void Joining::note_joined() {
 }
 
 void Joining::report_if_asked() {
-  if (phase_ == Phase::kReporting || !parts_.replica.synced()) return;
+  if (withheld_ || phase_ == Phase::kReporting || !parts_.replica.synced()) return;
   const pugi::xml_node own = own_state_in(parts_.replica.document());
   if (std::string_view(own.attribute("join").value()) != "pending" ||
       std::to_string(raw(parts_.self.incarnation)) != own.attribute("incarnation").value()) {

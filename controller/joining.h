@@ -46,6 +46,10 @@ class Joining {
   void on_change(const cib::Change& change);
   void report_if_asked();  // When the CIB is synced, and after each change of its status.
 
+  // Whether the node was fenced after an earlier daemon had joined, and has not booted since. When synced.
+  bool has_outlived_fencing() const;
+  void never_report() { withheld_ = true; }
+
   pugi::xml_node attributes() const;  // This node's <transient_attributes>.
   Result<void> check_invariants() const;
 
@@ -69,6 +73,7 @@ class Joining {
   Phase phase_ = Phase::kUnreported;
   bool view_is_new_ = false;  // Its CIB is not synced yet.
   bool had_quorum_ = false;   // In this incarnation.
+  bool withheld_ = false;
   bool has_joined_ = false;   // Likewise.
   std::string predecessor_;   // The record of the last incarnation that joined since this host booted.
   cib::Document saved_ = cib::Document::empty();

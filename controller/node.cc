@@ -211,6 +211,7 @@ void Node::State::on_quorum(const membership::Quorum& judged) {
 // On a later turn: what is submitted from within would be sent twice.
 void Node::State::on_synced(const membership::View& at, const std::vector<NodeId>& joined) {
   majority.on_synced();
+  leave_if_fenced_meanwhile();
   runner.look_for_leftovers();
   joining.on_synced(joined, engine.has_kept_own_place());
   parts.ports.timers->post([this, watch = alive.watch(), at, joined] {

@@ -61,6 +61,7 @@ struct Node::State {
   Runner::Effects runner_effects();                    // node_actions.cc
   Connection::Parts connection_parts();                // node_actions.cc
   Milliseconds time_to_be_fenced() const;              // fencing/own_fencing.cc
+  void leave_if_fenced_meanwhile();                    // fencing/own_fencing.cc
   void end_view_of_connections();                      // node_actions.cc
   void answer_idle();
   void ask_idle(std::uint64_t id);

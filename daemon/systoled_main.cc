@@ -139,6 +139,10 @@ class Daemon {
 Result<void> Daemon::start() {
   // The local API's socket first: it tells whether another daemon is here already.
   if (auto listening = start_api(); !listening) return listening;
+  const std::string pid = std::to_string(::getpid()) + "\n", pid_file = paths_.run + "/systoled.pid";
+  (void)files_->remove(pid_file);  // That of a daemon that has crashed must not stay if the write fails.
+  if (auto written = files_->write_atomic(pid_file, as_bytes(pid), 0644); !written)
+    log_.warning("Running without a pid file: {}", written.error().message);
   const auto absence = controller::CrashRecord(*files_, paths_, log_).note_start(runtime_.clock().now());
   if (!absence) return join();
   stay_away(*absence);
@@ -151,7 +155,7 @@ void Daemon::stay_away(const controller::Absence& absence) {
                   std::chrono::ceil<Seconds>(absence.time).count(), absence.reason);
   log_.error("{}", why_absent_);
   runtime_.timers().after(absence.time, [this] {
-    log_.warning("This node has not been fenced, and joins the cluster now");
+    log_.warning("This node still has power, and joins the cluster now");
     why_absent_.clear();
     const auto joined = join();
     if (joined) return;
@@ -167,10 +171,6 @@ Result<void> Daemon::join() {
   if (auto ring = start_ring(); !ring) return ring;
   start_device();
   start_node();
-  const std::string pid = std::to_string(::getpid()) + "\n", pid_file = paths_.run + "/systoled.pid";
-  (void)files_->remove(pid_file);  // That of a daemon that has crashed must not stay if the write fails.
-  if (auto written = files_->write_atomic(pid_file, as_bytes(pid), 0644); !written)
-    log_.warning("Running without a pid file: {}", written.error().message);
   for (const std::string& warning : setup_.config.warnings) log_.warning("{}: {}", paths_.conf, warning);
   log_.notice("node {} (id {}) of cluster {}, incarnation {}, Systole " SYSTOLE_VERSION, setup_.name,
               raw(setup_.self), setup_.config.totem.cluster_name, raw(self_.incarnation));
@@ -329,7 +329,8 @@ Result<void> Daemon::start_api() {
     if (service_) return service_->request(from, caller, std::move(request));
     ipc::Response refusal;
     refusal.set_id(request.id());
-    refusal.set_error(static_cast<int>(Errc::kUnavailable) + 1);
+    refusal.set_error(static_cast<int>(Errc::kConflict) +
+                      1);  // The tools take kUnavailable for a stopped node.
     refusal.set_message(why_absent_);
     server_->send(from, refusal);
   };
@@ -341,7 +342,12 @@ Result<void> Daemon::start_api() {
 }
 
 void Daemon::on_signal(int signal) {
-  if (!node_) return signal == SIGHUP ? log_.warning("Ignoring SIGHUP: {}", why_absent_) : runtime_.stop();
+  if (!node_ && signal == SIGHUP) return log_.warning("Ignoring SIGHUP: {}", why_absent_);
+  if (!node_) {
+    log_.error("Ending without having joined the cluster; this node's resources keep running");
+    exit_ = 1;
+    return runtime_.stop();
+  }
   if (signal == SIGHUP) {
     log_.notice("SIGHUP: reloading corosync.conf on all members");
     node_->reload_ring([this](const controller::RingChanges::Outcome& done) {

@@ -328,7 +328,10 @@ void Runner::erase(const std::string& resource) {
 }
 
 void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
-  for (const std::string& resource : resources) history_.erase(resource);
+  for (const std::string& resource : resources) {
+    history_.erase(resource);
+    report_interrupted(resource);  // Probes may be switched off.
+  }
   if (const cib::Document* document = effects_.document()) left_alone_.cleaned_up(resources, *document, now);
 }
 
@@ -415,8 +418,9 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
     return run(job->action, job->key);
   }
   // It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
-  if (ran_at_crash_.erase(job->action.resource()) > 0 && !is_built_in(job->action) && is_probe(job->action) &&
-      result.rc == ocf::kNotRunning) {
+  const bool missing = is_probe(job->action) && result.rc == ocf::kNotRunning;
+  if (!missing && is_recorded(job->action.task())) ran_at_crash_.erase(job->action.resource());
+  if (missing && !is_built_in(job->action) && ran_at_crash_.contains(job->action.resource())) {
     Recorded op = to_recorded(job->action, result);
     op.transition_key = job->key;
     set_missing_after_crash(op);
@@ -560,6 +564,11 @@ void Runner::note_activity(const wire::Action& action, const Recorded& op) {
   }
 }
 
+bool Runner::has_services() const {
+  return std::ranges::any_of(started_.resources(),
+                             [this](const std::string& each) { return !is_built_in(*started_.find(each)); });
+}
+
 bool Runner::quiet() const { return in_flight_.empty() && waiting_.empty() && sent_.empty(); }
 
 bool Runner::stopping() const {
@@ -625,7 +634,8 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
 void Runner::note_crash() { ran_at_crash_ = started_.unseen(); }
 
 void Runner::look_for_leftovers() {
-  if (!std::exchange(told_interrupted_, true)) report_interrupted();
+  if (!std::exchange(told_interrupted_, true))
+    for (const auto& [resource, action] : unfinished_.inherited()) report_interrupted(resource);
   if (started_.unseen().empty()) return;
   const cib::Document* document = effects_.document();
   const ConfiguredResources configured(document != nullptr ? document->section("resources")
@@ -643,19 +653,19 @@ void Runner::look_for_leftovers() {
   }
 }
 
-// At once, so that the node's first report has it.
-void Runner::report_interrupted() {
-  for (const auto& [resource, interrupted] : std::map(unfinished_.inherited())) {
-    if (interrupted.task().empty()) continue;
-    started_.seen(resource);
-    for (const wire::Action& action : {interrupted, as_probe(interrupted)}) {
-      // A migrated service may have arrived on the other node, where only that entry gets it stopped.
-      if (!is_probe(action) && !action.task().starts_with("migrate_")) continue;
-      Recorded op = pending(action, unasked_key(action), epoch_seconds(ports_.clock->wall()));
-      op.call_id = executor_.take_call_id();
-      set_unknown_result(op, interrupted);
-      finish(action, std::move(op), false);
-    }
+// Without a probe, so that the node's first report has it.
+void Runner::report_interrupted(const std::string& resource) {
+  const auto found = unfinished_.inherited().find(resource);
+  if (found == unfinished_.inherited().end() || found->second.task().empty()) return;
+  const wire::Action interrupted = found->second;
+  started_.seen(resource);
+  for (const wire::Action& action : {interrupted, as_probe(interrupted)}) {
+    // A migrated service may have arrived on the other node, where only that entry gets it stopped.
+    if (!is_probe(action) && !action.task().starts_with("migrate_")) continue;
+    Recorded op = pending(action, unasked_key(action), epoch_seconds(ports_.clock->wall()));
+    op.call_id = executor_.take_call_id();
+    set_unknown_result(op, interrupted);
+    finish(action, std::move(op), false);
   }
 }
 

@@ -91,6 +91,7 @@ class Runner {
   const LocalHistory& history() const { return history_; }
   bool ran_nothing() const { return history_.empty() && !anything_active(); }
   bool anything_active() const { return !started_.empty() || !doubtful_.empty(); }  // Or possibly active.
+  bool has_services() const;  // Started or found resources, other than devices and connections.
   // No operation is under way and no result waits.
   bool quiet() const;
   // Whether a stop is under way, and within its timeout.
@@ -154,7 +155,7 @@ class Runner {
   std::int64_t at_dc(std::int64_t changed) const;  // Unix seconds, from this node's clock to the DC's.
   void note_activity(const wire::Action& action, const Recorded& op);
   void note_progress(const Recorded& op);
-  void report_interrupted();
+  void report_interrupted(const std::string& resource);
   void stop_last(std::vector<std::string> left, Time deadline, const std::function<void()>& done);
   void add_restart_records();
   void post_flush();
@@ -175,7 +176,7 @@ class Runner {
   Started started_;
   Unfinished unfinished_;
   bool told_interrupted_ = false;
-  std::set<std::string> ran_at_crash_;  // Until the first result of each.
+  std::set<std::string> ran_at_crash_;  // Until each is found or stopped.
   LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.

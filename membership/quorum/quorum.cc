@@ -45,7 +45,7 @@ void QuorumJudge::set_config(const ClusterConfig& config) {
   if (electorates_.seated.view.sequence == 0) {
     std::vector<NodeId> all;
     for (const ConfiguredNode& node : config.nodes) all.push_back(node.id);
-    electorates_.seated.tie_breaker = tie_breaker_of(all);
+    electorates_.seated.tie_breaker = tie_breaker_of(config_.quorum, all);
   }
   count_configured(before);
 }
@@ -134,15 +134,15 @@ unsigned QuorumJudge::threshold(unsigned expected) const {
 }
 
 // Of `nodes`. 0: none of them can be.
-NodeId QuorumJudge::tie_breaker_of(const Nodes& nodes) const {
-  if (!config_.quorum.auto_tie_breaker || nodes.empty()) return {};
-  switch (config_.quorum.tie_breaker) {
+NodeId tie_breaker_of(const QuorumOptions& options, const std::vector<NodeId>& nodes) {
+  if (!options.auto_tie_breaker || nodes.empty()) return {};
+  switch (options.tie_breaker) {
     case QuorumOptions::TieBreaker::kLowest:
       return nodes.front();
     case QuorumOptions::TieBreaker::kHighest:
       return nodes.back();
     case QuorumOptions::TieBreaker::kList:
-      for (const NodeId node : config_.quorum.tie_breaker_nodes) {
+      for (const NodeId node : options.tie_breaker_nodes) {
         if (contains(nodes, node)) return node;
       }
   }
@@ -275,7 +275,7 @@ Result<void> QuorumJudge::set_expected_votes(unsigned votes) {
   expected_votes_ = votes;
   listed_votes_ = own_votes_;
   if (electorates_.last().view.sequence != 0) {
-    electorates_.seated = {view_.id, ++round_, tie_breaker_of(members()), {}};
+    electorates_.seated = {view_.id, ++round_, tie_breaker_of(config_.quorum, members()), {}};
     electorates_.proposed.clear();
   }
   return {};
@@ -328,7 +328,7 @@ std::optional<Election> QuorumJudge::election() const {
   // What an earlier view has proposed, and perhaps not all its members know, is settled first. So proposals
   // do not pile up, however often views change.
   if (open) return election;
-  next.tie_breaker = ties_rest_ ? NodeId{} : tie_breaker_of(members());
+  next.tie_breaker = ties_rest_ ? NodeId{} : tie_breaker_of(config_.quorum, members());
   next.electors = wanted_electors(election.after);
   // The tie breaker does not wait for the window.
   if (election.after > Duration{} && next.tie_breaker != now.tie_breaker) {

@@ -109,7 +109,6 @@ class QuorumJudge {
   unsigned present() const { return present(members()); }  // Votes of the view's members and its device.
   unsigned present(const Nodes& here) const;
   unsigned threshold(unsigned expected) const;
-  NodeId tie_breaker_of(const Nodes& nodes) const;
   Nodes members() const;
   bool follows() const;
   Nodes wanted_electors(Duration& after) const;
@@ -145,5 +144,8 @@ class QuorumJudge {
   bool doubted_ = false;                       // The device's vote.
   bool ties_rest_ = false;
 };
+
+// The one of `nodes`, which are ascending, that auto_tie_breaker favours; 0: none.
+NodeId tie_breaker_of(const QuorumOptions& options, const std::vector<NodeId>& nodes);
 
 }  // namespace systole::membership

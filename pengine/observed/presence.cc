@@ -18,6 +18,12 @@ bool finds_nothing_installed(const Entry& entry) {
          (entry.status == op_status::kNotSupported && entry.exit_code == ocf::kUnimplemented);
 }
 
+// The node's daemon ended during an action. No agent has failed, so on-fail does not apply.
+bool stands_for_unknown_result(const Entry& entry) {
+  return entry.status == op_status::kNotConnected &&
+         (entry.probe() || entry.task == Task::kMigrateTo || entry.task == Task::kMigrateFrom);
+}
+
 Reach reach_of(const Entry& entry) {
   if (entry.status == op_status::kErrorFatal) return Reach::kCluster;
   for (const int status :
@@ -76,9 +82,7 @@ class Fold {
 
   OnFail policy_for(const Entry& entry) const {
     if (blocks_instead_of_fencing(entry)) return OnFail::kBlock;
-    // The node's daemon ended during an action. No agent has failed, so on-fail does not apply.
-    const bool migrates = entry.task == Task::kMigrateTo || entry.task == Task::kMigrateFrom;
-    if (entry.status == op_status::kNotConnected && (entry.probe() || migrates)) return OnFail::kRestart;
+    if (stands_for_unknown_result(entry)) return OnFail::kRestart;
     const OnFail policy = configured_policy(entry);
     // Without its agent a resource cannot be left as it is.
     return policy == OnFail::kIgnore && entry.status == op_status::kNotInstalled ? OnFail::kRestart : policy;
@@ -91,6 +95,7 @@ class Fold {
       return false;
     // Nothing has made sure that the resource is down, and time does not either.
     if (blocks_instead_of_fencing(entry)) return false;
+    if (stands_for_unknown_result(entry) && entry.probe() && !entry.last_failure) return false;
     if (setting_.tally.count == 0) return true;
     // A block that the administrator asked for waits for the administrator.
     const bool asked_to_block =

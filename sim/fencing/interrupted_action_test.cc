@@ -101,15 +101,27 @@ TEST_F(InterruptedAction, ItIsNotHeldAgainstTheOnlyNodeThatCanRunTheService) {
   EXPECT_EQ(failures(), "");
 }
 
-TEST_F(InterruptedAction, NeitherACleanupNorASecondCrashMakesAProbeCount) {
-  run_watched({.properties = {{"stonith-enabled", "false"}}});
+// With and without startup probes.
+class InterruptedActionWithProbes : public InterruptedAction,
+                                    public testing::WithParamInterface<const char*> {};
+INSTANTIATE_TEST_SUITE_P(OnAndOff, InterruptedActionWithProbes, testing::Values("true", "false"));
+
+TEST_P(InterruptedActionWithProbes, NeitherTimeNorACleanupNorASecondCrashTakesThePlaceOfTheStop) {
+  run_watched({.properties = {{"stonith-enabled", "false"}, {"enable-startup-probes", GetParam()}}});
+  cib::Op op;
+  op.kind = cib::Op::Kind::kModify;
+  op.allow_create = true;
+  op.section = "resources";
+  op.xml = R"(<primitive id="web"><meta_attributes id="t"><nvpair id="f" name="failure-timeout" value="1s"/>)"
+           R"(</meta_attributes></primitive>)";
+  node("n1").cib().submit(op, [](const Result<cib::Applied>& applied) { EXPECT_TRUE(applied); });
   crash_during_a_start("n3", "n2");
   set_property("n1", "maintenance-mode", "true");
   pass(Seconds(5));
-  node("n2").cleanup({}, [](const Result<void>& done) { EXPECT_TRUE(done); });
-  pass(Seconds(5));
   cluster_->crash_daemon(machine("n2"));
   cluster_->boot_after(machine("n2"), Seconds(1));
+  pass(Seconds(5));
+  node("n2").cleanup({}, [](const Result<void>& done) { EXPECT_TRUE(done); });
   pass(Seconds(8));
   EXPECT_EQ(actions_, Names{});
   set_property("n1", "maintenance-mode", "false");
@@ -211,6 +223,18 @@ TEST_F(InterruptedAction, ADaemonWhoseVoteIsNeededDoesNotStayAway) {
             Seconds(3));
   pass(Seconds(10));
   EXPECT_EQ(real().where("web"), Names{"n1"});
+}
+
+TEST_F(InterruptedAction, OnlyTheTieBreakerReturnsAtOnce) {
+  run_watched({.nodes = 4, .home = "n1", .quorum = {.auto_tie_breaker = true}});
+  stop("n3");
+  stop("n4");
+  break_the_device();
+  set("n1", "standby", "on");
+  crash_during("stop web n1");
+  EXPECT_LT(time_until([&] { return machine("n1").alive(); }), Seconds(2));
+  crash_during("start web n2");
+  EXPECT_GT(time_until([&] { return machine("n2").alive(); }), Seconds(20));
 }
 
 TEST_F(InterruptedAction, AnActionThatHasSucceededCostsNothingAtALaterCrash) {

@@ -64,6 +64,8 @@ def during_a_start(suite):
             cluster.crm("n2", "node", "standby", "n1")
             crash(lab, "n1")
             wait_for(lambda: "crashed before the start of db" in cluster.text("n1"), 2, "the reason", last=lambda: cluster.text("n1"))
+            stop = cluster.crm("n1", "cluster", "stop", check=False)
+            expect(stop.returncode != 0 and "stays out of the cluster" in stop.stderr, stop.stdout + stop.stderr)
         with suite.step("its node is fenced once, and only then does the service start elsewhere"):
             wait_for(lambda: len(copies(lab)) > 1, 20, "a second start")
             expect(switched_off(lab) == ["n1"], f"switched off: {switched_off(lab)}")
@@ -96,6 +98,29 @@ def during_a_stop_without_fencing(suite):
             expect(copies(lab) == ["begin n1", "end n1", "begin n2"], copies(lab))
 
 
+def fenced_from_storage(suite):
+    with suite.laboratory(3, token=2000) as lab:
+        cluster = install(lab)
+        with suite.step("a node that was fenced from its storage while its daemon was away stops its services, and is not unfenced"):
+            for node in lab.names:
+                lab.write(node, "/etc/fabric", '#!/bin/sh\necho "$1 $2" >>/run/lab/db.log\n', 0o755)
+            cluster.load("n2", 'primitive fabric stonith:fence_test params command="/etc/fabric %a %n" '
+                         'pcmk_host_list="n1 n2 n3" meta provides=unfencing', "property stonith-action=off", *SERVICE)
+            cluster.wait_running("db", "n1")
+            cluster.idle("n2")
+            lab.kill_daemon("n1")
+            cluster.wait_running("db", "n2", "n3", seconds=30, asking="n2")
+            before = len(copies(lab))
+            lab.start("n1")
+            wait_for(lambda: not lab.status()["daemons"].get("n1"), 30, "the end of the daemon on n1", last=lambda: lab.log("n1"))
+            since = copies(lab)[before:]
+            expect("end n1" in since and "on n1" not in since, since)
+        with suite.step("it joins when its daemon is started again"):
+            lab.start("n1")
+            cluster.wait_online(*lab.names)
+            wait_for(lambda: "on n1" in copies(lab)[before:], 20, "the unfencing of n1")
+
+
 def loop_over_corosync(suite):
     with suite.laboratory(3, token=2000, provider="corosync") as lab:
         cluster = install(lab)
@@ -114,4 +139,4 @@ def loop_over_corosync(suite):
 
 
 if __name__ == "__main__":
-    main("crashes", during_a_start, during_a_stop_without_fencing, loop_over_corosync)
+    main("crashes", during_a_start, during_a_stop_without_fencing, fenced_from_storage, loop_over_corosync)
