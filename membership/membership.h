@@ -242,9 +242,6 @@ class Membership {
   // There is evidence that the members of that Silence are down. Each is probed, and leaves the view at once
   // unless it answers. Nothing happens if a member has fallen silent or was heard since that report.
   virtual void drop_silent(std::uint64_t /*number*/) {}
-  // A node that is no member is not admitted for `time`, unless quorum needs it. A time of 0 ends that.
-  // Corosync's ring admits it all the same.
-  virtual void keep_out(NodeId /*node*/, Duration /*time*/) {}
   // Says goodbye: peers form their view without waiting for the token's loss. No callback afterwards.
   virtual void leave() = 0;
   virtual RingStatus status() const = 0;

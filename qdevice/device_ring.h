@@ -42,7 +42,6 @@ class DeviceRing : public membership::Membership {
   }
   void tell(NodeId member, Bytes message) override { ring_.tell(member, std::move(message)); }
   void drop_silent(std::uint64_t number) override { ring_.drop_silent(number); }
-  void keep_out(NodeId node, Duration time) override { ring_.keep_out(node, time); }
   void leave() override { ring_.leave(); }
   membership::RingStatus status() const override {
     membership::RingStatus status = ring_.status();

@@ -112,8 +112,6 @@ void RingNode::tell(NodeId member, Bytes message) {
   send(member, frame);
 }
 
-void RingNode::keep_out(NodeId node, Duration time) { ring_.keep_out(parts_.ports.clock->now(), node, time); }
-
 void RingNode::drop_silent(std::uint64_t number) {
   parts_.ports.timers->post([this, alive = alive_.watch(), number] {
     if (!alive || !running_) return;

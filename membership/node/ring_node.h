@@ -43,7 +43,6 @@ class RingNode : public Membership, private RingOutput, private RingHost {
   Result<void> multicast(Bytes message, Delivery delivery) override;
   void tell(NodeId member, Bytes message) override;
   void drop_silent(std::uint64_t number) override;
-  void keep_out(NodeId node, Duration time) override;
   void leave() override;
   RingStatus status() const override;
   Result<void> set_expected_votes(unsigned votes) override { return elections_.set_expected_votes(votes); }

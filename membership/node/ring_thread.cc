@@ -443,11 +443,6 @@ void RingThread::tell(NodeId member, Bytes message) {
       [s = state_.get(), member, message = std::move(message)] { s->node->tell(member, message); });
 }
 
-void RingThread::keep_out(NodeId node, Duration time) {
-  if (!state_->running) return;
-  state_->runtime.timers().post([s = state_.get(), node, time] { s->node->keep_out(node, time); });
-}
-
 void RingThread::drop_silent(std::uint64_t number) {
   if (!state_->running) return;
   state_->runtime.timers().post([s = state_.get(), number] { s->node->drop_silent(number); });

@@ -30,7 +30,6 @@ class Admission {
                  const std::set<NodeId>& left_cleanly, Time now);
   void set_quorate(bool quorate, Time now);
   void gathering(Time now);
-  void keep_out(NodeId node, Duration time, Time now) { flaps_.hold(node, time, now); }
 
   // A member is never excluded.
   bool excludes(NodeLife life, Time now) const;

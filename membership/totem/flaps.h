@@ -30,8 +30,6 @@ class Flaps {
     record.quarantine = std::min<Duration>(kFirst * (1U << doublings), kLongest);
     return record.quarantine;
   }
-  // A quarantine that somebody else has decided on. It replaces an earlier one of its kind.
-  void hold(NodeId node, Duration time, Time now) { records_[node].held_until = now + time; }
   unsigned departures(NodeId node, Time now) const {
     const auto found = records_.find(node);
     return found == records_.end() ? 0 : remembered(found->second, now);
@@ -41,7 +39,7 @@ class Flaps {
     const auto found = records_.find(node);
     if (found == records_.end()) return {};
     const Record& record = found->second;
-    return std::max({record.last + record.quarantine, record.held_until, now}) - now;
+    return std::max(record.last + record.quarantine, now) - now;
   }
 
  private:
@@ -49,7 +47,6 @@ class Flaps {
     unsigned departures = 0;
     Time last;
     Duration quarantine{};
-    Time held_until;
   };
   static unsigned remembered(const Record& record, Time now) {
     return record.departures -

@@ -133,7 +133,6 @@ class TotemRing {
   // Whether the view has quorum. Without it nobody is kept out, since a node that flaps is better than none,
   // and nobody blamed: who is cut off itself sees all others leave.
   void set_quorate(bool quorate) { admission_.set_quorate(quorate, now_); }
-  void keep_out(Time now, NodeId node, Duration time) { admission_.keep_out(node, time, now); }
   // From now on, or from the next ring on while one is being formed. No member of the view may be missing.
   void set_parameters(RingParameters parameters);
   // Bytes of chunks in one packet from now on.

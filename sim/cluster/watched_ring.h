@@ -99,10 +99,6 @@ class WatchedRing : public membership::Membership {
     world_.wake();
     ring_->drop_silent(number);
   }
-  void keep_out(NodeId node, Duration time) override {
-    world_.wake();
-    ring_->keep_out(node, time);
-  }
   void leave() override {
     world_.wake();
     ring_->leave();
