@@ -229,7 +229,7 @@ void Node::State::on_synced(const membership::View& at, const std::vector<NodeId
 void Node::State::look_at_releases() {
   parts.ports.timers->post([this, watch = alive.watch()] {
     if (watch && !shutdown.left() && replica.synced())
-      releases.look(replica.document(), view, quorum.quorate, has_dc());
+      releases.look(replica.document(), view, quorum.quorate);
   });
 }
 

@@ -8,8 +8,7 @@
 
 namespace systole::controller {
 
-void ReleaseWatch::look(const cib::Document& document, const membership::View& view, bool quorate,
-                        bool joined) {
+void ReleaseWatch::look(const cib::Document& document, const membership::View& view, bool quorate) {
   std::map<std::string, NodeLife> too_old;
   std::size_t supported = 0;
   for (const NodeLife& life : view.members) {
@@ -25,10 +24,11 @@ void ReleaseWatch::look(const cib::Document& document, const membership::View& v
       ++supported;
   }
   established_ = established_ || (quorate && supported == view.members.size());
-  if (too_old.empty() || leaving_) return;
+  // Only when all have joined: a node that leaves before that is fenced, and a decision from half of the
+  // reports could shut both sides down.
+  if (too_old.empty() || leaving_ || supported + too_old.size() < view.members.size()) return;
   // An upgrade that skips a release must not take down the cluster that is still running.
   if (!established_ && 2 * too_old.size() >= view.members.size()) {
-    if (!joined) return;  // A node that leaves before the DC has probed it is fenced.
     leaving_ = true;
     log_.critical(
         "Node {0} runs Systole {1}, which cannot be in a cluster with {2}; this node is leaving. Upgrade all "

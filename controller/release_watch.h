@@ -23,9 +23,8 @@ class ReleaseWatch {
   };
   ReleaseWatch(Logger log, Effects effects) : log_(std::move(log)), effects_(std::move(effects)) {}
 
-  // Call when the CIB is synchronised in a view, and when a member has joined. `joined`: the DC has taken
-  // this node in.
-  void look(const cib::Document& document, const membership::View& view, bool quorate, bool joined);
+  // Call when the CIB is synchronised in a view, and when a member has joined.
+  void look(const cib::Document& document, const membership::View& view, bool quorate);
 
  private:
   Logger log_;

@@ -58,21 +58,23 @@ TEST_F(MembersReleases, AMemberThatIsTooOldIsShutDownWithoutFencing) {
 TEST(ReleaseWatch, ADaemonThatArrivesAtAClusterThatIsTooOldLeavesItAlone) {
   const auto document = cib::Document::parse(
       R"(<cib><configuration/><status><node_state id="1" uname="n1" join="member" incarnation="7"/>)"
-      R"(<node_state id="2" uname="n2" join="down" incarnation="5"/></status></cib>)");
+      R"(<node_state id="2" uname="n2" join="member" incarnation="7" release="0.3.0"/>)"
+      R"(<node_state id="3" uname="n3" join="member" incarnation="7"/></status></cib>)");
   ASSERT_TRUE(document);
   std::vector<std::string> done;
   ReleaseWatch watch(Logger(), {[&] { done.emplace_back("leave"); },
                                 [&](const std::string& node) { done.push_back("dismiss " + node); }});
   membership::View view;
-  // What an earlier incarnation of n1 has written says nothing about this one.
-  view.members = {{NodeId{1}, Incarnation{8}}, {NodeId{2}, Incarnation{9}}};
-  watch.look(*document, view, true, true);
+  view.members = {{NodeId{1}, Incarnation{7}}, {NodeId{2}, Incarnation{7}}, {NodeId{3}, Incarnation{7}}};
+  // What an earlier incarnation has written says nothing about this one, which has yet to join.
+  for (NodeLife& member : view.members) {
+    member.incarnation = Incarnation{8};
+    watch.look(*document, view, true);
+    member.incarnation = Incarnation{7};
+  }
   EXPECT_THAT(done, ::testing::IsEmpty());
-  view.members[0].incarnation = Incarnation{7};
-  watch.look(*document, view, true, false);
-  EXPECT_THAT(done, ::testing::IsEmpty()) << "it would be fenced if it left before it has joined";
-  watch.look(*document, view, true, true);
-  watch.look(*document, view, true, true);
+  watch.look(*document, view, true);
+  watch.look(*document, view, true);
   EXPECT_THAT(done, ::testing::ElementsAre("leave"));
 }
 
@@ -86,10 +88,10 @@ TEST(ReleaseWatch, ADaemonThatHasHadQuorumDismissesAMemberThatIsTooOldOnce) {
                                 [&](const std::string& node) { done.push_back("dismiss " + node); }});
   membership::View view;
   view.members = {{NodeId{2}, Incarnation{9}}};
-  watch.look(*document, view, true, true);
+  watch.look(*document, view, true);
   view.members.insert(view.members.begin(), {NodeId{1}, Incarnation{7}});
-  watch.look(*document, view, true, true);
-  watch.look(*document, view, true, true);
+  watch.look(*document, view, true);
+  watch.look(*document, view, true);
   EXPECT_THAT(done, ::testing::ElementsAre("dismiss n1"));
 }
 

@@ -4,6 +4,7 @@
 //
 // A message may be delivered in a later view than it was written in. So it must have a form that
 // kLevels.oldest understands, and only what is decided at its delivery may depend on the view's level.
+// The exception is a message that counts only in the view in which it was written, such as the CIB's state.
 #pragma once
 
 #include <algorithm>

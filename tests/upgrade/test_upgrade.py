@@ -86,7 +86,8 @@ class Site(Cluster):
             ring = json.loads(self.lab.exec(node, "systole", "ring", "--output-as=json", check=True).stdout)
             expect(int(ring["protocol"][0]["level"]) == (3 if mixed else 4), ring["protocol"])
             for name, release in self.releases.items():
-                expect(f"Node {name} runs Systole {release} " in self.lab.log(node), f"the log of {node} lacks that of {name}")
+                logged = self.lab.log(node).rpartition(f"Node {name} runs Systole ")[2]
+                expect(logged.startswith(f"{release} "), f"the log of {node} lacks that of {name}")
 
     def expect_long_changes_shared(self) -> None:
         """Long messages have another form than short ones."""
