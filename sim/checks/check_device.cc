@@ -34,12 +34,14 @@ class DeviceVotes : public Checker {
   // A majority that a node still believes in, as after a pause, does not rest on the device. That one of its
   // members has restarted and is in the other view makes it no more of a rival than if it had only moved
   // there.
-  static bool outlived(const Machine& old, const Machine& later) {
-    return !old.quorum.device_casts && std::ranges::any_of(old.view.members, [&](const NodeLife& was) {
-      return std::ranges::any_of(later.view.members, [&](const NodeLife& is) {
-        return is.node == was.node && is.incarnation > was.incarnation;
-      });
-    });
+  bool outlived(const Machine& old, const Machine& later) const {
+    const bool just_woken = bench_.world().now() <= old.host->paused_until() + old.ring->status().patience;
+    return just_woken && !old.quorum.device_casts &&
+           std::ranges::any_of(old.view.members, [&](const NodeLife& was) {
+             return std::ranges::any_of(later.view.members, [&](const NodeLife& is) {
+               return is.node == was.node && is.incarnation > was.incarnation;
+             });
+           });
   }
   void compare() {
     if (bench_.cluster.device() == nullptr) return;

@@ -11,7 +11,7 @@
 #include "controller/records/node_states.h"
 #include "controller/records/properties.h"
 #include "controller/remote.pb.h"
-#include "pengine/observed/stop_records.h"
+#include "pengine/analysis/stop_failures.h"
 #include "sim/checks/checkers.h"
 
 namespace systole::sim {
@@ -138,14 +138,19 @@ class Orders : public Checker {
   // A node that was fenced for a failed stop follows a failed probe with one stop. Sees every event.
   bool is_stop_after_failed_probe(const Event& event) {
     const std::pair key{event.node, event.resource};
-    if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code != 0 && event.code != 7)
+    if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code != 0 && event.code != 7 &&
+        event.code != 8)
       failed_monitors_.insert(key);
     if (event.kind != Kind::kAgentRuns || failed_monitors_.erase(key) == 0 || event.action != "stop")
       return false;
     const Machine& m = bench_.cluster.machine(event.node);
     if (!m.alive() || !allowed_[m.name][{event.resource, "stop"}].runs.empty()) return false;
-    return std::ranges::any_of(pengine::stop_failure_records(m.node->cib().document()),
-                               [&](const auto& record) { return record.failure.node == m.name; });
+    const cib::Document& document = m.node->cib().document();
+    return std::ranges::any_of(pengine::stop_failure_records(document), [&](const auto& record) {
+      return record.failure.node == m.name &&
+             std::ranges::count(pengine::suspects_of(document, m.node->local_now(), record), event.resource) >
+                 0;
+    });
   }
   // Who leaves without a DC, or learns that it counts as down, stops what it has.
   bool stops_by_itself(const Machine& m) const {
