@@ -46,7 +46,8 @@ class WithArbitrator : public testing::Test {
     node("n1").quorum.quorate = true;
     node("n1").quorum.device_casts = counts_vote;
     cluster_->disturb();
-    world_.run_for(Seconds(5));
+    node("n1").host->pause(Milliseconds(100));
+    world_.run_for(Milliseconds(3500));
     ASSERT_TRUE(node("n1").quorum.quorate);
   }
 
@@ -60,6 +61,11 @@ class WithArbitrator : public testing::Test {
 TEST_F(WithArbitrator, AMajorityFromBeforeAPauseIsNoSecondQuorum) {
   keep_view_from_before_a_restart(false);
   EXPECT_EQ(bench_->violation, "");
+  for (int i = 0; i < 5; ++i) {
+    cluster_->disturb();
+    world_.run_for(Seconds(1));
+  }
+  EXPECT_TRUE(bench_->violation.starts_with("S6 one quorum")) << "it has long been awake";
 }
 
 TEST_F(WithArbitrator, AViewFromBeforeAPauseThatStillCountsTheVoteIsFound) {
