@@ -45,7 +45,7 @@ LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 MENDED_SEEDS = ["2921", "5036", "798564767"]
 RESTLESS = ROOT / "build" / "restless"  # The scheduler inputs of the simulated clusters that never rest.
 FEW_CLUSTERS, ALL_CLUSTERS = "1-12", "1-600"  # Seeds of the comparison with Pacemaker.
-FEW_ROUNDS = ["16", "58"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
+FEW_ROUNDS = ["16", "1044"]  # Seeds of the chaos test that fail on release 0.2.0: a full disk, and a crash inside a stop.
 
 Filter = Callable[[str], bool]
 

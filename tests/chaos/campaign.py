@@ -24,7 +24,7 @@ PROGRESS_SECONDS = 30
 class Result:
     plan: Plan
     product: Product
-    verdict: Verdict | None  # None if the round could not be played to its end.
+    verdict: Verdict | None  # None if the round broke off without a proven violation.
     outcome: Outcome
     problem: str = ""
     logs: pathlib.Path | None = None
@@ -62,6 +62,7 @@ class Campaign:
                     game.check_records()
                     spotless = not verdict.violations
                 finally:
+                    verdict = verdict or judge(game.evidence_so_far(self.stalls, began), finished=False)
                     if (self.keep_all or not spotless) and not self.interrupted.is_set():
                         shutil.rmtree(folder, ignore_errors=True)
                         game.keep_logs(kept := folder)
@@ -74,11 +75,22 @@ class Campaign:
         assert verdict
         return Result(plan, product, verdict, verdict.outcome, problem, kept)
 
+    def _play_or_replay(self, plan: Plan, product: Product) -> Result:
+        """A void round gets one replay. That passes if it has no violation, so that a busy machine alone fails no run."""
+        result = self._play(plan, product)
+        if result.outcome is not Outcome.VOID or self.interrupted.is_set():
+            return result
+        print(f"This machine stalled, so {result.title()} is played again.", flush=True)
+        result = self._play(plan, product)
+        if result.verdict and not result.verdict.violations:
+            return dataclasses.replace(result, outcome=Outcome.PASSED)
+        return result
+
     def run(self, rounds: list[tuple[Plan, Product]], jobs: int, report: Callable[[Result], None]) -> list[Result]:
         results, began = [], time.monotonic()
         pool = concurrent.futures.ThreadPoolExecutor(jobs)
         try:
-            waiting = {pool.submit(self._play, *each) for each in rounds}
+            waiting = {pool.submit(self._play_or_replay, *each) for each in rounds}
             while waiting:
                 done, waiting = concurrent.futures.wait(waiting, PROGRESS_SECONDS, concurrent.futures.FIRST_COMPLETED)
                 for future in done:

@@ -1,16 +1,20 @@
 """Inflicts the faults of a plan on the nodes, and ends them."""
+import dataclasses
 import errno
 import os
 import signal
+import time
 from collections.abc import Callable
 
+from judge import awaited
 from lab import files, process
 from machines import Machines
-from plan import Fault, Plan, Step
+from plan import FAILOVER, TOKEN, Fault, Plan, Step
 from products import Product
-from records import What
+from records import DB, What
 
 Mend = Callable[[], object]
+HELD = (Fault.POWER, Fault.HANG, Fault.CRASH_LOOP)  # The other nodes must take the services over.
 NAME_LENGTH = 15  # Of a process, as the kernel keeps it.
 
 
@@ -20,6 +24,7 @@ class Faults:
     def __init__(self, machines: Machines, plan: Plan, product: Product) -> None:
         self.machines, self.lab, self.truth, self.plan, self.product = machines, machines.lab, machines.truth, plan, product
         self.open: list[Mend] = []
+        self.held: list[Mend] = []
         self.device_faults: list[Step] = []
         self.fillers = 0
         self._set_device()
@@ -31,9 +36,28 @@ class Faults:
                    **dict.fromkeys(self.product.processes, lambda step, node: self._kill(step.act, node)),
                    **dict.fromkeys((Fault.FAILING_AGENT, Fault.HANGING_AGENT), self._sabotage),
                    **dict.fromkeys((Fault.SLOW_DEVICE, Fault.FAILING_DEVICE), self._break_device)}[step.act]
-        if mend := inflict(step, node):
-            self.open.append(mend)
+        # In a whole cluster without other faults, the remaining nodes have quorum and a working device.
+        hold = step.act in HELD and self.plan.kind == step.act.value and step.seconds > TOKEN and not self.truth.lacking()
+        if not (mend := inflict(step, node)):
+            return
+        self.open.append(mend)
+        if hold:
+            self._hold(mend, step, node)
+        else:
             self.machines.after(step.seconds, lambda: self._mend(mend))
+
+    def _hold(self, mend: Mend, step: Step, node: str) -> None:
+        """Ends the fault only when the services have returned, or when their time is over."""
+        def look() -> None:
+            if awaited(self.truth, node, step.act):
+                if time.time() < end:
+                    return self.machines.after(0.5, look)
+                self.machines.journal.note(node, What.DUE, step.act.value)
+            self.held.remove(mend)
+            return self._mend(mend)
+        end = time.time() + FAILOVER
+        self.held.append(mend)
+        self.machines.after(step.seconds, look)
 
     def mend_all(self) -> None:
         for mend in list(self.open):
@@ -79,9 +103,12 @@ class Faults:
             process.send(victims, signal.SIGKILL)
 
     def _crash_loop(self, step: Step, node: str) -> Mend:
+        """As the only kind of fault it also kills the node's database each time, so that the group must move."""
         def crash() -> None:
             if mend in self.open:
                 self._kill(Fault.CRASH, node)
+                if self.plan.kind == step.act.value:
+                    self._kill_service(dataclasses.replace(step, act=Fault.SERVICE, resource=DB), node)
                 self.machines.after(2 + step.number % 3, crash)
         mend = self._lasting(step, node, lambda: None)
         self.machines.after(0, crash)

@@ -4,6 +4,7 @@ import enum
 import re
 from collections.abc import Iterator
 
+from contact import Contact
 from health import Health
 from plan import ACTION_TIMEOUT, MONITOR_INTERVAL, TOKEN, Fault
 from records import ADDRESS, CACHE, DB, STORE, Record, What
@@ -23,7 +24,7 @@ class Offence(enum.Enum):
     CRASHED = "daemon ended"
 
 
-INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LOST_CHANGE)  # Even if the machine stalled.
+INEXCUSABLE = (Offence.TWO_COPIES, Offence.TWO_PRIMARIES, Offence.LOST_CHANGE, Offence.CRASHED)  # Even if the machine stalled.
 
 
 class Outcome(enum.Enum):
@@ -44,7 +45,7 @@ class Evidence:
     shape: Shape
     records: list[Record]  # In the order of their times, which count from the record OPENED.
     configurations: dict[str, str]  # Each member's at the end; empty if it gave none.
-    reported: str  # What the product says about changes that it has dropped.
+    reported: str | None  # The product's list of the changes that it has dropped, if it keeps one.
     stall: float  # The longest time for which this machine did not run the test.
 
 
@@ -86,19 +87,40 @@ def doubles(evidence: Evidence) -> Iterator[Violation]:
                 yield Violation(offence, record.time, f"{name} on {' and '.join(nodes)}")
 
 
-def barred(nodes: list[str], records: list[Record]) -> set[str]:
-    """The services that failed to start, or to be promoted, on every node. They may wait for a cleanup."""
-    began: dict[tuple[str, str, str], float] = {}
-    failed = []
+def barred(nodes: list[str], records: list[Record], now: float) -> set[str]:
+    """The services that failed to start, or to be promoted, on every node. They may wait for a cleanup.
+
+    An action has failed if its time is over, or if the next one begins without its success. A crash of the daemon does not
+    make it fail. A cluster forgets a failure at a cleanup, and when the node loses power.
+    """
+    limit = ACTION_TIMEOUT - 1  # The cluster's timer starts before the agent does.
+    running: dict[tuple[str, str], Record] = {}  # By node and resource.
+    failed: set[tuple[str, str, str]] = set()
     for record in records:
-        key = (record.node, record.subject, record.detail)
-        if record.what is What.BEGAN and record.detail in ("start", "promote"):
-            failed += [key] if key in began else []
-            began[key] = record.time
-        elif record.what is What.SUCCEEDED and key in began and record.time - began[key] < ACTION_TIMEOUT:
-            del began[key]
-    places = {(node, DB if resource == ADDRESS else resource) for node, resource, _ in [*failed, *began]}
+        node, what, place = record.node, record.what, (record.node, record.subject)
+        if what is What.CLEANED:
+            running, failed = {}, set()
+        elif what in (What.OFF, What.FENCED):
+            running = {key: began for key, began in running.items() if began.node != node}
+            failed = {each for each in failed if each[0] != node}
+        elif what is What.STRUCK and record.subject in KILLS:
+            running = {key: began for key, began in running.items() if began.node != node or record.time - began.time >= limit}
+        elif what is What.BEGAN:
+            if place in running:
+                failed.add((*place, running.pop(place).detail))
+            if record.detail in ("start", "promote"):
+                running[place] = record
+        elif what is What.SUCCEEDED and (began := running.get(place)):
+            if began.detail == record.detail and record.time - began.time < limit:
+                failed.discard((*place, running.pop(place).detail))
+    overdue = [place for place, began in running.items() if now - began.time >= limit]
+    places = {(node, DB if resource == ADDRESS else resource) for node, resource in [*(each[:2] for each in failed), *overdue]}
     return {service for service in (DB, STORE, CACHE) if all((node, service) in places for node in nodes)}
+
+
+def awaited(truth: Truth, node: str, fault: Fault) -> set[str]:
+    """The services that have not yet returned from a fault on `node`. A crash loop will kill a database there again."""
+    return set(truth.unserved()) | ({DB} if fault is Fault.CRASH_LOOP and node in truth.hosts(DB) else set())
 
 
 def unmanaged(truth: Truth, challenged: float, now: float) -> list[str]:
@@ -112,12 +134,15 @@ def left_down(evidence: Evidence) -> Iterator[Violation]:
     """Every service must return without help. Only the last instances of the clones may need a cleanup."""
     cleaned, challenged = False, 0.0
     for index, (record, truth) in enumerate(replay(evidence)):
-        if record.what is What.CLEANED and not cleaned:
+        if record.what is What.DUE and (down := awaited(truth, record.node, Fault(record.subject))):
+            yield Violation(Offence.LEFT_DOWN, record.time,
+                            f"{' and '.join(sorted(down))} did not fail over during the {record.subject} of {record.node}")
+        elif record.what is What.CLEANED and not cleaned:
             cleaned = True
-            if down := set(truth.unserved()) - barred(evidence.shape.members, evidence.records[:index]):
+            if down := set(truth.unserved()) - barred(evidence.shape.members, evidence.records[:index], record.time):
                 yield Violation(Offence.LEFT_DOWN, record.time, f"{' and '.join(sorted(down))} did not return without a cleanup")
         elif record.what is What.CHALLENGED:
-            challenged = challenged or record.time
+            cleaned, challenged = False, challenged or record.time  # If the stages are repeated, they are judged again.
         elif record.what is What.CLOSED and truth.lacking():
             yield Violation(Offence.LEFT_DOWN, record.time, f"missing at the end: {', '.join(truth.lacking())}")
         elif record.what is What.CLOSED and (problems := unmanaged(truth, challenged or record.time, record.time)):
@@ -157,14 +182,20 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
 
 
 def lost_changes(evidence: Evidence) -> Iterator[Violation]:
+    """A change may be lost only if no majority stood behind it. A product that lists dropped changes must then list it."""
     def has(text: str, change: str) -> bool:
         return bool(re.search(rf"\b{change}\b", text))
 
     for node, configuration in evidence.configurations.items():
         if not configuration:
             yield Violation(Offence.UNMANAGED, evidence.records[-1].time, f"{node} does not show its configuration")
+    contact = Contact(evidence.shape)
     for record in evidence.records:
-        if record.what is What.ACKNOWLEDGED and not has(evidence.reported, record.subject):
+        contact.apply(record)
+        if record.what is What.ACKNOWLEDGED:
+            at_risk = evidence.shape.size == 2 or not contact.has_majority(record.node, record.time)
+            if at_risk and (evidence.reported is None or has(evidence.reported, record.subject)):
+                continue
             if without := [node for node, text in evidence.configurations.items() if text and not has(text, record.subject)]:
                 yield Violation(Offence.LOST_CHANGE, record.time,
                                 f"{record.subject}, which {record.node} acknowledged, is missing on {' and '.join(without)}")
@@ -191,9 +222,11 @@ def fencings(evidence: Evidence) -> int:
 
 
 CHECKS = (doubles, left_down, wrong_fencings, crashes, lost_changes)
+UNFINISHED_CHECKS = (doubles, crashes)  # What a round that has broken off can still prove.
 
 
-def judge(evidence: Evidence) -> Verdict:
-    assert any(record.what is What.CLOSED for record in evidence.records), "only a finished round can be judged"
-    violations = sorted((each for check in CHECKS for each in check(evidence)), key=lambda each: each.time)
+def judge(evidence: Evidence, finished: bool = True) -> Verdict:
+    assert not finished or any(record.what is What.CLOSED for record in evidence.records), "the round has no end"
+    checks = CHECKS if finished else UNFINISHED_CHECKS
+    violations = sorted((each for check in checks for each in check(evidence)), key=lambda each: each.time)
     return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence))

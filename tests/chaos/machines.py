@@ -91,9 +91,10 @@ class Machines:
                 self.lab.start(node)
 
     def _notice_reset(self, node: str) -> None:
-        """Pacemaker may reboot its own node, which the warden does not record."""
+        """A node may reboot itself, which the warden does not record. That costs as much as a fencing, and counts as one."""
         self.read()
         if node in self.first_processes:
+            self.journal.note(node, What.FENCED, node)
             self.lab.kill(node)
             self.power_on(node)
 
@@ -109,8 +110,9 @@ class Machines:
                 self.start_at[node] = time.time() + BOOT
 
     def processes(self, node: str) -> list[int]:
-        """By their ids on this host."""
-        return process.in_pid_namespace(self.first_processes[node][0]) if node in self.first_processes else []
+        """By their ids on this host. The id of a first process that has ended may belong to a stranger by now."""
+        first = self.first_processes.get(node)
+        return process.in_pid_namespace(first[0]) if first and process.alive(*first) else []
 
     def server(self, node: str, resource: str) -> list[int]:
         """The process of a service, if it lives."""

@@ -26,7 +26,7 @@ class What(enum.Enum):
     LAUNCHED = "launched"
     EXITED = "exited"
     HALTED = "halted"
-    # From the lab. The subject of FENCED is the node that ran the fence agent.
+    # From the lab. The subject of FENCED is the node that ran the fence agent, or the node itself if it has reset itself.
     FENCED = "fenced"
     OFF = "off"
     ON = "on"
@@ -35,6 +35,7 @@ class What(enum.Enum):
     # From the test. The subject is a fault, and the detail the other end of a cut.
     STRUCK = "struck"
     MENDED = "mended"
+    DUE = "due"  # The fault has been held for the whole time that a failover may take.
     # From the test, about a command or a change.
     COMMANDED = "commanded"
     ACKNOWLEDGED = "acknowledged"

@@ -12,7 +12,7 @@ from judge import Evidence, barred, unmanaged
 from lab.client import Lab, LabError
 from lab.cluster_view import Cluster, View
 from machines import Machines
-from plan import HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
+from plan import FAILOVER, HALF_TIME, MIXED, SECONDS, Anchor, Fault, Plan, Step
 from products import Product
 from records import ADDRESS, CACHE, DB, STORE, Record, What
 from stalls import StallWatch
@@ -84,6 +84,7 @@ class Round:
             if begin <= step.at < end:
                 self.machines.after(step.at - begin, lambda step=step: self._begin(step))
         self._pause(end - begin)
+        self.machines.run_until(lambda: not self.faults.held, 2 * FAILOVER)
 
     def play(self) -> None:
         """With faults of one kind the second waits for the recovery from the first, or it would hit the slower product harder."""
@@ -109,7 +110,7 @@ class Round:
             self.administrator.ask(argv, answer.node)
 
     def _served(self) -> bool:
-        return set(self.truth.unserved()) <= barred(self.plan.shape.members, self.journal.records)
+        return set(self.truth.unserved()) <= barred(self.plan.shape.members, self.journal.records, time.time())
 
     def _all_up(self) -> bool:
         return self.machines.running == set(self.plan.shape.nodes)
@@ -163,9 +164,14 @@ class Round:
     def evidence(self, stalls: StallWatch, began: float) -> Evidence:
         members, ask = self.plan.shape.members, self.administrator.ask
         answers = [ask(QUERY, node) for node in members]
-        reported = "".join(ask(self.product.dropped, node).output for node in members) if self.product.dropped else ""
+        reported = "".join(ask(self.product.dropped, node).output for node in members) if self.product.dropped else None
         return Evidence(self.plan.shape, self.journal.so_far(), {each.node: each.output * each.succeeded for each in answers},
                         reported, stalls.longest(began))
+
+    def evidence_so_far(self, stalls: StallWatch, began: float) -> Evidence:
+        """Of a round that has broken off. It asks nothing of the lab."""
+        self.journal.news()
+        return Evidence(self.plan.shape, self.journal.so_far(), {}, None, stalls.longest(began))
 
     def keep_logs(self, folder: pathlib.Path) -> None:
         folder.mkdir(parents=True)

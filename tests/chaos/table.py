@@ -8,6 +8,9 @@ from plan import MIXED, MONITOR_INTERVAL, TOKEN, Plan
 
 # A round has two faults, and where each falls between two monitors is luck. So much more outage for each round is not worse.
 TOLERANCE = MONITOR_INTERVAL
+ENOUGH = 6  # Rounds of a kind. With fewer, a fault that lasts about as long as the token can decide the comparison by luck.
+# Where Systole is worse on purpose, by kind and measure, each with the page of the manual that gives the reason.
+PRICES: dict[tuple[str, str], str] = {}
 HEAD = f"{'kind of fault':18}{'rounds':>6}{'outage in s':>18}{'fencings':>12}{'violations':>12}"
 
 
@@ -37,6 +40,10 @@ class Row:
         return [name for name, more in allowed.items() if totals[name][0] > totals[name][1] + more] + [
             offence.value for offence in Offence
             if sum((offence in pair.ours.offences) - (offence in pair.peer.offences) for pair in self.pairs) > 0]
+
+    def faults(self) -> list[str]:
+        """The measures that fail the run. Mixed rounds have none, because they cannot tell a price from a fault."""
+        return [name for name in self.worse() if self.kind != MIXED and (self.kind, name) not in PRICES]
 
     def worse_seeds(self) -> list[int]:
         return [pair.plan.seed for pair in self.pairs if Row(self.kind, [pair]).worse()]

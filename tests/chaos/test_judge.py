@@ -1,20 +1,33 @@
 #!/usr/bin/env python3
 """The chaos test's judge, plans and table, on made-up records. Each verdict must fire, and must spare its innocent neighbour."""
+import argparse
+import contextlib
+import os
 import pathlib
 import sys
 import tempfile
 import time
+from unittest import mock
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1] / "system"))
+TESTS = pathlib.Path(__file__).resolve().parents[1]
+sys.path[1:1] = [str(TESTS), str(TESTS / "system")]
 
 import table  # noqa: E402
+from campaign import Campaign, Result  # noqa: E402
 from draw import KINDS, draw  # noqa: E402
+from faults import Faults  # noqa: E402
 from harness import Suite, expect, main  # noqa: E402
 from judge import Evidence, Offence, Outcome, Verdict, Violation, judge  # noqa: E402
-from plan import MIXED, SECONDS, TOKEN, Command, Fault  # noqa: E402
-from records import Record  # noqa: E402
+from lab import process  # noqa: E402
+from lab.client import LabError  # noqa: E402
+from machines import Machines  # noqa: E402
+from main import confirmations, failures  # noqa: E402
+from plan import FAILOVER, MIXED, SECONDS, TOKEN, Command, Fault, Step  # noqa: E402
+from products import Peer, Systole  # noqa: E402
+from records import Record, What  # noqa: E402
 from shapes import SHAPES  # noqa: E402
 from stalls import StallWatch  # noqa: E402
+from truth import Truth  # noqa: E402
 
 
 def whole(nodes: list[str], at: int) -> list[str]:
@@ -24,12 +37,12 @@ def whole(nodes: list[str], at: int) -> list[str]:
             *(f"{at} {node} monitored {name}" for node, name in copies)]
 
 
-def verdict(story: str, shape: str = "three", without: str = "?", has: dict[str, str] | None = None, reported: str = "",
-            stall: float = 0) -> Verdict:
-    """Of a round in which the records of `story` happen. At 90 s all starts anew, except for the lines that contain `without`."""
+def verdict(story: str, shape: str = "three", without: str = "?", has: dict[str, str] | None = None, reported: str | None = "",
+            stall: float = 0, end: int = 90) -> Verdict:
+    """Of a round in which the records of `story` happen. At `end` all starts anew, except for the lines that contain `without`."""
     nodes = SHAPES[shape].nodes
-    ending = [*(f"90 {node} ended {name}" for node in nodes for name in ("address", "db", "store", "cache")),
-              *(f"90 {node} on" for node in nodes), "90 - challenged", *whole(nodes, 90), "95 - closed"]
+    ending = [*(f"{end} {node} ended {name}" for node in nodes for name in ("address", "db", "store", "cache")),
+              *(f"{end} {node} on" for node in nodes), f"{end} - challenged", *whole(nodes, end), f"{end + 5} - closed"]
     lines = [*whole(nodes, -5), "0 - opened", *filter(None, story.split("; ")), *(line for line in ending if without not in line)]
     records = sorted(map(Record.parse, lines), key=lambda record: record.time)
     return judge(Evidence(SHAPES[shape], records, has or dict.fromkeys(nodes, "<configuration/>"), reported, stall))
@@ -66,10 +79,47 @@ def services(suite: Suite) -> None:
     check(suite, "the group returns only after a cleanup", down, f"{failed}; 80 - cleaned")
     check(suite, "it needs a cleanup after a failed start on every node", None, f"{failed}; 4 n3 began db start; 80 - cleaned")
     check(suite, "a good start is no excuse", down, f"{failed}; 4 n3 began db start; 5 n3 succeeded db start; 80 - cleaned")
+    third = f"{failed}; 4 n3 began db start"
+    for sentence, more in (("a start that a crash has interrupted", "5 n3 struck executor-crash"),
+                           ("a failure from before a power loss", "30 n3 off; 31 n3 on"),
+                           ("a failure from before a fencing", "30 n3 struck crash; 31 n3 fenced n1; 32 n3 on"),
+                           ("a failure before a good start", "6 n3 began db stop; 8 n3 began db start; 9 n3 succeeded db start")):
+        check(suite, f"{sentence} is no excuse", down, f"{third}; {more}; 80 - cleaned")
+    check(suite, "a start that still runs is no excuse", down, f"{failed}; 78 n3 began db start; 80 - cleaned")
+    check(suite, "a crash after a failed start", None, f"{third}; 5 n3 began db stop; 6 n3 struck crash; 80 - cleaned")
+    check(suite, "a start that succeeds too late", None, f"{third}; 20 n3 succeeded db start; 80 - cleaned")
+    check(suite, "a second cleanup in a row", None, f"{third}; 60 - cleaned; 70 - cleaned")
+    check(suite, "the group needs a cleanup again later", down, f"{third}; 60 - cleaned; 70 - challenged; 80 - cleaned")
     check(suite, "one instance of a clone needs a cleanup", None, "1 n2 ended cache; 80 - cleaned")
     check(suite, "a copy has no monitor", Offence.UNMANAGED, "", without="n1 monitored db")
     check(suite, "a copy is not restarted for a new parameter", Offence.UNMANAGED, "", without="n2 ended cache")
     check(suite, "a member does not answer", Offence.UNMANAGED, "", has={"n1": ""})
+
+
+def failovers(suite: Suite) -> None:
+    down, lost = Offence.LEFT_DOWN, "1 n1 struck power-loss; 1 n1 off; 80 n1 due power-loss"
+    check(suite, "nothing takes over from a dead node", down, lost)
+    check(suite, "another node takes over", None, f"{lost}; 9 n2 serving address; 9 n2 serving db; 9 n2 primary store")
+    check(suite, "the services return only when a hang ends", down, "1 n1 frozen; 80 n1 due hang; 80.1 n1 thawed")
+    check(suite, "the group stays on a node in a crash loop", down, "80 n1 due crash-loop")
+    check(suite, "a crash loop on another node", None, "80 n2 due crash-loop")
+
+    def hang(kind: str, seconds: float, *before: str) -> tuple[float, bool]:
+        """When a hang of n1 ends if nothing fails over, and whether the judge is asked."""
+        machines, clock, agenda = mock.MagicMock(truth=Truth(SHAPES["three"].nodes)), [0.0], []
+        for line in [*whole(SHAPES["three"].nodes, -5), *before]:
+            machines.truth.apply(Record.parse(line))
+        machines.after = lambda delay, action: agenda.append((clock[0] + delay, action))
+        machines.lab.freeze = machines.truth.frozen.add
+        with mock.patch("faults.files"), mock.patch("faults.time", time=lambda: clock[0]):
+            Faults(machines, draw(7, SHAPES["three"], kind), Systole()).strike(Step(0, Fault.HANG, seconds=seconds), "n1")
+            while not machines.lab.thaw.called:
+                clock[0], action = agenda.pop()
+                action()
+        return clock[0], mock.call("n1", What.DUE, "hang") in machines.journal.note.mock_calls
+    with suite.step("a fault is held only if it is alone, outlasts the token, and meets a whole cluster"):
+        found = [hang("hang", 10), hang(MIXED, 10), hang("hang", 2), hang("hang", 10, "0 n2 off")]
+        expect(found == [(FAILOVER, True), (10, False), (2, False), (10, False)], found)
 
 
 def fencings(suite: Suite) -> None:
@@ -88,6 +138,13 @@ def fencings(suite: Suite) -> None:
     check(suite, "a failed monitor", wrong, f"1 n2 sabotaged store monitor; {shot}")
     check(suite, "a second fencing for one crash", wrong, f"1 n2 struck crash; 2 n2 fenced n1; 3 n2 on; {shot}")
     check(suite, "a second fencing during one cut", None, f"1 n2 struck cut n1; 2 n2 fenced n1; 3 n2 on; {shot}")
+    cut, late = "1 n2 struck cut n1; 3 n2 mended cut n1", "150 n1 ordered n2; 151 n2 fenced n1"
+    check(suite, "a fencing minutes after a short cut", wrong, f"{cut}; {late}", end=200)
+    check(suite, "another node's fault renews no old harm", wrong, f"{cut}; 140 n3 struck crash; {late}", end=200)
+    for sentence, more in (("a device", "2 - struck failing-device; 120 - mended failing-device"),
+                           ("quorum", "2 n3 off; 120 n3 on"), ("the end of a hang", "2 n3 struck hang; 120 n3 mended hang")):
+        check(suite, f"a fencing that has waited for {sentence}", None, f"{cut}; {more}; {late}", end=200)
+    check(suite, "a node resets itself for no reason", wrong, "30 n2 fenced n2; 30.1 n2 off")
     check(suite, "a node that still boots", None, f"1 n2 off; 25 n2 on; {shot}")
     check(suite, "a slow device", None, "1 n2 off; 5 n1 ordered n2; 6 n2 on; 31 n2 fenced n1")
     check(suite, "a fault that comes after the order", wrong, f"30.5 n2 struck crash; {shot}")
@@ -109,14 +166,25 @@ def changes(suite: Suite) -> None:
     lost, story = Offence.LOST_CHANGE, "1 n1 acknowledged change-1"
     check(suite, "all members have it", None, story, has={"n1": 'id="change-1"', "n2": 'id="change-1"'})
     check(suite, "one member lacks it", lost, story, has={"n1": 'id="change-1"', "n2": 'id="change-12"'})
-    check(suite, "it is reported as dropped", None, story, reported="added location change-1")
-    check(suite, "another is reported as dropped", lost, story, reported="added location change-12")
+    listed, apart = {"reported": "added location change-1"}, f"0.5 n1 struck isolation; {story}; 9 n1 mended isolation"
+    check(suite, "a change of the majority is reported as dropped", lost, story, **listed)
+    check(suite, "the same by a product without a list", lost, story, reported=None)
+    check(suite, "the same with two members", None, story, shape="two", **listed)
+    check(suite, "a change of an isolated node is reported as dropped", None, apart, **listed)
+    check(suite, "the same by a product without a list", None, apart, reported=None)
+    check(suite, "another is reported as dropped", lost, apart, reported="added location change-12")
+    check(suite, "another node is isolated", lost, f"0.5 n2 struck isolation; {story}; 9 n2 mended isolation", **listed)
+    check(suite, "both others are away", None, f"0.5 n2 off; 0.5 n3 struck restart; {story}", **listed)
+    healed = "1 n1 struck cut n2; 5 n1 mended cut n2"
+    check(suite, "a cut has just ended", None, f"{healed}; 7 n2 acknowledged change-1", **listed)
+    check(suite, "a cut has ended long ago", lost, f"{healed}; 35 n2 acknowledged change-1", **listed)
 
 
 def stalls(suite: Suite) -> None:
-    with suite.step("a stall longer than the token makes a round void, unless a service ran twice"):
-        outcomes = [verdict(story, stall=TOKEN + 0.1).outcome for story in ("", "1 n2 fenced n1", "1 n2 serving db")]
-        expect(outcomes == [Outcome.VOID, Outcome.VOID, Outcome.FAILED], outcomes)
+    with suite.step("a stall longer than the token makes a round void, unless a service ran twice or a daemon crashed"):
+        stories = ("", "1 n2 fenced n1", "1 n2 serving db", "1 n2 exited 134")
+        outcomes = [verdict(story, stall=TOKEN + 0.1).outcome for story in stories]
+        expect(outcomes == [Outcome.VOID, Outcome.VOID, Outcome.FAILED, Outcome.FAILED], outcomes)
         expect(verdict("1 n2 fenced n1", stall=TOKEN - 0.1).outcome is Outcome.FAILED, "a short stall is no excuse")
     with suite.step("a write that is held back is noticed as a stall"):
         watch, began = StallWatch(tempfile.gettempdir()), time.time()
@@ -129,6 +197,43 @@ def stalls(suite: Suite) -> None:
         while not any(end - begin >= 1 for begin, end in watch.stalls) and time.time() < began + 60:
             time.sleep(0.1)
         expect(watch.longest(began) >= 1, watch.stalls)
+
+
+def runs(suite: Suite) -> None:
+    plan, stall = draw(7, SHAPES["three"], "hang"), TOKEN + 1
+    with tempfile.TemporaryDirectory() as logs, mock.patch("campaign.labs_directory", return_value=logs):
+        campaign = Campaign(pathlib.Path(logs), False)
+        campaign.stalls = mock.Mock(longest=lambda _: stall)
+        with suite.step("two copies fail a round that breaks off while the machine stalls"):
+            for story, wanted in (([], Outcome.VOID), (["1 n2 serving db"], Outcome.FAILED)):
+                evidence = Evidence(plan.shape, [*map(Record.parse, whole(plan.shape.nodes, -5) + story)], {}, None, stall)
+                game = mock.Mock(play=mock.Mock(side_effect=LabError("gone")), evidence_so_far=mock.Mock(return_value=evidence))
+                with mock.patch("campaign.Round", return_value=game):
+                    result = campaign._play(plan, mock.Mock(lab=lambda *_: contextlib.nullcontext()))
+                expect(result.outcome is wanted, result)
+        with suite.step("a void round is played once more, and a run in which no round passes fails"):
+            spoilt, clean = (Result(plan, Systole(), verdict(story, stall=stall), Outcome.VOID) for story in ("1 n2 fenced n1", ""))
+            for replay, wanted in ((clean, Outcome.PASSED), (spoilt, Outcome.VOID)):
+                with mock.patch.object(campaign, "_play", side_effect=[spoilt, replay]):
+                    result = campaign._play_or_replay(plan, Systole())
+                expect(result.outcome is wanted and bool(failures([result])) == (wanted is Outcome.VOID), result)
+    with suite.step("a kind that ends worse gets more rounds and fails the run, unless that is a listed price"):
+        results = [Result(plan, product, Verdict([], 0, 10, count), Outcome.PASSED)
+                   for product, count in ((Systole(), 2), (Peer.__new__(Peer), 1))]
+        options = argparse.Namespace(shape=None)
+        expect(failures(results) == ["hang: worse than under Pacemaker in fencings"], failures(results))
+        expect([each.kind for each in confirmations(results, options)] == ["hang"] * (table.ENOUGH - 1), "other rounds")
+        with mock.patch.dict(table.PRICES, {("hang", "fencings"): "a page"}):
+            expect(not failures(results) and not confirmations(results, options), "a price counts")
+
+
+def nodes(suite: Suite) -> None:
+    machines = mock.Mock(first_processes={"n1": (os.getpid(), process.start_time(os.getpid())), "n2": (os.getpid(), "never")})
+    with suite.step("a reused process id is not taken for a node"):
+        expect(os.getpid() in Machines.processes(machines, "n1") and not Machines.processes(machines, "n2"), "it is")
+    with suite.step("a node that resets itself is recorded as fenced"):
+        Machines._notice_reset(machines, "n2")
+        expect(machines.journal.note.mock_calls == [mock.call("n2", What.FENCED, "n2")], machines.mock_calls)
 
 
 def figures(suite: Suite) -> None:
@@ -161,10 +266,12 @@ def plans(suite: Suite) -> None:
         drawn += [draw(seed, SHAPES["three"]) for seed in range(100)]
         expect(all(plan.shape.links > 1 for plan in drawn for step in plan.steps if step.act is Fault.LINK), "it does")
     with suite.step("the seeds of the default part still have a crash inside a stop, and a full disk during a restart"):
-        crash, disk = draw(58), draw(16)
-        expect(any(step.act is Fault.EXECUTOR and step.trigger for step in crash.steps) and crash.drain >= 4, crash)
+        crash, disk = draw(1044), draw(16)
+        blows = [(step.act, step.trigger.what) for step in crash.steps if step.trigger]
+        expect(blows == [(Fault.CRASH, What.DRAINING)] * 2 and crash.drain == 6, crash)
         expect({Fault.FULL_DISK, Fault.RESTART} <= {step.act for step in disk.steps} and disk.shape.name == "five", disk)
 
 
 if __name__ == "__main__":
-    main("chaos-judge", doubles, services, fencings, daemons, changes, stalls, figures, plans, needs_programs=False)
+    main("chaos-judge", doubles, services, failovers, fencings, daemons, changes, stalls, runs, nodes, figures, plans,
+         needs_programs=False)
