@@ -47,16 +47,21 @@ class Faults:
             self.machines.after(step.seconds, lambda: self._mend(mend))
 
     def _hold(self, mend: Mend, step: Step, node: str) -> None:
-        """Ends the fault only when the services have returned, or when their time is over."""
+        """Ends the fault only when the services have returned, or when their time is over.
+
+        A fencing switches the node on again. Its boot then lasts until the end, or the services could simply wait for it.
+        """
         def look() -> None:
             if awaited(self.truth, node, step.act):
                 if time.time() < end:
                     return self.machines.after(0.5, look)
                 self.machines.journal.note(node, What.DUE, step.act.value)
             self.held.remove(mend)
+            self.machines.slow_boots.discard(node)
             return self._mend(mend)
         end = time.time() + FAILOVER
         self.held.append(mend)
+        self.machines.slow_boots.add(node)
         self.machines.after(step.seconds, look)
 
     def mend_all(self) -> None:

@@ -26,6 +26,7 @@ class Health:
         self.obstacles = 0  # Those that have not been mended yet.
         self.disturbed = -math.inf
         self.off: set[str] = set()
+        self.booting: set[str] = set()
         self.booted = dict.fromkeys(shape.nodes, -math.inf)
         # Until when a node is away because of an orderly restart.
         self.away = dict.fromkeys(shape.nodes, -math.inf)
@@ -48,6 +49,9 @@ class Health:
             self.harmed.clear()
         if what in DISTURBANCES:
             self.disturbed = record.time
+        if what is What.LAUNCHED and node in self.booting:  # The boot may have been slow.
+            self.booting.remove(node)
+            self.booted[node] = record.time - BOOT
         if what is What.EXITED and record.subject == "0":
             self.away[node] = math.inf
         elif what is What.LAUNCHED and self.away[node] == math.inf:
@@ -65,6 +69,7 @@ class Health:
             self.off.add(node)
         elif what is What.ON and node in self.off:
             self.off.remove(node)
+            self.booting.add(node)
             self.booted[node] = record.time
             if not self.lasting[node]:
                 self.harmed.discard(node)

@@ -36,6 +36,7 @@ class Machines:
         self.running: set[str] = set()  # The nodes whose unit is active.
         self.start_at = dict.fromkeys(shape.nodes, 0.0)  # When it is started, if it is not.
         self.downtime: dict[str, float] = {}  # Of the nodes that are being stopped in order.
+        self.slow_boots: set[str] = set()  # The nodes whose unit is not started for now.
         self.first_processes: dict[str, tuple[int, str]] = {}
         self.last_change = time.time()
 
@@ -86,7 +87,7 @@ class Machines:
         for node in self.shape.nodes:
             if node in self.first_processes and not process.alive(*self.first_processes[node]):
                 self._notice_reset(node)
-            elif self.truth.awake(node) and node not in self.running and self.start_at[node] <= time.time():
+            elif self.truth.awake(node) and node not in self.running | self.slow_boots and self.start_at[node] <= time.time():
                 self.start_at[node] = time.time() + 2  # Again, if the old unit had not quite ended.
                 self.lab.start(node)
 

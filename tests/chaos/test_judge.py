@@ -146,6 +146,7 @@ def fencings(suite: Suite) -> None:
         check(suite, f"a fencing that has waited for {sentence}", None, f"{cut}; {more}; {late}", end=200)
     check(suite, "a node resets itself for no reason", wrong, "30 n2 fenced n2; 30.1 n2 off")
     check(suite, "a node that still boots", None, f"1 n2 off; 25 n2 on; {shot}")
+    check(suite, "a node that joins after a slow boot", None, f"1 n2 off; 2 n2 on; 28 n2 launched; {shot}")
     check(suite, "a slow device", None, "1 n2 off; 5 n1 ordered n2; 6 n2 on; 31 n2 fenced n1")
     check(suite, "a fault that comes after the order", wrong, f"30.5 n2 struck crash; {shot}")
     check(suite, "a node that has left in order", wrong, f"1 n2 struck restart; 2 n2 exited 0; {shot}")
