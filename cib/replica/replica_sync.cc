@@ -286,9 +286,11 @@ void Replica::State::take_over_table() {
 }
 
 void Replica::State::complete() {
-  if (const auto first = std::exchange(first_choice, std::nullopt); first && document.version().epoch > first->epoch)
+  if (const auto first = std::exchange(first_choice, std::nullopt);
+      first && document.version().epoch > first->epoch)
     log.warning(
-        "The CIB {} of {} continues the cluster's CIB {}, so its later changes take effect, even if they were "
+        "The CIB {} of {} continues the cluster's CIB {}, so its later changes take effect, even if they "
+        "were "
         "dropped and dismissed before: check the configuration",
         to_string(document.version()), name_of_source(), to_string(*first));
   take_over_table();

@@ -110,8 +110,8 @@ bool ConfWatch::is_safe(const ClusterConfig& next) const {
 }
 
 // The absent nodes may run with this node's list, and the nodes of the newer one could then make a second
-// quorum with this node. The threshold is that of the file, because members with the newer one may have raised
-// this view's.
+// quorum with this node. The threshold is that of the file, because members with the newer one may have
+// raised this view's.
 bool ConfWatch::absent_may_have_quorum(NodeId sender) const {
   const QuorumOptions& options = context_.config.quorum;
   unsigned absent = 0;

@@ -123,8 +123,9 @@ Result<std::unique_ptr<LogWriter>> open_log(const std::string& file) {
 
 void write_back_state(const std::string& path, const Logger& log) {
   if (auto written = write_back_state_file(path); !written)
-    log.warning("Before a downgrade of this arbitrator, free some space, and start and stop this release once: {}",
-                written.error().message);
+    log.warning(
+        "Before a downgrade of this arbitrator, free some space, and start and stop this release once: {}",
+        written.error().message);
 }
 
 int serve(Files& files, const Options& options) {
