@@ -103,8 +103,8 @@ def fenced_from_storage(suite):
         cluster = install(lab)
         with suite.step("a node that was fenced from its storage while its daemon was away stops its services, and is not unfenced"):
             for node in lab.names:
-                lab.write(node, "/etc/fabric", '#!/bin/sh\necho "$1 $2" >>/run/lab/db.log\n', 0o755)
-            cluster.load("n2", 'primitive fabric stonith:fence_test params command="/etc/fabric %a %n" '
+                lab.write(node, "/srv/fabric", '#!/bin/sh\necho "$1 $2" >>/run/lab/db.log\n', 0o755)
+            cluster.load("n2", 'primitive fabric stonith:fence_test params command="/srv/fabric %a %n" '
                          'pcmk_host_list="n1 n2 n3" meta provides=unfencing', "property stonith-action=off", *SERVICE)
             cluster.wait_running("db", "n1")
             cluster.idle("n2")

@@ -138,7 +138,7 @@ def maintain(suite, site):
 
 def patch(suite, site):
     check, leave, update, come_back = blocks_under("Patching and rebooting a node")
-    for title, work in (("patched and rebooted", update), ("upgraded", *blocks_under("Upgrading Systole"))):
+    for title, work in (("patched and rebooted", update), ("upgraded", blocks_under("Upgrading Systole")[0])):
         with suite.step(f"a node is {title} while its service runs elsewhere, and is not fenced"):
             site.shell("n1", "crm -w resource move web n2 force; crm -w resource clear web")
             site.follow(check + leave)
