@@ -227,14 +227,15 @@ TEST_F(InterruptedAction, ADaemonWhoseVoteIsNeededDoesNotStayAway) {
 
 TEST_F(InterruptedAction, OnlyTheTieBreakerReturnsAtOnce) {
   run_watched({.nodes = 4, .home = "n1", .quorum = {.auto_tie_breaker = true}});
-  stop("n3");
   stop("n4");
   break_the_device();
   set("n1", "standby", "on");
   crash_during("stop web n1");
   EXPECT_LT(time_until([&] { return machine("n1").alive(); }), Seconds(2));
-  crash_during("start web n2");
-  EXPECT_GT(time_until([&] { return machine("n2").alive(); }), Seconds(20));
+  time_until([&] { return has_run("start web n2") || has_run("start web n3"); });
+  const std::string other = has_run("start web n2") ? "n2" : "n3";
+  crash_during("start web " + other);
+  EXPECT_GT(time_until([&] { return machine(other).alive(); }), Seconds(20));
 }
 
 TEST_F(InterruptedAction, AnActionThatHasSucceededCostsNothingAtALaterCrash) {

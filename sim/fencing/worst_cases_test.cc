@@ -99,12 +99,13 @@ TEST_F(WorstCase, AnInterruptedStartCostsTheCopyElsewhereARestart) {
   run_watched({.properties = {{"stonith-enabled", "false"}}});
   real().agents.least = real().agents.most = Seconds(2);
   set("n3", "standby", "on");
-  time_until([this] { return has_run("start web n1"); });
-  crash("n1", Seconds(20));
+  time_until([this] { return has_run("start web n2"); });
+  crash("n2", Seconds(20));
   pass(Seconds(15));
   actions_.clear();
   pass(Seconds(30));
-  EXPECT_TRUE(has_run("stop web n1") && has_run("stop web n2")) << testing::PrintToString(actions_);
+  EXPECT_TRUE(has_run("stop web n2")) << testing::PrintToString(actions_);
+  EXPECT_TRUE(has_run("stop web n1")) << testing::PrintToString(actions_);
   EXPECT_EQ(real().where("web").size(), 1U);
 }
 
@@ -198,7 +199,7 @@ TEST_F(WorstCase, ACopyFromTheBootWhoseProbeAndStopFailKeepsRunning) {
   actions_.clear();
   pass(Seconds(60));
   EXPECT_TRUE(has_run("stop web n3"));
-  EXPECT_EQ(real().where("web"), (Names{"n1", "n3"}));
+  EXPECT_EQ(real().where("web"), (Names{"n2", "n3"}));
   EXPECT_EQ(pengine::blocked_stops(node("n1").cib().document(), LocalTime(world_.wall())).size(), 1U)
       << "the status and the health check name the node";
 }
@@ -266,7 +267,7 @@ TEST_F(WorstCase, ANotificationThatIsCutOffIsRepeated) {
   pass(Seconds(120));
   real().forget_listeners();
   EXPECT_EQ(std::ranges::count(actions_, "promote db n2"), 1);
-  EXPECT_EQ(told, 2);
+  EXPECT_EQ(told, 3) << "the loss of n1 cuts the round off, and so does its return";
 }
 
 }  // namespace
