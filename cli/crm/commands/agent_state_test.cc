@@ -176,7 +176,7 @@ TEST_F(AgentStateTest, AnEmptyClusterGetsTheSavedStateAndItsRecord) {
   attribute("-N node2 -n db-data-status -v SYNC");
   const std::string wanted = shown();
   save();
-  crm("configure erase");
+  crm("configure delete db web");
   for (const char* path : {"//nodes/node/*", "//cluster_property_set"})
     tool(cli::run_cibadmin, fmt::format("--delete-all --force --xpath {}", path));
   EXPECT_THAT(load(), HasSubstr("attribute copy of node node2 is restored as it was saved"));

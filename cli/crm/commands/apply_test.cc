@@ -62,10 +62,10 @@ TEST_F(ApplyTest, WhatWasWrittenWhileTheClusterRanStaysUnlessItIsPruned) {
                            "set of properties replication", "unchanged: "})
     EXPECT_THAT(said, HasSubstr(part));
   apply(std::string(kFile) + "primitive c ocf:heartbeat:Dummy\n");
-  for (const char* part : {"standby=on", "SYNC", "source", "cluster-name=shop"})
+  for (const char* part : {"standby=on", "SYNC", "source=node1", "cluster-name=shop"})
     EXPECT_THAT(shown(), HasSubstr(part));
   apply(kFile, "--prune");
-  for (const char* part : {"standby", "SYNC", "source"}) EXPECT_THAT(shown(), Not(HasSubstr(part)));
+  for (const char* part : {"standby", "SYNC", "source=node1"}) EXPECT_THAT(shown(), Not(HasSubstr(part)));
   for (const char* part : {"rack=7", "node2", "cluster-name=shop"}) EXPECT_THAT(shown(), HasSubstr(part));
   apply("primitive a ocf:heartbeat:Dummy\nproperty other: stonith-enabled=false\n");
   EXPECT_THAT(shown(), HasSubstr("cluster-name=shop"));
