@@ -37,7 +37,7 @@ tl::unexpected<Error> not_one_change(const cli::JournalVersion& entry) {
 Result<AgentsParts> leave_out_agent_state(Sides& sides, const cib::Document& live) {
   const Configuration present(live.root()), before(sides.before.root()), after(sides.after.root());
   AgentsParts changed = differing_agent_state(present, before, after);
-  const auto kept =
+  auto kept =
       keep_agent_state(present, after).and_then([&](auto&&) { return keep_agent_state(present, before); });
   if (!kept) return kept;
   for (AgentsPart& each : changed)

@@ -16,6 +16,7 @@ bool others_keep_quorum(const membership::Quorum& quorum, const membership::View
   if (!quorum.quorate) return false;
   if (quorum.votes >= quorum.threshold + own.votes) return true;
   std::vector<NodeId> members;
+  members.reserve(view.members.size());
   for (const NodeLife& member : view.members) members.push_back(member.node);
   const NodeId tie_breaker = membership::tie_breaker_of(options, members);
   return tie_breaker != NodeId{} && tie_breaker != own.id &&

@@ -63,7 +63,8 @@ def during_a_start(suite):
             wait_for(lambda: copies(lab), 20, "the start on n1")
             cluster.crm("n2", "node", "standby", "n1")
             crash(lab, "n1")
-            wait_for(lambda: "crashed before the start of db" in cluster.text("n1"), 2, "the reason", last=lambda: cluster.text("n1"))
+            wait_for(lambda: "crashed before the start of db" in cluster.text("n1"), 2, "the reason",
+                     last=lambda: cluster.text("n1"))
             stop = cluster.crm("n1", "cluster", "stop", check=False)
             expect(stop.returncode != 0 and "stays out of the cluster" in stop.stderr, stop.stdout + stop.stderr)
         with suite.step("its node is fenced once, and only then does the service start elsewhere"):
@@ -76,6 +77,10 @@ def during_a_start(suite):
 def during_a_stop_without_fencing(suite):
     with suite.laboratory(2, token=2000, two_node=True) as lab:
         cluster = install(lab, flush=4)
+
+        def health():
+            return cluster.crm("n2", "cluster", "health", check=False).stdout
+
         with suite.step("without fencing, a stop that was interrupted is repeated before the service starts elsewhere"):
             cluster.load("n2", "property stonith-enabled=false", *SERVICE)
             cluster.wait_running("db", "n1")
@@ -89,7 +94,6 @@ def during_a_stop_without_fencing(suite):
             for _ in range(2):
                 crash(lab, "n1")
                 cluster.wait_online(*lab.names)
-            health = lambda: cluster.crm("n2", "cluster", "health", check=False).stdout
             wait_for(lambda: "WRONG  nodes    the daemon of n1 is in a crash loop" in health(), 10, "the finding", last=health)
             lab.stop("n1")
             lab.start("n1")
@@ -101,7 +105,7 @@ def during_a_stop_without_fencing(suite):
 def fenced_from_storage(suite):
     with suite.laboratory(3, token=2000) as lab:
         cluster = install(lab)
-        with suite.step("a node that was fenced from its storage while its daemon was away stops its services, and is not unfenced"):
+        with suite.step("a node that was fenced from its storage meanwhile stops its services, and is not unfenced"):
             for node in lab.names:
                 lab.write(node, "/srv/fabric", '#!/bin/sh\necho "$1 $2" >>/run/lab/db.log\n', 0o755)
             cluster.load("n2", 'primitive fabric stonith:fence_test params command="/srv/fabric %a %n" '
