@@ -113,8 +113,9 @@ Result<void> RingChanges::take(const RingChange& change, Result<RingHost::Loaded
   if (!loaded) return fail(loaded.error());
   // Nothing where Corosync has read its file already: then this node's counts, as it is.
   if (!change.payload.empty() && loaded->digest != change.payload)
-    return fail(Errc::kInvalidConfig,
-                "its corosync.conf differs from the one being loaded: copy that file to it");
+    return fail(
+        Errc::kInvalidConfig,
+        "its corosync.conf differs from the one being loaded: copy the newer of the two files to all nodes");
   for (const std::string& warning : loaded->config.warnings) log_.warning("corosync.conf: {}", warning);
   prepared_.digest = std::move(loaded->digest);
   prepared_.config = std::make_shared<membership::ClusterConfig>(std::move(loaded->config));

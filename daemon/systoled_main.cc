@@ -94,6 +94,7 @@ class Daemon {
 
  private:
   void stay_away(const controller::Absence& absence);
+  std::string why_absent();
   Result<void> join();
   Result<void> start_ring();
   void start_device();
@@ -131,7 +132,8 @@ class Daemon {
   std::unique_ptr<controller::Service> service_;
   std::unique_ptr<ipc::Server> server_;
   std::unique_ptr<boost::asio::signal_set> signals_;
-  std::string why_absent_;  // Not empty: the node has not been made yet.
+  Time absent_until_{};  // These two count while there is no node.
+  std::string absence_reason_;
   bool asked_to_stop_ = false;
   int exit_ = 0;
 };
@@ -149,14 +151,18 @@ Result<void> Daemon::start() {
   return {};
 }
 
+std::string Daemon::why_absent() {
+  return fmt::format("this node stays out of the cluster for up to {} s, so that the others can fence it: {}",
+                     std::chrono::ceil<Seconds>(absent_until_ - runtime_.clock().now()).count(),
+                     absence_reason_);
+}
+
 void Daemon::stay_away(const controller::Absence& absence) {
-  why_absent_ =
-      fmt::format("this node stays out of the cluster for up to {} s, so that the others can fence it: {}",
-                  std::chrono::ceil<Seconds>(absence.time).count(), absence.reason);
-  log_.error("{}", why_absent_);
+  absent_until_ = runtime_.clock().now() + absence.time;
+  absence_reason_ = absence.reason;
+  log_.error("{}", why_absent());
   runtime_.timers().after(absence.time, [this] {
     log_.warning("This node still has power, and joins the cluster now");
-    why_absent_.clear();
     const auto joined = join();
     if (joined) return;
     exit_ = complain(joined.error());
@@ -331,7 +337,7 @@ Result<void> Daemon::start_api() {
     refusal.set_id(request.id());
     refusal.set_error(static_cast<int>(Errc::kConflict) +
                       1);  // The tools take kUnavailable for a stopped node.
-    refusal.set_message(why_absent_);
+    refusal.set_message(why_absent());
     server_->send(from, refusal);
   };
   handler.closed = [this](ipc::Server::Connection connection) {
@@ -342,7 +348,7 @@ Result<void> Daemon::start_api() {
 }
 
 void Daemon::on_signal(int signal) {
-  if (!node_ && signal == SIGHUP) return log_.warning("Ignoring SIGHUP: {}", why_absent_);
+  if (!node_ && signal == SIGHUP) return log_.warning("Ignoring SIGHUP: {}", why_absent());
   if (!node_) {
     log_.error("Ending without having joined the cluster; this node's resources keep running");
     exit_ = 1;
