@@ -13,6 +13,7 @@ feature_libraries(COROSYNC libcpg libquorum libvotequorum libcfg libcmap)
 if(SYSTOLE_WITH_COROSYNC)
   component(membership_corosync
     SOURCES corosync/corosync_access.cc corosync/corosync_libraries.cc corosync/corosync_map.cc corosync/corosync_node.cc
+            corosync/shutdown_veto.cc
     USES membership base
     LINKS with_COROSYNC)
   set_target_properties(with_COROSYNC PROPERTIES INTERFACE_LINK_LIBRARIES "${CMAKE_DL_LIBS}")

@@ -42,10 +42,14 @@ class CorosyncLibraries {
   SYSTOLE_FUNCTION(cmap_iter_next);
   SYSTOLE_FUNCTION(cmap_set_uint8);
   SYSTOLE_FUNCTION(cmap_track_add);
+  SYSTOLE_FUNCTION(corosync_cfg_dispatch);
+  SYSTOLE_FUNCTION(corosync_cfg_fd_get);
   SYSTOLE_FUNCTION(corosync_cfg_finalize);
   SYSTOLE_FUNCTION(corosync_cfg_initialize);
   SYSTOLE_FUNCTION(corosync_cfg_node_status_get);
   SYSTOLE_FUNCTION(corosync_cfg_reload_config);
+  SYSTOLE_FUNCTION(corosync_cfg_replyto_shutdown);
+  SYSTOLE_FUNCTION(corosync_cfg_trackstart);
   SYSTOLE_FUNCTION(cpg_context_get);
   SYSTOLE_FUNCTION(cpg_dispatch);
   SYSTOLE_FUNCTION(cpg_fd_get);

@@ -11,6 +11,7 @@
 #include "membership/corosync/corosync_libraries.h"
 #include "membership/corosync/corosync_map.h"
 #include "membership/corosync/cpg_group.h"
+#include "membership/corosync/shutdown_veto.h"
 
 namespace systole::membership {
 namespace {
@@ -28,7 +29,8 @@ struct CorosyncNode::State : GroupOutput {
         changes(parts.log, self.node),
         cpg_socket(context()),
         quorum_socket(context()),
-        map_socket(context()) {}
+        map_socket(context()),
+        veto(context(), parts.log) {}
 
   boost::asio::io_context& context() {
     return *static_cast<boost::asio::io_context*>(parts.runtime->io_context());
@@ -89,6 +91,7 @@ struct CorosyncNode::State : GroupOutput {
   corosync_cfg_handle_t cfg = 0;
   cpg_name name{};
   boost::asio::posix::stream_descriptor cpg_socket, quorum_socket, map_socket;
+  ShutdownVeto veto;
   Lifetime alive;
 };
 
@@ -244,6 +247,7 @@ void CorosyncNode::State::close() {
   if (votes != 0) corosync().votequorum_finalize(std::exchange(votes, 0));
   if (cfg != 0) corosync().corosync_cfg_finalize(std::exchange(cfg, 0));
   map.close();
+  veto.close();
   quorum_ring = {};
   cpg_watched = false;
   ++connections;
@@ -366,6 +370,7 @@ void CorosyncNode::State::tick() {
     // Votes and flags change without a word of the quorum service.
     if (quorum_ring.sequence != 0) read_quorum();
   }
+  if (connected) veto.open();
   parts.runtime->timers().after(kRetry, [this, weak = alive.watch()] {
     if (weak) tick();
   });

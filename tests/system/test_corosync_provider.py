@@ -221,6 +221,33 @@ def corosync_has_another_file(suite):
             expect(not Cluster(lab).view("n1").quorate, "it has quorum")
 
 
+def corosync_is_asked_to_end(suite):
+    with suite.laboratory(2, two_node=True, token=1000) as lab:
+        cluster = Cluster(lab)
+        cluster.wait_online(*lab.names)
+
+        def is_refused(node, *options):
+            """The tool exits with 0 either way."""
+            done = lab.exec(node, "/usr/sbin/corosync-cfgtool", "-H", *options)
+            return "Could not shutdown" in done.stdout + done.stderr
+
+        def wait_for_its_end(node):
+            wait_for(lambda: lab.exec(node, "/usr/sbin/corosync-cfgtool", "-s").returncode != 0, 20, "Corosync's end")
+
+        with suite.step("the daemon refuses Corosync's corosync-cfgtool -H each time, and its node stays a member"):
+            expect(is_refused("n2") and is_refused("n2"), "it was not refused")
+            wait_for(lambda: lab.log("n2").count("Refused to let Corosync shut down") == 2, 10, "both refusals in the log")
+            expect(cluster.view("n1").online == lab.names, cluster.text("n1"))
+        with suite.step("after crm cluster stop, Corosync ends when it is asked"):
+            cluster.crm("n2", "cluster", "stop")
+            expect(not is_refused("n2"), "it was refused")
+            wait_for_its_end("n2")
+        with suite.step("with --force, as in its systemd unit, it ends under a running daemon"):
+            expect(not is_refused("n1", "--force"), "it was refused")
+            wait_for_its_end("n1")
+            expect("Refused to let" not in lab.log("n1"), lab.log("n1")[-1000:])
+
+
 def libraries(suite):
     with suite.laboratory(1, start=False) as lab:
         with suite.step("the daemon is not linked to Corosync's libraries, and names one that it cannot load"):
@@ -240,6 +267,6 @@ if __name__ == "__main__":
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
              nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, a_daemon_hangs, corosync_hangs,
-             corosync_has_another_file, libraries)
+             corosync_has_another_file, corosync_is_asked_to_end, libraries)
     else:
         main("over-corosync", absent)
