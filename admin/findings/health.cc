@@ -18,6 +18,7 @@
 #include "admin/findings/options.h"
 #include "admin/findings/outage.h"
 #include "admin/findings/releases.h"
+#include "admin/findings/sbd_disk.h"
 #include "admin/findings/services.h"
 #include "admin/findings/weak_spots.h"
 #include "admin/session/fence_requests.h"
@@ -596,6 +597,7 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   append(findings, lock_policy_findings(document));
   if (const auto locks = of_host ? read_lock_manager() : std::nullopt)
     append(findings, lock_manager_findings(*locks, input.info));
+  if (of_host) append(findings, sbd_findings(document));
   return findings;
 }
 

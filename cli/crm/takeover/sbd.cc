@@ -1,24 +1,15 @@
 #include "cli/crm/takeover/sbd.h"
 
-#include "admin/session/host.h"
+#include "admin/findings/sbd_disk.h"
 #include "admin/session/systemd.h"
 #include "base/directories.h"
-#include "base/text.h"
 #include "membership/config/ambiguous_quorum.h"
 #include "report/status/cluster_view.h"
 
 namespace systole::crm::takeover {
 namespace {
 
-constexpr const char* kSbdSettings = SYSTOLE_ENVIRONMENT_DIRECTORY "/sbd";
-
-std::string sbd_setting(const SbdHost& host, const std::string& name, std::string value) {
-  for (const std::string& line : split(host.settings, "\n"))
-    if (const std::string_view text = trimmed(line); text.starts_with(name + "="))
-      value = text.substr(name.size() + 1);
-  std::erase_if(value, [](char c) { return c == '"' || c == '\''; });
-  return value;
-}
+using cli::kSbdSettings, cli::sbd_setting;
 
 void check_sbd_disk(const SbdHost& host, membership::Provider provider, Moment moment,
                     const std::string& device, Conversion& conversion) {
@@ -36,7 +27,7 @@ void check_sbd_disk(const SbdHost& host, membership::Provider provider, Moment m
 
 void check_sbd_settings(const SbdHost& host, Conversion& conversion) {
   for (const char* name : {"SBD_PACEMAKER", "SBD_SYNC_RESOURCE_STARTUP"}) {
-    if (!cli::is_true(sbd_setting(host, name, "yes"))) continue;
+    if (!cli::is_true(sbd_setting(host.settings, name, "yes"))) continue;
     conversion.errors.push_back(
         fmt::format("sbd cannot watch Systole. Set {}=no in {} on all nodes", name, kSbdSettings));
   }
@@ -45,8 +36,8 @@ void check_sbd_settings(const SbdHost& host, Conversion& conversion) {
 // Null if Systole will arm it.
 const char* why_watchdog_stays_off(const SbdHost& host, const membership::ClusterConfig& config,
                                    const cib::Document& document) {
-  if (!sbd_setting(host, "SBD_DEVICE", "").empty()) return "sbd has a disk, and keeps the watchdog";
-  if (const std::string device = sbd_setting(host, "SBD_WATCHDOG_DEV", "");
+  if (!sbd_setting(host.settings, "SBD_DEVICE").empty()) return "sbd has a disk, and keeps the watchdog";
+  if (const std::string device = sbd_setting(host.settings, "SBD_WATCHDOG_DEV");
       device.empty() || device == "/dev/null")
     return "SBD_WATCHDOG_DEV names no watchdog in " SYSTOLE_ENVIRONMENT_FILE ", and there is no default";
   if (cli::property(document, "no-quorum-policy") == "ignore") return "no-quorum-policy is ignore";
@@ -74,24 +65,21 @@ void check_sbd_watchdog(const SbdHost& host, const membership::ClusterConfig& co
 }  // namespace
 
 SbdHost read_sbd_host() {
-  return {cli::read_file(kSbdSettings).value_or("") + "\n" +
-              cli::read_file(SYSTOLE_ENVIRONMENT_FILE).value_or(""),
-          cli::systemd_runs() && cli::run_systemd_tool("systemctl", {"is-active", "sbd"}).has_value(),
-          cli::runs_apart_from_systole("sbd.service")};
+  return {cli::read_sbd_settings(), cli::sbd_runs(), cli::runs_apart_from_systole("sbd.service")};
 }
 
 void check_sbd(const SbdHost& host, const membership::ClusterConfig& config, Moment moment,
                Conversion& conversion) {
-  const pugi::xml_node device =
-      conversion.document.section("resources")
-          .select_node(".//*[@class='stonith' and (@type='fence_sbd' or @type='external/sbd')]")
-          .node();
-  if (device) check_sbd_disk(host, config.provider, moment, device.attribute("id").value(), conversion);
+  const std::string device = cli::sbd_fencing_device(conversion.document);
+  if (!device.empty()) check_sbd_disk(host, config.provider, moment, device, conversion);
   const bool watchdog = uses_watchdog(conversion.document) &&
                         cli::is_true(cli::property(conversion.document, "stonith-enabled", "true"));
   if (watchdog) check_sbd_watchdog(host, config, moment, conversion);
-  const bool sbd_goes_on = host.running && (!watchdog || !sbd_setting(host, "SBD_DEVICE", "").empty());
-  if (device || sbd_goes_on) check_sbd_settings(host, conversion);
+  const bool sbd_goes_on = host.running && (!watchdog || !sbd_setting(host.settings, "SBD_DEVICE").empty());
+  if (device.empty() && !sbd_goes_on) return;
+  check_sbd_settings(host, conversion);
+  for (const cli::Finding& each : cli::lone_sbd_disk_findings(host.settings))
+    conversion.warnings.push_back(fmt::format("{}. Remedy: {}", each.text, each.remedy));
 }
 
 }  // namespace systole::crm::takeover

@@ -73,7 +73,19 @@ TEST(SbdTakeover, AWatchdogThatWillNotBeArmedIsAnErrorUnlessADeviceCanFence) {
               ElementsAre(HasSubstr("last_man_standing")));
   const Conversion with_disk = checked_sbd("fence_sbd", "10s", {kReadySettings, true});
   EXPECT_THAT(with_disk.errors, IsEmpty());
-  EXPECT_THAT(with_disk.warnings, ElementsAre(HasSubstr("no effect")));
+  EXPECT_THAT(with_disk.warnings, ElementsAre(HasSubstr("no effect"), HasSubstr("only disk")));
+}
+
+TEST(SbdTakeover, OneDiskIsASinglePointOfFailure) {
+  const auto warnings = [](const char* agent, const std::string& disks, bool running) {
+    return checked_sbd(agent, "0", {kReadySettings + "SBD_DEVICE=" + disks, running}).warnings;
+  };
+  const auto warns = ElementsAre(HasSubstr("only disk, /dev/sdc, is a single point of failure"));
+  EXPECT_THAT(warnings("fence_sbd", "/dev/sdc", true), warns);
+  EXPECT_THAT(warnings("external/sbd", "\"/dev/sdc;\"", true), warns);
+  EXPECT_THAT(warnings("ipmi", "/dev/sdc", true), warns);  // sbd resets the node without a device too.
+  EXPECT_THAT(warnings("ipmi", "/dev/sdc", false), IsEmpty());
+  EXPECT_THAT(warnings("fence_sbd", "\"/dev/sdc;/dev/sdd;/dev/sde\"", true), IsEmpty());
 }
 
 }  // namespace

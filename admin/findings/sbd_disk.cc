@@ -1,0 +1,49 @@
+#include "admin/findings/sbd_disk.h"
+
+#include "admin/session/host.h"
+#include "admin/session/systemd.h"
+#include "base/text.h"
+#include "report/format/output.h"
+
+namespace systole::cli {
+
+std::string read_sbd_settings() {
+  return read_file(kSbdSettings).value_or("") + "\n" + read_file(SYSTOLE_ENVIRONMENT_FILE).value_or("");
+}
+
+std::string sbd_setting(const std::string& settings, const std::string& name, std::string value) {
+  for (const std::string& line : split(settings, "\n"))
+    if (const std::string_view text = trimmed(line); text.starts_with(name + "="))
+      value = text.substr(name.size() + 1);
+  std::erase_if(value, [](char c) { return c == '"' || c == '\''; });
+  return value;
+}
+
+bool sbd_runs() { return systemd_runs() && run_systemd_tool("systemctl", {"is-active", "sbd"}).has_value(); }
+
+std::string sbd_fencing_device(const cib::Document& document) {
+  return document.section("resources")
+      .select_node(".//*[@class='stonith' and (@type='fence_sbd' or @type='external/sbd')]")
+      .node()
+      .attribute("id")
+      .value();
+}
+
+Findings lone_sbd_disk_findings(const std::string& settings) {
+  const std::vector<std::string> disks = split(sbd_setting(settings, "SBD_DEVICE"), "; \t");
+  if (disks.size() != 1) return {};
+  return {{Finding::Grade::kNote, "fencing",
+           fmt::format("sbd's only disk, {}, is a single point of failure: sbd cannot watch Systole, so it "
+                       "resets every node that loses the disk, even while the cluster is healthy",
+                       printable(disks.front())),
+           fmt::format("name three disks on separate storage in SBD_DEVICE in {}, or fence by other means",
+                       kSbdSettings)}};
+}
+
+Findings sbd_findings(const cib::Document& document) {
+  Findings findings = lone_sbd_disk_findings(read_sbd_settings());
+  if (!findings.empty() && sbd_fencing_device(document).empty() && !sbd_runs()) findings.clear();
+  return findings;
+}
+
+}  // namespace systole::cli
