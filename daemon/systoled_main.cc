@@ -321,6 +321,7 @@ void Daemon::start_node() {
     node_->shutdown();
   });
   node_->executor().inherit([this] { return agent_environment_.current(); });
+  node_->fencer().inherit([this] { return agent_environment_.current(); });
   services_->observe(*node_, [this] { return agent_environment_.current(); });
   service_ = std::make_unique<controller::Service>(
       ports, log_.named("ipc"), *node_,

@@ -30,6 +30,10 @@ Fencer::Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string 
 
 Fencer::~Fencer() = default;
 
+void Fencer::inherit(std::function<lrmd::Environment()> source) {
+  state_->devices.runner().inherit(std::move(source));
+}
+
 void Fencer::restore(std::string_view record) {
   State& s = *state_;
   if (record.empty()) return;

@@ -141,6 +141,8 @@ class Fencer {
   Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects);
   ~Fencer();
 
+  // Agents inherit what `source` returns when they start, as the executor's do. Default: nothing.
+  void inherit(std::function<lrmd::Environment()> source);
   void restore(std::string_view record);  // What Effects::store was last given, before the first view.
   // Devices and levels from the document; called after each configuration change.
   void configure(const cib::Document& document);

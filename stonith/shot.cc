@@ -226,7 +226,7 @@ void Shot::succeed() {
 void Shot::give_back(const std::function<void()>& done) {
   const auto left = std::make_shared<std::size_t>(to_give_back_.size());
   for (const auto& device : std::exchange(to_give_back_, {})) {
-    give_back(device, kRetries, [left, done] {
+    give_back(device, retries_of(registry_.devices.at(device), "on"), [left, done] {
       if (--*left == 0 && done) done();
     });
   }
@@ -287,9 +287,8 @@ void Shot::use(const Device& device, Next next) {
     if (!reaches) return next(false, why);
     wait_delay(device, [this, &device, next](bool, const std::string&) {
       const Step due = step_of(device);
-      const auto retries = device.retries.find(request_.action);
       begin_step(due.action, time_for(device, due));
-      act(device, retries == device.retries.end() ? kRetries : retries->second, next);
+      act(device, retries_of(device, request_.action, retries_of(device, due.action)), next);
     });
   });
 }
@@ -298,10 +297,17 @@ void Shot::check_host(const Device& device, Next next) {
   const Step step = step_of(device);
   if (!step.checks_host) return next(true, "");
   begin_step("status", step.status_timeout);
-  run(device, [next = std::move(next)](const DeviceRunner::Answer& answer) {
-    const bool knows = answer.kind == DeviceRunner::Answer::Kind::kExited &&
-                       (answer.code == kStatusOn || answer.code == kStatusOff);
-    next(knows, knows ? "" : "does not know the node: status " + answer.words);
+  ask_for_host(device, retries_of(device, "status"), std::move(next));
+}
+
+void Shot::ask_for_host(const Device& device, unsigned tries_left, Next next) {
+  const Time asked = world_.ports.clock->now();
+  run(device, [this, &device, tries_left, asked, next = std::move(next)](const DeviceRunner::Answer& answer) {
+    const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
+    if (exited && (answer.code == kStatusOn || answer.code == kStatusOff)) return next(true, "");
+    if (tries_left == 0 || !exited || !worth_repeating(asked, device.retries.contains("status")))
+      return next(false, "does not know the node: status " + answer.words);
+    after(kRetryPause, [this, &device, tries_left, next] { ask_for_host(device, tries_left - 1, next); });
   });
 }
 
@@ -354,7 +360,7 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
     const bool exited = answer.kind == DeviceRunner::Answer::Kind::kExited;
     unclear_.erase(device.id);
     if (!exited) unclear_.insert(device.id);
-    const bool repeats = tries_left > 0 && exited && worth_repeating(device);
+    const bool repeats = tries_left > 0 && exited && worth_repeating(measured_from_, has_own_retries(device));
     measure();
     if (!answer.succeeded()) {
       took_.reset();
@@ -378,7 +384,7 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
 // A device that has stopped answering with its host would use up its timeout, or ipmitool's half minute.
 Milliseconds Shot::time_for(const Device& device, const Step& step) {
   const bool configured = device.timeouts.contains(request_.action) ||
-                          device.timeouts.contains(step.action) || device.retries.contains(request_.action);
+                          device.timeouts.contains(step.action) || has_own_retries(device);
   const Milliseconds brief = world_.patience + step.agent_delay;
   if (!cuts_power() || configured || level_ + 1 == levels_.size() || brief >= step.timeout ||
       !world_.runner->take_silence(device.id))
@@ -389,13 +395,17 @@ Milliseconds Shot::time_for(const Device& device, const Step& step) {
   return brief;
 }
 
+bool Shot::has_own_retries(const Device& device) const {
+  return device.retries.contains(request_.action) || device.retries.contains(step_of(device).action);
+}
+
 // A BMC that has lost power with its host stays silent. The next level is there for that case, so it does not
 // wait for more of the same, unless the number of retries is configured.
-bool Shot::worth_repeating(const Device& device) const {
+bool Shot::worth_repeating(Time asked, bool configured) const {
   const Time now = world_.ports.clock->now();
   if (now + kRetryPause >= step_end_) return false;
-  const bool silent = now - measured_from_ >= kSilence;
-  return !silent || level_ + 1 == levels_.size() || device.retries.contains(request_.action);
+  const bool silent = now - asked >= kSilence;
+  return !silent || level_ + 1 == levels_.size() || configured;
 }
 
 // The power may have been on until now.

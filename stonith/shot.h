@@ -61,7 +61,6 @@ class Shot : public std::enable_shared_from_this<Shot> {
   static constexpr Seconds kLastReading{10};  // For all devices, in conclude().
   static constexpr Seconds kSilence{5};       // An agent that fails after so long has probably had no answer.
   static constexpr int kReadBacks = 3;
-  static constexpr unsigned kRetries = 2;  // pcmk_*_retries
 
  private:
   using Next = std::function<void(bool ok, const std::string& why)>;
@@ -84,6 +83,7 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void with_facts(const std::vector<const Device*>& devices, std::function<void()> then);
   void use(const Device& device, Next next);
   void check_host(const Device& device, Next next);
+  void ask_for_host(const Device& device, unsigned tries_left, Next next);
   void wait_delay(const Device& device, Next next);
   void act(const Device& device, unsigned tries_left, Next next);
   void read_back(const Device& device, int checks_left, Next next);
@@ -91,7 +91,8 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void run(const Device& device, DeviceRunner::Done done);
   void after(Duration delay, std::function<void()> then);
   Milliseconds time_for(const Device& device, const Step& step);
-  bool worth_repeating(const Device& device) const;
+  bool has_own_retries(const Device& device) const;
+  bool worth_repeating(Time asked, bool configured) const;
   void measure();
   void tick();
   void note_standstill();

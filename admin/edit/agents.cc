@@ -9,6 +9,7 @@
 #include "cib/document/nearest.h"
 #include "cib/document/options.h"
 #include "cib/document/values.h"
+#include "cib/fencing/action_parameter.h"
 
 namespace systole::crm {
 namespace {
@@ -363,6 +364,10 @@ Checked check_resource(pugi::xml_node resource, const std::vector<pugi::xml_node
       const AgentParameter* parameter = agent.parameter(name);
       if (parameter == nullptr && !name.empty() && !always_known(agent, name))
         checked.errors.push_back(unknown_parameter(id, name, agent));
+      if (agent.agent_class == "stonith" && name == "action" &&
+          cib::fencing::fences_nothing(attr(pair, "value")))
+        checked.warnings.push_back(fmt::format(
+            "{}: action={} is ignored, because it would fence nothing: remove it", id, attr(pair, "value")));
       if (parameter != nullptr && !parameter->options.empty() &&
           std::find(parameter->options.begin(), parameter->options.end(), attr(pair, "value")) ==
               parameter->options.end())

@@ -26,7 +26,6 @@ constexpr Option missing(Option option, std::string_view harmless = {}) {
 }
 
 constexpr std::string_view kFixedJoin = "a joining node has 20 s to report its resources";
-constexpr std::string_view kOneAttempt = "the action is tried once";
 
 constexpr Option kClusterOptions[] = {
     {"batch-limit", kInteger, "0", "Most actions that run at once in the cluster; 0: no limit"},
@@ -212,15 +211,14 @@ constexpr Option kFencingOptions[] = {
     {"pcmk_on_retries", kCount, "2", "Retries of a failed power-on"},
     {"pcmk_list_action", kText, "list", "The agent's action for listing nodes"},
     {"pcmk_list_timeout", kTimeout, "20s", "How long listing may take"},
+    {"pcmk_list_retries", kCount, "2", "Retries of a failed listing"},
     {"pcmk_monitor_action", kText, "monitor", "The agent's action for checking the device"},
     {"pcmk_monitor_timeout", kTimeout, "",
      "How long that check may take; by default the operation's timeout"},
+    {"pcmk_monitor_retries", kCount, "2", "Retries of a failed check, also when the device starts"},
     {"pcmk_status_action", kText, "status", "The agent's action for asking about one node"},
     {"pcmk_status_timeout", kTimeout, "", "How long that question may take"},
-
-    missing({"pcmk_list_retries", kCount, "2", kOneAttempt}, "0"),
-    missing({"pcmk_monitor_retries", kCount, "2", kOneAttempt}, "0"),
-    missing({"pcmk_status_retries", kCount, "2", "the number of status checks is fixed"}),
+    {"pcmk_status_retries", kCount, "2", "Retries of that question with pcmk_host_check=status"},
 };
 
 constexpr Option kNodeOptions[] = {

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "base/text.h"
+#include "cib/document/host_map.h"
 #include "cib/document/nearest.h"
 #include "cib/document/values.h"
 
@@ -27,14 +28,6 @@ bool is_score_value(std::string_view text) {
   // A fraction is dropped: older tools wrote "1.0".
   const std::size_t dot = text.find('.');
   return is_integer_value(text.substr(0, dot)) && (dot == text.npos || all_digits(text.substr(dot + 1)));
-}
-
-bool is_host_map_value(std::string_view text) {
-  const auto entries = split<std::string_view>(text, "; \t\n");
-  return std::all_of(entries.begin(), entries.end(), [](std::string_view entry) {
-    const std::size_t colon = entry.find_first_of(":=");
-    return colon != entry.npos && colon > 0 && colon + 1 < entry.size();
-  });
 }
 
 bool is_delays_value(std::string_view text) {
@@ -63,7 +56,7 @@ bool has_option_type(std::string_view value, OptionType type) {
     case OptionType::kTimeout:
       return parse_duration(value).value_or(Milliseconds::zero()) > Milliseconds::zero();
     case OptionType::kHostMap:
-      return is_host_map_value(value);
+      return parse_host_map(value).bad_entry.empty();
     case OptionType::kDelays:
       return is_delays_value(value);
     case OptionType::kChoice:

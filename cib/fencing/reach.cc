@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "base/text.h"
+
 namespace systole::cib::fencing {
 namespace {
 
@@ -49,7 +51,8 @@ std::string why_out_of_reach(const Registry& registry, const Lists& lists, const
   if (device.host_check == HostCheck::kNone) return {};
 
   const auto found = lists.find(device.id);
-  const std::set<std::string> listed = found == lists.end() ? std::set<std::string>{} : found->second;
+  const std::set<std::string> none;
+  const std::set<std::string>& listed = found == lists.end() ? none : found->second;
   const bool one_machine = !outlet.empty() || has_no_outlets || listed.contains("");
   if (has_static_hosts(device) || (one_machine && device.lists_hosts())) {
     if (device.names_host(target)) return {};
@@ -61,7 +64,10 @@ std::string why_out_of_reach(const Registry& registry, const Lists& lists, const
   }
   // A device that has not listed any names is tried, and the power state is read back.
   if (device.host_check == HostCheck::kStatus || listed.empty()) return {};
-  if (listed.contains(mapped) || listed.contains(target)) return {};
+  const auto is_target = [&](const std::string& name) {
+    return equal_ignoring_case(name, mapped) || equal_ignoring_case(name, target);
+  };
+  if (listed.contains(mapped) || std::ranges::any_of(listed, is_target)) return {};
   return fmt::format("does not list {}: set pcmk_host_map if the device has another name for it", target);
 }
 

@@ -6,22 +6,20 @@
 #include <cstring>
 
 #include "base/text.h"
+#include "cib/document/host_map.h"
 #include "cib/document/options.h"
 #include "cib/document/values.h"
+#include "cib/fencing/action_parameter.h"
 #include "cib/rules/resolver.h"
 
 namespace systole::cib::fencing {
 namespace {
 
 void read_host_map(std::string_view text, Device& device) {
-  for (const auto& entry : split(text, "; \t\n")) {
-    const auto colon = entry.find_first_of(":=");
-    if (colon == std::string::npos || colon == 0 || colon + 1 == entry.size()) {
-      device.defect = fmt::format("pcmk_host_map has \"{}\" where node:port is expected", entry);
-      continue;
-    }
-    device.host_map[entry.substr(0, colon)] = entry.substr(colon + 1);
-  }
+  HostMap map = parse_host_map(text);
+  device.host_map = std::move(map.ports);
+  if (!map.bad_entry.empty())
+    device.defect = fmt::format("pcmk_host_map has \"{}\" where node:port is expected", map.bad_entry);
 }
 
 void read_delay_base(const std::string& text, Device& device) {
@@ -99,6 +97,13 @@ void read_special(const std::string& name, const std::string& value, Device& dev
   }
 }
 
+// pcmk_reboot_action and pcmk_off_action take precedence, whether they are read before or after this.
+void read_default_action(const std::string& action, Device& device) {
+  if (action.empty() || equal_ignoring_case(action, "reboot") || fences_nothing(action)) return;
+  for (const char* replaced : {"reboot", "off"})
+    device.action_names.try_emplace(replaced, equal_ignoring_case(action, "off") ? "off" : action);
+}
+
 void read_parameter(const std::string& name, const std::string& value, Device& device) {
   if (name.starts_with("pcmk_")) {
     read_special(name, value, device);
@@ -109,8 +114,9 @@ void read_parameter(const std::string& name, const std::string& value, Device& d
     device.defect = fmt::format("parameter {} holds a line break or an equals sign in its name", name);
     return;
   }
-  // Ours to decide, not the configuration's.
-  if (name != "action" && name != "option") device.parameters[name] = value;
+  if (name == "action") return read_default_action(value, device);
+  // Old agents read `option` as the action.
+  if (name != "option") device.parameters[name] = value;
 }
 
 // The outermost resource whose target-role stops the primitive; empty if none does.
@@ -190,6 +196,17 @@ void read_properties(const ClusterProperties& properties, Registry& registry) {
   registry.ignores_quorum = value("no-quorum-policy") == "ignore";
 }
 
+// The entry for `node`. Case does not matter, but the same spelling goes first.
+template <class Value>
+Value value_for_node(const std::map<std::string, Value>& values, const std::string& node,
+                     const Value& otherwise) {
+  auto found = values.find(node);
+  if (found == values.end())
+    found = std::ranges::find_if(values,
+                                 [&](const auto& entry) { return equal_ignoring_case(entry.first, node); });
+  return found == values.end() ? otherwise : found->second;
+}
+
 }  // namespace
 
 bool Device::names_host(const std::string& node) const {
@@ -198,18 +215,10 @@ bool Device::names_host(const std::string& node) const {
          std::ranges::any_of(host_map, [&](const auto& entry) { return is_node(entry.first); });
 }
 
-std::string Device::port_of(const std::string& node) const {
-  auto found = host_map.find(node);
-  if (found == host_map.end()) {
-    found = std::ranges::find_if(host_map,
-                                 [&](const auto& entry) { return equal_ignoring_case(entry.first, node); });
-  }
-  return found == host_map.end() ? node : found->second;
-}
+std::string Device::port_of(const std::string& node) const { return value_for_node(host_map, node, node); }
 
 Milliseconds Device::delay_for(const std::string& node) const {
-  const auto own = delay_by_node.find(node);
-  return own == delay_by_node.end() ? delay_base : own->second;
+  return value_for_node(delay_by_node, node, delay_base);
 }
 
 std::vector<Level> Registry::topology_of(const std::string& target) const {

@@ -9,16 +9,6 @@
 namespace systole::stonith {
 namespace {
 
-using Environment = std::vector<std::pair<std::string, std::string>>;
-
-Environment environment() {
-  // With this PCMK_service, fence agents drop their own login and power timeouts and leave the limit to us.
-  return {{"PATH", "/usr/sbin:/usr/bin:/sbin:/bin"},
-          {"HOME", "/root"},
-          {"LC_ALL", "C"},
-          {"PCMK_service", "pacemaker-fenced"}};
-}
-
 // A file name that cannot leave its directory, break a line, or be taken for an option.
 bool is_plain_name(std::string_view name) {
   const auto alphanumeric = [](char c) {
@@ -71,7 +61,6 @@ Result<ProcessSpec> test_spec(const Device& device, const std::string& action, c
   if (!argv) return fail(argv.error());
   ProcessSpec spec;
   spec.argv = std::move(*argv);
-  spec.environment = environment();
   spec.urgent = true;
   return spec;
 }
@@ -80,8 +69,8 @@ Result<ProcessSpec> test_spec(const Device& device, const std::string& action, c
 std::string host_argument(const Device& device, const AgentFacts& facts) {
   if (device.host_argument == "none") return {};
   if (!device.host_argument.empty()) return device.host_argument;
-  if (!facts.known || facts.parameters.count("port") != 0) return "port";
-  return facts.parameters.count("plug") != 0 ? "plug" : "";
+  // An agent whose metadata names neither may still read `port`, and Pacemaker 2.1 passes it.
+  return facts.parameters.contains("plug") && !facts.parameters.contains("port") ? "plug" : "port";
 }
 
 }  // namespace
@@ -184,13 +173,20 @@ Result<AgentProgram> find_program(const std::string& type, const Paths& paths, F
   return fail(Errc::kNotFound, "fencing plugin {} is not installed; see crm ra list stonith", type);
 }
 
+ProcessSpec with_environment(ProcessSpec spec, const Paths& paths, const lrmd::Environment& inherited) {
+  lrmd::Environment all = lrmd::common_environment(paths, inherited);
+  // With this, fence agents drop their own login and power timeouts and leave the limit to us.
+  all["PCMK_service"] = "pacemaker-fenced";
+  spec.environment.assign(all.begin(), all.end());
+  return spec;
+}
+
 ProcessSpec metadata_spec(const std::string& program, const std::string& plugin) {
   ProcessSpec spec;
   spec.argv = {program, "-o", "metadata"};
   spec.input = "action=metadata\n";
   if (!plugin.empty()) spec.input += "plugin=" + plugin + "\n";
-  spec.environment = environment();
-  spec.output_limit = 1 << 20;
+  spec.output_limit = kLongestAnswer;
   return spec;
 }
 
@@ -209,8 +205,8 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
   }
   ProcessSpec spec;
   spec.argv = {program.path.empty() ? paths.fence_agents + "/" + device.type : program.path};
-  spec.environment = environment();
   spec.urgent = true;
+  if (action == "list") spec.output_limit = kLongestAnswer;
   spec.input = "action=" + called_for(device, action) + "\n";
   const auto is_outlet = [](const std::string& name) { return name == "plug" || name == "port"; };
   auto parameters = device.parameters;
@@ -218,10 +214,12 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
     return is_outlet(parameter.first) && (parameter.second.empty() || parameter.second == "dynamic");
   });
   if (!program.plugin.empty()) parameters["plugin"] = program.plugin;
+  // Some agents fence the machine in `nodename`, so a configured one can stand for only one node.
+  if (!target.empty() && device.hosts.size() + device.host_map.size() != 1) parameters.erase("nodename");
   for (const auto& [name, value] : parameters) spec.input += fmt::format("{}={}\n", name, value);
   if (target.empty()) return spec;
-  spec.input += "nodename=" + target + "\n";
   const std::string argument = host_argument(device, facts);
+  if (argument != "nodename" && !parameters.contains("nodename")) spec.input += "nodename=" + target + "\n";
   // Agents take plug and port for one option, so a second line would override the configured outlet.
   const bool configured = is_outlet(argument) ? !fixed_outlet(device).empty() : parameters.contains(argument);
   if (!argument.empty() && !configured) {
@@ -232,7 +230,7 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
 
 std::set<std::string> parse_list(std::string_view output) {
   std::set<std::string> names;
-  while (!output.empty() && names.size() < 4096) {
+  while (!output.empty()) {
     const auto start = output.find_first_not_of(" ,;\t\r\n");
     if (start == output.npos) break;
     output.remove_prefix(start);

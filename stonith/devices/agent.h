@@ -6,12 +6,14 @@
 
 #include "base/paths.h"
 #include "base/ports.h"
+#include "lrmd/environment.h"
 #include "stonith/configuration.h"
 
 namespace systole::stonith {
 
 constexpr std::string_view kTestAgent = "fence_test";
 constexpr int kStatusOn = 0, kStatusOff = 2;
+constexpr std::size_t kLongestAnswer = 1 << 20;  // Bytes of metadata or of a list.
 
 struct AgentFacts {
   bool known = false;  // Its metadata could be read. If not, the standard actions are assumed.
@@ -42,6 +44,9 @@ struct AgentProgram {
 // The program for a device type: a fence_* agent, one of our plugins, or the adapter for any other name.
 // Errors: kInvalidArgument, kNotFound.
 Result<AgentProgram> find_program(const std::string& type, const Paths& paths, Files& files);
+
+// Gives a spec from below its environment: what resource agents get of `inherited`, the daemon's own.
+ProcessSpec with_environment(ProcessSpec spec, const Paths& paths, const lrmd::Environment& inherited);
 
 ProcessSpec metadata_spec(const std::string& program, const std::string& plugin = "");
 // `action` is ours ("reboot"); what is called for it may be another (pcmk_reboot_action). `target` is empty

@@ -29,7 +29,7 @@ TEST(DeviceSpec, OptionsAreLinesOnStandardInput) {
 
 TEST(DeviceSpec, ThePlugGoesByTheNameThatTheAgentKnows) {
   EXPECT_NE(input(device(), {true, {"off"}, {"plug"}}, "off", "n1").find("plug=7\n"), std::string::npos);
-  EXPECT_EQ(input(device(), {true, {"off"}, {"ip"}}, "off", "n1").find("=7\n"), std::string::npos);
+  EXPECT_NE(input(device(), {true, {"off"}, {"ip"}}, "off", "n1").find("port=7\n"), std::string::npos);
   auto d = device();
   d.host_argument = "outlet";
   EXPECT_NE(input(d, {}, "off", "n1").find("outlet=7\n"), std::string::npos);

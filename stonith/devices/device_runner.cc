@@ -179,12 +179,13 @@ void DeviceRunner::start(Lane& lane, const JobPtr& job) {
   job->started = ports_.clock->now();
   lane.running.push_back(job);
   log_.debug("device {}: action {} {}", job->device.id, job->action, job->target);
-  job->process = agents_.start_device(job->device.id, std::move(*spec),
-                                      [this, alive = alive_.watch(), job](ProcessResult result) {
-                                        if (!alive) return;
-                                        hide_secrets(job->device, result);
-                                        ended(job, result);
-                                      });
+  job->process =
+      agents_.start_device(job->device.id, with_environment(std::move(*spec), paths_, inherited_()),
+                           [this, alive = alive_.watch(), job](ProcessResult result) {
+                             if (!alive) return;
+                             hide_secrets(job->device, result);
+                             ended(job, result);
+                           });
 }
 
 void DeviceRunner::hide_secrets(const Device& device, ProcessResult& result) const {
@@ -234,6 +235,7 @@ void DeviceRunner::ended(const JobPtr& job, const ProcessResult& result) {
     a.kind = result.end == ProcessResult::End::kExited ? Answer::Kind::kExited : Answer::Kind::kFailed;
     a.code = result.code;
     a.output = result.output;
+    a.cut = result.output_truncated;
     a.words = words_of(result);
     answer(job, a);
   }
@@ -267,7 +269,9 @@ void DeviceRunner::metadata(const std::string& type, std::function<void(Result<s
     return later(fail(Errc::kUnavailable, "more than {} cluster-glue plugins were asked for", kMostPlugins));
   lrmd::MetadataCache& cache =
       metadata_.try_emplace(program->plugin, ports_, paths_, node_name_).first->second;
-  cache.ask("stonith:" + type, program->path, metadata_spec(program->path, program->plugin), std::move(done));
+  cache.ask("stonith:" + type, program->path,
+            with_environment(metadata_spec(program->path, program->plugin), paths_, inherited_()),
+            std::move(done));
 }
 
 void DeviceRunner::facts(const Device& device, std::function<void(const AgentFacts&)> done) {

@@ -26,6 +26,7 @@ class DeviceRunner {
     int code = 0;        // Exit status, when kExited.
     std::string output;  // Standard output.
     std::string words;   // For a person, what went wrong: "ended with 1: no route to host".
+    bool cut = false;    // The agent printed more than was kept.
     bool succeeded() const { return kind == Kind::kExited && code == 0; }
   };
   using Done = std::function<void(const Answer&)>;
@@ -33,6 +34,8 @@ class DeviceRunner {
 
   DeviceRunner(Ports ports, Logger log, Paths paths, std::string node_name);
   ~DeviceRunner();
+
+  void inherit(std::function<lrmd::Environment()> source) { inherited_ = std::move(source); }  // As Fencer's.
 
   // `done` is called once, not from inside; never after cancel().
   Id run(const Device& device, const std::string& action, const std::string& target, Milliseconds timeout,
@@ -102,6 +105,7 @@ class DeviceRunner {
   Paths paths_;
   std::string node_name_;
   lrmd::SecretProcesses agents_;
+  std::function<lrmd::Environment()> inherited_ = [] { return lrmd::Environment(); };
   // By AgentProgram::plugin: a cache holds one answer for each program, and the adapter has many.
   std::map<std::string, lrmd::MetadataCache> metadata_;
   std::map<std::string, AgentFacts> facts_;  // By type.

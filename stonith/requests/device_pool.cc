@@ -8,6 +8,9 @@
 namespace systole::stonith {
 namespace {
 
+constexpr Seconds kCheckPause{1};  // Before a failed monitor or list is repeated.
+constexpr Seconds kListTimeout{20};
+
 DeviceReply reply_to(const std::string& action, const DeviceRunner::Answer& answer) {
   DeviceReply reply;
   reply.output = answer.output;
@@ -121,6 +124,49 @@ DeviceRunner::Id DevicePool::query(const std::string& id, const std::string& act
                        });
 }
 
+void DevicePool::ask(const Device& device, const std::string& action, Milliseconds timeout,
+                     DeviceRunner::Done done) {
+  const auto own = device.timeouts.find(action);
+  ask_until(context_.now() + (own == device.timeouts.end() ? timeout : own->second), device, action,
+            retries_of(device, action), std::move(done));
+}
+
+void DevicePool::ask_until(Time end, const Device& device, const std::string& action, unsigned tries_left,
+                           DeviceRunner::Done done) {
+  using Answer = DeviceRunner::Answer;
+  const auto repeat = [=, this, guard = alive_.watch()](const Answer& failure) {
+    if (!guard) return;
+    ask_until(end, device, action, tries_left - 1, [failure, done](const Answer& answer) {
+      // The device's own complaint says more than the end of the time that was left.
+      done(answer.kind == Answer::Kind::kTimedOut ? failure : answer);
+    });
+  };
+  const auto left = std::max(std::chrono::round<Milliseconds>(end - context_.now()), Milliseconds(1));
+  runner_.run(device, action, "", left, [=, this, id = device.id](const Answer& answer) {
+    if (answer.succeeded() || answer.kind != Answer::Kind::kExited || tries_left == 0 ||
+        context_.now() + kCheckPause >= end)
+      return done(answer);
+    context_.log.info("fencing device {}: {} {}; trying again", id, action, answer.words);
+    context_.ports.timers->after(kCheckPause, [repeat, answer] { repeat(answer); });
+  });
+}
+
+void DevicePool::take_list(const Device& device, const DeviceRunner::Answer& answer) {
+  const auto current = registry_.devices.find(device.id);
+  if (!answer.succeeded() || current == registry_.devices.end() || current->second.type != device.type ||
+      current->second.parameters != device.parameters)
+    return;
+  if (!answer.cut) {
+    lists_[device.id] = parse_list(answer.output);
+    return;
+  }
+  lists_.erase(device.id);
+  context_.log.warning(
+      "The list of fencing device {} is longer than {} MiB, so the device is tried for every node: set "
+      "pcmk_host_list or pcmk_host_map",
+      device.id, kLongestAnswer >> 20);
+}
+
 void DevicePool::refresh_list(const Device& device) {
   runner_.facts(device, [this, guard = alive_.watch(), device](const AgentFacts& facts) {
     if (!guard) return;
@@ -132,11 +178,8 @@ void DevicePool::refresh_list(const Device& device) {
     const bool asks = device.host_check == HostCheck::kDynamicList ||
                       (device.host_check == HostCheck::kDefault && !device.lists_hosts());
     if (!asks || !facts.known || !facts.offers("list") || device.type == kTestAgent) return;
-    const auto own = device.timeouts.find("list");
-    runner_.run(device, "list", "", own == device.timeouts.end() ? Milliseconds(20000) : own->second,
-                [this, device](const DeviceRunner::Answer& answer) {
-                  if (answer.succeeded()) lists_[device.id] = parse_list(answer.output);
-                });
+    ask(device, "list", kListTimeout,
+        [this, device](const DeviceRunner::Answer& answer) { take_list(device, answer); });
   });
 }
 
@@ -200,12 +243,10 @@ void DevicePool::check_device(const Device& device, Milliseconds timeout, Operat
     });
     return;
   }
-  const auto own = device.timeouts.find("monitor");
-  runner_.run(device, "monitor", "", own == device.timeouts.end() ? timeout : own->second,
-              [device, done = std::move(done)](const DeviceRunner::Answer& answer) {
-                if (answer.succeeded()) return done(ocf::kOk, "");
-                done(ocf::kGenericError, fmt::format("monitor of {} {}", device.id, answer.words));
-              });
+  ask(device, "monitor", timeout, [device, done = std::move(done)](const DeviceRunner::Answer& answer) {
+    if (answer.succeeded()) return done(ocf::kOk, "");
+    done(ocf::kGenericError, fmt::format("monitor of {} {}", device.id, answer.words));
+  });
 }
 
 }  // namespace systole::stonith

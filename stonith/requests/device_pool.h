@@ -45,7 +45,13 @@ class DevicePool {
  private:
   std::string why_not_asked(const std::string& id, const std::string& action,
                             const std::string& target) const;
+  // Runs "monitor" or "list", and repeats it after an error, as often as configured and within its timeout.
+  // `timeout` counts unless the device has its own.
+  void ask(const Device& device, const std::string& action, Milliseconds timeout, DeviceRunner::Done done);
+  void ask_until(Time end, const Device& device, const std::string& action, unsigned tries_left,
+                 DeviceRunner::Done done);
   void refresh_list(const Device& device);
+  void take_list(const Device& device, const DeviceRunner::Answer& answer);
   void check_device(const Device& device, Milliseconds timeout, OperationDone done);
 
   const Context& context_;

@@ -22,7 +22,9 @@ bool can_reboot(const Device& device, const AgentFacts& facts) {
 }
 
 std::string action_for_reboot(const Device& device, const AgentFacts& facts, const Task& task, bool shared) {
-  if (shared || (facts.known && !can_reboot(device, facts))) return "off";
+  if (shared) return "off";
+  const bool both_renamed = !renamed(device, "reboot").empty() && !renamed(device, "off").empty();
+  if (facts.known && !can_reboot(device, facts) && !both_renamed) return "off";
   const auto method = device.parameters.find("method");
   const bool cycles = method == device.parameters.end() ? facts.cycles : method->second == "cycle";
   const bool verifiable = facts.known && facts.offers("off") && facts.offers("on") && facts.offers("status");
@@ -42,6 +44,11 @@ Milliseconds step_time(const Step& step, bool shared) {
 }
 
 }  // namespace
+
+unsigned retries_of(const Device& device, const std::string& action, unsigned otherwise) {
+  const auto own = device.retries.find(action);
+  return own == device.retries.end() ? otherwise : own->second;
+}
 
 std::vector<Level> select_levels(const Registry& registry, const Lists& lists, const std::string& target,
                                  const std::string& action, const FactsOf& facts) {

@@ -19,6 +19,9 @@ std::vector<Level> select_levels(const Registry& registry, const Lists& lists, c
 std::vector<std::vector<std::string>> plan_levels(const Registry& registry, const Lists& lists,
                                                   const std::string& target, const std::string& action);
 
+constexpr unsigned kDefaultRetries = 2;
+unsigned retries_of(const Device& device, const std::string& action, unsigned otherwise = kDefaultRetries);
+
 struct Task {
   std::string target;
   std::string action;      // "off", "reboot" or "on".

@@ -103,8 +103,9 @@ struct Behaviour {
   bool hangs = false;                      // Power actions never end.
   int fails = 0;                           // So many power actions end with 1 before the first works.
   Duration late{};                         // Added to power actions.
-  std::string list;                        // Answer to the action list.
+  std::string list{};                      // Answer to the action list.
   std::string complaint = "out of order";  // Of a power action that fails.
+  std::map<std::string, int> failing_reads{};  // As `fails`, for status, monitor and list.
 };
 
 struct Plant {
@@ -112,6 +113,7 @@ struct Plant {
   std::set<std::string> off;                      // "pdu n3": what has no power from that device.
   std::vector<std::string> calls;                 // "n1 pdu off n3", power actions only
   std::map<std::string, std::string> last_order;  // The agent's options for the last of these.
+  lrmd::Environment last_environment;             // Of any agent.
   bool metadata_hangs = false, ignores_sigterm = false;
   std::vector<int> signals;         // That the agents got.
   std::vector<std::string> others;  // The same of status, monitor, list.
@@ -125,6 +127,8 @@ class FakeProcesses : public Processes {
   Id start(ProcessSpec spec, std::function<void(ProcessResult)> done) override {
     const Id id = ++last_;
     running_[id].done = std::move(done);
+    running_[id].output_limit = spec.output_limit;
+    plant_.last_environment = {spec.environment.begin(), spec.environment.end()};
     if (spec.argv[0] == "/bin/power") return run_command(id, spec);
     std::map<std::string, std::string> options;
     for (std::size_t at = 0; at < spec.input.size();) {
@@ -152,6 +156,7 @@ class FakeProcesses : public Processes {
   struct Running {
     std::function<void(ProcessResult)> done;
     Timers::Id timer = 0;
+    std::size_t output_limit = 0;
   };
   void end_after(Id id, Duration delay, ProcessResult result) {
     running_[id].timer = time_.after(delay, [this, id, result = std::move(result)] {
@@ -164,7 +169,9 @@ class FakeProcesses : public Processes {
   void exit_after(Id id, Duration delay, int code, std::string output = {}) {
     ProcessResult result;
     result.code = code;
+    result.output_truncated = output.size() > running_[id].output_limit;
     result.output = std::move(output);
+    if (result.output_truncated) result.output.resize(running_[id].output_limit);
     end_after(id, delay, std::move(result));
   }
   Id run_command(Id id, const ProcessSpec& spec) {
@@ -193,6 +200,7 @@ class FakeProcesses : public Processes {
     const std::string call = node_ + " " + o["name"] + " " + action + (target.empty() ? "" : " " + target);
     if (action == "status" || action == "monitor" || action == "list") {
       plant_.others.push_back(call);
+      if (b.failing_reads[action]-- > 0) return exit_after(id, b.time, 1, b.complaint);
       const int code = action == "status" && plant_.off.count(o["name"] + " " + target) != 0 ? 2 : 0;
       return exit_after(id, b.time, code, action == "list" ? b.list : "");
     }

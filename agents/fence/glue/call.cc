@@ -60,11 +60,17 @@ Result<Call> parse_call(std::string_view input) {
   return call;
 }
 
-Result<Command> command_for(const Call& call, const std::string& tools) {
+Result<Command> command_for(const Call& call, const std::string& tools,
+                            const std::vector<std::string>& inherited) {
   auto argv = arguments_for(call);
   if (!argv) return fail(argv.error());
   std::map<std::string, std::string> variables = call.parameters;
   variables["PATH"] = tools + ":" + kSearchPath;
+  for (const std::string& variable : inherited) {
+    if (variable.starts_with("PATH=")) variables["PATH"] += ":" + variable.substr(5);
+    if (const std::size_t equals = variable.find('='); equals != std::string::npos)
+      variables.try_emplace(variable.substr(0, equals), variable.substr(equals + 1));
+  }
   variables["HOME"] = "/root";
   variables["LC_ALL"] = "C";
   Command command{std::move(*argv), {}};

@@ -24,8 +24,10 @@ struct Command {
 
 // Lines of NAME=VALUE. No error repeats a line, which may hold a secret.
 Result<Call> parse_call(std::string_view input);
-// `tools`: the directory of crm_attribute and its like, which some plugins use.
-Result<Command> command_for(const Call& call, const std::string& tools);
+// `tools`: the directory of crm_attribute and its like, which some plugins use. `inherited`: the
+// adapter's own environment, as NAME=VALUE. A parameter takes the place of a variable of its name.
+Result<Command> command_for(const Call& call, const std::string& tools,
+                            const std::vector<std::string>& inherited = {});
 // The answer to "list" from what the plugin printed.
 std::string host_lines(const std::string& output);
 

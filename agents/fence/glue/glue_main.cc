@@ -1,4 +1,6 @@
 // systole-fence-glue: a fence agent that runs one of cluster-glue's plugins.
+#include <unistd.h>
+
 #include <filesystem>
 #include <iostream>
 #include <iterator>
@@ -30,7 +32,9 @@ Result<std::string> perform(const Call& call) {
   }
   std::error_code ignored;
   const auto self = std::filesystem::read_symlink("/proc/self/exe", ignored);
-  const auto ended = command_for(call, self.parent_path()).and_then([](const Command& command) {
+  std::vector<std::string> inherited;
+  for (char** entry = environ; *entry != nullptr; ++entry) inherited.emplace_back(*entry);
+  const auto ended = command_for(call, self.parent_path(), inherited).and_then([](const Command& command) {
     return run_program({.words = command.argv, .environment = command.environment});
   });
   if (!ended) return fail(ended.error());

@@ -19,6 +19,14 @@ TEST(Glue, AnExternalPluginGetsItsParametersInTheEnvironment) {
   EXPECT_THAT(made->environment, Contains("password=a b=c"));
 }
 
+TEST(Glue, APluginInheritsTheVariablesThatNoParameterReplaces) {
+  const auto made = command_for(parse_call("plugin=external/nut\naction=list\nups=a\n").value(), "/tools",
+                                {"SBD_DEVICE=/dev/sdb", "ups=b"});
+  ASSERT_TRUE(made);
+  EXPECT_THAT(made->environment, testing::IsSupersetOf({"SBD_DEVICE=/dev/sdb", "ups=a"}));
+  EXPECT_THAT(made->environment, Not(Contains("ups=b")));
+}
+
 TEST(Glue, PortBelongsToThePluginAndPlugNamesTheNode) {
   const auto made = command("plugin=apcmastersnmp\naction=off\nport=161\nnodename=n2\nplug=web2\n");
   ASSERT_TRUE(made);

@@ -1,0 +1,32 @@
+#include "cib/document/host_map.h"
+
+namespace systole::cib {
+
+HostMap parse_host_map(std::string_view text) {
+  HostMap map;
+  std::string entry;
+  std::size_t colon = std::string::npos;
+  const auto end_entry = [&] {
+    if (colon != std::string::npos && colon > 0 && colon + 1 < entry.size()) {
+      map.ports[entry.substr(0, colon)] = entry.substr(colon + 1);
+    } else if (!entry.empty()) {
+      map.bad_entry = entry;
+    }
+    entry.clear();
+    colon = std::string::npos;
+  };
+  bool escaped = false;
+  for (const char c : text) {
+    if (c == '\n' || (!escaped && (c == ';' || c == ' ' || c == '\t'))) {
+      end_entry();
+    } else if (escaped || c != '\\') {
+      if (!escaped && colon == std::string::npos && (c == ':' || c == '=')) colon = entry.size();
+      entry += c;
+    }
+    escaped = !escaped && c == '\\';
+  }
+  end_entry();
+  return map;
+}
+
+}  // namespace systole::cib
