@@ -18,9 +18,10 @@ _FIRST_CIB = """<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num
 
 
 class Pacemaker:
-    def __init__(self, lab: Lab, properties: dict[str, str] | None = None) -> None:
-        """`properties` hold from the first start on."""
+    def __init__(self, lab: Lab, properties: dict[str, str] | None = None, environment: dict[str, str] | None = None) -> None:
+        """`properties` hold from the first start on. `environment` is added to that of the daemons."""
         self.lab = lab
+        self.variables = [f"{name}={value}" for name, value in (environment or {}).items()]
         more = "".join(f'<nvpair id="cib-bootstrap-options-{name}" name="{name}" value="{value}"/>'
                        for name, value in (properties or {}).items())
         for node in lab.names:
@@ -33,7 +34,8 @@ class Pacemaker:
         os.chown(self.lab.disk(node, CIB), *accounts.cluster_user(accounts.for_node()))
 
     def _spawn(self, node: str, program: str) -> None:
-        self.lab.exec(node, "sh", "-c", f"setsid --fork {program} -f >>/var/log/{program}.log 2>&1", check=True)
+        self.lab.exec(node, "env", *self.variables, "sh", "-c", f"setsid --fork {program} -f >>/var/log/{program}.log 2>&1",
+                      check=True)
 
     def _runs(self, node: str, program: str) -> bool:
         return bool(self.lab.exec(node, "pidof", program).returncode == 0)

@@ -1,0 +1,63 @@
+#!/usr/bin/env python3
+"""What a fence agent receives from Systole and from Debian's Pacemaker, in each case of agent_cases.py."""
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import re
+import sys
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "system"))
+
+from harness import Failed, expect, main  # noqa: E402
+import agent_calls  # noqa: E402
+from agent_cases import CASES  # noqa: E402
+
+REFERENCE = pathlib.Path(__file__).parents[2] / "docs/reference"
+LABS = 2  # For each fencer. They mostly wait.
+
+
+def coverage(suite):
+    with suite.step("each pcmk_ parameter of the manual is in a case"):
+        documented = set(re.findall(r"^\| `(pcmk_\w+)`", (REFERENCE / "options.md").read_text(), re.M))
+        missing = documented - {name for case in CASES for device in case.devices for name in device.parameters}
+        expect(documented and not missing, f"no case has {missing}")
+    with suite.step("the manual lists the deliberate differences, and no others"):
+        section = (REFERENCE / "fencer.md").read_text().partition("### Differences from Pacemaker")[2].partition("\n#")[0]
+        documented = set(re.findall(r"^\| ([A-Z][^|]*) \|", section, re.M))
+        tested = {difference.title for case in CASES for difference in case.differs}
+        expect(documented == tested, f"only one of them has {documented ^ tested}")
+
+
+def outcomes(fencer, cases):
+    with fencer(cases) as running:
+        return [running.run(case) for case in cases]
+
+
+def compare(case, theirs, ours):
+    expected = agent_calls.summary(case, theirs)
+    for difference in case.differs:
+        expect(difference.pacemaker in expected, f"Pacemaker has no '{difference.pacemaker}' in: {expected}")
+        expected = expected.replace(difference.pacemaker, difference.systole, 1)
+    found = agent_calls.summary(case, ours)
+    expect(found == expected, f"expected: {expected}\n     found:    {found}")
+    # Pacemaker's delays can end a fraction of a second early.
+    for name, outcome, least in (("Pacemaker", theirs, case.waits - 1), ("Systole", ours, case.waits)):
+        agent_calls.expect_environment(outcome)
+        waited = outcome.calls[-1].time - outcome.asked
+        expect(not case.waits or waited >= least, f"{name} waited only {waited:.2f} s")
+
+
+def comparison(suite):
+    shares = [CASES[i::LABS] for i in range(LABS)]
+    with concurrent.futures.ThreadPoolExecutor(2 * LABS) as pool:
+        runs = [[pool.submit(outcomes, fencer, cases) for fencer in (agent_calls.pacemaker, agent_calls.systole)]
+                for cases in shares]
+    for cases, (theirs, ours) in zip(shares, runs):
+        for case, *both in zip(cases, theirs.result(), ours.result(), strict=True):
+            with contextlib.suppress(Failed), suite.step(case.title):
+                compare(case, *both)
+
+
+if __name__ == "__main__":
+    main("agent-input", coverage, comparison)
