@@ -1,12 +1,10 @@
 #include "agents/fence/ipmi/bmc.h"
 
-#include <arpa/inet.h>
-
 #include <algorithm>
 #include <charconv>
 
 #include "agents/fence/ipmi/session.h"
-#include "agents/fence/protocol/plugin.h"
+#include "agents/fence/protocol/bmc_address.h"
 
 namespace systole::fence::ipmi {
 namespace {
@@ -69,25 +67,6 @@ Result<Login> login_options(const Options& options) {
   return login;
 }
 
-Result<void> check_host_options(const Options& options) {
-  if (options.flag("port_as_ip")) {
-    if (acts_on_node(options) && bmc_host(options).empty())
-      return fail(Errc::kInvalidConfig, "With port_as_ip, plug is required: the address of the node's BMC");
-    return {};
-  }
-  if (!options.given("ip")) return fail(Errc::kInvalidConfig, "Parameter ip is required");
-  // The fencer passes the node's name as the plug. An address there means that another BMC was intended.
-  const std::string plug = options.text("plug");
-  in6_addr parsed{};
-  const bool address =
-      ::inet_pton(AF_INET, plug.c_str(), &parsed) == 1 || ::inet_pton(AF_INET6, plug.c_str(), &parsed) == 1;
-  if (address && plug != options.text("ip") && plug != options.text("nodename")) {
-    return fail(Errc::kInvalidConfig, "plug is {} but ip is {}. Set port_as_ip=1 if plug names the BMC", plug,
-                options.text("ip"));
-  }
-  return {};
-}
-
 class Bmc : public PowerDevice {
  public:
   Bmc(const Options& options, Trace& trace, Login login)
@@ -112,9 +91,8 @@ class Bmc : public PowerDevice {
   }
 
   Result<void> monitor() override {
-    if (!bmc_host(options_).empty()) return read().map([](const std::vector<Feed>&) {});
-    std::puts("No BMC was contacted: with port_as_ip its address comes with each node");
-    return {};
+    if (bmc_host(options_).empty()) return monitor_without_bmc();
+    return read().map([](const std::vector<Feed>&) {});
   }
 
   Result<std::vector<Feed>> read() override {
@@ -150,10 +128,6 @@ class Bmc : public PowerDevice {
 };
 
 }  // namespace
-
-std::string bmc_host(const Options& options) {
-  return options.text(options.flag("port_as_ip") && options.given("plug") ? "plug" : "ip");
-}
 
 Result<std::unique_ptr<PowerDevice>> create_bmc(const Options& options, Trace& trace) {
   auto login = check_host_options(options).and_then([&] { return login_options(options); });

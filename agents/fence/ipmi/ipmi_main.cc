@@ -1,5 +1,6 @@
 // systole-fence-ipmi: stonith:ipmi.
 #include "agents/fence/ipmi/bmc.h"
+#include "agents/fence/protocol/bmc_address.h"
 #include "agents/fence/protocol/plugin.h"
 
 namespace {
@@ -61,9 +62,8 @@ Description describe() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const auto name = [](const Options& options) { return "BMC " + ipmi::bmc_host(options); };
   try {
-    return run_plugin({describe(), name, ipmi::create_bmc}, argc, argv);
+    return run_plugin({describe(), bmc_name, ipmi::create_bmc}, argc, argv);
   } catch (const std::exception& error) {
     fmt::print(stderr, "stonith:ipmi: {}\n", error.what());
     return kExitFailure;

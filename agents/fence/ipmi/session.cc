@@ -41,11 +41,6 @@ const char* completion_text(const Request& request, std::uint8_t code) {
 
 }  // namespace
 
-tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy) {
-  if (cause.code == Errc::kCancelled) return fail(cause.code, "{}: {}", step, cause.message);
-  return fail(cause.code, "{}: {}. Check {}", step, cause.message, remedy);
-}
-
 Bytes Channel::wrap(Bytes message) {
   const Packet packet{bmc_session, next_sequence, std::move(message)};
   if (next_sequence != 0) next_sequence = std::max<std::uint32_t>(next_sequence + 1, 1);

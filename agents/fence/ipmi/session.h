@@ -34,9 +34,6 @@ struct Channel {
 inline std::string_view login_remedy(const Error& cause, std::string_view remedy) {
   return cause.code == Errc::kUnavailable ? "the BMC, and which other programs are logged in to it" : remedy;
 }
-// "STEP: CAUSE. Check REMEDY"
-tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy);
-
 // The RAKP handshake of IPMI 2.0. It sets `channel` as soon as the BMC may have opened the session, so also
 // before some failures. kUnavailable: the BMC has no free session.
 Result<void> open_lanplus(Link& link, const Login& login, Trace& trace, Channel& channel);

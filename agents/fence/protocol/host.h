@@ -15,6 +15,9 @@ Milliseconds timeout_option(const Options& options, const std::string& name);
 // "2.5 s"
 std::string seconds_text(Duration time);
 
+// "STEP: CAUSE. Check REMEDY"
+tl::unexpected<Error> failed_step(std::string_view step, const Error& cause, std::string_view remedy);
+
 struct Endpoint {
   std::string address;  // Numeric.
   bool ipv6 = false;

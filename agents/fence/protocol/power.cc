@@ -33,18 +33,23 @@ Result<bool> PowerSwitch::has_power() {
 }
 
 Result<void> PowerSwitch::off() {
-  const auto powered = has_power();
-  if (!powered) return fail(powered.error());
+  if (!device_.command_checks_feeds()) {
+    if (const auto powered = has_power(); !powered) return fail(powered.error());
+  }
   // Also sent to what reads as off, which may be about to come on. Some devices reject it in that state.
   auto sent = device_.command(false);
-  if (!sent && (*powered || sent.error().code != Errc::kConflict)) return sent;
-  return await(false);
+  if (!sent && sent.error().code != Errc::kConflict) return sent;
+  return await(false, sent);
 }
 
 Result<void> PowerSwitch::on() {
   const auto feeds = device_.read();
   if (!feeds) return fail(feeds.error());
-  if (feeds_that_are(false, *feeds).empty()) return {};
+  if (std::ranges::any_of(*feeds, &Feed::going_off)) {
+    if (auto off = await(false); !off) return off;
+  } else if (feeds_that_are(false, *feeds).empty()) {
+    return {};
+  }
   // The fencer calls "on" right after "off", and a power supply bridges a short gap.
   if (auto drained = device_.pause(options_.time("off_time")); !drained) return drained;
   for (int attempt = 1;; ++attempt) {
@@ -58,7 +63,7 @@ Result<void> PowerSwitch::cycle() {
   return device_.cycle().and_then([this] { return await(false); });
 }
 
-Result<void> PowerSwitch::await(bool on) {
+Result<void> PowerSwitch::await(bool on, const Result<void>& sent) {
   if (auto waited = device_.pause(options_.time("power_wait")); !waited) return waited;
   const Milliseconds limit = timeout_option(options_, "power_timeout");
   const Milliseconds longest_pause = std::max(options_.time("stonith_status_sleep"), kFirstPause);
@@ -67,6 +72,7 @@ Result<void> PowerSwitch::await(bool on) {
     const auto feeds = device_.read();
     const auto lagging = feeds ? feeds_that_are(!on, *feeds) : std::vector<std::string>{};
     if (feeds && lagging.empty()) return {};
+    if (!sent && (!feeds || std::ranges::none_of(*feeds, &Feed::going_off))) return sent;
     // A device may be busy or silent while it switches, so a failed reading is repeated too.
     if (!feeds) trace_.note(feeds.error().message);
     if (monotonic_now() >= end) {

@@ -12,6 +12,7 @@ namespace systole::fence {
 struct Feed {
   std::string name;  // For messages: "outlet 3".
   bool on = false;
+  bool going_off = false;  // It is still on, and the device is switching it off.
 };
 
 struct Outlet {
@@ -29,8 +30,11 @@ class PowerDevice {
   virtual Result<void> monitor() = 0;
   // All feeds of the node. A state that is neither on nor off is an error.
   virtual Result<std::vector<Feed>> read() = 0;
-  // Sends the command for all feeds. Success says only that the device accepted it.
+  // Sends the command for all feeds. Success says only that the device accepted it. kConflict: the device has
+  // refused it, perhaps because the feeds are in that state already.
   virtual Result<void> command(bool on) = 0;
+  // Whether command() makes sure that it has the right feeds, so that no reading needs to come before it.
+  virtual bool command_checks_feeds() const { return false; }
   virtual Result<void> cycle() { return fail(Errc::kUnsupported, "the device has no cycle command"); }
   virtual Result<std::vector<Outlet>> list() { return fail(Errc::kUnsupported, "the device has no outlets"); }
   // Sleeps. An error ends the action.
@@ -51,7 +55,8 @@ class PowerSwitch {
   Result<void> cycle();
 
  private:
-  Result<void> await(bool on);
+  // `sent` is the device's answer to the command. After a refusal, only feeds that are going off are awaited.
+  Result<void> await(bool on, const Result<void>& sent = {});
 
   PowerDevice& device_;
   const Options& options_;
