@@ -183,7 +183,7 @@ install(FILES ${packaging_dir}/completion/systole.bash DESTINATION ${completion_
 install_reference(crm systole-crm.8 "the cluster shell and its configuration language" crm.8)
 install_reference(corosync-conf systole-corosync.conf.5 "the nodes, links and quorum of a cluster" corosync.conf.5)
 install_reference(agents systole-agents.7 "the resource agents that Systole ships")
-install_reference(fence-plugins systole-fence-plugins.7 "fencing through IPMI or a PDU")
+install_reference(fence-plugins systole-fence-plugins.7 "fencing through IPMI, Redfish or a PDU")
 install_reference(lvs-agents systole-lvs-agents.7 "the resource agents of the load balancer")
 install_reference(options systole-options.7 "cluster properties, meta attributes and attributes of operations")
 install_reference(ports-and-files systole-ports-and-files.7 "the ports, accounts and files of a node")

@@ -16,6 +16,11 @@ endif()
 program(systole-fence-pdu SOURCES pdu/pdu_main.cc USES fence_pdu)
 compile_apart(pdu/snmp.cc)  # The headers of Net-SNMP define many short macros.
 
-add_dependencies(programs systole-fence-ipmi systole-fence-pdu)
+pkg_check_modules(LIBCURL REQUIRED IMPORTED_TARGET libcurl)
+component(fence_redfish DIRECTORIES redfish USES fence_plugins
+  LINKS PkgConfig::LIBCURL OpenSSL::Crypto nlohmann_json::nlohmann_json)
+program(systole-fence-redfish SOURCES redfish/redfish_main.cc USES fence_redfish)
+
+add_dependencies(programs systole-fence-ipmi systole-fence-pdu systole-fence-redfish)
 
 subdirectories(glue)

@@ -22,7 +22,7 @@ AgentFacts agent_with_actions(std::set<std::string> actions) {
 AgentFacts power_agent_facts() { return agent_with_actions({"on", "off", "reboot", "status"}); }
 
 TEST(PowerSwitches, PowerAgentsAreAsked) {
-  for (const char* type : {"ipmi", "pdu", "fence_ipmilan", "fence_apc_snmp", "fence_virsh"})
+  for (const char* type : {"ipmi", "pdu", "redfish", "fence_ipmilan", "fence_apc_snmp", "fence_virsh"})
     EXPECT_TRUE(reads_power(device_of_type(type), power_agent_facts())) << type;
 }
 

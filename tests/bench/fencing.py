@@ -2,14 +2,17 @@
 """./dev bench fencing: a verified "off", and "status", by our plugins and by Debian's agents on the same simulated devices.
 
 A relay before the device measures the time from each request to its answer. That is the device's time; the rest,
-from the start of the program to its exit, is the agent's own. All figures are medians of this run.
+from the start of the program to its exit, is the agent's own. The Redfish BMC measures its time itself, without the TLS
+handshake, and our plugin has the session of an earlier call. All figures are medians of this run.
 """
 import argparse
+import contextlib
 import json
 import os
 import statistics
 import subprocess
 import sys
+import tempfile
 import time
 
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
@@ -18,9 +21,11 @@ sys.path[:0] = [f"{TESTS}/fencing", TESTS]
 from devices import LOOPBACK, Device, Relay  # noqa: E402
 from lab.client import binaries, end_orderly  # noqa: E402
 from power_lab import TESTBEDS  # noqa: E402
+from redfish_bmc import RedfishBmc, make_certificate  # noqa: E402
 
 IPMI = "lanplus=1 cipher=3 username=admin password=secret"
 V3 = "snmp_version=3 username=admin password=authsecret snmp_sec_level=authPriv snmp_auth_prot=SHA snmp_priv_prot=AES"
+REDFISH = "username=admin password=secret ssl_insecure=1"
 # Title, device, plugin, Debian's agent, options of both, action, and the factor to reach.
 CASES = [
     ("ipmi off", "bmc", "ipmi", "fence_ipmilan", IPMI, "off", 10),
@@ -29,19 +34,57 @@ CASES = [
     ("pdu off", "pdu", "pdu", "fence_apc_snmp", "plug=1", "off", 5),
     ("pdu off, SNMPv3", "pdu", "pdu", "fence_apc_snmp", f"plug=1 {V3} snmp_priv_passwd=privsecret", "off", None),
     ("pdu status", "pdu", "pdu", "fence_apc_snmp", "plug=1", "status", None),
+    ("redfish off", "redfish", "redfish", "fence_redfish", REDFISH, "off", None),
+    ("redfish status", "redfish", "redfish", "fence_redfish", REDFISH, "status", None),
 ]
 
 
-def once(program, device, options, action):
+def timed(program, port, options, action):
+    """The seconds that a successful call takes."""
+    lines = f"action={action} ip={LOOPBACK} ipport={port} {options}".split()
+    environment = {name: value for name, value in os.environ.items() if not name.lower().endswith("_proxy")}
+    began = time.perf_counter()
+    result = subprocess.run([program], input="\n".join(lines) + "\n", text=True, capture_output=True, check=False, env=environment)
+    total = time.perf_counter() - began
+    if result.returncode != 0:
+        sys.exit(f"{program} {action} exited with {result.returncode}:\n{result.stderr}")
+    return total
+
+
+@contextlib.contextmanager
+def udp_device(kind):
+    """Gives a function that runs an agent. That returns its seconds, the device's part of them, and whether the power is on."""
+    def run(program, options, action):
+        device.reset()
+        with Relay(device.port) as relay:
+            return timed(program, relay.port, options, action), relay.device_seconds, device.state("n1") == "on"
+
+    with Device(kind, "n1") as device:
+        yield run
+
+
+@contextlib.contextmanager
+def redfish_device():
+    """As udp_device."""
+    def run(program, options, action):
+        bmc.power.on = True
+        if program.endswith("systole-fence-redfish"):
+            options += f" state_dir={directory}/state"
+            timed(program, bmc.port, options, "status")
+        bmc.busy_seconds = 0.0
+        return timed(program, bmc.port, options, action), bmc.busy_seconds, bmc.power.on
+
+    with tempfile.TemporaryDirectory(prefix="systole-device-") as directory:
+        make_certificate(f"{directory}/bmc.pem", LOOPBACK)
+        with RedfishBmc(f"{directory}/bmc.pem") as bmc:
+            yield run
+
+
+def once(program, run, options, action):
     """(the agent's own milliseconds, the device's)"""
-    device.reset()
-    with Relay(device.port) as relay:
-        lines = f"action={action} ip={LOOPBACK} ipport={relay.port} {options}".split()
-        began = time.perf_counter()
-        result = subprocess.run([program], input="\n".join(lines) + "\n", text=True, capture_output=True, check=False)
-        total, waited = time.perf_counter() - began, relay.device_seconds
-    if result.returncode != 0 or device.state("n1") != ("off" if action == "off" else "on"):
-        sys.exit(f"{program} {action} exited with {result.returncode}, and n1 is {device.state('n1')}:\n{result.stderr}")
+    total, waited, on = run(program, options, action)
+    if on == (action == "off"):
+        sys.exit(f"n1 is {'on' if on else 'off'} after {program} {action}")
     return (total - waited) * 1000, waited * 1000
 
 
@@ -49,10 +92,10 @@ def measure(case, runs):
     title, kind, plugin, peer, options, action, goal = case
     programs = {"systole": f"{binaries()}/systole-fence-{plugin}", "peer": f"/usr/sbin/{peer}"}
     samples = {side: [] for side in programs}
-    with Device(kind, "n1") as device:
+    with redfish_device() if kind == "redfish" else udp_device(kind) as run:
         for _ in range(runs):
             for side, program in programs.items():
-                samples[side].append(once(program, device, options, action))
+                samples[side].append(once(program, run, options, action))
     row = {"case": title, "peer": peer, "runs": runs, "goal": goal}
     for side, pairs in samples.items():
         row[f"{side}_ms"], row[f"{side}_device_ms"] = (round(statistics.median(column), 2) for column in zip(*pairs))

@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
-"""stonith:ipmi and stonith:pdu in a cluster, against simulated devices. tests/fencing has the longer cases."""
+"""stonith:ipmi, stonith:pdu and stonith:redfish in a cluster, against simulated devices. tests/fencing has the longer cases."""
 import os
 import sys
+import time
 
-from harness import Cluster, expect, main, wait_for
+from harness import Cluster, expect, main, own_ring, wait_for
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "fencing"))
 
 from power_lab import PowerLab  # noqa: E402
+from redfish_lab import RedfishLab  # noqa: E402
 
 
 def plugins(suite):
@@ -20,7 +22,7 @@ def plugins(suite):
             cluster.wait_online(*lab.names)
             for command in (["crm", "ra", "list", "stonith"], ["stonith_admin", "-I"]):
                 types = lab.exec("n1", *command, check=True).stdout.split()
-                expect("ipmi" in types and "pdu" in types and "glue" not in types, f"{command}: {types}")
+                expect({"ipmi", "pdu", "redfish"} <= set(types) and "glue" not in types, f"{command}: {types}")
             expect("lanplus" in cluster.crm("n1", "ra", "info", "stonith:ipmi").stdout, "crm ra info lacks lanplus")
             expect("community" in lab.exec("n1", "stonith_admin", "-M", "-a", "pdu").stdout, "-M lacks community")
             for parameters, culprit in (("ip=10.77.0.250 comunity=x", "comunity"), ("community=x", "ip")):
@@ -43,5 +45,30 @@ def plugins(suite):
             expect(not any("secret" in lab.log(node) for node in lab.names), "a log shows the password")
 
 
+@own_ring("the early power query")
+def redfish(suite):
+    with suite.laboratory(3, token=60000) as lab:
+        if lab.loopback:
+            suite.skip("stonith:redfish", "the simulated BMCs need network namespaces")
+            return
+        cluster, bmcs = Cluster(lab), RedfishLab(lab, "--conflict")
+        with suite.step("the early power query accepts Redfish BMCs, whose certificate is verified"):
+            cluster.wait_online(*lab.names)
+            # The device stays on n2, because its start elsewhere would add requests to those that are counted below.
+            cluster.load("n1", *bmcs.configuration("ssl_ca_file=/run/lab/bmc.pem off_time=0"), "location stay bmc-n3 100: n2")
+            wait_for(lambda: "Early power query is ready for n3" in lab.log("n1"), 60, "the check of n3")
+            cluster.idle("n1")
+        with suite.step("a node that loses power is fenced with four requests, without the token timeout, and switched on"):
+            began = time.time()
+            lab.kill("n3")
+            wait_for(lambda: "POST 204" in bmcs.requests("n3", began), 50, "power for n3",
+                     last=lambda: str(bmcs.requests("n3", began)))
+            expect("Node n3 is silent and reads as off" in lab.log("n1"), "the ring waited for the token")
+            # The query, off with its reading, and the read-back. Then on with the reading before it.
+            wanted = ["GET 200", "POST 409", "GET 200", "GET 200", "GET 200", "POST 204"]
+            expect(bmcs.requests("n3", began)[:6] == wanted, f"{bmcs.requests('n3', began)}")
+            expect(not any("secret" in lab.log(node) for node in lab.names), "a log shows the password")
+
+
 if __name__ == "__main__":
-    main("fence-plugins", plugins)
+    main("fence-plugins", plugins, redfish)
