@@ -12,6 +12,7 @@
 #include "admin/session/plan.h"
 #include "admin/session/session.h"
 #include "base/shell_quoted.h"
+#include "cib/document/author.h"
 #include "cib/document/values.h"
 #include "cib/schema/schema.h"
 #include "cib/schema/upgrade.h"
@@ -127,11 +128,15 @@ Result<Conversion> convert(cib::Document pacemaker, const cib::Document& current
     document.root().attribute("validate-with") = schema;
   if (!members.empty())
     judge_nodes(cli::fit_node_list(document.section("nodes"), current.section("nodes"), members), conversion);
-  // An import that is repeated finds what agents have written since the first.
-  const auto kept = keep_agent_state(Configuration(current.root()), Configuration(document.root()));
-  if (!kept) return fail(kept.error());
-  for (const AgentsPart& part : *kept)
-    if (part.fate != AgentsPart::Fate::kRestored) conversion.warnings.push_back(part.note().text);
+  // The services have just run under Pacemaker, so its CIB has the newer state of their agents.
+  const Configuration present(current.root());
+  for (const AgentsPart& each : differing_agent_state(present, present, Configuration(document.root())))
+    if (present.section("resources").first_child())
+      conversion.warnings.push_back(
+          fmt::format("The {}, which {} writes, is taken from the file, and differs from the cluster's. If "
+                      "the services have run "
+                      "under Systole since the file was saved, correct it before you end maintenance mode",
+                      each.part.description(), cib::agent_text(each.agent)));
   // These describe the running daemons.
   for (const char* name : {"dc-version", "cluster-infrastructure", "have-watchdog"})
     force_property(document, name, cli::property(current, name));

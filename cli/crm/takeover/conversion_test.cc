@@ -53,6 +53,28 @@ TEST(Takeover, NodesGetThisClustersIdsAndKeepTheirScores) {
   EXPECT_THAT(cib::validate(conversion->document), IsEmpty());
 }
 
+// The cluster has gone back to Pacemaker, has failed over there, and is imported again.
+TEST(Takeover, TheFileHasTheNewerStateOfAgents) {
+  const auto with_status = [](const char* status) {
+    cib::Document document = pacemaker_cib("true");
+    pugi::xml_node set = document.section("nodes").first_child().append_child("instance_attributes");
+    set.append_attribute("id") = "alpha";
+    pugi::xml_node pair = set.append_child("nvpair");
+    pair.append_attribute("id") = "alpha-status";
+    pair.append_attribute("name") = "d-data-status";
+    pair.append_attribute("value") = status;
+    return document;
+  };
+  cib::Document file = with_status("DISCONNECT");
+  file.section("constraints").append_child("rsc_location").append_attribute("id") =
+      "drbd-fence-by-handler-r0-d";
+  const auto conversion = convert(std::move(file), with_status("LATEST"), {});
+  ASSERT_TRUE(conversion) << conversion.error().message;
+  const std::string xml = cib::to_xml(conversion->document.root());
+  EXPECT_THAT(xml, testing::AllOf(HasSubstr("DISCONNECT"), HasSubstr("drbd-fence-by-handler-r0-d")));
+  EXPECT_THAT(conversion->warnings, testing::Contains(HasSubstr("d-data-status of node Alpha")));
+}
+
 TEST(Takeover, MaintenanceModeIsSetAndOlderScoresAreNotBelieved) {
   const auto conversion = convert(pacemaker_cib("false"), cib::Document::empty(), {});
   ASSERT_TRUE(conversion) << conversion.error().message;
