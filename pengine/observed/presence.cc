@@ -42,7 +42,8 @@ class Fold {
   explicit Fold(const Setting& setting)
       : setting_(setting), settings_(setting.config.settings(setting.resource)) {}
 
-  void take(const Entry& entry) {
+  // `acted_since`: a later entry is the result of an action that does not recur.
+  void take(const Entry& entry, bool acted_since) {
     if (entry.pending()) return begin(entry);
     if (!is_failure(entry, settings_.managed)) return succeed(entry, entry.exit_code);
     const OnFail policy = policy_for(entry);
@@ -51,7 +52,10 @@ class Fold {
       state_.incidents.push_back({&entry, policy});
       return change_life(std::max(state_.role, Role::kStarted));
     }
-    if (expired(entry, policy)) return forget(entry);
+    // If the recovery has had to wait, the resource is still down, and what depends on it must not start.
+    const bool owed = !acted_since && is_to_be_recovered(entry, policy);
+    state_.owes_recovery |= owed;
+    if (!owed && expired(entry, policy)) return forget(entry);
     if (const bool missing = finds_nothing_installed(entry); missing || is_still_broken(entry)) {
       state_.incidents.push_back({&entry, policy, Reach::kNode, missing});
       return succeed(entry, ocf::kNotRunning);
@@ -200,8 +204,12 @@ class Fold {
   // A later run of the monitor that failed does not call off the recovery, for which dependent resources may
   // have been stopped already.
   bool awaits_recovery(const Incident& incident, const Entry& success) const {
-    return success.call == incident.entry->call && incident.policy != OnFail::kBlock && settings_.managed &&
-           incident.entry->xml.attribute(kNeedsRecovery).as_bool();
+    return success.call == incident.entry->call && is_to_be_recovered(*incident.entry, incident.policy);
+  }
+
+  bool is_to_be_recovered(const Entry& failure, OnFail policy) const {
+    return policy != OnFail::kBlock && policy != OnFail::kIgnore && settings_.managed &&
+           failure.xml.attribute(kNeedsRecovery).as_bool();
   }
 
   // A monitor's result.
@@ -270,7 +278,10 @@ bool has_expired(const Configuration& config, ResourceId resource, const Tally& 
 
 Presence fold(const Setting& setting, std::span<const Entry> entries) {
   Fold state(setting);
-  for (const Entry& entry : entries) state.take(entry);
+  std::size_t last_action = 0;
+  for (std::size_t i = 0; i < entries.size(); ++i)
+    if (!entries[i].recurring() && !entries[i].pending()) last_action = i;
+  for (std::size_t i = 0; i < entries.size(); ++i) state.take(entries[i], i < last_action);
   return std::move(state).result();
 }
 

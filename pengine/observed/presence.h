@@ -29,6 +29,7 @@ struct Presence {
   std::optional<std::size_t> unhealed;  // The gravest of them from which it has not recovered.
   Role ceiling = Role::kUnknown;
   bool ignored_failure = false;
+  bool owes_recovery = false;  // A monitor has failed, and nothing was done since. Its fail count must stay.
   std::vector<const Entry*> recurring;   // Running, since the last start or stop.
   std::vector<const Entry*> definitive;  // Starts, promotions and probes that brought it to where it is.
 

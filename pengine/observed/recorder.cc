@@ -172,7 +172,8 @@ void Recorder::enter_failures(Visit& visit) {
     if (visit.presence.unhealed == i) visit.unhealed = id;
     if (incident.reach != Reach::kNowhere)
       observed_.resources[owner].bans.push_back({incident.reach == Reach::kNode ? visit.node : NodeId(), id});
-    if (incident.policy == OnFail::kBlock) kept_counts_.emplace(owner, visit.node);
+    if (incident.policy == OnFail::kBlock || visit.presence.owes_recovery)
+      kept_counts_.emplace(owner, visit.node);
   }
 }
 
