@@ -57,6 +57,12 @@ std::optional<Nodelist> decode_nodelist(ByteView bytes) {
   return r.ok() ? std::optional(std::move(list)) : std::nullopt;  // A later release may add fields.
 }
 
+unsigned votes_of(const ClusterConfig& config) {
+  unsigned votes = 0;
+  for (const ConfiguredNode& node : config.nodes) votes += node.votes;
+  return votes;
+}
+
 std::optional<ClusterConfig> with_newer_nodes(const ClusterConfig& own, const Nodelist& newer,
                                               const std::vector<NodeLife>& members) {
   ClusterConfig next = own;
@@ -72,6 +78,9 @@ std::optional<ClusterConfig> with_newer_nodes(const ClusterConfig& own, const No
     if (next.find(node.name) != nullptr) return {};
     next.nodes.push_back(std::move(node));
   }
+  // As the newer file will have it, so that a reload of that file changes nothing more.
+  if (next.quorum.expected_votes && votes_of(next) > votes_of(own))
+    *next.quorum.expected_votes += votes_of(next) - votes_of(own);
   const bool has_members =
       std::ranges::all_of(members, [&](const NodeLife& life) { return next.find(life.node) != nullptr; });
   return news && has_members ? std::optional(std::move(next)) : std::nullopt;

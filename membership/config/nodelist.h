@@ -23,4 +23,6 @@ std::optional<Nodelist> decode_nodelist(ByteView bytes);  // Nothing if it is ma
 std::optional<ClusterConfig> with_newer_nodes(const ClusterConfig& own, const Nodelist& newer,
                                               const std::vector<NodeLife>& members);
 
+unsigned votes_of(const ClusterConfig& config);  // Of all configured nodes.
+
 }  // namespace systole::membership

@@ -2,17 +2,11 @@
 
 #include <algorithm>
 
+#include "membership/config/nodelist.h"
 #include "membership/config/roster.h"
 
 namespace systole::membership {
 namespace {
-
-// Of all configured nodes.
-unsigned votes_of(const ClusterConfig& config) {
-  unsigned votes = 0;
-  for (const ConfiguredNode& node : config.nodes) votes += node.votes;
-  return votes;
-}
 
 // What changes of the votes, but for those of nodes that come and go. Empty: nothing.
 std::string changed_votes(const ClusterConfig& now, const ClusterConfig& next) {

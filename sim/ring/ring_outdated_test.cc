@@ -77,6 +77,18 @@ TEST_F(OutdatedConf, ANodeWithTwoNodeInItsFileDoesNotWaitForNodesThatTheOthersDo
   EXPECT_EQ(cluster_.quorum_losses(1), 0U);
 }
 
+TEST_F(OutdatedConf, TheNewerFileCanBeReloadedBeforeTheAddedNodeRuns) {
+  for (const std::size_t i : {0U, 1U}) start(i, 1, {1, 2, 3});
+  start(2, 2, {1, 2, 3, 4});
+  ASSERT_TRUE(agree());
+  world_.run_for(Seconds(10));
+  cluster_.set_config(cluster_.disk(2).config);
+  ASSERT_TRUE(cluster_.ring(0).propose(membership::RingChange::Kind::kConfiguration, {1}));
+  world_.run_for(Seconds(2));
+  ASSERT_EQ(cluster_.told(0).size(), 2U) << "the list that it has taken, and the reload";
+  EXPECT_EQ(cluster_.told(0).back().problem, "");
+}
+
 TEST_F(OutdatedConf, ANodeThatReplacesAnotherIsAdmitted) {
   start(0, 1, {1, 2, 3});
   start(1, 2, {1, 2, 4});
