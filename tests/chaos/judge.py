@@ -55,6 +55,7 @@ class Verdict:
     stall: float
     outage: float  # Seconds without the group or without a primary.
     fencings: int
+    blows: int = 0  # The faults that were inflicted. One that waits for an action is left out if that never begins.
 
     @property
     def offences(self) -> list[Offence]:
@@ -229,4 +230,5 @@ def judge(evidence: Evidence, finished: bool = True) -> Verdict:
     assert not finished or any(record.what is What.CLOSED for record in evidence.records), "the round has no end"
     checks = CHECKS if finished else UNFINISHED_CHECKS
     violations = sorted((each for check in checks for each in check(evidence)), key=lambda each: each.time)
-    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence))
+    blows = sum(record.what is What.STRUCK for record in evidence.records)
+    return Verdict(violations, evidence.stall, outage(evidence), fencings(evidence), blows)

@@ -1,16 +1,20 @@
 """Compares the two products by kind of fault. A kind's row has only the rounds that had no other kind, and ran on both."""
 import dataclasses
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 
 from draw import KINDS
 from judge import Offence, Verdict
-from plan import MIXED, MONITOR_INTERVAL, TOKEN, Plan
+from plan import MIXED, MONITOR_INTERVAL, TOKEN, Fault, Plan
 
 # A round has two faults, and where each falls between two monitors is luck. So much more outage for each round is not worse.
 TOLERANCE = MONITOR_INTERVAL
 ENOUGH = 6  # Rounds of a kind. With fewer, a fault that lasts about as long as the token can decide the comparison by luck.
-# Where Systole is worse on purpose, by kind and measure, each with the page of the manual that gives the reason.
-PRICES: dict[tuple[str, str], str] = {}
+# The rounds in which Systole may fence more or take longer on purpose. docs/reference/departures.md gives the reasons.
+PRICES: dict[str, Callable[[Plan], bool]] = {
+    "price: one daemon": lambda plan: any(step.act in (Fault.CONTROLLER, Fault.EXECUTOR) and step.trigger and step.resource
+                                          for step in plan.steps),
+}
+UNEQUAL = "unequal faults"  # The rounds in which more faults have struck one product than the other.
 HEAD = f"{'kind of fault':18}{'rounds':>6}{'outage in s':>18}{'fencings':>12}{'violations':>12}"
 
 
@@ -19,6 +23,12 @@ class Pair:
     plan: Plan
     ours: Verdict
     peer: Verdict
+
+    def row(self) -> str:
+        if self.plan.kind == MIXED:
+            return MIXED
+        price = next((name for name, applies in PRICES.items() if applies(self.plan)), None)
+        return price or (self.plan.kind if self.ours.blows == self.peer.blows else UNEQUAL)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -42,8 +52,8 @@ class Row:
             if sum((offence in pair.ours.offences) - (offence in pair.peer.offences) for pair in self.pairs) > 0]
 
     def faults(self) -> list[str]:
-        """The measures that fail the run. Mixed rounds have none, because they cannot tell a price from a fault."""
-        return [name for name in self.worse() if self.kind != MIXED and (self.kind, name) not in PRICES]
+        """The measures that fail the run. Only a kind's own row has any. A violation fails its round in every row."""
+        return self.worse() if self.kind in KINDS else []
 
     def worse_seeds(self) -> list[int]:
         return [pair.plan.seed for pair in self.pairs if Row(self.kind, [pair]).worse()]
@@ -60,7 +70,7 @@ class Row:
 
 def rows(pairs: list[Pair]) -> list[Row]:
     valid = [pair for pair in pairs if max(pair.ours.stall, pair.peer.stall) <= TOKEN]
-    every = [Row(kind, [pair for pair in valid if pair.plan.kind == kind]) for kind in [*KINDS, MIXED]]
+    every = [Row(kind, [pair for pair in valid if pair.row() == kind]) for kind in [*KINDS, *PRICES, UNEQUAL, MIXED]]
     return [row for row in every if row.pairs]
 
 
@@ -71,4 +81,4 @@ def lines(pairs: list[Pair]) -> Iterator[str]:
     yield from (row.line() for row in table)
     if missing := [kind for kind in KINDS if kind not in {row.kind for row in table}]:
         yield f"Not compared, for lack of rounds: {' '.join(missing)}."
-    yield f"Kinds that end worse than under Pacemaker: {' '.join(row.kind for row in table if row.worse()) or 'none'}."
+    yield f"Kinds that end worse than under Pacemaker: {' '.join(row.kind for row in table if row.faults()) or 'none'}."
