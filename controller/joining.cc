@@ -57,7 +57,7 @@ void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
 // Fencing erases the incarnation, and a clean shutdown does not.
 bool Joining::has_outlived_fencing() const {
   const pugi::xml_node state = own_state_in(parts_.replica.document());
-  return !predecessor_.empty() && !withheld_ && !state.attribute("incarnation") &&
+  return (has_joined_ || !predecessor_.empty()) && !withheld_ && !state.attribute("incarnation") &&
          std::string_view(state.attribute("expected").value()) == "down";
 }
 

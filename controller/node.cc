@@ -346,7 +346,7 @@ Result<void> Node::start() {
   if (auto started = s.replica.start(); !started) return started;
   if (auto named = check_names(s.replica.document(), s.parts.config); !named) return named;
   s.crashes.note_running({});
-  if (s.crashes.follows_crash()) s.runner.note_crash();
+  if (s.crashes.follows_crash()) s.runner.note_crash(s.crashes.loop_ends(*s.parts.ports.clock).has_value());
   s.tell_nodelist();
   s.forget_old_delays(0);
   s.fencer.restore(s.replica.loaded_record(kFencingTimesRecord));

@@ -12,13 +12,14 @@ namespace {
 constexpr Seconds kFencingMargin{20};
 
 bool others_keep_quorum(const membership::Quorum& quorum, const membership::View& view,
-                        const membership::QuorumOptions& options, const membership::ConfiguredNode& own) {
+                        const membership::ClusterConfig& config, const membership::ConfiguredNode& own) {
   if (!quorum.quorate) return false;
+  if (config.provider == membership::Provider::kCorosync) return true;  // Its vote is Corosync's, and stays.
   if (quorum.votes >= quorum.threshold + own.votes) return true;
   std::vector<NodeId> members;
   members.reserve(view.members.size());
   for (const NodeLife& member : view.members) members.push_back(member.node);
-  const NodeId tie_breaker = membership::tie_breaker_of(options, members);
+  const NodeId tie_breaker = membership::tie_breaker_of(config.quorum, members);
   return tie_breaker != NodeId{} && tie_breaker != own.id &&
          2 * quorum.votes >= quorum.expected_votes + 2 * own.votes;
 }
@@ -30,8 +31,10 @@ Milliseconds Node::State::time_to_be_fenced() const {
   const membership::ConfiguredNode* own = parts.config.find(parts.self.node);
   if (own == nullptr || view.members.size() < 2) return {};
   const cib::Document& document = replica.document();
-  if (!property_is(document, "stonith-enabled", true, parts.local_now())) return {};
-  if (!others_keep_quorum(quorum, view, parts.config.quorum, *own) &&
+  if (!property_is(document, "stonith-enabled", true, parts.local_now()) ||
+      property_is(document, "maintenance-mode", false, parts.local_now()))
+    return {};
+  if (!others_keep_quorum(quorum, view, parts.config, *own) &&
       property(document, "no-quorum-policy", parts.local_now()) != "ignore")
     return {};
   const stonith::Forecast forecast = fencer.forecast(name);
@@ -47,9 +50,8 @@ void Node::State::leave_if_fenced_meanwhile() {
     return;
   joining.never_report();
   log.critical(
-      "This node was fenced while its daemon was away, and may still run resources: stopping them and "
-      "leaving "
-      "the cluster. Reboot it, or start the daemon again");
+      "This node was fenced while it was out of the cluster, and may still run resources: stopping them and "
+      "leaving the cluster. Reboot it, or start the daemon again");
   panic_if_configured(replica.document(), parts.local_now(), *parts.ports.processes, log);
   shutdown.go_fenced();
 }

@@ -390,21 +390,34 @@ void Runner::stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& prob
   executor_.execute(std::move(stop), [this, job, probed](const lrmd::OpResult&) { ended(job, probed); });
 }
 
+// After a crash a probe is not always believed. The resource then counts as failed, so that it is stopped
+// here.
+bool Runner::overrules_probe(const InFlight& job, const lrmd::OpResult& result) {
+  const std::string& resource = job.action.resource();
+  const auto interrupted = unfinished_.inherited().find(resource);
+  // It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
+  const bool missing = started_.ran_at_crash(resource) && !is_built_in(job.action) && !job.accepts &&
+                       result.executed && rules_out_parameters(result.rc);
+  if (interrupted == unfinished_.inherited().end() && !missing) return false;
+  const wire::Action probe = started_.fitted(job.action);
+  Recorded op = to_recorded(probe, result);
+  op.transition_key = job.key;
+  if (interrupted != unfinished_.inherited().end()) {
+    set_unknown_result(op, interrupted->second);
+  } else {
+    set_missing_after_crash(op, started_.is_promoted(resource));
+  }
+  finish(probe, std::move(op), false);
+  return true;
+}
+
 void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (!job->stopped && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)
     return run(job->action, job->key);
-  // Whatever the probe says, the resource counts as failed, so that it is stopped here.
-  if (const auto left = unfinished_.inherited().find(job->action.resource());
-      left != unfinished_.inherited().end() && is_probe(job->action)) {
-    const wire::Action probe = started_.fitted(job->action);
-    Recorded op = to_recorded(probe, result);
-    op.transition_key = job->key;
-    set_unknown_result(op, left->second);
-    return finish(probe, std::move(op), false);
-  }
+  if (is_probe(job->action) && overrules_probe(*job, result)) return;
   if (job->accepts) {
     // If it does not run as configured, it may still run as it was started, and then needs its restart.
     if (!finds_running(result.rc, result.status)) return run(job->action, job->key);
@@ -417,15 +430,7 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
     started_.forget(job->action.resource());
     return run(job->action, job->key);
   }
-  // It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
-  const bool missing = is_probe(job->action) && result.rc == ocf::kNotRunning;
-  if (!missing && is_recorded(job->action.task())) ran_at_crash_.erase(job->action.resource());
-  if (missing && !is_built_in(job->action) && ran_at_crash_.contains(job->action.resource())) {
-    Recorded op = to_recorded(job->action, result);
-    op.transition_key = job->key;
-    set_missing_after_crash(op);
-    return finish(job->action, std::move(op), false);
-  }
+  if (is_recorded(job->action.task())) started_.account_for(job->action.resource());
   lrmd::OpResult keyed = result.executed ? result : without_agent(*job, result);
   keyed.transition_key = job->key;
   if (!is_recorded(job->action.task())) return answer(keyed);
@@ -551,6 +556,9 @@ void Runner::note_activity(const wire::Action& action, const Recorded& op) {
   const bool gone = (ok && (task == "stop" || task == "migrate_to")) ||
                     (done && op.rc == ocf::kNotRunning && task == "monitor" && op.interval_ms == 0);
   if (reloaded || (runs && !started_.has_parameters(op.resource))) started_.remember(action);
+  if (task == "promote" || (task == "monitor" && effective_rc(op.rc) == ocf::kRunningPromoted))
+    started_.note_role(op.resource, true);
+  if (ok && (task == "demote" || task == "monitor")) started_.note_role(op.resource, false);
   if (task == "stop" && !ok) started_.remember_failed_stop(action);
   // The scheduler takes a probe with one of these codes to mean that the resource is inactive.
   const bool absent =
@@ -631,11 +639,20 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   });
 }
 
-void Runner::note_crash() { ran_at_crash_ = started_.unseen(); }
+void Runner::note_crash(bool in_loop) {
+  started_.note_crash();
+  in_crash_loop_ = in_loop;
+}
 
 void Runner::look_for_leftovers() {
-  if (!std::exchange(told_interrupted_, true))
-    for (const auto& [resource, action] : unfinished_.inherited()) report_interrupted(resource);
+  if (!std::exchange(told_interrupted_, true)) {
+    for (const auto& [resource, action] : unfinished_.inherited()) {
+      report_interrupted(resource);
+      // The action may be what crashes the daemon, and the node was not fenced: the resource must move.
+      if (in_crash_loop_ && (action.task() == "start" || action.task() == "promote"))
+        waiting_.back().failure = Failure{resource + "#start_0", action.start_failure_is_fatal()};
+    }
+  }
   if (started_.unseen().empty()) return;
   const cib::Document* document = effects_.document();
   const ConfiguredResources configured(document != nullptr ? document->section("resources")

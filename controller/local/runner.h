@@ -79,7 +79,8 @@ class Runner {
   void failures_erased(const std::string& resource);
 
   // The previous daemon has crashed. What it ran is stopped here even if its first probe does not find it.
-  void note_crash();
+  // `in_loop`: a start or promotion that the crash has interrupted also counts as a failed start.
+  void note_crash(bool in_loop);
   // Reports the actions that an earlier daemon has left unfinished. Probes what it has started and no DC may
   // ask for: deleted resources, and all if probes are switched off or this is a remote node. Call it before
   // the node reports its history, and for each new configuration.
@@ -147,6 +148,7 @@ class Runner {
   bool is_unused(const Recorded& op) const;  // A failed monitor of what has not run here since the boot.
   bool counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const;
   void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
+  bool overrules_probe(const InFlight& job, const lrmd::OpResult& result);
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
   bool may_be_active(const std::string& resource) const;
   lrmd::OpResult without_agent(const InFlight& job, lrmd::OpResult result);
@@ -175,8 +177,7 @@ class Runner {
   std::map<OpId, Watched> watched_;
   Started started_;
   Unfinished unfinished_;
-  bool told_interrupted_ = false;
-  std::set<std::string> ran_at_crash_;  // Until each is found or stopped.
+  bool told_interrupted_ = false, in_crash_loop_ = false;
   LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.

@@ -49,7 +49,7 @@ void Started::load() {
       continue;
     }
     last_ = std::max(last_, kept.number());
-    entries_[kept.action().resource()] = {kept.number(), kept.action()};
+    entries_[kept.action().resource()] = {kept.number(), kept.action(), kept.promoted()};
     unseen_.insert(kept.action().resource());
   }
 }
@@ -62,6 +62,7 @@ void Started::store(const Entry& entry) {
   wire::Started kept;
   kept.set_format(kStartedFormat.newest);
   kept.set_number(entry.number);
+  kept.set_promoted(entry.promoted);
   *kept.mutable_action() = entry.action;
   auto done = files_.make_directory(folder_, 0700);
   if (done)
@@ -75,8 +76,19 @@ void Started::store(const Entry& entry) {
 
 void Started::remember(const wire::Action& action) {
   Entry& entry = entries_[action.resource()];
-  entry = {++last_, action};
+  entry = {++last_, action, entry.promoted};
   if (is_kept(action)) store(entry);
+}
+
+void Started::note_role(const std::string& resource, bool promoted) {
+  const auto found = entries_.find(resource);
+  if (found == entries_.end() || std::exchange(found->second.promoted, promoted) == promoted) return;
+  if (is_kept(found->second.action)) store(found->second);
+}
+
+bool Started::is_promoted(const std::string& resource) const {
+  const auto found = entries_.find(resource);
+  return found != entries_.end() && found->second.promoted;
 }
 
 void Started::remember_failed_stop(const wire::Action& stop) {
@@ -105,6 +117,7 @@ bool Started::has_parameters(const std::string& resource) const {
 
 void Started::forget(const std::string& resource) {
   unseen_.erase(resource);
+  ran_at_crash_.erase(resource);
   const auto found = entries_.find(resource);
   if (found == entries_.end()) return;
   if (const auto removed = files_.remove(path(resource)); !removed)

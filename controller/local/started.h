@@ -39,6 +39,12 @@ class Started {
   // Of them, those that an earlier life started and this one has not looked at.
   const std::set<std::string>& unseen() const { return unseen_; }
   void seen(const std::string& resource) { unseen_.erase(resource); }
+  // The previous daemon has crashed. What it ran is not believed to be stopped until it is found or stopped.
+  void note_crash() { ran_at_crash_ = unseen_; }
+  bool ran_at_crash(const std::string& resource) const { return ran_at_crash_.contains(resource); }
+  void account_for(const std::string& resource) { ran_at_crash_.erase(resource); }
+  void note_role(const std::string& resource, bool promoted);
+  bool is_promoted(const std::string& resource) const;
   // Null: it does not run here.
   const wire::Action* find(const std::string& resource) const;
 
@@ -52,6 +58,7 @@ class Started {
   struct Entry {
     std::uint64_t number = 0;  // Grows with each start.
     wire::Action action;
+    bool promoted = false;
   };
   std::string path(const std::string& resource) const;
   void load();
@@ -61,7 +68,7 @@ class Started {
   std::string folder_;
   Logger log_;
   std::map<std::string, Entry> entries_;
-  std::set<std::string> unseen_;
+  std::set<std::string> unseen_, ran_at_crash_;
   std::set<std::string> left_alone_;  // In this life; also if the file could not be written.
   std::uint64_t last_ = 0;
 };

@@ -78,8 +78,8 @@ void set_unknown_result(Recorded& op, const wire::Action& interrupted) {
                                task.empty() ? "last action" : task);
 }
 
-void set_missing_after_crash(Recorded& op) {
-  op.rc = ocf::kGenericError;
+void set_missing_after_crash(Recorded& op, bool was_promoted) {
+  op.rc = was_promoted ? ocf::kFailedPromoted : ocf::kGenericError;
   op.status = static_cast<int>(lrmd::OpStatus::kNotConnected);
   op.exit_reason = "it was running when the daemon crashed, and the probe has not found it";
 }

@@ -48,6 +48,6 @@ class Unfinished {
 // Makes `op` the failure that stands for the unknown result of `interrupted`.
 void set_unknown_result(Recorded& op, const wire::Action& interrupted);
 // Makes `op` the failure of a probe that has not found a resource which ran when the daemon crashed.
-void set_missing_after_crash(Recorded& op);
+void set_missing_after_crash(Recorded& op, bool was_promoted);
 
 }  // namespace systole::controller

@@ -101,6 +101,27 @@ TEST_F(InterruptedAction, ItIsNotHeldAgainstTheOnlyNodeThatCanRunTheService) {
   EXPECT_EQ(failures(), "");
 }
 
+TEST_F(InterruptedAction, WithoutFencingACrashLoopMovesTheService) {
+  run_watched({.properties = {{"stonith-enabled", "false"}}});
+  set("n3", "standby", "on");
+  pass(Seconds(10));
+  set("n3", "standby", "off");
+  for (int crashes = 0; crashes < 3; ++crashes) crash_during("start web n3");
+  pass(Seconds(60));
+  EXPECT_EQ(actions_, (Names{"stop web n3", "start web n2"}));
+  EXPECT_EQ(failures(), "fail-count-web#start_0");
+}
+
+TEST_F(InterruptedAction, InMaintenanceModeADaemonDoesNotWaitForAFencing) {
+  run({.properties = {{"maintenance-mode", "true"}}});
+  for (int crashes = 0; crashes < 3; ++crashes) {
+    cluster_->crash_daemon(machine("n3"));
+    cluster_->boot_after(machine("n3"), Seconds(1));
+    pass(Seconds(5));
+    EXPECT_EQ(machine("n1").view.members.size(), 3U) << crashes;
+  }
+}
+
 // With and without startup probes.
 class InterruptedActionWithProbes : public InterruptedAction,
                                     public testing::WithParamInterface<const char*> {};

@@ -125,16 +125,41 @@ def fenced_from_storage(suite):
             wait_for(lambda: "on n1" in copies(lab)[before:], 20, "the unfencing of n1")
 
 
+def fenced_from_storage_while_alone(suite):
+    with suite.laboratory(3, token=1000) as lab:
+        cluster = install(lab)
+        with suite.step("nor is a node unfenced whose new daemon has meanwhile been a cluster of its own"):
+            for node in lab.names:
+                lab.write(node, "/srv/fabric", '#!/bin/sh\necho "$1 $2" >>/run/lab/db.log\n', 0o755)
+            cluster.load("n2", 'primitive fabric stonith:fence_test params command="/srv/fabric %a %n" '
+                         'pcmk_host_list="n1 n2 n3" meta provides=unfencing',
+                         "property stonith-action=off no-quorum-policy=freeze dc-deadtime=1s", *SERVICE)
+            cluster.wait_running("db", "n1")
+            cluster.idle("n2")
+            lab.cut("n1")
+            crash(lab, "n1")
+            cluster.wait_running("db", "n2", "n3", seconds=30, asking="n2")
+            wait_for(lambda: "Started n1" in cluster.text("n1"), 20, "the probe on n1", last=lambda: cluster.text("n1"))
+            before = len(copies(lab))
+            lab.heal()
+            wait_for(lambda: not lab.status()["daemons"].get("n1"), 30, "the end of the daemon on n1", last=lambda: lab.log("n1"))
+            since = copies(lab)[before:]
+            expect("end n1" in since and "on n1" not in since, since)
+
+
 def loop_over_corosync(suite):
     with suite.laboratory(3, token=2000, provider="corosync") as lab:
         cluster = install(lab)
         with suite.step("over Corosync, two crashes of an idle daemon cost nothing, and the third gets its node fenced"):
             cluster.load("n2", SLOW_FENCING, *SERVICE)
             cluster.wait_running("db", "n1")
+            # Without n3 the quorum needs the vote of n1, which Corosync keeps while the daemon is away.
+            cluster.crm("n3", "cluster", "stop")
+            lab.kill("n3")
             for _ in range(2):
                 cluster.idle("n2")
                 crash(lab, "n1")
-                cluster.wait_online(*lab.names)
+                cluster.wait_online("n1", "n2")
             cluster.idle("n2")
             expect(not switched_off(lab) and copies(lab) == ["begin n1"], f"{switched_off(lab)} {copies(lab)}")
             crash(lab, "n1")
@@ -143,4 +168,5 @@ def loop_over_corosync(suite):
 
 
 if __name__ == "__main__":
-    main("crashes", during_a_start, during_a_stop_without_fencing, fenced_from_storage, loop_over_corosync)
+    main("crashes", during_a_start, during_a_stop_without_fencing, fenced_from_storage, fenced_from_storage_while_alone,
+         loop_over_corosync)
