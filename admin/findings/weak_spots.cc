@@ -5,6 +5,7 @@
 #include "base/shell_quoted.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/fencing_paths.h"
+#include "pengine/observed/history.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/resource_tree.h"
@@ -26,12 +27,26 @@ bool is_banned(const cib::Document& document, LocalTime now, const std::string& 
 std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_node op,
                                      const std::string& node) {
   const int code = op.attribute("rc-code").as_int();
-  if ((code != ocf::kNotInstalled && !op.attribute("degraded").as_bool()) || is_superseded(op))
+  const bool forbidden = code == ocf::kInsufficientPrivileges &&
+                         op.attribute("op-status").as_int() == pengine::engine::op_status::kNotInstalled;
+  if ((code != ocf::kNotInstalled && !forbidden && !op.attribute("degraded").as_bool()) || is_superseded(op))
     return std::nullopt;
   const std::string id = find_resource(document, op.parent().attribute("id").value()).attribute("id").value();
   if (id.empty()) return std::nullopt;
   std::string reason = op.attribute("exit-reason").value();
   if (!reason.empty()) reason.insert(0, ": ");
+  // Unlike a missing agent, this one has been installed, so its service may well have been started there.
+  if (forbidden)
+    return Finding{
+        Finding::Grade::kWrong,
+        "resource",
+        printable(fmt::format("the agent of {} cannot be executed on {}, so a copy there would not be seen{}",
+                              id, node, reason)),
+        printable(fmt::format("make the agent executable, then: crm resource refresh {} {}", id,
+                              shell_quoted(node))),
+        Finding::Kind::kOther,
+        id,
+        {{Fix::Kind::kRefresh, id, node}}};
   if (code != ocf::kNotInstalled)
     return Finding{Finding::Grade::kNote,
                    "resource",

@@ -106,6 +106,7 @@ class ClusterWorld {
   std::function<void(const std::string& node, const std::string& name, const std::string& value)>
       set_attribute;
   std::map<std::string, int> exec_errors;      // By resource: errno with which its agent cannot be executed.
+  std::set<std::string> executable_on;         // The nodes to which that does not apply.
   std::map<std::string, FenceFaults> devices;  // By program: fence_sim, fence_sim2. BMCs count as the first.
   Outlets outlets;
   bool two_feeds = false;                              // A host has power while one of two devices gives it.

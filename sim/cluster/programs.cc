@@ -234,7 +234,8 @@ void SimProcesses::run_agent(Id id, const ProcessSpec& spec) {
   }
   const Duration time = takes(resource, action);
   if (action == "meta-data") return exit_after(id, time, kOk, std::string(kAgentMetadata));
-  if (const auto error = world_.exec_errors.find(resource); error != world_.exec_errors.end())
+  if (const auto error = world_.exec_errors.find(resource);
+      error != world_.exec_errors.end() && !world_.executable_on.contains(node_))
     return finish_after(id, time, {.end = ProcessResult::End::kFailedToStart, .code = error->second});
   began(id, {Kind::kAgentRuns, node_, resource, action, node_, token, 0, false, when + of});
   if (action != "monitor" && action != "notify") world_.reveal(node_, resource);

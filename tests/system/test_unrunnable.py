@@ -64,6 +64,15 @@ def unrunnable_resources(suite):
             expect("monitor of picky on n1 failed: rc 2" in lab.log("n1"), cluster.text("n1"))
             lab.exec("n1", "crm_resource", "-r", "picky", "-p", "fake", "-v", "good", check=True)
             cluster.wait_running("picky", seconds=PATIENCE)
+        with suite.step("the health check fails for an agent that is not executable, because a copy there would not be seen"):
+            cluster.load("n1", "location picky-not-n3 picky -inf: n3")
+            cluster.idle("n1")
+            lab.exec("n3", "chmod", "-x", "/usr/lib/ocf/resource.d/test/picky", check=True)
+            cluster.load("n1", "primitive unseen ocf:test:picky")
+            cluster.wait_running("unseen", seconds=PATIENCE)
+            health = cluster.crm("n1", "cluster", "health", check=False)
+            expect(health.returncode == 1 and "WRONG  resource the agent of unseen cannot be executed on n3" in health.stdout
+                   and not fenced(lab), health.stdout)
         with suite.step("an agent that vanishes between probe and start gets nobody fenced"):
             for node in lab.names:
                 lab.write(node, AGENT, SCRIPT, 0o755)
