@@ -384,9 +384,22 @@ TEST_F(Health, EachTroubleIsFoundOnce) {
       {[](auto& in) { in.clock_synchronised = false; }, "note clock this host's clock is not synchronised"},
       {[](auto& in) { in.disk->free = 4096; }, "WRONG disk the disk of /var/lib/systole is full"},
       {[](auto& in) {
-         in.other_disks = {{"/run/systole", 0, 1ULL << 30}, {"/var/log", 2ULL << 20, 1ULL << 30}};
+         in.other_disks = {{"/run/systole", 0, 1ULL << 30, 1}, {"/var/log", 2ULL << 20, 1ULL << 30, 2}};
        },
        "WRONG disk the disk of /run/systole is full"},
+      {[](auto& in) {  // One file system is one finding.
+         in.disk->free = 0;
+         in.other_disks = {{"/var/lib/pacemaker/cib", 0, 1ULL << 30}, {"/var/log", 0, 1ULL << 30}};
+       },
+       "WRONG disk the disk of /var/lib/systole is full"},
+      {[](auto& in) {
+         in.info.silence_limit_ms = 8030;
+         in.info.longest_silence_ms = 4100;
+         in.info.longest_silence_node = 2;
+       },
+       "note timers a node survives a pause or a cut of up to 8.0 s; the longest that this node has seen "
+       "lately "
+       "was 4.1 s, between it and beta (2)"},
       {[](auto& in) { in.disk->free = 30ULL << 20; }, "WRONG disk /var/lib/systole: 30 MiB"},
       {[](auto& in) { in.disk->free = 900ULL << 20; }, "note disk /var/lib/systole: 900 MiB"},
       {[](auto& in) { in.disk.reset(); }, "note disk its free space could not be determined"},

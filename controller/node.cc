@@ -88,7 +88,8 @@ Node::State::State(Parts p)
               },
               [this](const stonith::Request& request) {
                 for (const auto& observer : fence_order_observers) observer(request);
-              }}),
+              },
+              [this](const stonith::Request& request) { early_query.on_switched_off(request.life); }}),
       runner(parts.ports, log, parts.paths.started(), name, executor, runner_effects()),
       ring_changes(*parts.membership, *parts.ports.random, log, parts.self.node, parts.ring_host,
                    [this](const membership::ClusterConfig& config) { configure(config); }),

@@ -29,6 +29,9 @@ enum class Feature : std::uint8_t {
   kMissedMajority = 4,    // A member tells of a view with a majority that its full disk has lost.
   kContinuedCibWins = 4,  // In a merge, a CIB that continues another one is preferred to it.
   kNodelists = 4,         // Nodes whose corosync.conf seems to differ send each other their nodelists.
+  // A silent member is kept for `token` plus `consensus`. Two nodes must notice their loss at the same time,
+  // or the head start in their fencing race would be lost.
+  kWaitForConsensus = 4,
 };
 
 }  // namespace systole::membership

@@ -119,7 +119,11 @@ struct RingStatus {
   // verdict on a peer could have been wrong.
   Duration worst_delay{};
   std::uint64_t delays = 0;
-  // Who is silent for longer is out of the others' view by then: the ring's token and consensus timeouts.
+  Duration silence_limit{};  // A member that is silent for less stays a member.
+  // The longest silence of a member that the ring has outlasted lately. Zero: none, or it is not known.
+  Duration longest_silence{};
+  NodeId longest_silence_of{};
+  // Who is silent for longer is out of the others' view by then, even if they are slow to agree on that.
   Duration patience{};
   Levels levels = kLevels;  // In which this node can be in a ring.
   struct Peer {             // Every other configured node.

@@ -76,6 +76,7 @@ class Run {
     shape.quorum = workload_.quorum;
     shape.newcomer = workload_.newcomer;
     shape.remotes = workload_.remotes;
+    shape.wait_for_consensus = seed % 3 != 2;
     shape.double_checks = seed % 16 == 1;
     auto cluster = std::make_unique<Cluster>(world_, std::move(shape));
     cluster->real().heuristics_take = workload_.heuristics_take;

@@ -7,11 +7,15 @@ namespace systole::stonith {
 
 Fencer::State::State(Ports ports, Logger log, Paths paths, NodeLife self, std::string name, Effects given)
     : effects(std::move(given)),
-      context{ports, std::move(log), self, std::move(name),
+      context{ports,
+              std::move(log),
+              self,
+              std::move(name),
               [this](const Message& message) {
                 outbox.push_back(encode(message));
                 flush();
-              }},
+              },
+              effects.switched_off},
       devices(context, std::move(paths), effects.document, effects.local_now),
       roster(context, devices.registry()),
       orders(context),

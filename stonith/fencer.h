@@ -137,6 +137,9 @@ class Fencer {
     std::function<void(std::string)> store{};
     // Every order to switch a node off or reboot it, on every node, before a device has it. May be empty.
     std::function<void(const Request&)> ordered{};
+    // This node has switched the target off or rebooted it. The outcome must still pass the ring, which waits
+    // for the target if that was a member. May be empty.
+    std::function<void(const Request&)> switched_off{};
   };
   Fencer(Ports ports, Logger log, Paths paths, NodeLife self, std::string node_name, Effects effects);
   ~Fencer();

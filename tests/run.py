@@ -38,7 +38,7 @@ RACES = ["mkqdisk", "systole", "systole-bench-ipc", "systole-execd", "systoled"]
 # Only the part "asan" runs them with sanitizers.
 LONG = ["sim_ring_test", "sim_cluster_test", "sim_predictions_test", "qdevice_test", "pengine_test"]
 # They have no namespaces for a Corosync, or choose their own software. tests/storage has the watchdog and sbd over Corosync.
-WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_watchdog.py", "test_two_node_bench.py")
+WITHOUT_PROVIDER = ("test_agent_input.py", "test_loopback.py", "test_patience.py", "test_watchdog.py", "test_two_node_bench.py")
 FEW_SEEDS = {"SYSTOLE_FEW_SEEDS": "1"}  # sim/testing/seeds.h
 LARGE_SEED = "2837"  # Of the simulator: 33 nodes, which few seeds have.
 # Seeds that once failed. What a seed draws changes with the simulator, so each of these faults has a test of its own too.

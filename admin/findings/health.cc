@@ -20,6 +20,8 @@
 #include "admin/findings/releases.h"
 #include "admin/findings/sbd_disk.h"
 #include "admin/findings/services.h"
+#include "admin/findings/silence.h"
+#include "admin/findings/this_host.h"
 #include "admin/findings/weak_spots.h"
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
@@ -35,7 +37,6 @@ namespace {
 using Grade = Finding::Grade;
 
 constexpr double kLossWrong = 0.05, kLossNoted = 0.01;
-constexpr std::uint64_t kDiskLeast = 64ULL << 20, kDiskFull = 1ULL << 20;
 constexpr std::int64_t kClockAhead = 60;    // Seconds.
 constexpr std::int64_t kClockOff = 10'000;  // Milliseconds.
 constexpr unsigned kSmallestPacket = 1280;
@@ -52,14 +53,15 @@ class Checks {
 
   std::vector<Finding> run() {
     check_ring();
+    append(findings_, silence_findings(info_));
     check_nodes();
     if (in_.document != nullptr) append(findings_, release_findings(releases_of(*in_.document, &info_)));
     check_quorum();
     check_links();
     check_refused();
     check_clock();
-    if (in_.of_host) check_disk();
-    if (in_.of_host) check_files();
+    if (in_.of_host) append(findings_, disk_findings(in_));
+    if (in_.of_host) append(findings_, file_findings(in_));
     if (in_.document != nullptr && in_.status != nullptr)
       check_cib(*in_.status);
     else if (in_.document != nullptr)
@@ -139,8 +141,6 @@ class Checks {
   void check_links();
   void check_refused();
   void check_clock();
-  void check_disk();
-  void check_files();
   void check_cib(const pengine::ClusterStatus& status);
   void check_fencing(const pengine::ClusterStatus& status);
 
@@ -423,63 +423,6 @@ void Checks::check_clock() {
                               : "this host's clock is not behind the last change");
 }
 
-void Checks::check_disk() {
-  begin("disk");
-  for (const HealthInput::Disk& other : in_.other_disks) {
-    if (other.size > 0 && other.free < kDiskFull)
-      wrong(fmt::format("the disk of {} is full", printable(other.path)),
-            "free some space (df, df -i): until then, the daemon and the agents cannot write there");
-  }
-  if (!in_.disk || in_.disk->size == 0) {
-    note("its free space could not be determined", "check the state directory with df");
-    return;
-  }
-  const auto& disk = *in_.disk;
-  const std::string text =
-      fmt::format("{}: {} MiB of {} MiB are free", printable(disk.path), disk.free >> 20, disk.size >> 20);
-  const std::string remedy = "free some space: a change that cannot be written is not acknowledged";
-  if (disk.free < kDiskFull)
-    wrong(fmt::format("the disk of {} is full", printable(disk.path)),
-          "free some space (df, df -i): until then, this node does not store changes of the configuration");
-  else if (disk.free < kDiskLeast || disk.free < disk.size / 50)
-    wrong(text, remedy);
-  else if (disk.free < disk.size / 10)
-    note(text, remedy);
-  good(text);
-}
-
-// What is wrong with them shows at the next start, when nobody thinks of it any more.
-void Checks::check_files() {
-  begin("files");
-  if (!in_.files)
-    return note("corosync.conf and the key on this node's disk could not be checked",
-                "see this node's log; after an upgrade restart the cluster on it");
-  const FilesOnDisk& files = *in_.files;
-  if (!files.conf_problem.empty())
-    wrong("this node would not start again: " + printable(files.conf_problem),
-          "correct corosync.conf, or copy it from another node, before anything is restarted");
-  if (files.conf_differs) {
-    note("corosync.conf on this node's disk differs from the running configuration",
-         "copy the same file to all nodes and run: crm cluster reload; or restore the old one");
-    findings_.back().kind = Finding::Kind::kConfNotLoaded;
-  }
-  if (!files.key_problem.empty())
-    wrong("this node would not start again: " + printable(files.key_problem),
-          "copy authkey from another node, before this one is restarted");
-  if (files.key_differs)
-    wrong(
-        "the key on this node's disk differs from the key in use: this node could not rejoin after a restart",
-        "copy authkey from another node; to replace the key on all nodes, run: crm cluster rotate-key");
-  if (!info_.engine) return good("corosync.conf and the key match the running configuration");
-  const auto& settings = info_.engine->settings;
-  const auto cipher = settings.find("totem.crypto_cipher");
-  if (!settings.empty() && (cipher == settings.end() || cipher->second.value == "none"))
-    note("the running Corosync does not encrypt its messages",
-         "set crypto_cipher: aes256 and crypto_hash: sha256 in the totem section, with knet and an authkey; "
-         "then restart Corosync on all nodes together");
-  good("corosync.conf matches what Systole runs with; Corosync's own settings and key are not compared");
-}
-
 void Checks::check_cib(const pengine::ClusterStatus& status) {
   const cib::Document& document = *in_.document;
   if (info_.partial_view) {
@@ -582,10 +525,12 @@ Findings gather_health(const Context& context, Session& session, ClusterInfo inf
   if (auto dropped = session.dropped_changes({})) input.dropped = std::move(*dropped);
   input.clock_synchronised = clock_synchronised();
   const std::string& state = context.paths.state;
-  if (const auto space = disk_space(state)) input.disk = {state, space->free, space->size};
+  if (const auto space = disk_space(state))
+    input.disk = {state, space->free, space->size, space->file_system};
   const Paths& paths = context.paths;
   for (const std::string& path : {paths.run, paths.cib, paths.log.empty() ? "/var/log" : paths.log})
-    if (const auto space = disk_space(path)) input.other_disks.push_back({path, space->free, space->size});
+    if (const auto space = disk_space(path))
+      input.other_disks.push_back({path, space->free, space->size, space->file_system});
   if (of_host)
     if (auto files = session.check_files()) input.files = std::move(*files);
   input.outages = forecast_fencing(session).map(outage_findings).value_or(Findings());

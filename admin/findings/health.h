@@ -29,6 +29,7 @@ struct HealthInput {
   struct Disk {
     std::string path;
     std::uint64_t free = 0, size = 0;  // Bytes.
+    std::uint64_t file_system = 0;     // The same for directories on one file system.
   };
   std::optional<Disk> disk;          // That the state is on.
   std::vector<Disk> other_disks{};   // Of the other directories that the daemon writes in.

@@ -157,11 +157,13 @@ void sleep_for(Duration time) {
 
 Result<DiskSpace> disk_space(const std::string& path) {
   struct statvfs now{};
-  if (::statvfs(path.c_str(), &now) != 0) return failed("look at the file system of", path);
+  struct stat entry{};
+  if (::statvfs(path.c_str(), &now) != 0 || ::stat(path.c_str(), &entry) != 0)
+    return failed("look at the file system of", path);
   const bool no_inodes =
       now.f_files > 0 && now.f_favail == 0;  // No file can be made, whatever blocks are free.
   return DiskSpace{no_inodes ? 0 : std::uint64_t{now.f_bavail} * now.f_frsize,
-                   std::uint64_t{now.f_blocks} * now.f_frsize};
+                   std::uint64_t{now.f_blocks} * now.f_frsize, entry.st_dev};
 }
 
 std::optional<bool> clock_synchronised() {

@@ -39,6 +39,7 @@ void sleep_for(Duration time);
 
 struct DiskSpace {
   std::uint64_t free = 0, size = 0;  // Bytes; free: to those who are not root.
+  std::uint64_t file_system = 0;     // Its device number.
 };
 Result<DiskSpace> disk_space(const std::string& path);
 // Whether something (NTP, PTP) disciplines this host's clock. Nothing: the kernel does not say.

@@ -105,6 +105,9 @@ ClusterInfo plain_info(const ipc::Status& s) {
   info.warnings = {s.warnings().begin(), s.warnings().end()};
   info.shutting_down = s.shutting_down();
   info.token_rotation_us = s.token_rotation_us();
+  info.silence_limit_ms = s.silence_limit_ms();
+  info.longest_silence_ms = s.longest_silence_ms();
+  info.longest_silence_node = s.longest_silence_node();
   info.worst_delay_us = s.worst_delay_us();
   info.delays = s.delays();
   info.transport = s.transport();

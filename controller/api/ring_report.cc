@@ -110,6 +110,9 @@ void add_ring(ipc::Status& out, const membership::RingStatus& ring) {
   out.set_level(ring.view.level);
   set_levels(*out.mutable_levels(), ring.levels);
   out.set_token_rotation_us(microseconds(ring.token_rotation));
+  out.set_silence_limit_ms(milliseconds(ring.silence_limit));
+  out.set_longest_silence_ms(milliseconds(ring.longest_silence));
+  out.set_longest_silence_node(raw(ring.longest_silence_of));
   out.set_worst_delay_us(microseconds(ring.worst_delay));
   out.set_delays(ring.delays);
   for (const auto& each : ring.refused) {

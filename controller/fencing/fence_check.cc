@@ -5,7 +5,6 @@
 
 #include "cib/document/values.h"
 #include "controller/dc/transition_runner.h"
-#include "controller/fencing/detection.h"
 #include "controller/fencing/history_keeper.h"
 #include "controller/records/properties.h"
 #include "pengine/analysis/cluster_status.h"
@@ -304,8 +303,9 @@ ipc::FenceCheck assemble_check(Node& node, const std::string& only, const Member
   Check check;
   check.set_enabled(property_is(node.cib().document(), "stonith-enabled", true, node.local_now()));
   check.set_action(configured_fence_action(node));
-  check.set_detection_ms(check_ms(longest_detection(node.config().totem)));
-  check.set_usual_detection_ms(check_ms(usual_detection(node.config())));
+  const membership::RingStatus ring = node.membership().status();
+  check.set_detection_ms(check_ms(std::chrono::ceil<Milliseconds>(ring.patience)));
+  check.set_usual_detection_ms(check_ms(std::chrono::ceil<Milliseconds>(ring.silence_limit)));
   for (const MemberPoll::Answer& answer : answers) *check.add_members() = answer.summary;
   const std::vector<NodeLife>& members = node.view().members;
   for (const auto& configured : node.config().nodes) {

@@ -51,7 +51,7 @@ struct TotemOptions {
   std::string cluster_name;
   std::uint64_t config_version = 0;
   bool clear_node_high_bit = false;  // Of ids that are made of addresses.
-  // Without `token` in the file: Corosync's default for three nodes, which outlasts a pause of 3 s.
+  // Without `token` in the file: Corosync's default for three nodes.
   static constexpr Milliseconds kDefaultToken{3650};
   // Retransmissions and link heartbeats then keep the pace of a 1 s token, which older daemons default to.
   static constexpr Milliseconds kDefaultPace{1000};
@@ -63,7 +63,7 @@ struct TotemOptions {
   std::optional<Milliseconds> token_retransmit;  // Default: pace() / (retransmits + 0.2).
   Milliseconds hold{180};
   Milliseconds join{50};
-  std::optional<Milliseconds> consensus;  // Default: 1.2 * token. An upper bound only.
+  std::optional<Milliseconds> consensus;  // Default: 1.2 * token.
   Milliseconds merge{200};
   unsigned fail_recv_const = 2500;
   unsigned seqno_unchanged_const = 3;  // Ours: members can call a resting token, so it may rest early.
@@ -149,6 +149,8 @@ struct Discovery {
 
 struct ClusterConfig {
   Provider provider = Provider::kRing;
+  bool wait_for_consensus =
+      true;  // A silent member is kept for `token` plus `consensus`, and not only `token`.
   TotemOptions totem;
   QuorumOptions quorum;
   std::vector<ConfiguredNode> nodes;  // Ascending by id.

@@ -118,6 +118,8 @@ Result<void> ConfigParser::check_totem() {
   if (needs_ipv4 && !ip_version_given_) config_.totem.ip_version = "ipv4";
   config_.totem.token_is_default = !token_given_;
   if (!token_given_) config_.totem.token = TotemOptions::kDefaultToken;
+  if (!config_.wait_for_consensus && config_.provider == Provider::kCorosync)
+    unused({no_wait_line_, "wait_for_consensus", {}}, "Corosync always waits; set a lower consensus instead");
   const TotemOptions& t = config_.totem;
   if (t.consensus && *t.consensus < t.join) {
     return fail(Errc::kInvalidConfig,

@@ -299,6 +299,13 @@ Result<void> ConfigParser::end_node() {
 
 // Ours; Corosync passes over sections that it does not know.
 Result<void> ConfigParser::systole(const Line& line) {
+  if (line.key == "wait_for_consensus") {
+    const auto value = flag(line);
+    if (!value) return fail(value.error());
+    config_.wait_for_consensus = *value;
+    no_wait_line_ = line.number;
+    return {};
+  }
   if (line.key != "provider") {
     unknown(line);
     return {};

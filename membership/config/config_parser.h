@@ -125,7 +125,7 @@ class ConfigParser {
   bool ip_version_given_ = false, token_given_ = false;
   bool ids_from_addresses_ = true, transport_given_ = false;
   NodeId own_id_{};  // totem.nodeid
-  unsigned own_id_line_ = 0;
+  unsigned own_id_line_ = 0, no_wait_line_ = 0;
   unsigned two_node_line_ = 0, tie_breaker_line_ = 0;
   std::optional<DeviceSection> device_;
   std::map<std::string, unsigned> device_lines_;  // By section: where it begins.

@@ -121,7 +121,7 @@ auto settings(const ClusterConfig& config) {
                     t.keyfile.empty() ? Paths().authkey : t.keyfile, link, config.nodes[0].votes, q.two_node,
                     q.last_man_standing, q.last_man_standing_window, q.auto_tie_breaker, q.tie_breaker,
                     q.allow_downscale, q.expected_votes_tracking, q.device, config.debug,
-                    config.log_to_stderr, config.provider);
+                    config.log_to_stderr, config.provider, config.wait_for_consensus);
 }
 
 TEST(CorosyncConfPage, HasEveryKeyAndIgnoredSectionOfTheParser) {

@@ -497,7 +497,7 @@ RingStatus CorosyncNode::status() const {
   for (const auto& [node, incarnation] : state_->crashed) status.crashed.push_back({node, incarnation});
   for (const auto& [node, incarnation] : state_->said_goodbye)
     status.said_goodbye.push_back({node, incarnation});
-  status.patience = state_->map.patience();
+  status.silence_limit = status.patience = state_->map.patience();
   return status;
 }
 

@@ -106,8 +106,8 @@ void DeviceVote::note_own_vote(const QuorumDeviceVote& vote) {
     end_refusal(true);
     counted_ = context_.quorum.device_casts;
   } else if (vote.refuses) {
-    const auto token = std::chrono::ceil<Milliseconds>(ring_parameters(context_.config).token);
-    refusal_timer_.start(2 * token, [this] { end_refusal(context_.settled()); });
+    refusal_timer_.start(std::chrono::ceil<Milliseconds>(ring_parameters(context_.config).breakup()),
+                         [this] { end_refusal(context_.settled()); });
   }
 }
 
@@ -147,8 +147,8 @@ void DeviceVote::doubt(bool doubted) {
 Milliseconds DeviceVote::longest_hold() const {
   const DeviceOptions& device = context_.config.quorum.device;
   if (device.model == DeviceOptions::Model::kNet) return device.sync_timeout;
-  const auto token = std::chrono::ceil<Milliseconds>(ring_parameters(context_.config).token);
-  return std::max<Milliseconds>(device.sync_timeout, 2 * (device.timeout + token) + Seconds(4));
+  const auto breakup = std::chrono::ceil<Milliseconds>(ring_parameters(context_.config).breakup());
+  return std::max<Milliseconds>(device.sync_timeout, 2 * device.timeout + breakup + Seconds(4));
 }
 
 // The newest view, for the device's word; or shorter, if one is held already.

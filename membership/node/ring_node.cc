@@ -31,6 +31,7 @@ RingParameters ring_parameters(const ClusterConfig& config) {
   p.hold = std::min<Duration>(t.hold, pace / 4);
   p.join = t.join;
   p.consensus = t.consensus ? Duration(*t.consensus) : p.token * 6 / 5;
+  p.grace = config.wait_for_consensus ? p.consensus : Duration{};
   p.heartbeat = std::min<Duration>(t.merge, pace / 4);
   p.fail_recv_const = t.fail_recv_const;
   p.seqno_unchanged_const = t.seqno_unchanged_const;
@@ -163,7 +164,8 @@ void RingNode::post_step(std::function<void()> task) {
 
 void RingNode::tell_facts() {
   ring_.set_facts(judge_.facts());
-  ring_.set_quorate(quorum_.quorate);
+  // With two_node, a node that is kept out has quorum too, and may run the same services.
+  ring_.set_quorate(quorum_.quorate && !quorum_.two_node);
 }
 
 void RingNode::apply(const ClusterConfig& config) {
@@ -246,10 +248,10 @@ void RingNode::adapt_packing() {
   ring_.set_packet_payload(frame_budget_ - 2 * kDataOverhead);
 }
 
-// A path that is down may have the line's end lost on its way.
+// If only the line's network has failed, the line's end would be lost on its way.
 bool RingNode::line_stands(NodeId peer) const {
   const auto link = line_->stands(peer);
-  return link && links_->up(peer, *link);
+  return link && !links_->fails_alone(peer, *link);
 }
 
 void RingNode::after_step() {
@@ -428,9 +430,13 @@ RingStatus RingNode::status() const {
   s.worst_delay = worst_delay_;
   s.delays = delays_;
   const RingParameters parameters = ring_parameters(parts_.config);
-  s.patience = parameters.token + parameters.consensus;
+  s.silence_limit = ring_.silence_limit();
+  s.patience = parameters.longest_wait() + parameters.consensus;
   s.levels = ring_.levels();
   const Time now = parts_.ports.clock->now();
+  const LongestSilence::Entry longest = ring_.longest_silence().at(now);
+  s.longest_silence = longest.length;
+  s.longest_silence_of = longest.node;
   for (const auto& [id, peer] : ring_.peers().all()) {
     s.peers.push_back({peer.life, std::ranges::find(s.view.members, peer.life) != s.view.members.end(),
                        ring_.peers().heard(peer, now), ring_.peers().hears_us(peer),

@@ -25,6 +25,7 @@ class TokenWatch {
   };
 
   Duration rotation() const { return rotation_; }  // Smoothed, of busy rotations.
+  Time lost_at() const { return lost_at_; }
   std::uint32_t idle_rotations() const { return idle_; }
 
   void begin_ring(Time now, Limits limits) {

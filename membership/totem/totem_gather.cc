@@ -25,6 +25,8 @@ void TotemRing::enter_gather(const char* why, const std::vector<NodeLife>& extra
   candidates.insert(candidates.end(), ring_->members.begin(), ring_->members.end());
   if (new_ring_) candidates.insert(candidates.end(), new_ring_->members.begin(), new_ring_->members.end());
   if (commit_) candidates.insert(candidates.end(), commit_->members.begin(), commit_->members.end());
+  // Whatever has begun this gathering, a paused member gets the time that the token would have given it.
+  if (state_ == State::kOperational) spare_until_ = has_grace() ? token_.lost_at() : now_;
   state_ = State::kGather;
   ++counters_.gathers;
   held_.reset();
@@ -193,11 +195,13 @@ void TotemRing::gather_join(NodeLife from, Peer& peer, const Join& join) {
   }
   if (state_ != State::kGather || gather_.has_failed(from)) return;
   bool changed = false;
+  // A newcomer does not wait for a silent member, and its word must not cost that member its place.
+  const bool accuses = !ring_->contains(from) && gives_up_member(join);
   if (!gather_.is_candidate(from)) {
-    if (!peers_.mutual(peer, now_) || shuns(from) || peer.shuns_us) return;
+    if (!peers_.mutual(peer, now_) || shuns(from) || peer.shuns_us || accuses || spares_any()) return;
     changed = gather_.add(from, now_);
   }
-  changed |= gather_.merge(from, join, now_);
+  changed |= accuses ? gather_.fail(from, now_) : gather_.merge(from, join, now_);
   for (const auto& [id, candidate] : gather_.candidates()) {
     const Peer* known = peers_.find(id);
     if (known == nullptr) continue;
@@ -244,10 +248,34 @@ bool TotemRing::yields_to(NodeId other) const {
   return ours != theirs ? ours > theirs : self_.node > other;
 }
 
+// A member that seems to be paused or cut off, in one direction or both, and still has time to come back.
+bool TotemRing::is_spared(NodeLife life) const {
+  const Peer* peer = peers_.find(life.node);
+  if (now_ >= spare_until_ || !ring_->contains(life) || peer == nullptr || peer->life != life) return false;
+  return !peer->heard_at || now_ - *peer->heard_at > parameters_.heartbeat || !peers_.hears_us(*peer);
+}
+
+// Another member, which this node still waits for.
+bool TotemRing::gives_up_member(const Join& join) const {
+  return now_ < spare_until_ && std::ranges::any_of(
+                                    join.nodes,
+                                    [this](const Opinion& o) {
+                                      return o.failed() && !o.in_answer() && o.life != self_ &&
+                                             ring_->contains(o.life) && !gather_.has_failed(o.life);
+                                    });
+}
+
+bool TotemRing::spares_any() const {
+  return std::ranges::any_of(ring_->members,
+                             [this](NodeLife life) { return !gather_.has_failed(life) && is_spared(life); });
+}
+
 // Fails the candidates that will not agree: those that are silent, those that do not hear us, and, once the
 // consensus timeout is over, all that still disagree.
 void TotemRing::judge_candidates() {
   const Duration patience = fast_pace(parameters_) * kUnansweredJoins;
+  // A member that comes back needs a moment to agree.
+  if (spares_any()) consensus_at_ = std::max(consensus_at_, now_ + 2 * parameters_.join);
   // Who learns only now whom others have given up has not had the time to agree.
   const bool out_of_time =
       consensus_at_ <= now_ && now_ - gather_.changed() >= std::max<Duration>(patience, 2 * parameters_.join);
@@ -272,7 +300,7 @@ void TotemRing::judge_candidates() {
                       !peers_.hears_us(*peer);
     // It goes on in a ring without us, although it had time to answer.
     const bool elsewhere = known && peer->operational && peer->report_at > gather_.started() + patience + way;
-    if ((asked && (silent || deaf || elsewhere)) || out_of_time) {
+    if ((asked && (((silent || deaf) && !is_spared(life)) || elsewhere)) || out_of_time) {
       const char* cause = silent ? "it stopped responding"
                           : deaf ? "it does not receive this node's traffic"
                                  : "it did not agree on the membership";

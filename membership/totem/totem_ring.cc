@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/mutation.h"
+#include "membership/totem/silence_watch.h"
 
 namespace systole::membership {
 namespace {
@@ -114,6 +115,9 @@ void TotemRing::receive(Time now, NodeLife from, ByteView frame) {
   // Who shares no level with this node, or has not said yet, is as good as not heard. So the rules for
   // partial cuts keep it out, and it disturbs nobody.
   if (!peer->levels.shared_with(levels_) || is_ahead(*peer, frame)) return;
+  if (peer->heard_at && now - *peer->heard_at >= SilenceWatch::limit_for(parameters_.heartbeat) &&
+      now - *peer->heard_at < token_limits().timeout && ring_->contains(from))
+    longest_silence_.note(from.node, now - *peer->heard_at, now);
   peer->heard_at = now;
   detector_.clear(from.node);
   if (peer->crashed == from.incarnation) peer->crashed = {};  // A firewall has closed its port.
@@ -376,13 +380,19 @@ void TotemRing::reported_down(Time now, NodeLife life) {
   run_checks();
 }
 
+// A firewall that rejects datagrams looks like a closed port, but it does not end the line to that member. So
+// in a working ring only the member that has the line judges, and only after the line has ended.
+bool TotemRing::trusts_closed_port(NodeId peer) const {
+  return !output_.line_stands(peer) && (state_ != State::kOperational || peer == ring_->next);
+}
+
 void TotemRing::run_checks() {
   const auto failure = detector_.advance(now_, [this](NodeId id) {
     frame_.clear();
     encode(frame_, Probe{static_cast<std::uint64_t>(now_.time_since_epoch().count())}, FrameType::kProbe);
     output_.send(id, frame_);
   });
-  if (!failure) return;
+  if (!failure || (!failure->reported_down && !trusts_closed_port(failure->node))) return;
   Peer& peer = *peers_.find(failure->node);
   if (!failure->reported_down && peer.life.incarnation > peer.gone) peer.crashed = peer.life.incarnation;
   lost(peer.life,

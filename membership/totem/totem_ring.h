@@ -11,8 +11,9 @@
 // Where it differs from the paper:
 //  - The commit token's two rotations are two rounds between the representative and all members at once
 //    (CommitRequest/Reply, CommitInfo), so that their time does not grow with the number of nodes.
-//  - Candidates that were silent before and do not answer a few joins are failed at once; the consensus
-//    timeout is only the upper bound.
+//  - A silent member is waited for within the ring, for `token` plus `grace`, so that a pause costs no
+//    view. After that, candidates that were silent before and do not answer a few joins are failed at once;
+//    the consensus timeout is only the upper bound.
 //  - Of two that do not hear each other one waits longer before it fails the other: else some would go with
 //    one, some with the other, and both be out.
 //  - Who still has old packets to send is named in the token, not flagged: two consecutive visits with nobody
@@ -40,6 +41,7 @@
 #include "membership/totem/failure_detector.h"
 #include "membership/totem/flow_control.h"
 #include "membership/totem/gather.h"
+#include "membership/totem/longest_silence.h"
 #include "membership/totem/packet_store.h"
 #include "membership/totem/packing.h"
 #include "membership/totem/peers.h"
@@ -56,6 +58,7 @@ struct RingParameters {
   Duration hold = Milliseconds(180);
   Duration join = Milliseconds(50);
   Duration consensus = Milliseconds(1200);
+  Duration grace{};                        // How much longer than `token` the ring waits for a silent member.
   Duration heartbeat = Milliseconds(200);  // corosync.conf's `merge`, at most token / 4.
   unsigned fail_recv_const = 2500;         // Rotations without progress until a member counts as deaf.
   unsigned seqno_unchanged_const = 3;      // Idle rotations until the token rests; at least 3.
@@ -63,6 +66,11 @@ struct RingParameters {
   unsigned max_messages = 17;              // Of them in one visit, while others wait.
   std::size_t packet_payload = 1300;       // Bytes of chunks in one packet.
   std::size_t queue_bytes = 8 << 20;
+
+  // From the token's last visit until it is lost. It may have rested for `hold` before the silence began.
+  Duration longest_wait() const { return grace > Duration{} ? token + grace + hold : token; }
+  // How long members may still believe in a ring that has broken up.
+  Duration breakup() const { return longest_wait() + token; }
 };
 
 struct Delivered {
@@ -147,6 +155,11 @@ class TotemRing {
   const RingStatus::Counters& counters() const { return counters_; }
   Duration rotation() const { return token_.rotation(); }
   Duration heartbeat() const { return parameters_.heartbeat; }
+  // A member of the present view that is silent for less stays a member.
+  Duration silence_limit() const {
+    return parameters_.token + (has_grace() ? parameters_.grace : Duration{});
+  }
+  const LongestSilence& longest_silence() const { return longest_silence_; }
   const Peers& peers() const { return peers_; }
   const Flaps& flaps() const { return admission_.flaps(); }
   Levels levels() const { return levels_; }  // In which this node can be in a ring.
@@ -212,6 +225,7 @@ class TotemRing {
   Bytes heartbeat_frame();
   void answer(Peer& peer);
   void run_checks();
+  bool trusts_closed_port(NodeId peer) const;
   bool knocks() const;
   void knock(Duration until_next);
   void pass_knock_on();
@@ -247,6 +261,9 @@ class TotemRing {
   void check_consensus();
   void advance_gather();
   void judge_candidates();
+  bool is_spared(NodeLife life) const;
+  bool spares_any() const;
+  bool gives_up_member(const Join& join) const;
   bool yields_to(NodeId other) const;
   void begin_commit(const std::vector<NodeLife>& members);
   void note_levels(Peer& peer, Levels levels);
@@ -291,7 +308,12 @@ class TotemRing {
   void call_token(bool again);
   void advance_token();
   FlowControl::Limits flow_limits() const { return {parameters_.window_size, parameters_.max_messages}; }
-  TokenWatch::Limits token_limits() const { return {parameters_.token, parameters_.token_retransmit}; }
+  bool has_grace() const {
+    return parameters_.grace > Duration{} && view_.speaks(Feature::kWaitForConsensus);
+  }
+  TokenWatch::Limits token_limits() const {
+    return {has_grace() ? parameters_.longest_wait() : parameters_.token, parameters_.token_retransmit};
+  }
 
   RingParameters parameters_;
   std::optional<RingParameters> next_parameters_;
@@ -310,6 +332,7 @@ class TotemRing {
   Peers peers_;
   Admission admission_;
   FailureDetector detector_;
+  LongestSilence longest_silence_;
   std::map<NodeId, const char*> causes_;  // Why this node gave members up since the last view.
   SendQueue queue_;
   RingStatus::Counters counters_;
@@ -323,6 +346,7 @@ class TotemRing {
   Time next_join_, joined_at_;
   unsigned joins_sent_ = 0;
   Time consensus_at_;
+  Time spare_until_;  // So long a gathering waits for the silent members of ring_.
   std::optional<Commit> commit_;
   std::optional<Time> commit_retry_;  // The disk refused: not again before then.
   static constexpr Seconds kRetryDisk{1};

@@ -207,6 +207,17 @@ bool Links::up(NodeId peer, unsigned link) const {
   return path != nullptr && path->up();
 }
 
+bool Links::fails_alone(NodeId peer, unsigned link) const {
+  Time on_this = Time::min(), on_any = Time::min();
+  for (const auto& [number, each] : links_) {
+    const auto found = each.paths.find(peer);
+    if (found == each.paths.end() || !found->second.heard_at()) continue;
+    on_any = std::max(on_any, *found->second.heard_at());
+    if (number == link) on_this = *found->second.heard_at();
+  }
+  return on_any > on_this + path_times(parts_.config, link).timeout;
+}
+
 Duration Links::round_trip(NodeId peer) const {
   Duration of_up = Duration::max(), of_all = Duration::max();
   for (const auto& [number, link] : links_) {

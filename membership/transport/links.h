@@ -78,6 +78,8 @@ class Links {
   };
   std::optional<Ends> best(NodeId peer) const;
   bool up(NodeId peer, unsigned link) const;
+  // Whether the peer has been silent on this link for longer than on another, by the link's timeout.
+  bool fails_alone(NodeId peer, unsigned link) const;
   // By the fastest link, up or not, just now; 0: not known.
   Duration round_trip(NodeId peer) const;
   // The largest frame that passes uncut on all paths that are up. Changes with them.

@@ -255,7 +255,7 @@ TEST_F(NetDeviceTest, TheArbitratorHearsOfAChangedNodelistAndTheVoteStays) {
   ASSERT_EQ(arbitrator_->hellos.size(), 2U);
   EXPECT_EQ(arbitrator_->hellos[0].breakup_ms(), 4000U);
   EXPECT_EQ(arbitrator_->hellos[1].nodes_size(), 3);
-  EXPECT_EQ(arbitrator_->hellos[1].breakup_ms(), 60000U);
+  EXPECT_EQ(arbitrator_->hellos[1].breakup_ms(), 96180U);
   EXPECT_TRUE(arbitrator_->reports.back().second.counts());
 }
 

@@ -28,7 +28,7 @@ std::int64_t tie_rank(const Rules& rules, const Partition& partition) {
 }  // namespace
 
 Duration breakup_of(const membership::ClusterConfig& config) {
-  return std::max<Duration>(kBreakup, 2 * membership::ring_parameters(config).token);
+  return std::max<Duration>(kBreakup, membership::ring_parameters(config).breakup());
 }
 
 bool contains(const std::vector<NodeId>& nodes, NodeId node) {

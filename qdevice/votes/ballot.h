@@ -9,8 +9,7 @@
 
 namespace systole::qdevice {
 
-// How long members may still believe in a ring that has broken up: twice what a silent member takes to be
-// noticed. With the default timers, and at the least:
+// How long members may still believe in a ring that has broken up, at the least.
 inline constexpr Seconds kBreakup{4};
 // How many views a ring that had the vote, and that nobody can tell of, may be ahead of all that are known.
 inline constexpr std::uint64_t kAhead = 4096;

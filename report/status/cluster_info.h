@@ -88,6 +88,8 @@ struct ClusterInfo {
   std::string key_phase;                // settled, receive-only, both
   std::vector<std::uint32_t> key_waiting_for;
   std::uint64_t token_rotation_us = 0, worst_delay_us = 0, delays = 0;
+  std::uint64_t silence_limit_ms = 0, longest_silence_ms = 0;  // As in ipc::Status.
+  std::uint32_t longest_silence_node = 0;
   std::string transport;                               // totem.transport
   std::map<std::string, std::uint64_t> totem;          // Settings in use, by name; milliseconds.
   std::map<std::string, std::int64_t> clock_ahead_ms;  // Other nodes' wall clocks before this one's, by name.

@@ -34,7 +34,7 @@ class Elections : public Checker {
         if (b->id <= a->id) continue;
         int& looks = looks_[{a->id, b->id}];
         looks = rivals(*a, *b) ? looks + 1 : 0;
-        if (looks * kLook > kStale)
+        if (looks * kLook > kStale + bench_.cluster.consensus_wait())
           bench_.violated(
               "S6 one quorum",
               fmt::format("quorate are the views of {} and {}, which share no node", a->name, b->name));

@@ -156,7 +156,7 @@ class Departures : public Checker {
            std::ranges::count(m.ring->status().view.members, life) > 0;
   }
   void expect(const Death& death, Duration bound) {
-    bench_.world().at(death.when + bound, [this, death, bound] {
+    bench_.world().at(death.when + bound + bench_.cluster.consensus_wait(), [this, death, bound] {
       if (death.at->life != death.witness || !has(*death.at, death.dead) || ailing_ >= death.when) return;
       for (const auto& m : bench_.cluster.machines()) {
         if (m->host->paused_until() >= death.when) return;
@@ -165,8 +165,9 @@ class Departures : public Checker {
       const bool slow =
           last_change_ > death.when || death.at->host->files().read_only || slow_disk_ >= death.when;
       if (bound == kOut && slow) return expect(death, kOutInTurmoil);
-      bench_.violated("L9 silent hosts", fmt::format("{} still has {} in its view {} ms after it died",
-                                                     death.at->name, death.name, bound / Milliseconds(1)));
+      bench_.violated("L9 silent hosts",
+                      fmt::format("{} still has {} in its view {} ms after it died", death.at->name,
+                                  death.name, (bench_.world().now() - death.when) / Milliseconds(1)));
     });
   }
   void look() {

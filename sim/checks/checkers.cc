@@ -77,7 +77,7 @@ constexpr CheckerName kNames[] = {
     {"L8 calm ring", "20 views within a second at most; no more than 40 on the way to calm, none then"},
     {"L9 silent hosts",
      "a node that dies is out of its peers' views in 2 s, in 6 s while others come and die, if nothing ails "
-     "them"},
+     "them; plus the wait for `consensus`"},
     {"L10 a side goes on",
      "with a quorum device that works: somebody is quorate four of its timeouts after the last trouble; and "
      "the "

@@ -60,6 +60,7 @@ class SimScheduler : public controller::SchedulerPort {
 membership::ClusterConfig make_config(const ClusterShape& shape) {
   membership::ClusterConfig config;
   config.totem.cluster_name = "sim";
+  config.wait_for_consensus = shape.wait_for_consensus;
   if (shape.default_token) {
     config.totem.token = membership::TotemOptions::kDefaultToken;
     config.totem.token_is_default = true;
@@ -421,7 +422,8 @@ void Cluster::look_for_quiet() {
 // the others of that view, and all of them have delivered all that they sent. Without cuts there is one view.
 // In trouble that lasts (cuts, loss) this must be so for kSettling: what it leads to has happened by then.
 bool Cluster::quiet() const {
-  if (!world_.whole() && (world_.pausing() || world_.ring_now() - disturbed_ < kSettling)) return false;
+  if (!world_.whole() && (world_.pausing() || world_.ring_now() - disturbed_ < kSettling + consensus_wait()))
+    return false;
   if (device_ && !device_->settled()) return false;
   // Who has slept finds out by its ring's time that its vote is over.
   if (device_ && std::ranges::any_of(machines_, [this](const auto& m) {

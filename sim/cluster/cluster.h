@@ -33,6 +33,7 @@ struct ClusterShape {
   membership::QuorumOptions quorum;  // Where there is none: how votes are counted.
   bool newcomer = false;             // The last node is not listed at first, and does not run.
   bool default_token = false;        // That of a corosync.conf without `token`, instead of 1 s.
+  bool wait_for_consensus = false;
   RemoteShape remotes;
 };
 
@@ -99,6 +100,11 @@ class Cluster {
   ClusterWorld& real() { return real_; }
   membership::Levels levels_before() const { return shape_.before; }
   const ClusterShape& shape() const { return shape_; }
+  // How much longer than `token` the ring waits for a silent member.
+  Duration consensus_wait() const {
+    const membership::RingParameters parameters = membership::ring_parameters(config_);
+    return parameters.longest_wait() - parameters.token;
+  }
   const membership::ClusterConfig& config() const { return config_; }
   std::vector<std::unique_ptr<Machine>>& machines() { return machines_; }
   // Of a remote or guest node: one that has its name and host, and never a daemon.

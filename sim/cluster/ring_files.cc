@@ -57,6 +57,7 @@ controller::RingHost::Loaded RingFiles::load() const {
   check(text.has_value(), "a host has a corosync.conf");
   auto config = membership::parse_corosync_conf(as_text(*text));
   check(config.has_value(), config ? "" : config.error().message.c_str());
+  config->wait_for_consensus = shape_.wait_for_consensus;
   config->quorum = shape_.quorum;
   if (const std::size_t missing = shape_.nodes.size() - config->nodes.size(); missing > 0)
     *config->quorum.expected_votes -= static_cast<unsigned>(missing);

@@ -123,7 +123,8 @@ TEST_F(BootWait, ANodeThatIsAddedIsNeitherFencedNorWaitedFor) {
   start("n4");
   pass(Seconds(5));
   cluster_->crash_host(machine("n3"));
-  EXPECT_LT(time_until([this] { return !real().where("web").empty(); }), Seconds(6));
+  EXPECT_LT(time_until([this] { return !real().where("web").empty(); }),
+            Seconds(6) + cluster_->consensus_wait());
   pass(Seconds(60));
   EXPECT_EQ(fenced_, Names{"n3"});
 }

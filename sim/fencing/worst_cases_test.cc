@@ -1,6 +1,7 @@
 // The worst cases that docs/reference/departures.md names, where no other test has them.
 #include <cerrno>
 
+#include "base/ocf.h"
 #include "pengine/analysis/stop_failures.h"
 #include "sim/testing/service_cluster.h"
 
@@ -52,6 +53,15 @@ TEST_F(WorstCase, AServiceThatStopsAnsweringDuringACrashIsStoppedBeforeItStartsA
   EXPECT_EQ(cut_, Names{});
 }
 
+// The scheduler would take these exit codes of a probe for "stopped".
+TEST_F(WorstCase, AServiceWhoseFilesGoDuringACrashIsNotTakenForStopped) {
+  run_watched({});
+  real().broken_agents["web"] = ocf::kNotInstalled;
+  crash("n3", Milliseconds(500));
+  time_until([this] { return !actions_.empty(); });
+  EXPECT_EQ(actions_, Names{"stop web n3"});
+}
+
 class WorstCaseWithoutFencing : public WorstCase {
  protected:
   void SetUp() override {
@@ -69,6 +79,13 @@ TEST_F(WorstCaseWithoutFencing, ADaemonThatIsBackInTimeKeepsItsPrimary) {
   crash("n3");
   pass(Seconds(30));
   EXPECT_EQ(actions_, Names{});
+}
+
+TEST_F(WorstCaseWithoutFencing, APrimaryThatStopsAnsweringDuringACrashIsDemotedFirst) {
+  real().broken_agents["db"] = ocf::kNotRunning;
+  crash("n3", Milliseconds(500));
+  time_until([this] { return !actions_.empty(); });
+  EXPECT_EQ(actions_.at(0), "demote db n3");
 }
 
 TEST_F(WorstCaseWithoutFencing, AnOldScoreDoesNotDeposeTheNewPrimary) {
@@ -208,10 +225,10 @@ TEST_F(WorstCase, ACopyWhoseAgentCannotBeExecutedIsNotSeen) {
   boot({.home = "n1"});
   real().activate("n3", "web", "");
   real().exec_errors["web"] = EACCES;
+  real().executable_on = {"n1", "n2"};
   pass(Seconds(60));
   EXPECT_EQ(fenced_, Names{});
-  EXPECT_EQ(actions_, Names{});
-  EXPECT_EQ(real().where("web"), Names{"n3"});
+  EXPECT_EQ(real().where("web"), (Names{"n1", "n3"}));
 }
 
 TEST_F(WorstCase, APauseDelaysTheTimeoutOfAHangingAgentOnce) {
@@ -227,7 +244,7 @@ TEST_F(WorstCase, APauseDelaysTheTimeoutOfAHangingAgentOnce) {
   EXPECT_LT(took, Seconds(5));
 }
 
-TEST_F(WorstCase, WithoutFencingAFlappingNodeProlongsASplit) {
+TEST_F(WorstCase, WithoutFencingAFlappingNodeDoesNotProlongASplit) {
   run({.nodes = 2, .home = "n2", .properties = {{"stonith-enabled", "false"}}});
   Duration longest{};
   for (int splits = 0; splits < 8; ++splits) {
@@ -239,8 +256,7 @@ TEST_F(WorstCase, WithoutFencingAFlappingNodeProlongsASplit) {
     longest = std::max(longest, time_until([this] { return real().where("web").size() < 2; }));
     pass(Seconds(1));
   }
-  EXPECT_GT(longest, Seconds(2));
-  EXPECT_LT(longest, Seconds(33));
+  EXPECT_LT(longest, Seconds(2));
 }
 
 TEST_F(WorstCase, AFencingThatFailsIsRepeatedEveryMinute) {

@@ -7,6 +7,7 @@ namespace systole::sim {
 membership::ClusterConfig RingCluster::make_config(std::size_t nodes, std::size_t links) {
   membership::ClusterConfig config;
   config.totem.cluster_name = "sim";
+  config.wait_for_consensus = false;
   for (std::size_t i = 1; i <= nodes; ++i) {
     membership::ConfiguredNode node{NodeId{static_cast<std::uint32_t>(i)}, fmt::format("n{}", i), {}, 1};
     for (std::size_t link = 0; link < links; ++link)

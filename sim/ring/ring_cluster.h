@@ -14,7 +14,8 @@ namespace systole::sim {
 class RingCluster {
  public:
   RingCluster(World& world, std::size_t nodes, membership::ClusterConfig config, Logger log);
-  // A configuration of `nodes` nodes with ids from 1, addresses 10.LINK.0.ID.
+  // A configuration of `nodes` nodes with ids from 1, addresses 10.LINK.0.ID. A silent member is lost after 1
+  // s.
   static membership::ClusterConfig make_config(std::size_t nodes, std::size_t links = 1);
 
   // For lives that begin later, and what members answer when a change of the configuration is prepared.

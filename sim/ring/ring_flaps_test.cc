@@ -172,14 +172,14 @@ TEST_F(RingFlaps, DeparturesAreForgottenAndOrderlyOnesNotCounted) {
   EXPECT_EQ(seen(0, 2).flaps, 0U);
 }
 
-// Two nodes are each quorate alone: neither may keep the other out for ever.
+// Two nodes are each quorate alone: neither may keep the other out.
 TEST_F(RingFlaps, TwoNodesComeTogetherAgain) {
   membership::ClusterConfig config = RingCluster::make_config(2);
   config.quorum.two_node = true;
   build(2, config);
   for (int i = 0; i < 12; ++i) {
     flap(1);
-    ASSERT_TRUE(cluster->run_until([&] { return cluster->agreed(); }, Flaps::kLongest + Seconds(2)))
+    ASSERT_TRUE(cluster->run_until([&] { return cluster->agreed(); }, Seconds(1)))
         << i << cluster->describe();
   }
 }

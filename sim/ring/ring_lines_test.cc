@@ -131,6 +131,38 @@ TEST_F(RingLinesTest, WhereALinesNetworkIsOutMembersKnockOnTheOther) {
   EXPECT_LT(datagrams_in(Seconds(5)), 5 * 3 * 80U);  // Beats of two links are many.
 }
 
+TEST_F(RingLinesTest, WhereALinesNetworkIsOutAKilledProcessIsNoticedOnTheOther) {
+  build(3, 2);
+  cluster->cut_network(0);
+  world.run_for(Seconds(2));
+  cluster->kill(1);
+  EXPECT_LT(time_to_agree(), Milliseconds(100));
+}
+
+// As the rule REJECT does: every datagram is answered as by a closed port, and idle connections stay open.
+TEST_F(RingLinesTest, AFirewallThatRejectsForAMomentChangesNothing) {
+  for (const std::size_t links : {1U, 2U}) {
+    World own{links};
+    const auto conf = RingCluster::make_config(3, links);
+    RingCluster ring(own, 3, conf, Logger());
+    ring.use_lines();
+    for (std::size_t i = 0; i < 3; ++i) ASSERT_TRUE(ring.start(i));
+    own.run_for(Seconds(3));
+    const auto view = ring.view(0);
+    ring.partition({{1}, {0, 2}});
+    for (int ms = 0; ms < 600; ++ms) {
+      for (unsigned link = 0; link < links; ++link)
+        for (const std::size_t sender : {0U, 2U})
+          own.inject_refusal({ring.address(sender, link), conf.port_of(link)},
+                             {ring.address(1, link), conf.port_of(link)});
+      own.run_for(Milliseconds(1));
+    }
+    own.heal();
+    own.run_for(Seconds(3));
+    for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(ring.view(i), view) << links << " links, node " << i + 1;
+  }
+}
+
 TEST_F(RingLinesTest, AChangedConfigurationHasTheLinesThatItWants) {
   build(3, 2);
   const auto view = cluster->view(0);

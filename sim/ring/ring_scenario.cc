@@ -20,7 +20,7 @@ class Scenario {
         light_(size != RingScenarioSize::kFull),
         log_(log),
         count_(draw_count()),
-        cluster_(world_, count_, draw_config(), log),
+        cluster_(world_, count_, draw_config(seed), log),
         lines_(seed % 2 == 1 ? &cluster_.use_lines() : nullptr) {
     if (size == RingScenarioSize::kLong && random_.chance(0.4))
       admin_.emplace(cluster_, cluster_.disk(0).config, random_);
@@ -35,7 +35,7 @@ class Scenario {
     if (kind < 4) return 16;
     return 1 + random_.below(8);
   }
-  membership::ClusterConfig draw_config() {
+  membership::ClusterConfig draw_config(std::uint64_t seed) {
     const std::size_t links = random_.chance(0.4) ? 2 + random_.below(2) : 1;
     auto config = RingCluster::make_config(count_, links);
     config.totem.link_mode = static_cast<membership::LinkMode>(random_.below(3));
@@ -43,6 +43,9 @@ class Scenario {
     if (random_.chance(0.2)) config.totem.token = Milliseconds(300);
     if (random_.chance(0.2)) config.totem.window_size = 10;
     if (random_.chance(0.2)) config.totem.netmtu = 600;
+    config.wait_for_consensus = seed % 3 != 2;
+    const membership::RingParameters parameters = membership::ring_parameters(config);
+    consensus_wait_ = parameters.longest_wait() - parameters.token;
     draw_quorum(config);
     return config;
   }
@@ -72,6 +75,7 @@ class Scenario {
   Logger log_;
   std::size_t count_;
   std::size_t links_ = 1;
+  Duration consensus_wait_{};  // How much longer than `token` the ring waits for a silent member.
   bool meet_first_ = false;  // No faults before all nodes have been in one view.
   RingCluster cluster_;
   RingLines* lines_;  // Null: members knock.
@@ -120,7 +124,7 @@ void Scenario::look_for_rivals(std::optional<std::pair<RingId, RingId>> seen, in
   constexpr Duration kLook = Milliseconds(100), kStale = Milliseconds(1500);
   const auto rivals = cluster_.rivals();
   looks = rivals && rivals == seen ? looks + 1 : 0;
-  if (looks * kLook == kStale) {
+  if (looks == (kStale + consensus_wait_) / kLook) {
     violations_.push_back(fmt::format("two views are quorate, {}/{} and {}/{}:{}", rivals->first.sequence,
                                       raw(rivals->first.representative), rivals->second.sequence,
                                       raw(rivals->second.representative), cluster_.describe()));
@@ -251,7 +255,7 @@ void Scenario::fault() {
       world_.heal();
       break;
     case 11:
-      cluster_.host(i).pause(random_.between(Milliseconds(1), kLongestPause));
+      cluster_.host(i).pause(random_.between(Milliseconds(1), kLongestPause + consensus_wait_));
       break;
     case 12:
       draw_conditions();

@@ -22,6 +22,8 @@ class ServiceCluster : public testing::Test {
     std::string resources{}, constraints{};
     bool newcomer = false;  // ClusterShape::newcomer
     membership::QuorumOptions quorum{};
+    bool wait_for_consensus = true;
+    std::uint64_t older = 0;  // ClusterShape::older
   };
 
   // All daemons have been started, and no time has passed.
@@ -34,6 +36,9 @@ class ServiceCluster : public testing::Test {
     ClusterShape shape;
     shape.nodes = setup.nodes;
     shape.default_token = true;
+    shape.wait_for_consensus = setup.wait_for_consensus;
+    shape.older = setup.older;
+    shape.before = {membership::kLevels.oldest, membership::kLevels.oldest};
     shape.newcomer = setup.newcomer;
     shape.quorum = setup.quorum;
     shape.cib = fmt::format(

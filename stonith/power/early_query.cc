@@ -12,6 +12,8 @@ using QueriedPower = EarlyQuery::Reading::Power;
 
 // A node that lost power during its check is reported as silent within this time.
 constexpr Seconds kSilenceShowsWithin{3};
+// A member that is still heard this long after its fencing was not hit by it.
+constexpr Seconds kFencedFallsSilent{1};
 // Members are reported one after another, so a node that is cut off asks about this many before it can tell.
 constexpr std::size_t kMostSilentMembers = 4;
 
@@ -161,7 +163,10 @@ void EarlyQuery::on_silence(const membership::Silence& silence) {
       member.reads_off = false;
       continue;
     }
-    if (member.silent_since == 0) member.silent_since = silence.number;
+    if (member.silent_since == 0) {
+      member.silent_since = silence.number;
+      member.reads_off = member.fenced_at && ports_.clock->now() - *member.fenced_at < kFencedFallsSilent;
+    }
     silent.push_back(&member);
   }
   if (silent.empty()) return review_after(kSettle);
@@ -170,11 +175,20 @@ void EarlyQuery::on_silence(const membership::Silence& silence) {
   const auto usable = [this](const Member* member) {
     return member->seen_on && own_switches(*member) == member->checked;
   };
-  if (!std::ranges::all_of(silent, usable)) return;
-  for (Member* member : silent) {
-    if (may_query(*member)) query(*member);
+  if (std::ranges::all_of(silent, usable)) {
+    for (Member* member : silent) {
+      if (may_query(*member)) query(*member);
+    }
   }
   drop_if_all_off();
+}
+
+void EarlyQuery::on_switched_off(NodeLife life) {
+  Member* member = find(life);
+  if (member == nullptr) return;
+  member->fenced_at = ports_.clock->now();
+  member->reads_off = member->silent_since != 0;
+  if (member->reads_off) drop_if_all_off();
 }
 
 bool EarlyQuery::may_query(const Member& member) const {
@@ -208,7 +222,7 @@ void EarlyQuery::drop_if_all_off() {
   for (const Member& member : members_) {
     if (!member.reads_off) continue;
     log_.notice("Node {} is silent and reads as off ({}): not waiting for the token timeout", member.name,
-                device_names(member.checked));
+                member.fenced_at ? "it was just fenced" : device_names(member.checked));
   }
   effects_.drop_silent(silence_.number);
 }

@@ -50,6 +50,8 @@ class EarlyQuery {
   void on_view(const membership::View& view, const std::vector<std::string>& names);
   // Nothing is asked until the ring has made its first report.
   void on_silence(const membership::Silence& silence);
+  // This node has fenced the member. A reboot switches it on again, so a query would not find it off.
+  void on_switched_off(NodeLife life);
   // The results of `enabled` or `switches` may have changed. Cheap.
   void on_change();
 
@@ -71,7 +73,7 @@ class EarlyQuery {
     // The report with which its present silence began; 0: it is heard.
     std::uint64_t silent_since = 0;
     bool reads_off = false;  // In the present silence.
-    std::optional<Time> queried_at{};
+    std::optional<Time> queried_at{}, fenced_at{};
   };
 
   Member* find(NodeLife life);

@@ -11,6 +11,7 @@ struct Context {
   NodeLife self;
   std::string name;                   // Of this node.
   std::function<void(Message)> send;  // To every member, this one too, in the total order.
+  std::function<void(const Request&)> switched_off{};  // Fencer::Effects::switched_off
   Time now() const { return ports.clock->now(); }
 };
 

@@ -104,6 +104,7 @@ void Executions::executed(Key key, const Shot::Result& result) {
       Ended{execution.latest, {execution.request, true, result.device, context_.name, "", completed}});
   if (result.took)
     context_.send(Timings{{{completed, execution.request.target, result.device, *result.took}}});
+  if (cuts(execution.request.action) && context_.switched_off) context_.switched_off(execution.request);
 }
 
 void Executions::on_heard(const RequestId& success) {

@@ -34,7 +34,7 @@ std::string promise_text(const Promise& promise);
 std::optional<Promise> parse_promise(std::string_view text);
 
 // The longest time in which a healthy node's probes do not return because another node has failed.
-// `patience` is the ring's token plus consensus timeout; a quorum device's decision comes on top.
+// `patience` is RingStatus::patience; a quorum device's decision comes on top.
 Milliseconds ring_pause(const membership::ClusterConfig& config, Duration patience);
 // The shortest `notice` with which a healthy node outlives that pause.
 Milliseconds notice_time(Milliseconds pause, Milliseconds hardware);

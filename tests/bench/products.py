@@ -1,4 +1,4 @@
-"""Systole and its peer in labs of three nodes. Both run the agents ocf:systole:* and fence_bench."""
+"""Systole and its peer in labs of two or three nodes. Both run the agents ocf:systole:* and fence_bench."""
 import contextlib
 import datetime
 import os
@@ -17,10 +17,11 @@ FENCE_AGENT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "fence_be
 
 
 @contextlib.contextmanager
-def _lab(title, token, **description):
+def _lab(title, token, count, **description):
     # Corosync would add 650 ms for the third node, and Systole nothing. Their default timeouts are equal.
     options = {"totem.token_coefficient": "0"} if token else {}
-    with Lab.up(3, name=f"bench-{title}-{os.getpid()}", token=token, options=options, start=False, **description) as lab:
+    with Lab.up(count, name=f"bench-{title}-{os.getpid()}", token=token, options=options, start=False, two_node=count == 2,
+                **description) as lab:
         shutil.copy(FENCE_AGENT, lab.shared("fence_bench"))
         yield lab
 
@@ -34,14 +35,14 @@ def _start(lab):
 
 
 class Systole:
-    def lab(self, title, token, remotes=0):
+    def lab(self, title, token, remotes=0, count=3):
         """A context with a lab in which Lab.start() starts the product on a node. A token of None is the default."""
-        return _lab(title, token, remotes=remotes, daemon=["env", "SYSTOLE_FENCE_DIR=/run/lab", f"{LAB_BIN}/systoled"])
+        return _lab(title, token, count, remotes=remotes, daemon=["env", "SYSTOLE_FENCE_DIR=/run/lab", f"{LAB_BIN}/systoled"])
 
     @contextlib.contextmanager
-    def cluster(self, title, token, remotes=0):
+    def cluster(self, title, token, remotes=0, count=3):
         """A context with a Cluster whose nodes are online."""
-        with self.lab(title, token, remotes) as lab:
+        with self.lab(title, token, remotes, count) as lab:
             yield _start(lab)
 
     def warm_up(self, lab):
@@ -66,16 +67,17 @@ class Peer:
                 exec pacemakerd"""
 
     @contextlib.contextmanager
-    def lab(self, title, token, remotes=0):
-        with _lab(title, token, remotes=remotes, software="pacemaker", provider="ring", daemon=["sh", "-ec", self._BOOT]) as lab:
+    def lab(self, title, token, remotes=0, count=3):
+        with _lab(title, token, count, remotes=remotes, software="pacemaker", provider="ring",
+                  daemon=["sh", "-ec", self._BOOT]) as lab:
             conf = corosync_conf(lab.lab).replace("to_logfile: no", "to_logfile: yes\n  logfile: /var/log/corosync.log")
             for node in lab.names:
                 lab.write(node, "/etc/corosync/corosync.conf", conf)
             yield lab
 
     @contextlib.contextmanager
-    def cluster(self, title, token, remotes=0):
-        with self.lab(title, token, remotes) as lab:
+    def cluster(self, title, token, remotes=0, count=3):
+        with self.lab(title, token, remotes, count) as lab:
             Pacemaker(lab, UNTHROTTLED)  # Writes a first CIB, whose short dc-deadtime holds only for the start.
             cluster = _start(lab)
             lab.exec("n1", "crm_attribute", "--name", "dc-deadtime", "--delete", check=True)

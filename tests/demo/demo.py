@@ -59,7 +59,7 @@ class Demo:
         began = time.monotonic()
         self.cluster.wait_online(*self.lab.names)
         say(f"   {' '.join(self.lab.names)} are members with quorum after {time.monotonic() - began:.1f} s")
-        say("   Their corosync.conf has token: 1000, so a silent node is declared lost after 1 s (the default is 3.65 s).")
+        say("   Their corosync.conf has token: 1000, so a silent node is declared lost after 2.2 s (by default after 8 s).")
 
     def configure(self):
         chapter("Fencing, an address and a web server, with the crm shell")

@@ -1,0 +1,83 @@
+#!/usr/bin/env python3
+"""Pauses and cuts on both sides of `token` plus `consensus` end alike under Systole and under Debian's Pacemaker."""
+import concurrent.futures
+import os
+import sys
+import time
+
+TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+sys.path[1:1] = [f"{TESTS}/system", f"{TESTS}/bench"]
+
+import products  # noqa: E402
+from harness import Cluster, expect, main, wait_for  # noqa: E402
+from lab.client import LabError  # noqa: E402
+
+TOKEN = 3000  # With the default `consensus`, the limit is 6.6 s.
+SHORTER, LONGER = 5.5, 9.5
+FAULTS = {"pause": ("freeze", lambda lab, node: lab.thaw(node)), "cut": ("cut", lambda lab, node: lab.heal())}
+
+
+def silence(lab, fault, node, seconds):
+    begin, end = FAULTS[fault]
+    getattr(lab, begin)(node)
+    time.sleep(seconds)
+    try:
+        end(lab, node)
+    except LabError:
+        pass  # It has been switched off.
+
+
+def outcomes(product, count, fault):
+    """For each length: who lost power, and whether the service was stopped or started."""
+    with product.cluster(f"{product.__class__.__name__.lower()}-{count}-{fault}", TOKEN, count=count) as cluster:
+        lab, victim = cluster.lab, cluster.lab.names[-1]
+        # The delay decides the race of two nodes on both products.
+        cluster.load("n1", f'primitive switch stonith:fence_bench params pcmk_host_list="{" ".join(lab.names)}" '
+                     'pcmk_delay_base="n1:5s"', "primitive web ocf:systole:Dummy params state=/run/web op monitor interval=60s",
+                     f"location here web 100: {victim}")
+        cluster.wait_running("web", victim, seconds=90)
+        time.sleep(3)
+        started = lab.exec(victim, "stat", "-c", "%y", "/run/web", check=True).stdout
+        found = []
+        for seconds in (SHORTER, LONGER):
+            silence(lab, fault, victim, seconds)
+            time.sleep(12)
+            off = sorted({event["node"] for event in lab.events() if event["what"] == "off"})
+            found.append((off, bool(off) or lab.exec(victim, "stat", "-c", "%y", "/run/web").stdout != started))
+        return found
+
+
+def beside_pacemaker(suite):
+    if os.geteuid() != 0:
+        suite.skip("pauses and cuts beside Pacemaker", "Pacemaker needs root")
+        return
+    for count in (2, 3):
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            runs = {fault: [pool.submit(outcomes, product, count, fault) for product in (products.SYSTOLE, products.PEER)]
+                    for fault in FAULTS}
+            for fault, both in runs.items():
+                with suite.step(f"with {count} nodes, a {fault} of {SHORTER} s costs nothing and one of {LONGER} s a fencing"):
+                    ours, peers = (run.result() for run in both)
+                    expect(ours == peers == [([], False), ([f"n{count}"], True)], f"Systole: {ours}; Pacemaker: {peers}")
+
+
+def rejecting_firewall(suite):
+    with suite.laboratory(3, token=TOKEN) as lab:
+        cluster = Cluster(lab)
+        with suite.step("a firewall that rejects the ring's datagrams for 4 s changes nothing, and the health check tells of it"):
+            cluster.wait_online(*lab.names, seconds=60)
+            time.sleep(2)
+            lab.exec("n3", "nft", "add table inet reject_ring; add chain inet reject_ring in { type filter hook input priority 0; }; "
+                     "add rule inet reject_ring in meta l4proto { udp, tcp } reject", check=True)
+            time.sleep(4)
+            lab.exec("n3", "nft", "delete table inet reject_ring", check=True)
+            wait_for(lambda: "note   timers   a node survives a pause or a cut of up to 6.6 s; the longest that this node has "
+                     "seen lately was 4." in cluster.crm("n1", "cluster", "health", check=False).stdout, 10, "the finding")
+            expect(all("left the membership" not in lab.log(node) for node in lab.names), lab.log("n1"))
+        with suite.step("a daemon that is killed is still noticed at once"):
+            lab.kill_daemon("n3")
+            wait_for(lambda: "n3 left the membership" in lab.log("n1"), 3, "the loss of n3")
+
+
+if __name__ == "__main__":
+    main("patience", rejecting_firewall, beside_pacemaker)
