@@ -6,11 +6,11 @@ namespace {
 
 class SeenFailure : public ServiceCluster {
  protected:
-  void run_with(const std::string& on_fail) {
+  void run_with(const std::string& on_fail, const std::string& meta = "") {
     run({.resources =
-             fmt::format(R"(<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"><operations>)"
+             fmt::format(R"(<primitive id="db" class="ocf" provider="pacemaker" type="Dummy">{}<operations>)"
                          R"(<op id="m" name="monitor" interval="1s" on-fail="{}"/></operations></primitive>)",
-                         on_fail),
+                         meta, on_fail),
          .constraints = R"(<rsc_location id="d" rsc="db" node="n1" score="10"/>)"
                         R"(<rsc_order id="o" first="db" then="web"/>)"});
     real().agents.least = real().agents.most = Seconds(2);
@@ -36,30 +36,10 @@ TEST_F(SeenFailure, IsRecoveredOnce) {
 }
 
 TEST_F(SeenFailure, DoesNotExpireWhileItsRecoveryWaits) {
-  run({.resources =
-           R"(<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="a">)"
-           R"(<nvpair id="t" name="failure-timeout" value="3s"/></meta_attributes><operations>)"
-           R"(<op id="m" name="monitor" interval="1s"/></operations></primitive>)",
-       .constraints =
-           R"(<rsc_location id="d" rsc="db" node="n1" score="10"/><rsc_order id="o" first="db" then="web"/>)"});
-  const auto manage_web = [this](bool managed) {
-    cib::Op op;
-    op.kind = cib::Op::Kind::kModify;
-    op.allow_create = true;
-    op.section = "resources";
-    op.xml = fmt::format(R"(<primitive id="web"><meta_attributes id="w">)"
-                         R"(<nvpair id="i" name="is-managed" value="{}"/></meta_attributes></primitive>)",
-                         managed);
-    node("n1").cib().submit(op, [](const Result<cib::Applied>& applied) { EXPECT_TRUE(applied); });
-    pass(Seconds(10));
-  };
-  manage_web(false);  // It cannot be stopped now, so neither can db.
-  real().local_faults[{"n1", "db"}] = LocalFault::kStuck;
-  pass(Milliseconds(1400));
-  real().local_faults.clear();
-  pass(Seconds(20));
-  ASSERT_EQ(actions_, Names{});
-  manage_web(true);
+  run_with("restart",
+           R"(<meta_attributes id="t"><nvpair id="f" name="failure-timeout" value="1s"/></meta_attributes>)");
+  real().agents.least = real().agents.most = Seconds(6);
+  fail_once();
   EXPECT_EQ(actions_, (Names{"stop web n3", "stop db n1", "start db n1", "start web n3"}));
 }
 
