@@ -292,6 +292,37 @@ TEST_F(Import, HeartbeatDevicesAndPingGroups) {
       conf, AllOf(HasSubstr("token: 1500\n"), HasSubstr("mcastport: 694\n"), Not(HasSubstr("wait_for_all"))));
 }
 
+TEST_F(Import, HeartbeatAndKeepalivedKeepTheirWholeDetectionTime) {
+  const auto no_wait = HasSubstr("systole {\nwait_for_consensus: no\n}\n");
+  heartbeat("deadtime 10", "a 192.0.2.9");
+  EXPECT_THAT(conf, AllOf(HasSubstr("token: 10000\n"), no_wait));
+  keepalived(instance("v", "192.0.2.9", ""));
+  EXPECT_THAT(conf, AllOf(Not(HasSubstr("token")), no_wait));
+  keepalived(instance("v", "192.0.2.9", "advert_int 2"));
+  EXPECT_THAT(conf, AllOf(HasSubstr("token: 7300\n"), no_wait));
+  EXPECT_THAT(reports, Not(HasSubstr("a silent node")));
+  keepalived(instance("v", "192.0.2.9", "advert_int 0.1"));
+  EXPECT_THAT(conf, AllOf(HasSubstr("token: 1000\n"), no_wait));
+  EXPECT_THAT(reports, HasSubstr("after 1000 ms, and not after about 365 ms"));
+}
+
+TEST_F(Import, CmanKeepsTokenAndConsensus) {
+  const auto conf_of = [&](const std::string& totem, const std::string& third = "") {
+    run(Format::kCman, {{"c", "<cluster name='x'><totem " + totem +
+                                  "/><clusternodes><clusternode name='a'/><clusternode name='b'/>" + third +
+                                  "</clusternodes></cluster>"}});
+    return conf;
+  };
+  EXPECT_THAT(conf_of(""), HasSubstr("token: 10000\nconsensus: 2000\n"));
+  EXPECT_THAT(conf_of("token='5000'"), HasSubstr("consensus: 1000\n"));
+  EXPECT_THAT(conf_of("token='500'"), HasSubstr("consensus: 200\n"));
+  EXPECT_THAT(conf_of("token='33000'"), HasSubstr("consensus: 2000\n"));
+  EXPECT_THAT(conf_of("", "<clusternode name='c'/>"), HasSubstr("token: 10000\nconsensus: 12000\n"));
+  EXPECT_THAT(conf_of("consensus='4800'"),
+              AllOf(HasSubstr("consensus: 4800\n"), Not(HasSubstr("wait_for_consensus"))));
+  EXPECT_THAT(reports, Not(HasSubstr("consensus")));
+}
+
 TEST_F(Import, ALongSecretStaysTheKeyAndIsNeverShown) {
   const std::string text =
       run(Format::kHeartbeat, {{"one", "node a\n"}, {"two", "auth 2\n1 crc\n2 sha1 0123456789abcdefg\n"}});

@@ -12,7 +12,7 @@ constexpr std::string_view kNeedlessElements =
 constexpr std::string_view kNeedlessAttributes =
     "config_version alias transport broadcast cluster_id log_level log_facility status_poll_interval "
     "status_child_max status_file disable_rdisc sleeptime quick_status post_join_delay shutdown_wait "
-    "startup_wait allow_recover consensus join token_retransmits_before_loss_const rrp_mode secauth "
+    "startup_wait allow_recover join token_retransmits_before_loss_const rrp_mode secauth "
     "quorum_dev_poll upgrading disallowed hello_timer family";
 
 class DepthLimit : public pugi::xml_tree_walker {

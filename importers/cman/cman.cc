@@ -85,6 +85,15 @@ void report_quorum(Translation& translation, const std::string& place) {
                      expected, votes, votes / 2 + 1);
 }
 
+// Without a value for `consensus`, cman derives one from the token and the number of nodes.
+void read_timers(ClusterFile& file, Membership& membership) {
+  const Element totem = file.child(file.root(), "totem");
+  const unsigned token = file.number(totem, "token", 10'000, 3'600'000);
+  const unsigned derived = membership.nodes.size() > 2 ? token + 2000 : std::clamp(token / 5, 200U, 2000U);
+  membership.token = Milliseconds(token);
+  membership.consensus = Milliseconds(file.number(totem, "consensus", derived, 3'600'000));
+}
+
 void read_membership(ClusterFile& file) {
   Translation& translation = file.translation();
   translation.set_nodes(read_cluster_nodes(file));
@@ -96,7 +105,7 @@ void read_membership(ClusterFile& file) {
   membership.keyfile = file.text(cman, "keyfile");
   if (const unsigned port = file.number(cman, "port", 0, 65535))
     membership.port = static_cast<std::uint16_t>(port);
-  membership.token = Milliseconds(file.number(file.child(file.root(), "totem"), "token", 10'000, 3'600'000));
+  read_timers(file, membership);
   if (const Element quorumd = file.child(file.root(), "quorumd"))
     membership.disk = read_quorum_disk(file, quorumd);
   report_quorum(translation, file.place(cman));

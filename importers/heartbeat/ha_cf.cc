@@ -68,6 +68,7 @@ class HaCfReader {
     for (const Directive& directive : directives) at(directive.place, [&] { take(directive); });
     translation_.set_nodes(std::move(nodes_));
     translation_.membership().token = dead_time_;
+    translation_.membership().wait_for_consensus = false;
     report_links();
     add_ping_resources();
     for (const Directive* device : devices_) at(device->place, [&] { add_stonith(translation_, *device); });

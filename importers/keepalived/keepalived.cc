@@ -124,10 +124,16 @@ void set_membership(Translation& translation, const VrrpConfig& config) {
   membership.cluster_name = "keepalived";
   membership.two_node = membership.starts_alone = true;
   // A backup waits for three to four advertisements. For one a second, that is the default token.
-  if (config.advert_interval.count() > 0 && config.advert_interval != Seconds(1))
-    membership.token = std::max(Milliseconds(1000), config.advert_interval * 365 / 100);
+  const Milliseconds wait = config.advert_interval * 365 / 100, shortest = Seconds(1);
+  if (wait.count() > 0 && config.advert_interval != Seconds(1)) membership.token = std::max(shortest, wait);
+  membership.wait_for_consensus = false;
   translation.crm().set_property("stonith-enabled", "false");
   const std::string& path = translation.request().files[0];
+  if (wait.count() > 0 && wait < shortest)
+    translation.warn(path,
+                     "a silent node is given up after {} ms, and not after about {} ms as with this "
+                     "advert_int; lower token in corosync.conf if the nodes never stall for that long",
+                     shortest.count(), wait.count());
   translation.note(path,
                    "fencing is off, as with keepalived; a node does not take an address while another host "
                    "answers for it");

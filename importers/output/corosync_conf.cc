@@ -37,6 +37,8 @@ void write_totem(ConfWriter& conf, const Membership& membership) {
   conf.set("cluster_name", membership.cluster_name);
   if (membership.token)
     conf.set("token", std::clamp<std::int64_t>(membership.token->count(), 100, 3'600'000));
+  if (membership.consensus)  // It must not be below the default of `join`.
+    conf.set("consensus", std::clamp<std::int64_t>(membership.consensus->count(), 50, 3'600'000));
   if (!membership.keyfile.empty()) conf.set("keyfile", membership.keyfile);
   std::size_t links = 1;
   for (const Node& node : membership.nodes) links = std::max(links, node.addresses.size());
@@ -135,6 +137,11 @@ std::string corosync_conf(const Membership& membership) {
   write_totem(conf, membership);
   write_quorum(conf, membership);
   write_nodes(conf, membership.nodes);
+  if (!membership.wait_for_consensus) {
+    conf.open("systole");
+    conf.set("wait_for_consensus", "no");
+    conf.close();
+  }
   return conf.text();
 }
 

@@ -25,7 +25,8 @@ struct QuorumDisk {
 struct Membership {
   std::string cluster_name;
   std::vector<Node> nodes;
-  std::optional<Milliseconds> token;
+  std::optional<Milliseconds> token, consensus;
+  bool wait_for_consensus = true;  // False: `token` is the whole time until a silent node is lost.
   std::optional<std::uint16_t> port;
   std::string keyfile;
   bool two_node = false;  // Has an effect only for two nodes with one vote each and no quorum disk.
