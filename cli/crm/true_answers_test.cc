@@ -238,7 +238,9 @@ TEST_F(TrueAnswers, TheImportRefusesWhatItWouldDamage) {
          "node {\nname: node2\nnodeid: 2\nring0_addr: 127.0.0.2\n}\n}\nquorum {\nprovider: "
          "corosync_votequorum\ndevice {\nmodel: net\nvotes: 1\nnet {\nhost: 127.0.0.3\n}\n}\n}\n";
   EXPECT_THAT(dry_run("", 1), HasSubstr("start systole-qnetd there"));
-  crm("import pacemaker --dry-run --systole-qnetd " + path("old.xml"));
+  std::ofstream(paths_.conf, std::ios::app) << "systole {\nwait_for_consensus: no\n}\n";
+  EXPECT_THAT(crm("import pacemaker --dry-run --systole-qnetd " + path("old.xml")),
+              HasSubstr("6.6 s under Corosync, but only of 3.6 s under Systole"));
   std::ofstream(paths_.conf, std::ios::app) << "systole {\nprovider: corosync\n}\n";
   EXPECT_THAT(dry_run(primitive("controld"), 0), HasSubstr("stop only Pacemaker"));
 }

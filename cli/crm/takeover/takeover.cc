@@ -11,6 +11,7 @@
 #include "cli/crm/commit.h"
 #include "cli/crm/shell.h"
 #include "cli/crm/takeover/conversion.h"
+#include "cli/crm/takeover/lost_patience.h"
 #include "cli/crm/takeover/sbd.h"
 #include "cli/tool/output.h"
 #include "membership/config/config.h"
@@ -102,6 +103,8 @@ void check_lock_manager(const Paths& paths, Conversion& conversion) {
 }
 
 void check_host(const Paths& paths, Moment moment, Conversion& conversion) {
+  if (const auto lost = lost_patience(cli::read_file(paths.conf).value_or("")))
+    conversion.warnings.push_back(*lost);
   check_lock_manager(paths, conversion);
   check_sbd(read_sbd_host(), read_conf(paths).value_or(membership::ClusterConfig{}), moment, conversion);
 }
