@@ -2,6 +2,7 @@
 
 #include <span>
 
+#include "base/text.h"
 #include "cli/crm/bootstrap/bootstrap.h"
 #include "cli/tool/options.h"
 #include "cli/tool/output.h"
@@ -113,6 +114,7 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
                                       {"ipv6", 'I'},
                                       {"unicast", 'u'},
                                       {"provider", 0, kValued, "PROVIDER"},
+                                      {"token", 0, kValued, "MS"},
                                       {"no-overwrite-sshkey"}},
                                      kRefusedInitOptions);
   if (!parsed) return fail(parsed.error());
@@ -128,6 +130,13 @@ Result<ParsedCommand> parse_init(const std::vector<std::string>& args) {
       return fail(Errc::kInvalidArgument, "Unknown provider \"{}\": use ring or corosync",
                   cli::printable(provider));
     request.provider = provider == "ring" ? membership::Provider::kRing : membership::Provider::kCorosync;
+  }
+  if (parsed->has("token")) {
+    const unsigned token = number_from<unsigned>(parsed->value("token")).value_or(0);
+    if (token < 100 || token > 3'600'000)
+      return fail(Errc::kInvalidArgument, "Invalid token \"{}\": give milliseconds, from 100 to 3600000",
+                  cli::printable(parsed->value("token")));
+    request.token = Milliseconds(token);
   }
   for (const std::string& node : parsed->values("node")) request.others.push_back(without_root(node));
   return ParsedCommand{flags_of(*parsed), [request](Operation& op) { return init_cluster(op, request); }};

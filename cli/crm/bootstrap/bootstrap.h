@@ -16,6 +16,7 @@ struct InitRequest {
   LinkChoice links;
   std::vector<std::string> others;  // Hosts to join.
   std::optional<membership::Provider> provider = {};  // Empty: that of the existing cluster, or the ring.
+  std::optional<Milliseconds> token = {};  // Empty: that of the existing cluster, or by the platform.
 };
 Result<void> init_cluster(Operation& op, const InitRequest& request);
 

@@ -141,15 +141,15 @@ Result<ConfFile> ConfFile::parse(std::string text) {
 }
 
 Result<ConfFile> ConfFile::create(const std::string& cluster, const ConfiguredNode& first, bool ipv6,
-                                  membership::Provider provider) {
+                                  membership::Provider provider, std::optional<Milliseconds> token) {
   // Corosync neither encrypts nor authenticates by default.
   const bool corosync = provider == membership::Provider::kCorosync;
   return parse(fmt::format(
       "# Keep this file identical on all nodes. After editing it, run: systole crm cluster reload\n"
-      "totem {{\n    version: 2\n    cluster_name: {}\n    ip_version: {}\n{}}}\n\n"
+      "totem {{\n    version: 2\n    cluster_name: {}\n    ip_version: {}\n{}{}}}\n\n"
       "nodelist {{\n{}\n}}\n\n"
       "quorum {{\n    provider: corosync_votequorum\n}}\n{}",
-      cluster, ipv6 ? "ipv6-4" : "ipv4-6",
+      cluster, ipv6 ? "ipv6-4" : "ipv4-6", token ? fmt::format("    token: {}\n", token->count()) : "",
       corosync ? "    crypto_cipher: aes256\n    crypto_hash: sha256\n" : "", node_section(first),
       corosync ? "\nsystole {\n    provider: corosync\n}\n" : ""));
 }

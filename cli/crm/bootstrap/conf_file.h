@@ -15,7 +15,8 @@ class ConfFile {
   static Result<ConfFile> parse(std::string text);
   // The file of a new cluster with one node.
   static Result<ConfFile> create(const std::string& cluster, const ConfiguredNode& first, bool ipv6,
-                                 membership::Provider provider = membership::Provider::kRing);
+                                 membership::Provider provider = membership::Provider::kRing,
+                                 std::optional<Milliseconds> token = {});
 
   const std::string& text() const { return text_; }
   const membership::ClusterConfig& config() const { return config_; }

@@ -19,6 +19,7 @@ inline const std::string kFakeConf = "/etc/corosync/corosync.conf", kFakeKey = "
 struct FakeMachine {
   HostFacts facts;
   std::map<std::string, std::string> files;
+  std::set<std::string> unreadable;  // Paths.
   std::set<std::string> state;  // File names.
   std::map<std::string, UnitState> units;
   std::optional<ConfFile> loaded;  // By the running daemon.
@@ -167,6 +168,7 @@ class FakeHost final : public Host {
   Result<std::vector<std::string>> received_probes() override { return std::exchange(machine_.probes, {}); }
 
   Result<FileContent> read(const std::string& path) override {
+    if (machine_.unreadable.contains(path)) return fail(Errc::kDenied, "cannot read {}", path);
     return machine_.files.contains(path) ? FileContent(machine_.files[path]) : FileContent();
   }
   Result<void> write(const std::string& path, const FileContent& content, unsigned mode) override {

@@ -5,6 +5,7 @@
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
+#include "cli/crm/bootstrap/timers/timers.h"
 #include "cli/tool/output.h"
 #include "membership/crypto/key.h"
 
@@ -44,6 +45,12 @@ Result<void> check_same_cluster(Machine& here, const ConfFile& conf, const InitR
                 "{} is already a node of cluster \"{}\", which has the provider {}. To change it, see the "
                 "guide \"Systole's ring or Corosync\"",
                 self->name, cli::printable(name), conf.over_corosync() ? "corosync" : "ring");
+  const membership::TotemOptions& totem = conf.config().totem;
+  if (request.token && (totem.token_is_default || request.token != totem.token))
+    return fail(Errc::kExists,
+                "{} is already a node of cluster \"{}\", which has another token. To change it, set "
+                "totem.token in corosync.conf on all nodes and run: crm cluster reload",
+                self->name, cli::printable(name));
   const LinkChoice& links = request.links;
   if (links.interfaces.empty() && !links.ipv6 && !links.two_links) return {};
   const auto wanted = first_node_addresses(here, links);
@@ -56,7 +63,8 @@ Result<void> check_same_cluster(Machine& here, const ConfFile& conf, const InitR
       self->name, fmt::join(self->addresses, ", "));
 }
 
-Result<ConfFile> create_cluster(Operation& op, Machine& here, const InitRequest& request) {
+Result<ConfFile> create_cluster(Operation& op, Machine& here, std::vector<Machine*> others,
+                                const InitRequest& request) {
   const auto daemon = here.host->daemon();
   if (!daemon) return fail(daemon.error());
   if (daemon->running)
@@ -66,10 +74,14 @@ Result<ConfFile> create_cluster(Operation& op, Machine& here, const InitRequest&
   if (!addresses) return fail(addresses.error());
   const ConfiguredNode self{NodeId{1}, here.name(), *addresses};
   const std::string name = request.name.empty() ? kDefaultClusterName : request.name;
+  others.insert(others.begin(), &here);
+  const auto choice = choose_token(op, others, request.token);
+  if (!choice) return fail(choice.error());
   auto conf = ConfFile::create(name, self, is_ipv6(addresses->front()),
-                               request.provider.value_or(membership::Provider::kRing));
+                               request.provider.value_or(membership::Provider::kRing), choice->token);
   if (!conf) return conf;
   if (auto unused = check_ports(op, here, *conf, self, {}); !unused) return fail(unused.error());
+  explain_token(op, *choice, *conf);
   const std::string plan =
       fmt::format("cluster {} on {} ({})", name, here.name(), fmt::join(*addresses, ", "));
   if (auto agreed = op.confirm("Create " + plan); !agreed) return fail(agreed.error());
@@ -80,13 +92,15 @@ Result<ConfFile> create_cluster(Operation& op, Machine& here, const InitRequest&
   return conf;
 }
 
-Result<ConfFile> configure_first_node(Operation& op, Machine& here, const InitRequest& request) {
+Result<ConfFile> configure_first_node(Operation& op, Machine& here, const std::vector<Machine*>& others,
+                                      const InitRequest& request) {
   auto existing = read_conf(here);
   if (!existing) return fail(existing.error());
-  if (!*existing) return create_cluster(op, here, request);
+  if (!*existing) return create_cluster(op, here, others, request);
   if (auto same = check_same_cluster(here, **existing, request); !same) return fail(same.error());
   op.info(fmt::format("{} is already a node of cluster {}; keeping its configuration", here.name(),
                       cli::printable((*existing)->config().totem.cluster_name)));
+  if (auto checked = warn_of_short_token(op, here, **existing); !checked) return fail(checked.error());
   return std::move(**existing);
 }
 
@@ -120,7 +134,7 @@ Result<void> init_cluster(Operation& op, const InitRequest& request) {
   if (!others) return fail(others.error());
   if (auto locked = lock_machine(op, here); !locked) return locked;
 
-  const auto conf = configure_first_node(op, here, request);
+  const auto conf = configure_first_node(op, here, *others, request);
   if (!conf) return fail(conf.error());
   if (auto started = start_node(op, here, *conf); !started) return started;
   if (auto formed = wait_until_formed(op, here, *conf); !formed) return formed;

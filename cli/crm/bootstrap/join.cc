@@ -10,6 +10,7 @@
 #include "cli/crm/bootstrap/checks.h"
 #include "cli/crm/bootstrap/live_cluster.h"
 #include "cli/crm/bootstrap/steps.h"
+#include "cli/crm/bootstrap/timers/timers.h"
 #include "cli/tool/output.h"
 
 namespace systole::crm::bootstrap {
@@ -114,6 +115,7 @@ Result<void> check_before_start(Operation& op, Machine& machine, const LiveClust
   }
   if (auto close = check_clocks(op, *cluster.contact, machine); !close) return close;
   if (auto open = check_ports(op, machine, change.conf, node, change.members); !open) return open;
+  if (auto checked = warn_of_short_token(op, machine, change.conf); !checked) return checked;
   return check_managed_units(op, machine, cluster.cib);
 }
 

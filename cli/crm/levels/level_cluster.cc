@@ -139,7 +139,7 @@ bool run_rotate_key(Shell& shell, const Invocation& call) {
 
 constexpr Command kCommands[] = {
     {.name = "init",
-     .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I] [--provider corosync]",
+     .usage = "[-y] [-q] [-n NAME] [-N NODE]... [-i IF]... [-M] [-I] [--provider corosync] [--token MS]",
      .brief = "create a cluster on this node",
      .help = "Checks this host, writes corosync.conf and the cluster key, and starts and enables "
              "systole.service.\n"
@@ -151,6 +151,7 @@ constexpr Command kCommands[] = {
              "  -I, --ipv6              use IPv6 addresses\n"
              "  -u, --unicast           use unicast (the default)\n"
              "  --provider corosync     run over Corosync, as shared file systems need (default: ring)\n"
+             "  --token MS              totem.token (default: by the platform; longer in a cloud)\n"
              "  -y, --yes               do not ask\n"
              "  -q, --quiet             print only warnings and errors\n\n"
              "  crm cluster init -y -n web -N node2",

@@ -8,6 +8,7 @@ systole_extra_packages: []
 systole_disabled_units: []
 systole_update_package_lists: true
 
+# In a cloud, set a longer token: {token: 30000} on Azure and Amazon EC2, {token: 20000} on Google Compute Engine.
 systole_totem: {}
 systole_quorum: {}
 systole_conf_extra: ""
