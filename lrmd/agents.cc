@@ -124,6 +124,10 @@ Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& 
   for (const auto& place : places) {
     if (is_program(place, files)) return place;
   }
+  for (const auto& place : places) {
+    if (const auto status = files.status(place); status && !status->directory)
+      return fail(Errc::kDenied, "agent {} is not executable: {}", to_string(agent), place);
+  }
   return fail(Errc::kNotFound, "agent {} is not installed: no program {}", to_string(agent),
               fmt::join(places, ", nor "));
 }

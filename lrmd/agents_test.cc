@@ -67,7 +67,7 @@ TEST_F(Agents, WhatIsMissingIsSaidWithThePlacesLookedAt) {
   EXPECT_NE(missing.error().message.find(paths.ocf_root + "/resource.d/heartbeat/Nope"), std::string::npos);
   EXPECT_NE(missing.error().message.find(paths.own_agents + "/heartbeat/Nope"), std::string::npos);
   world.write("init.d/plain", "text", 0644);
-  EXPECT_EQ(find_agent({"lsb", "", "plain"}, paths, *world.files).error().code, Errc::kNotFound);
+  EXPECT_EQ(find_agent({"lsb", "", "plain"}, paths, *world.files).error().code, Errc::kDenied);
   paths.tools = world.dir;  // Without systole-unit, whether or not this host runs systemd.
   EXPECT_EQ(find_agent({"systemd", "", "nginx"}, paths, *world.files).error().code, Errc::kNotFound);
   EXPECT_EQ(find_agent({"upstart", "", "nginx"}, paths, *world.files).error().code, Errc::kNotFound);

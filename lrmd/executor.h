@@ -126,6 +126,7 @@ class Executor {
 
 // Where an agent's program is, or kNotFound listing where it was looked for. ocf:heartbeat:IPaddr and IPaddr2
 // are answered by our own where resource-agents has none. A class that cannot be run here is kNotFound too.
+// kDenied: the file is there, but is not executable.
 Result<std::string> find_agent(const AgentId& agent, const Paths& paths, Files& files);
 
 // "ocf:heartbeat:IPaddr2", "ocf::heartbeat:IPaddr2", "lsb:httpd", "stonith:fence_ipmilan". kInvalidArgument.

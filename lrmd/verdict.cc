@@ -151,6 +151,10 @@ OpResult not_executed(const Error& error) {
       result.rc = ocf::kNotInstalled;
       result.status = OpStatus::kNotInstalled;
       break;
+    case Errc::kDenied:
+      result.rc = ocf::kInsufficientPrivileges;
+      result.status = OpStatus::kNotInstalled;
+      break;
     case Errc::kUnsupported:
       result.rc = ocf::kUnimplemented;
       result.status = OpStatus::kNotSupported;

@@ -44,7 +44,7 @@ std::optional<Finding> agent_finding(const cib::Document& document, pugi::xml_no
                               id, node, reason)),
         printable(fmt::format("make the agent executable, then: crm resource refresh {} {}", id,
                               shell_quoted(node))),
-        Finding::Kind::kOther,
+        Finding::Kind::kMissingAgent,
         id,
         {{Fix::Kind::kRefresh, id, node}}};
   if (code != ocf::kNotInstalled)

@@ -9,6 +9,7 @@ bool Path::beat(Incarnation from, const Beat& beat, const Beat::Echo* echo, cons
   if (from < peer_.life) return false;
   if (from > peer_.life) {
     peer_ = Peer{.life = from};
+    last_ = before_last_ = {};
     was_down_ = false;  // The peer has restarted, which says nothing against the link.
   }
   if (beat.number > peer_.number) {

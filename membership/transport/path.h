@@ -47,9 +47,9 @@ class Path {
   bool suspected() const { return suspect_since_.has_value(); }
   std::optional<Time> heard_at() const { return heard_at_; }  // Any authentic frame.
   Duration latency() const { return latency_; }               // Smoothed round trip; 0: not known.
-  // The last one, whether or not it is short enough for a path that is up. Of a path that is up the shorter
-  // of two: one may be late by a host's stall.
-  Duration round_trip() const { return up_ ? std::min(last_, before_last_) : last_; }
+  // The last one, whether or not it is short enough for a path that is up. It is the shorter of two,
+  // because one may be late by a host's pause.
+  Duration round_trip() const { return std::min(last_, before_last_); }
   double loss() const {
     return static_cast<double>(std::max(lost_here(), peer_.lost_there)) / 64;
   }  // Of 64 beats.

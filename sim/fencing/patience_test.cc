@@ -107,6 +107,14 @@ TEST_F(Patience, AChangeOfTheMembershipDoesNotShortenIt) {
   }
 }
 
+// The answer to a heartbeat from before the pause must not count as the sign of a slow network.
+TEST_F(Patience, ANodeThatWakesTooLateIsAdmittedAtOnce) {
+  run({.properties = {{"stonith-enabled", "false"}}});
+  pause("n3", Seconds(12));
+  ASSERT_EQ(machine("n1").view.members.size(), 2U);
+  EXPECT_LT(time_until([this] { return machine("n1").view.members.size() == 3; }), Milliseconds(300));
+}
+
 TEST_F(Patience, TheSettingKeepsTheWaitAtTheToken) {
   run({.wait_for_consensus = false});
   isolate("n3");

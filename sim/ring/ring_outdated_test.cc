@@ -83,7 +83,7 @@ TEST_F(OutdatedConf, TheNewerFileCanBeReloadedBeforeTheAddedNodeRuns) {
   ASSERT_TRUE(agree());
   world_.run_for(Seconds(10));
   cluster_.set_config(cluster_.disk(2).config);
-  ASSERT_TRUE(cluster_.ring(0).propose(membership::RingChange::Kind::kConfiguration, {1}));
+  ASSERT_TRUE(cluster_.ring(0).propose(membership::RingChange::Kind::kConfiguration, {2}));
   world_.run_for(Seconds(2));
   ASSERT_EQ(cluster_.told(0).size(), 2U) << "the list that it has taken, and the reload";
   EXPECT_EQ(cluster_.told(0).back().problem, "");
