@@ -4,6 +4,13 @@
 #include "controller/records/attributes.h"
 
 namespace systole::controller {
+namespace {
+
+// The ring stands still while a member is paused. An agent that sets a transient attribute on a healthy node
+// must not time out meanwhile.
+constexpr Seconds kLongestTransientWrite{2};
+
+}  // namespace
 
 void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& reply) {
   const std::string on = body.node().empty() ? node.name() : body.node();
@@ -20,7 +27,7 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
   if (body.dampen_ms() > 0 || node.dampener().handles(body.name(), body.permanent()))
     return dampen(body, on, reply);
   const std::string value = sets ? body.value() : std::string();
-  reply.arm();
+  body.permanent() ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
   const auto set = [self = shared_from_this(), on, body, value, reply] {
     const auto done = [self, reply, permanent = body.permanent()](const Result<void>& result) {
       if (!result || self->over) return reply(result);
@@ -44,7 +51,7 @@ void Service::State::dampen(const ipc::AttributeRequest& body, const std::string
   change.set_node(on);
   change.set_is_private(body.is_private());
   change.set_delay_ms(std::min(body.dampen_ms(), kTimeoutMostMs));
-  reply.arm();
+  body.permanent() ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
   node.dampener().request(std::move(change), reply);
 }
 

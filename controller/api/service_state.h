@@ -43,6 +43,13 @@ struct Service::State : std::enable_shared_from_this<Service::State> {
                    std::chrono::duration_cast<Seconds>(reply.timeout_).count()));
       });
     }
+    // Instead of arm(), for a request that is queued and fails only if this node leaves the cluster.
+    void succeed_after(Milliseconds most) const {
+      shared_->timer = shared_->service->ports.timers->after(std::min(most, timeout_), [reply = *this] {
+        reply.shared_->timer = 0;
+        reply(reply.shared_->service->accepted(false, ""));
+      });
+    }
     Milliseconds timeout() const { return timeout_; }
     // `filter` edits the answer before it is sent.
     void filter_with(std::function<void(Response&)> filter) const { shared_->filter = std::move(filter); }

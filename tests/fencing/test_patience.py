@@ -6,7 +6,7 @@ import sys
 import time
 
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-sys.path[1:1] = [f"{TESTS}/system", f"{TESTS}/bench"]
+sys.path[1:1] = [TESTS, f"{TESTS}/system", f"{TESTS}/bench"]
 
 import products  # noqa: E402
 from harness import Cluster, expect, main, wait_for  # noqa: E402
@@ -74,6 +74,16 @@ def rejecting_firewall(suite):
             wait_for(lambda: "note   timers   a node survives a pause or a cut of up to 6.6 s; the longest that this node has "
                      "seen lately was 4." in cluster.crm("n1", "cluster", "health", check=False).stdout, 10, "the finding")
             expect(all("left the membership" not in lab.log(node) for node in lab.names), lab.log("n1"))
+        with suite.step("while a node is paused, the tools that agents call answer on the others, and lose nothing"):
+            lab.freeze("n3")
+            calls = ["attrd_updater -n plain -U 1", "attrd_updater -n slow -U 2 -d 1", "crm_attribute -l reboot -n score -v 3",
+                     "crm_node -l", "crm_mon -1", "cibadmin -Q"]
+            with concurrent.futures.ThreadPoolExecutor(len(calls)) as pool:
+                answers = list(pool.map(lambda call: lab.exec("n1", *call.split()), calls))
+            expect(all(each.returncode == 0 for each in answers) and "left the membership" not in lab.log("n1"), answers)
+            lab.thaw("n3")
+            wait_for(lambda: all(name in lab.exec("n3", "cibadmin", "-Q").stdout for name in ("plain", "slow", "score")), 10,
+                     "the attributes on n3")
         with suite.step("a daemon that is killed is still noticed at once"):
             lab.kill_daemon("n3")
             wait_for(lambda: "n3 left the membership" in lab.log("n1"), 3, "the loss of n3")
