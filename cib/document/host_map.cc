@@ -15,15 +15,17 @@ HostMap parse_host_map(std::string_view text) {
     entry.clear();
     colon = std::string::npos;
   };
-  bool escaped = false;
-  for (const char c : text) {
-    if (c == '\n' || (!escaped && (c == ';' || c == ' ' || c == '\t'))) {
+  constexpr std::string_view kProtected = "; \t:=\\";
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    const char c = text[i];
+    if (c == '\\' && i + 1 < text.size() && kProtected.find(text[i + 1]) != std::string_view::npos) {
+      entry += text[++i];
+    } else if (c == '\n' || c == ';' || c == ' ' || c == '\t') {
       end_entry();
-    } else if (escaped || c != '\\') {
-      if (!escaped && colon == std::string::npos && (c == ':' || c == '=')) colon = entry.size();
+    } else {
+      if (colon == std::string::npos && (c == ':' || c == '=')) colon = entry.size();
       entry += c;
     }
-    escaped = !escaped && c == '\\';
   }
   end_entry();
   return map;

@@ -12,7 +12,8 @@ struct HostMap {
   std::string bad_entry;                     // One that lacks its node or its port; empty if there is none.
 };
 
-// A backslash protects the next character, except a line break: a port reaches the agent as one line.
+// A backslash protects a separator or another backslash, but no line break: a port reaches the agent as one
+// line. Before anything else it is part of the name.
 HostMap parse_host_map(std::string_view text);
 
 }  // namespace systole::cib

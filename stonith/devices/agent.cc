@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <cstring>
+
+#include "base/text.h"
 #include "stonith/configuration.h"
 
 namespace systole::stonith {
@@ -17,6 +19,12 @@ bool is_plain_name(std::string_view name) {
   return !name.empty() && name.size() <= 128 && alphanumeric(name.front()) &&
          std::ranges::all_of(name,
                              [&](char c) { return alphanumeric(c) || c == '_' || c == '-' || c == '.'; });
+}
+
+bool names_only(const Device& device, const std::string& node) {
+  const auto is_node = [&node](const std::string& name) { return equal_ignoring_case(name, node); };
+  return device.lists_hosts() && std::ranges::all_of(device.hosts, is_node) &&
+         std::ranges::all_of(device.host_map, [&](const auto& entry) { return is_node(entry.first); });
 }
 
 std::string called_for(const Device& device, const std::string& action) {
@@ -215,7 +223,7 @@ Result<ProcessSpec> device_spec(const Device& device, const AgentFacts& facts, c
   });
   if (!program.plugin.empty()) parameters["plugin"] = program.plugin;
   // Some agents fence the machine in `nodename`, so a configured one can stand for only one node.
-  if (!target.empty() && device.hosts.size() + device.host_map.size() != 1) parameters.erase("nodename");
+  if (!target.empty() && !names_only(device, target)) parameters.erase("nodename");
   for (const auto& [name, value] : parameters) spec.input += fmt::format("{}={}\n", name, value);
   if (target.empty()) return spec;
   const std::string argument = host_argument(device, facts);

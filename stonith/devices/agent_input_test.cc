@@ -48,12 +48,13 @@ TEST(ActionParameter, OffIsStillReadBack) {
               testing::Contains("n1 pdu status n3"));
 }
 
-TEST(HostMap, ABackslashProtectsTheNextCharacter) {
+TEST(HostMap, ABackslashProtectsASeparator) {
   using Ports = std::map<std::string, std::string>;
   EXPECT_EQ(cib::parse_host_map(R"(n1:VM\ one;n2=a\;b\\c n\:3:x:y)").ports,
             (Ports{{"n1", "VM one"}, {"n2", R"(a;b\c)"}, {"n:3", "x:y"}}));
-  EXPECT_EQ(cib::parse_host_map("n1:1\\\nn2:2").ports, (Ports{{"n1", "1"}, {"n2", "2"}}));
-  for (const char* bad : {"n1:VM one", R"(n1\:1)", "n1:\\", ":1"})
+  EXPECT_EQ(cib::parse_host_map("n1:1\\\nn2:2").ports, (Ports{{"n1", "1\\"}, {"n2", "2"}}));
+  EXPECT_EQ(cib::parse_host_map(R"(n1:DOMAIN\vm)").ports, (Ports{{"n1", R"(DOMAIN\vm)"}})) << "as in 0.2.0";
+  for (const char* bad : {"n1:VM one", R"(n1\:1)", ":1"})
     EXPECT_NE(cib::parse_host_map(bad).bad_entry, "") << bad;
   EXPECT_EQ(after_fencing(device("pdu", {{"pcmk_host_map", R"(n3:VM\ three)"}}), "off").calls,
             AgentCalls{"n1 pdu off VM three"});
@@ -66,6 +67,9 @@ TEST(AgentInput, AConfiguredNodenameCountsOnlyOnADeviceOfOneNode) {
   EXPECT_EQ(nodename({{"nodename", "n3-dump"}, {"pcmk_host_list", "n3"}}), "n3-dump");
   EXPECT_EQ(nodename({{"nodename", "n2"}, {"pcmk_host_list", "n2 n3"}}), "n3");
   EXPECT_EQ(nodename({{"nodename", "n2"}}), "n3");
+  EXPECT_EQ(nodename({{"nodename", "n2"}, {"pcmk_host_list", "n2"}, {"pcmk_host_check", "none"}}), "n3");
+  EXPECT_EQ(nodename({{"nodename", "n3-dump"}, {"pcmk_host_list", "N3"}, {"pcmk_host_map", "n3:1"}}),
+            "n3-dump");
 }
 
 TEST(AgentInput, ADelayByNodeIgnoresCase) {
