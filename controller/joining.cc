@@ -30,6 +30,7 @@ std::vector<pugi::xml_node> pairs_of(pugi::xml_node transient_attributes) {
 Joining::Joining(Parts parts) : parts_(std::move(parts)) {
   if (const auto record = parts_.ports.files->read(joined_path(parts_.paths)))
     predecessor_.assign(record->begin(), record->end());
+  is_restart_ = !predecessor_.empty();
 }
 
 pugi::xml_node Joining::own_state_in(const cib::Document& document) const {
@@ -57,7 +58,7 @@ void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
 // Fencing erases the incarnation, and a clean shutdown does not.
 bool Joining::has_outlived_fencing() const {
   const pugi::xml_node state = own_state_in(parts_.replica.document());
-  return (has_joined_ || !predecessor_.empty()) && !withheld_ && !state.attribute("incarnation") &&
+  return is_restart_ && !withheld_ && !state.attribute("incarnation") &&
          std::string_view(state.attribute("expected").value()) == "down";
 }
 

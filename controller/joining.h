@@ -76,6 +76,7 @@ class Joining {
   bool withheld_ = false;
   bool has_joined_ = false;   // Likewise.
   std::string predecessor_;   // The record of the last incarnation that joined since this host booted.
+  bool is_restart_ = false;   // There was such a record when this daemon started.
   cib::Document saved_ = cib::Document::empty();
   Lifetime alive_;
 };

@@ -380,7 +380,7 @@ bool Runner::counts_as_stopped(const InFlight& job, const lrmd::OpResult& result
 
 // The resource may have been started at boot. On a broken node the stop fails too, which changes nothing.
 void Runner::stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed) {
-  job->stopped = true;
+  job->followed = true;
   lrmd::Operation stop = to_operation(job->action, "");
   stop.task = "stop";
   stop.start_delay = Milliseconds(0);
@@ -390,15 +390,31 @@ void Runner::stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& prob
   executor_.execute(std::move(stop), [this, job, probed](const lrmd::OpResult&) { ended(job, probed); });
 }
 
+// It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
+bool Runner::misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const {
+  return is_probe(job.action) && started_.ran_at_crash(job.action.resource()) && !is_built_in(job.action) &&
+         !job.accepts && result.executed && rules_out_parameters(result.rc);
+}
+
+// An administrator may have restarted it with the configured parameters, which a stop with the started ones
+// would miss.
+void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started) {
+  job->followed = true;
+  lrmd::Operation probe = to_operation(job->action, job->key);
+  tell_wait(job->key, probe.timeout);
+  executor_.execute(std::move(probe), [this, job, as_started](const lrmd::OpResult& result) {
+    if (!finds_running(result.rc, result.status)) return ended(job, as_started);
+    started_.remember(job->action);
+    ended(job, result);
+  });
+}
+
 // After a crash a probe is not always believed. The resource then counts as failed, so that it is stopped
 // here.
 bool Runner::overrules_probe(const InFlight& job, const lrmd::OpResult& result) {
   const std::string& resource = job.action.resource();
   const auto interrupted = unfinished_.inherited().find(resource);
-  // It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
-  const bool missing = started_.ran_at_crash(resource) && !is_built_in(job.action) && !job.accepts &&
-                       result.executed && rules_out_parameters(result.rc);
-  if (interrupted == unfinished_.inherited().end() && !missing) return false;
+  if (interrupted == unfinished_.inherited().end() && !misses_after_crash(job, result)) return false;
   const wire::Action probe = started_.fitted(job.action);
   Recorded op = to_recorded(probe, result);
   op.transition_key = job.key;
@@ -412,7 +428,9 @@ bool Runner::overrules_probe(const InFlight& job, const lrmd::OpResult& result) 
 }
 
 void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
-  if (!job->stopped && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
+  if (!job->followed && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
+  if (!job->followed && misses_after_crash(*job, result) && started_.differs(job->action))
+    return probe_as_configured(job, result);
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)

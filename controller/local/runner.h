@@ -110,7 +110,7 @@ class Runner {
     int call_id = 0;           // The executor's; 0: it is built in.
     bool was_active = false;   // The resource may have been active here when this was asked for.
     bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
-    bool stopped = false;      // A probe that stop_after_probe() has followed.
+    bool followed = false;     // A probe that stop_after_probe() or probe_as_configured() has followed.
     bool dropped = false;      // It is built in, and its result is not to be recorded.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
@@ -148,6 +148,8 @@ class Runner {
   bool is_unused(const Recorded& op) const;  // A failed monitor of what has not run here since the boot.
   bool counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const;
   void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
+  bool misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
+  void probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
   bool overrules_probe(const InFlight& job, const lrmd::OpResult& result);
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
   bool may_be_active(const std::string& resource) const;

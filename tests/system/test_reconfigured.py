@@ -85,6 +85,19 @@ def while_the_daemon_is_away(suite):
             cluster.wait_online(*lab.names)
             cluster.crm("n1", "configure", "property", "maintenance-mode=false")
             only_on_one(cluster, NEW)
+        with suite.step("an address that was changed by hand as configured is found after a crash, and starts nowhere else"):
+            cluster.crm("n1", "configure", "property", "maintenance-mode=true")
+            cluster.crm("n1", "resource", "param", "vip", "set", "ip", OLD)
+            lab.exec("n2", "sh", "-ec", f"ip addr del {NEW}/24 dev eth0; ip addr add {OLD}/24 dev eth0", check=True)
+            lab.kill_daemon("n2")
+            lab.start("n2")
+            cluster.wait_online(*lab.names)
+            cluster.idle("n1")
+            cluster.crm("n1", "node", "online", "n1")
+            cluster.crm("n1", "node", "standby", "n2")
+            cluster.crm("n1", "configure", "property", "maintenance-mode=false")
+            cluster.wait_running("vip", "n1")
+            only_on_one(cluster, OLD)
 
 
 if __name__ == "__main__":
