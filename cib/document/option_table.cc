@@ -78,7 +78,7 @@ constexpr Option kClusterOptions[] = {
     aliased({"stonith-action", kChoice, "reboot", "How a node is fenced", "reboot off poweroff"},
             "fencing-action", "stonith_action"),
     {"stonith-early-query", kBoolean, "true",
-     "Whether a silent node's power devices are asked before the token timeout"},
+     "Whether a silent node's power devices are asked before it counts as lost"},
     aliased({"stonith-enabled", kBoolean, "true", "Whether failed nodes are fenced"}, "fencing-enabled",
             "stonith_enabled"),
     {"stonith-head-start", kTimeout, "auto",

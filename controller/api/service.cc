@@ -9,9 +9,9 @@ namespace systole::controller {
 namespace {
 
 // The others may have to time out this node's previous incarnation before they admit the new one.
-Duration startup_wait(const membership::TotemOptions& totem) {
+Duration startup_wait(const membership::ClusterConfig& config) {
   constexpr Duration kShortest = Seconds(5), kLongest = Seconds(15);
-  return std::clamp<Duration>(longest_detection(totem), kShortest, kLongest);
+  return std::clamp<Duration>(longest_detection(config), kShortest, kLongest);
 }
 
 // A lone node of two may be quorate and still be superseded by the other.
@@ -27,7 +27,7 @@ Service::State::State(Ports p, Logger l, Node& n, std::function<void(Connection,
       log(std::move(l)),
       node(n),
       send(std::move(s)),
-      gate(*ports.clock, *ports.timers, startup_wait(node.config().totem), [&n] { return has_joined(n); }),
+      gate(*ports.clock, *ports.timers, startup_wait(node.config()), [&n] { return has_joined(n); }),
       poll(ports, log, node,
            [this](const Request& request, const MemberPoll::Respond& respond) {
              do_members_part(request, respond);

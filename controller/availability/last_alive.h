@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <map>
 
+#include "controller/fencing/detection.h"
 #include "membership/config/config.h"
 #include "membership/membership.h"
 #include "membership/totem/silence_watch.h"
@@ -36,7 +37,7 @@ class LastAlive {
     if (const auto known = silent.find(node); known != silent.end()) return known->second;
     const Time end = ended_ ? ended_->first : now;
     if (config.provider != membership::Provider::kCorosync) return end;
-    return end - config.totem.token - config.totem.consensus.value_or(config.totem.token * 6 / 5);
+    return end - longest_detection(config);
   }
 
  private:

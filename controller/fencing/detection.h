@@ -1,13 +1,14 @@
 // How long the ring takes to notice that a node is lost.
 #pragma once
 
-#include "membership/config/config.h"
+#include "membership/node/ring_node.h"
 
 namespace systole::controller {
 
-// `token` plus `consensus`. RingStatus has the exact times of the running ring.
-inline Milliseconds longest_detection(const membership::TotemOptions& totem) {
-  return totem.token + totem.consensus.value_or(totem.token * 6 / 5);
+// `token` plus `consensus`, by corosync.conf. RingStatus has the times of the running ring.
+inline Duration longest_detection(const membership::ClusterConfig& config) {
+  const membership::RingParameters parameters = membership::ring_parameters(config);
+  return parameters.token + parameters.consensus;
 }
 
 }  // namespace systole::controller

@@ -103,8 +103,7 @@ void HistoryKeeper::refresh() {
   bool changed = false;
   const std::vector<stonith::Outcome> outcomes = node_.fencer().history();
   for (std::size_t i = 0; i < outcomes.size(); ++i) {
-    const stonith::Outcome* success =
-        crossed_success(outcomes, i, 2 * longest_detection(node_.config().totem));
+    const stonith::Outcome* success = crossed_success(outcomes, i, 2 * longest_detection(node_.config()));
     // A node that survived is rightly fenced again, and that may fail.
     if (success == nullptr || survived(*success))
       changed |= history_.add(outcomes[i].completed, to_event(outcomes[i]));

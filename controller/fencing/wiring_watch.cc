@@ -240,7 +240,7 @@ void WiringWatch::record_others_lost(const std::string& target, const Watch& wat
 // to tell that it is alive.
 void WiringWatch::end_soon(const std::string& target, Watch& watch) {
   timers_.cancel(watch.end);
-  const Duration time = std::max<Duration>(2 * longest_detection(node_.config().totem), 2 * kPowerReserve);
+  const Duration time = std::max<Duration>(2 * longest_detection(node_.config()), 2 * kPowerReserve);
   watch.end = timers_.after(time, [this, alive = alive_.watch(), target] {
     if (alive) end(target);
   });

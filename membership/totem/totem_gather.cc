@@ -26,7 +26,8 @@ void TotemRing::enter_gather(const char* why, const std::vector<NodeLife>& extra
   if (new_ring_) candidates.insert(candidates.end(), new_ring_->members.begin(), new_ring_->members.end());
   if (commit_) candidates.insert(candidates.end(), commit_->members.begin(), commit_->members.end());
   // Whatever has begun this gathering, a paused member gets the time that the token would have given it.
-  if (state_ == State::kOperational) spare_until_ = has_grace() ? token_.lost_at() : now_;
+  if (state_ == State::kOperational)
+    token_lost_at_ = has_grace() ? std::optional(token_.lost_at()) : std::nullopt;
   state_ = State::kGather;
   ++counters_.gathers;
   held_.reset();
@@ -251,18 +252,20 @@ bool TotemRing::yields_to(NodeId other) const {
 // A member that seems to be paused or cut off, in one direction or both, and still has time to come back.
 bool TotemRing::is_spared(NodeLife life) const {
   const Peer* peer = peers_.find(life.node);
-  if (now_ >= spare_until_ || !ring_->contains(life) || peer == nullptr || peer->life != life) return false;
+  if (!may_spare() || !ring_->contains(life) || peer == nullptr || peer->life != life) return false;
+  // Its silence may have begun later than the one that stopped the token.
+  if (now_ >= *token_lost_at_)
+    return peer->heard_at && now_ - *peer->heard_at > parameters_.heartbeat &&
+           now_ - *peer->heard_at < silence_limit();
   return !peer->heard_at || now_ - *peer->heard_at > parameters_.heartbeat || !peers_.hears_us(*peer);
 }
 
 // Another member, which this node still waits for.
 bool TotemRing::gives_up_member(const Join& join) const {
-  return now_ < spare_until_ && std::ranges::any_of(
-                                    join.nodes,
-                                    [this](const Opinion& o) {
-                                      return o.failed() && !o.in_answer() && o.life != self_ &&
-                                             ring_->contains(o.life) && !gather_.has_failed(o.life);
-                                    });
+  return may_spare() && std::ranges::any_of(join.nodes, [this](const Opinion& o) {
+           return o.failed() && !o.in_answer() && o.life != self_ && ring_->contains(o.life) &&
+                  !gather_.has_failed(o.life);
+         });
 }
 
 bool TotemRing::spares_any() const {

@@ -261,6 +261,8 @@ class TotemRing {
   void check_consensus();
   void advance_gather();
   void judge_candidates();
+  // There is an end to it, because a watchdog must know how long a healthy ring can stand still.
+  bool may_spare() const { return token_lost_at_ && now_ < *token_lost_at_ + parameters_.consensus; }
   bool is_spared(NodeLife life) const;
   bool spares_any() const;
   bool gives_up_member(const Join& join) const;
@@ -346,7 +348,7 @@ class TotemRing {
   Time next_join_, joined_at_;
   unsigned joins_sent_ = 0;
   Time consensus_at_;
-  Time spare_until_;  // So long a gathering waits for the silent members of ring_.
+  std::optional<Time> token_lost_at_;  // That of ring_, while gathering. None: silent members get no grace.
   std::optional<Commit> commit_;
   std::optional<Time> commit_retry_;  // The disk refused: not again before then.
   static constexpr Seconds kRetryDisk{1};

@@ -78,7 +78,7 @@ TEST_F(WithArbitrator, TheLastNodeKeepsItsQuorumIfItsConnectionIsResetWhileItsVi
   start(2);
   Cluster::Machine& last = node("n1");
   cluster_->crash_host(node("n2"));
-  for (int i = 0; i < 200 && last.ring->status().view == last.view; ++i) world_.run_for(Milliseconds(10));
+  for (int i = 0; i < 400 && last.ring->status().view == last.view; ++i) world_.run_for(Milliseconds(10));
   ASSERT_NE(last.ring->status().view, last.view);
   SeededRandom random(1);
   for (int i = 0; i < 20; ++i) cluster_->device()->spoil(random);  // Each resets a connection only by chance.

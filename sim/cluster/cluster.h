@@ -33,7 +33,7 @@ struct ClusterShape {
   membership::QuorumOptions quorum;  // Where there is none: how votes are counted.
   bool newcomer = false;             // The last node is not listed at first, and does not run.
   bool default_token = false;        // That of a corosync.conf without `token`, instead of 1 s.
-  bool wait_for_consensus = false;
+  bool wait_for_consensus = true;
   RemoteShape remotes;
 };
 

@@ -24,7 +24,6 @@ class EarlyPowerQuery : public testing::Test {
     ClusterShape shape;
     shape.nodes = setup.nodes;
     shape.default_token = true;
-    shape.wait_for_consensus = true;
     shape.cib = fmt::format(
         R"(<cib validate-with="pacemaker-3.9" admin_epoch="0" epoch="1" num_updates="0"><configuration>)"
         R"(<crm_config><cluster_property_set id="set">{}</cluster_property_set></crm_config><nodes>{}</nodes>)"

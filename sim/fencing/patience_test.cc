@@ -107,6 +107,18 @@ TEST_F(Patience, AChangeOfTheMembershipDoesNotShortenIt) {
   }
 }
 
+TEST_F(Patience, PausesThatOverlapCostNothing) {
+  run({});
+  for (const auto& [first, second] : {std::pair{"n2", "n3"}, {"n3", "n2"}, {"n1", "n3"}, {"n3", "n1"}}) {
+    cluster_->disturb();
+    machine(first).host->pause(Seconds(7));
+    pass(Seconds(6));
+    pause(second, Seconds(6));
+    pass_awake(Seconds(3));
+    expect_untouched();
+  }
+}
+
 // The answer to a heartbeat from before the pause must not count as the sign of a slow network.
 TEST_F(Patience, ANodeThatWakesTooLateIsAdmittedAtOnce) {
   run({.properties = {{"stonith-enabled", "false"}}});

@@ -212,7 +212,8 @@ void EarlyQuery::query(Member& member) {
   });
 }
 
-// Not while another silent member may only be paused: a new membership would not wait the whole token for it.
+// Not while another silent member may only be paused: without the wait for `consensus`, a new membership
+// would not give it its whole time.
 void EarlyQuery::drop_if_all_off() {
   const auto off = [this](NodeLife life) {
     const Member* member = find(life);
@@ -221,7 +222,7 @@ void EarlyQuery::drop_if_all_off() {
   if (!std::ranges::all_of(silence_.members, off) || !effects_.enabled()) return;
   for (const Member& member : members_) {
     if (!member.reads_off) continue;
-    log_.notice("Node {} is silent and reads as off ({}): not waiting for the token timeout", member.name,
+    log_.notice("Node {} is silent and reads as off ({}): not waiting for it", member.name,
                 member.fenced_at ? "it was just fenced" : device_names(member.checked));
   }
   effects_.drop_silent(silence_.number);

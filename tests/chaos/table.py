@@ -14,7 +14,7 @@ PRICES: dict[str, Callable[[Plan], bool]] = {
     "price: one daemon": lambda plan: any(step.act in (Fault.CONTROLLER, Fault.EXECUTOR) and step.trigger and step.resource
                                           for step in plan.steps),
 }
-UNEQUAL = "unequal faults"  # The rounds in which more faults have struck one product than the other.
+UNEQUAL = "unequal faults"  # The rounds in which more faults have struck Systole than Pacemaker.
 HEAD = f"{'kind of fault':18}{'rounds':>6}{'outage in s':>18}{'fencings':>12}{'violations':>12}"
 
 
@@ -28,7 +28,7 @@ class Pair:
         if self.plan.kind == MIXED:
             return MIXED
         price = next((name for name, applies in PRICES.items() if applies(self.plan)), None)
-        return price or (self.plan.kind if self.ours.blows == self.peer.blows else UNEQUAL)
+        return price or (self.plan.kind if self.ours.blows <= self.peer.blows else UNEQUAL)
 
 
 @dataclasses.dataclass(frozen=True)

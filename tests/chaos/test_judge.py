@@ -226,7 +226,7 @@ def runs(suite: Suite) -> None:
         expect([each.kind for each in confirmations(results, options)] == ["hang"] * (table.ENOUGH - 1), "other rounds")
         with mock.patch.dict(table.PRICES, {"price: hang": lambda plan: plan.kind == "hang"}):
             expect(not failures(results) and not confirmations(results, options), "a price counts")
-    with suite.step("a round in which more faults have struck one product has a row of its own"):
+    with suite.step("a round in which more faults have struck Systole has a row of its own"):
         pairs = [table.Pair(plan, Verdict([], 0, 10, 2, blows=2), Verdict([], 0, 10, 1, blows=blows)) for blows in (1, 2)]
         expect([(row.kind, len(row.pairs)) for row in table.rows(pairs)] == [("hang", 1), (table.UNEQUAL, 1)], pairs)
 
