@@ -9,6 +9,7 @@ SECONDS = 40  # From the beginning of a round to its repair.
 HALF_TIME = SECONDS / 2
 MIXED = "mixed"  # The kind of a round whose faults are of several kinds.
 TOKEN = 4
+SILENCE_LIMIT = 2.2 * TOKEN  # With the default `consensus`.
 MONITOR_INTERVAL = 3
 ACTION_TIMEOUT = 12
 FAILOVER = 90  # Seconds in which the services must return while a fault is held.

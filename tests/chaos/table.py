@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 
 from draw import KINDS
 from judge import Offence, Verdict
-from plan import MIXED, MONITOR_INTERVAL, TOKEN, Fault, Plan
+from plan import MIXED, MONITOR_INTERVAL, SILENCE_LIMIT, TOKEN, Fault, Plan
 
 # A round has two faults, and where each falls between two monitors is luck. So much more outage for each round is not worse.
 TOLERANCE = MONITOR_INTERVAL
@@ -13,6 +13,8 @@ ENOUGH = 6  # Rounds of a kind. With fewer, a fault that lasts about as long as 
 PRICES: dict[str, Callable[[Plan], bool]] = {
     "price: one daemon": lambda plan: any(step.act in (Fault.CONTROLLER, Fault.EXECUTOR) and step.trigger and step.resource
                                           for step in plan.steps),
+    "price: partial cut": lambda plan: plan.shape.size > 2 and any(
+        step.act in (Fault.CUT, Fault.ONE_WAY) and step.seconds >= SILENCE_LIMIT for step in plan.steps),
 }
 UNEQUAL = "unequal faults"  # The rounds in which more faults have struck Systole than Pacemaker.
 HEAD = f"{'kind of fault':18}{'rounds':>6}{'outage in s':>18}{'fencings':>12}{'violations':>12}"
