@@ -30,7 +30,8 @@ class Pair:
         if self.plan.kind == MIXED:
             return MIXED
         price = next((name for name, applies in PRICES.items() if applies(self.plan)), None)
-        return price or (self.plan.kind if self.ours.blows <= self.peer.blows else UNEQUAL)
+        unequal = any(step.trigger for step in self.plan.steps) and self.ours.blows > self.peer.blows
+        return price or (UNEQUAL if unequal else self.plan.kind)
 
 
 @dataclasses.dataclass(frozen=True)

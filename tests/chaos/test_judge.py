@@ -227,8 +227,9 @@ def runs(suite: Suite) -> None:
         with mock.patch.dict(table.PRICES, {"price: hang": lambda plan: plan.kind == "hang"}):
             expect(not failures(results) and not confirmations(results, options), "a price counts")
     with suite.step("a round in which more faults have struck Systole has a row of its own"):
-        pairs = [table.Pair(plan, Verdict([], 0, 10, 2, blows=2), Verdict([], 0, 10, 1, blows=blows)) for blows in (1, 2)]
-        expect([(row.kind, len(row.pairs)) for row in table.rows(pairs)] == [("hang", 1), (table.UNEQUAL, 1)], pairs)
+        waiting = draw(7, SHAPES["two"], "in-fencing")
+        pairs = [table.Pair(waiting, Verdict([], 0, 10, 2, blows=2), Verdict([], 0, 10, 1, blows=blows)) for blows in (1, 2, 3)]
+        expect([(row.kind, len(row.pairs)) for row in table.rows(pairs)] == [("in-fencing", 2), (table.UNEQUAL, 1)], pairs)
 
 
 def nodes(suite: Suite) -> None:
@@ -251,11 +252,11 @@ def figures(suite: Suite) -> None:
             violations = [Violation(Offence.LEFT_DOWN, 0, "")] * offences
             peer = Verdict([Violation(Offence.LOST_CHANGE, 0, "")], 0, 10, 1)  # It does not make up for another offence.
             return table.Pair(draw(7, kind=kind), Verdict(violations, stall, outage, fencings), peer)
-        pairs = [pair("hang", outage=12), pair("hang", outage=99, stall=9), pair("cut", outage=14), pair("crash", fencings=2),
+        pairs = [pair("hang", outage=12), pair("hang", outage=99, stall=9), pair("isolation", outage=14), pair("crash", fencings=2),
                  pair("restart", outage=1, offences=1)]
         worse = {row.kind: row.worse() for row in table.rows(pairs)}
-        expect(worse == {"hang": [], "cut": ["outage"], "crash": ["fencings"], "restart": ["left down"]}, worse)
-        expect(list(table.lines(pairs))[-1].endswith(": cut crash restart."), list(table.lines(pairs)))
+        expect(worse == {"hang": [], "isolation": ["outage"], "crash": ["fencings"], "restart": ["left down"]}, worse)
+        expect(list(table.lines(pairs))[-1].endswith(": isolation crash restart."), list(table.lines(pairs)))
 
 
 def plans(suite: Suite) -> None:
