@@ -232,7 +232,7 @@ TEST_F(FencingRequestsTest, EveryMemberListsAWaitingRequestForClientsThatAskForI
 
 TEST_F(FencingRequestsTest, AForecastAsksNoDeviceAndNamesNone) {
   const ipc::FenceCheck check = ask("n2", of_kind(ipc::FenceRequest::FORECAST)).fence_check();
-  EXPECT_EQ(check.usual_detection_ms(), 1000U);
+  EXPECT_EQ(check.usual_detection_ms(), 2200U);
   ASSERT_EQ(check.targets_size(), 5);
   EXPECT_FALSE(check.targets(2).forecast().executor().empty());
   EXPECT_FALSE(check.targets(2).forecast().measured());

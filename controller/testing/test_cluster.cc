@@ -17,7 +17,11 @@ class TestCluster::Member : public membership::Membership {
   void start(Handler handler) override;
   Result<void> multicast(Bytes message, membership::Delivery) override;
   void leave() override;
-  membership::RingStatus status() const override { return {}; }
+  membership::RingStatus status() const override {
+    membership::RingStatus status;
+    status.silence_limit = Milliseconds(2200);
+    return status;
+  }
   Result<void> set_expected_votes(unsigned) override { return {}; }
   Result<void> set_device_vote(const RingId&, const membership::QuorumDeviceVote&) override { return {}; }
 

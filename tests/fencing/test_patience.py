@@ -67,7 +67,8 @@ def rejecting_firewall(suite):
         with suite.step("a firewall that rejects the ring's datagrams for 4 s changes nothing, and the health check tells of it"):
             cluster.wait_online(*lab.names, seconds=60)
             time.sleep(2)
-            lab.exec("n3", "nft", "add table inet reject_ring; add chain inet reject_ring in { type filter hook input priority 0; }; "
+            lab.exec("n3", "nft", "add table inet reject_ring; "
+                     "add chain inet reject_ring in { type filter hook input priority 0; }; "
                      "add rule inet reject_ring in meta l4proto { udp, tcp } reject", check=True)
             time.sleep(4)
             lab.exec("n3", "nft", "delete table inet reject_ring", check=True)

@@ -50,7 +50,11 @@ export class CreatePage implements Page {
       "div",
       { class: "fields" },
       field("Name", this.id, "Letters, digits, and . _ -"),
-      field("Agent", this.agent, `Type to search, such as ${this.device ? "ipmi, redfish or fence_apc" : "IPaddr2 or systemd:nginx"}`),
+      field(
+        "Agent",
+        this.agent,
+        `Type to search, such as ${this.device ? "ipmi, redfish or fence_apc" : "IPaddr2 or systemd:nginx"}`,
+      ),
       !this.device && field("Runs as", this.container),
       this.settings.description,
     );
