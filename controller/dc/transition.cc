@@ -24,6 +24,28 @@ void let_probes_end_before_shutdown(pengine::Graph& graph) {
   }
 }
 
+// A probe may find an instance that the plan does not know of, as after a restart of its node's daemon. It
+// would miss the notifications of a stop or demotion. Only probes that wait for nothing count, so there is no
+// circle.
+void let_probes_end_before_notifications(pengine::Graph& graph) {
+  const auto action_of = [&graph](const pengine::Synapse& synapse) -> const pengine::Action* {
+    const auto at = static_cast<std::size_t>(synapse.action);
+    return synapse.action >= 0 && at < graph.actions.size() ? &graph.actions[at] : nullptr;
+  };
+  const auto primitive = [](const pengine::Action& a) { return a.resource.substr(0, a.resource.find(':')); };
+  std::map<std::string, std::vector<int>> probes;
+  for (const pengine::Synapse& synapse : graph.synapses)
+    if (const auto* a = action_of(synapse); a != nullptr && is_probe(*a) && synapse.inputs.empty())
+      probes[primitive(*a)].push_back(synapse.action);
+  for (pengine::Synapse& synapse : graph.synapses) {
+    const auto* a = action_of(synapse);
+    if (a == nullptr || a->task != "notify" || action_attribute(*a, "CRM_meta_notify_type") != "pre")
+      continue;
+    for (const int probe : probes[primitive(*a)])
+      if (std::ranges::count(synapse.inputs, probe) == 0) synapse.inputs.push_back(probe);
+  }
+}
+
 // An abort of all stops every resource's actions, also of one with priority=INFINITY: it may have lost its
 // quorum. What ends a clone's notifications goes on.
 int priority_in(const pengine::Graph& graph, const pengine::Synapse& synapse) {
@@ -51,6 +73,7 @@ Transition::Transition(int id, pengine::Graph graph, TransitionLimits limits)
       dependents_(graph_.actions.size()),
       ready_(ByPriority{&priority_}) {
   let_probes_end_before_shutdown(graph_);
+  let_probes_end_before_notifications(graph_);
   const auto known = [this](int i) { return i >= 0 && static_cast<std::size_t>(i) < state_.size(); };
   for (std::size_t i = 0; i < graph_.actions.size(); ++i)
     by_id_.emplace(graph_.actions[i].id, static_cast<int>(i));

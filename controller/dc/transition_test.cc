@@ -67,6 +67,20 @@ TEST(Transition, ANodeLeavesOnlyOnceItWasAskedWhatRunsThere) {
   EXPECT_EQ(t.next(), std::vector{go});
 }
 
+TEST(Transition, InstancesAreNotifiedOnlyOnceTheProbesOfTheirCloneHaveEnded) {
+  Drawn g;
+  const int notify = g.action("db_notify", "n1"), probe = g.action("db_monitor_0", "n2");
+  const int other = g.action("web_monitor_0", "n2");
+  g[notify].resource = "db:0";
+  g[notify].attributes = {{"CRM_meta_notify_type", "pre"}};
+  g[probe].resource = "db:1";
+  g[other].resource = "web";
+  Transition t = g.begin();
+  EXPECT_EQ(t.next(), (std::vector{probe, other}));
+  EXPECT_TRUE(t.confirm(probe, true));
+  EXPECT_EQ(t.next(), std::vector{notify});
+}
+
 TEST(Transition, PseudoActionsEndAsTheyStartAndChain) {
   Drawn g;
   const int a = g.pseudo("g_start", {});
