@@ -451,6 +451,9 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (is_recorded(job->action.task())) started_.account_for(job->action.resource());
   lrmd::OpResult keyed = result.executed ? result : without_agent(*job, result);
   keyed.transition_key = job->key;
+  // Otherwise it would be stopped as a replica, without regard for what depends on its promoted role.
+  if (is_probe(job->action) && keyed.rc == ocf::kGenericError && started_.is_promoted(job->action.resource()))
+    keyed.rc = ocf::kFailedPromoted;
   if (!is_recorded(job->action.task())) return answer(keyed);
   const wire::Action done = started_.fitted(job->action);
   finish(done, to_recorded(done, keyed), keyed.executed);

@@ -88,6 +88,13 @@ TEST_F(WorstCaseWithoutFencing, APrimaryThatStopsAnsweringDuringACrashIsDemotedF
   EXPECT_EQ(actions_.at(0), "demote db n3");
 }
 
+TEST_F(WorstCaseWithoutFencing, APrimaryWhoseProbeFailsIsDemotedFirst) {
+  real().broken_agents["db"] = ocf::kGenericError;
+  crash("n3", Milliseconds(500));
+  time_until([this] { return !actions_.empty(); });
+  EXPECT_EQ(actions_.at(0), "demote db n3");
+}
+
 TEST_F(WorstCaseWithoutFencing, AnOldScoreDoesNotDeposeTheNewPrimary) {
   crash("n3", Seconds(20));
   pass(Seconds(60));
