@@ -59,7 +59,11 @@ Result<void> DeviceVote::set(const RingId& view, const QuorumDeviceVote& vote) {
       context_.judge.set_device_vote(context_.self.node, vote);
     else
       context_.judge.forget_device_votes();
-    context_.host.post_step([this] { context_.host.judge_again(); });
+    context_.host.post_step([this, was_held = held_] {
+      // After a pause a new view may come first. While that is held, nobody would hear that the vote is over.
+      if (held_ && !was_held) hold_for(kOthersWord);
+      context_.host.judge_again();
+    });
   }
   Bytes message;
   Writer w(message);
