@@ -298,6 +298,8 @@ class Agents : public Checker {
     if (event.kind == Kind::kHostLost) active_[event.node].clear();
     if (event.kind == Kind::kAgentEnds && event.action != "notify") running_.erase(at);
     if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code != 7) found(event);
+    if (event.kind == Kind::kAgentEnds && event.action == "stop" && event.code != 0)
+      failed_to_stop_.insert(event.node);
     if (event.kind != Kind::kAgentRuns || event.action == "notify") return;
     if (!running_.insert(at).second)
       bench_.violated("S11 one action", fmt::format("{} of {} on {} runs beside another action of it",
@@ -324,6 +326,7 @@ class Agents : public Checker {
     }
   }
   void on_boot(Machine& m) override {
+    failed_to_stop_.erase(m.name);
     maintained_[m.id] = Time{};
     changed_[m.id] = bench_.world().now();
   }
@@ -380,7 +383,7 @@ class Agents : public Checker {
         std::ranges::all_of(bench_.real().devices, [](const auto& device) { return device.second.works(); });
     const bool recent = world.now() - troubled_ < kTrouble;
     // What a stop has failed to end, only a fencing does.
-    if (agents_fail || (recent && !fencing_works)) troubled_ = world.now();
+    if (agents_fail || ((recent || !failed_to_stop_.empty()) && !fencing_works)) troubled_ = world.now();
     const bool demotes = bench_.workload.no_quorum_policy == "demote";
     if (bench_.workload.no_quorum_policy == "freeze" || recent) return;
     for (const auto& m : bench_.cluster.machines()) {
@@ -405,6 +408,7 @@ class Agents : public Checker {
       active_;                                   // By node: begun there, and not stopped by its agent.
   std::map<NodeId, std::set<std::string>> own_;  // What was active in its view when that began.
   std::map<NodeId, Time> maintained_, changed_;
+  std::set<std::string> failed_to_stop_;  // Nodes, since their boot.
   Time troubled_{-kTrouble};
 };
 

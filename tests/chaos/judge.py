@@ -164,20 +164,27 @@ def wrong_fencings(evidence: Evidence) -> Iterator[Violation]:
 
 
 def crashes(evidence: Evidence) -> Iterator[Violation]:
-    """Only the first of each node, because a daemon that cannot start ends every second."""
+    """Only the first of each node, because a daemon that cannot start ends every second.
+
+    After a crash a daemon may stay out of the cluster. If it is stopped then, it exits with 1, because its services still run.
+    """
     killed: set[str] = set()
+    after_crash: set[str] = set()
     stopped: set[str] = set()
     named: set[str] = set()
     for record in evidence.records:
         node = record.node
         if record.what is What.LAUNCHED:
+            after_crash = after_crash | {node} if node in killed else after_crash - {node}
             killed.discard(node)
             stopped.discard(node)
         elif record.what is What.STRUCK and record.subject in KILLS:
             killed.add(node)
         elif record.what is What.STRUCK and record.subject == Fault.RESTART.value:
             stopped.add(node)
-        elif record.what is What.EXITED and node not in killed | named and not (node in stopped and record.subject == "0"):
+        elif record.what is What.EXITED and node in stopped and record.subject in ("0", "1" if node in after_crash else "0"):
+            continue
+        elif record.what is What.EXITED and node not in killed | named:
             named.add(node)
             yield Violation(Offence.CRASHED, record.time, f"the daemon of {node} ended by itself, with status {record.subject}")
 

@@ -160,6 +160,8 @@ def daemons(suite: Suite) -> None:
     check(suite, "a kill", None, "1 n2 struck crash; 1 n2 exited 137")
     check(suite, "the daemon after a killed one", ended, "1 n2 struck crash; 1 n2 exited 137; 2 n2 launched; 2 n2 exited 1")
     check(suite, "an orderly stop", None, "1 n2 struck restart; 2 n2 exited 0")
+    check(suite, "a stop that fails", ended, "1 n2 struck restart; 2 n2 exited 1")
+    check(suite, "a stop while it stays away", None, "1 n2 struck crash; 2 n2 launched; 3 n2 struck restart; 3 n2 exited 1")
     check(suite, "a crash in an orderly stop", ended, "1 n2 struck restart; 2 n2 exited 139")
 
 
