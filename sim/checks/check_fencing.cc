@@ -155,9 +155,12 @@ class Fencing : public Checker {
     const NodeId target = bench_.cluster.machine(event.node).id;
     const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
     if (seen == m.view.members.end() || stop_failed_.contains(*seen)) return;
-    const bool lost_ticket = without_ticket_ && (bench_.world().now() - *without_ticket_ < kAttempts ||
-                                                 !ticket_granted(m.node->cib().document()));
-    if (lost_ticket && ticketed_.contains(*seen)) return;
+    const bool lost_ticket = without_ticket_ && bench_.world().now() - *without_ticket_ < kAttempts;
+    // After an interrupted stop it still runs, although no agent has said so to this daemon.
+    const bool runs = std::ranges::any_of(bench_.workload.ticketed, [&](const std::string& service) {
+      return bench_.real().active(event.node, service);
+    });
+    if (lost_ticket && (runs || ticketed_.contains(*seen))) return;
     bench_.violated("S15 fencing storm",
                     fmt::format("{}, one of a majority, shoots {}, a member that has failed to stop nothing",
                                 event.by, event.node));
