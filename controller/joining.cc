@@ -30,7 +30,7 @@ std::vector<pugi::xml_node> pairs_of(pugi::xml_node transient_attributes) {
 Joining::Joining(Parts parts) : parts_(std::move(parts)) {
   if (const auto record = parts_.ports.files->read(joined_path(parts_.paths)))
     predecessor_.assign(record->begin(), record->end());
-  is_restart_ = !predecessor_.empty();
+  was_in_cluster_ = !predecessor_.empty();
 }
 
 pugi::xml_node Joining::own_state_in(const cib::Document& document) const {
@@ -48,6 +48,7 @@ void Joining::on_view() {
 }
 
 void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
+  was_in_cluster_ |= had_quorum_;
   const bool joins = std::exchange(view_is_new_, false) && std::ranges::count(joined, parts_.self.node) > 0;
   if (joins && phase_ == Phase::kReported) phase_ = Phase::kUnreported;
   if (kept_place &&
@@ -58,7 +59,7 @@ void Joining::on_synced(const std::vector<NodeId>& joined, bool kept_place) {
 // Fencing erases the incarnation, and a clean shutdown does not.
 bool Joining::has_outlived_fencing() const {
   const pugi::xml_node state = own_state_in(parts_.replica.document());
-  return is_restart_ && !withheld_ && !state.attribute("incarnation") &&
+  return was_in_cluster_ && !withheld_ && !state.attribute("incarnation") &&
          std::string_view(state.attribute("expected").value()) == "down";
 }
 

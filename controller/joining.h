@@ -40,7 +40,10 @@ class Joining {
   Joining& operator=(const Joining&) = delete;
 
   void on_view();  // Before the replica hears of it.
-  void note_quorum(bool quorate) { had_quorum_ |= quorate; }
+  void note_quorum(bool quorate) {
+    had_quorum_ |= quorate;
+    was_in_cluster_ |= quorate && !view_is_new_;
+  }
   // Without `kept_place`, a restarted daemon inherits nothing: its scores could depose a newer primary.
   void on_synced(const std::vector<NodeId>& joined, bool kept_place);
   void on_change(const cib::Change& change);
@@ -76,7 +79,8 @@ class Joining {
   bool withheld_ = false;
   bool has_joined_ = false;   // Likewise.
   std::string predecessor_;   // The record of the last incarnation that joined since this host booted.
-  bool is_restart_ = false;   // There was such a record when this daemon started.
+  // Before this view and since the boot, an earlier daemon has joined or this one has had quorum.
+  bool was_in_cluster_ = false;
   cib::Document saved_ = cib::Document::empty();
   Lifetime alive_;
 };

@@ -79,7 +79,8 @@ Findings agent_findings(const cib::Document& document, LocalTime now) {
       for (const pugi::xml_node op : history) {
         auto finding = agent_finding(document, op, node);
         if (!finding) continue;
-        if (finding->kind != Finding::Kind::kMissingAgent || !is_banned(document, now, finding->object, node))
+        if (finding->kind != Finding::Kind::kMissingAgent || finding->grade == Finding::Grade::kWrong ||
+            !is_banned(document, now, finding->object, node))
           findings.push_back(std::move(*finding));
         break;
       }

@@ -27,9 +27,14 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
   if (body.dampen_ms() > 0 || node.dampener().handles(body.name(), body.permanent()))
     return dampen(body, on, reply);
   const std::string value = sets ? body.value() : std::string();
-  body.permanent() ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
+  // A count is made from the present value, so the next one must not begin before this one is written.
+  const bool counts = value.find('+') != std::string::npos;
+  body.permanent() || counts ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
   const auto set = [self = shared_from_this(), on, body, value, reply] {
-    const auto done = [self, reply, permanent = body.permanent()](const Result<void>& result) {
+    const auto done = [self, reply, permanent = body.permanent(),
+                       name = body.name()](const Result<void>& result) {
+      if (!result && result.error().code == Errc::kUnavailable)
+        self->log.warning("The attribute {} was not written: {}", name, result.error().message);
       if (!result || self->over) return reply(result);
       reply(self->accepted(permanent, "a node attribute request"));
     };

@@ -403,7 +403,7 @@ void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& a
   lrmd::Operation probe = to_operation(job->action, job->key);
   tell_wait(job->key, probe.timeout);
   executor_.execute(std::move(probe), [this, job, as_started](const lrmd::OpResult& result) {
-    if (!finds_running(result.rc, result.status)) return ended(job, as_started);
+    if (!result.executed || rules_out_parameters(result.rc)) return ended(job, as_started);
     started_.remember(job->action);
     ended(job, result);
   });

@@ -299,7 +299,8 @@ class Agents : public Checker {
     if (event.kind == Kind::kAgentEnds && event.action != "notify") running_.erase(at);
     if (event.kind == Kind::kAgentEnds && event.action == "monitor" && event.code != 7) found(event);
     if (event.kind == Kind::kAgentEnds && event.action == "stop" && event.code != 0)
-      failed_to_stop_.insert(event.node);
+      failed_to_stop_.emplace(event.node, event.resource);
+    if (event.kind == Kind::kStopped) failed_to_stop_.erase({event.node, event.resource});
     if (event.kind != Kind::kAgentRuns || event.action == "notify") return;
     if (!running_.insert(at).second)
       bench_.violated("S11 one action", fmt::format("{} of {} on {} runs beside another action of it",
@@ -326,7 +327,7 @@ class Agents : public Checker {
     }
   }
   void on_boot(Machine& m) override {
-    failed_to_stop_.erase(m.name);
+    std::erase_if(failed_to_stop_, [&m](const auto& place) { return place.first == m.name; });
     maintained_[m.id] = Time{};
     changed_[m.id] = bench_.world().now();
   }
@@ -408,7 +409,8 @@ class Agents : public Checker {
       active_;                                   // By node: begun there, and not stopped by its agent.
   std::map<NodeId, std::set<std::string>> own_;  // What was active in its view when that began.
   std::map<NodeId, Time> maintained_, changed_;
-  std::set<std::string> failed_to_stop_;  // Nodes, since their boot.
+  std::set<std::pair<std::string, std::string>>
+      failed_to_stop_;  // Node and resource, until a stop or a boot.
   Time troubled_{-kTrouble};
 };
 

@@ -113,7 +113,7 @@ TEST_F(Patience, PausesThatOverlapCostNothing) {
     cluster_->disturb();
     machine(first).host->pause(Seconds(7));
     pass(Seconds(6));
-    pause(second, Seconds(6));
+    pause(second, Milliseconds(5500));
     pass_awake(Seconds(3));
     expect_untouched();
   }

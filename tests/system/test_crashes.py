@@ -123,6 +123,17 @@ def fenced_from_storage(suite):
             lab.start("n1")
             cluster.wait_online(*lab.names)
             wait_for(lambda: "on n1" in copies(lab)[before:], 20, "the unfencing of n1")
+        with suite.step("a node whose first daemon was only paused is not unfenced either"):
+            cluster.crm("n2", "resource", "move", "db", "n3")
+            cluster.wait_running("db", "n3")
+            cluster.idle("n2")
+            lab.freeze("n3")
+            wait_for(lambda: "off n3" in copies(lab)[before:] and "begin" in copies(lab)[-1], 30, "the start elsewhere")
+            before = len(copies(lab))
+            lab.thaw("n3")
+            wait_for(lambda: not lab.status()["daemons"].get("n3"), 30, "the end of the daemon on n3", last=lambda: lab.log("n3"))
+            since = copies(lab)[before:]
+            expect("end n3" in since and "on n3" not in since, since)
 
 
 def fenced_from_storage_while_alone(suite):
