@@ -28,7 +28,8 @@ void Service::State::attribute(const ipc::AttributeRequest& body, const Reply& r
     return dampen(body, on, reply);
   const std::string value = sets ? body.value() : std::string();
   // A count is made from the present value, so the next one must not begin before this one is written.
-  const bool counts = value.find('+') != std::string::npos;
+  const bool counts =
+      value.size() > 1 && (value[0] == '+' || value[0] == '-') && (value[1] == value[0] || value[1] == '=');
   body.permanent() || counts ? reply.arm() : reply.succeed_after(kLongestTransientWrite);
   const auto set = [self = shared_from_this(), on, body, value, reply] {
     const auto done = [self, reply, permanent = body.permanent(),

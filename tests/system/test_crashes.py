@@ -124,7 +124,7 @@ def fenced_from_storage(suite):
             cluster.wait_online(*lab.names)
             wait_for(lambda: "on n1" in copies(lab)[before:], 20, "the unfencing of n1")
         with suite.step("a node whose first daemon was only paused is not unfenced either"):
-            cluster.crm("n2", "resource", "move", "db", "n3")
+            cluster.crm("n2", "resource", "move", "db", "n3", "force")
             cluster.wait_running("db", "n3")
             cluster.idle("n2")
             lab.freeze("n3")
