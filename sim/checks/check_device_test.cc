@@ -10,8 +10,9 @@ class WithArbitrator : public testing::Test {
  protected:
   ~WithArbitrator() override { cluster_->end(); }
 
-  void start(unsigned nodes) {
+  void start(unsigned nodes, bool wait_for_consensus = true) {
     ClusterShape shape;
+    shape.wait_for_consensus = wait_for_consensus;
     shape.nodes = workload_.nodes = nodes;
     shape.cib = R"(<cib><configuration><crm_config><cluster_property_set id="p">)"
                 R"(<nvpair id="s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>)"
@@ -75,10 +76,10 @@ TEST_F(WithArbitrator, AViewFromBeforeAPauseThatStillCountsTheVoteIsFound) {
 
 // The arbitrator waits for the dead node before it votes for the view of the other.
 TEST_F(WithArbitrator, TheLastNodeKeepsItsQuorumIfItsConnectionIsResetWhileItsViewWaits) {
-  start(2);
+  start(2, false);  // Otherwise the arbitrator has decided by the time that the view comes.
   Cluster::Machine& last = node("n1");
   cluster_->crash_host(node("n2"));
-  for (int i = 0; i < 400 && last.ring->status().view == last.view; ++i) world_.run_for(Milliseconds(10));
+  for (int i = 0; i < 200 && last.ring->status().view == last.view; ++i) world_.run_for(Milliseconds(10));
   ASSERT_NE(last.ring->status().view, last.view);
   SeededRandom random(1);
   for (int i = 0; i < 20; ++i) cluster_->device()->spoil(random);  // Each resets a connection only by chance.
