@@ -253,9 +253,7 @@ bool TotemRing::yields_to(NodeId other) const {
 bool TotemRing::is_spared(NodeLife life) const {
   const Peer* peer = peers_.find(life.node);
   if (!may_spare() || !ring_->contains(life) || peer == nullptr || peer->life != life) return false;
-  // Its silence may have begun later than the one that stopped the token. But after breakup() a quorum device
-  // may give its vote to others.
-  if (now_ >= *token_lost_at_ + parameters_.token) return false;
+  // Its silence may have begun later than the one that stopped the token.
   if (now_ >= *token_lost_at_)
     return peer->heard_at && now_ - *peer->heard_at > parameters_.heartbeat &&
            now_ - *peer->heard_at < silence_limit();

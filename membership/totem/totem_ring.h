@@ -261,8 +261,10 @@ class TotemRing {
   void check_consensus();
   void advance_gather();
   void judge_candidates();
-  // There is an end to it, because a watchdog must know how long a healthy ring can stand still.
-  bool may_spare() const { return token_lost_at_ && now_ < *token_lost_at_ + parameters_.consensus; }
+  // It ends within breakup() and RingStatus::patience, on which quorum devices and watchdogs rely.
+  bool may_spare() const {
+    return token_lost_at_ && now_ < *token_lost_at_ + std::min(parameters_.token, parameters_.consensus);
+  }
   bool is_spared(NodeLife life) const;
   bool spares_any() const;
   bool gives_up_member(const Join& join) const;
