@@ -218,18 +218,21 @@ class Lab:
 
     def stop(self, node, seconds=60):
         """Orderly: SIGTERM to the node's daemon, and waits for its end. Returns its exit status."""
-        self.ask("signal", node=node, number=int(signal.SIGTERM))
+        return self._end_daemon(node, signal.SIGTERM, seconds)
+
+    def kill_daemon(self, node):
+        """SIGKILL to the node's main daemon only: its resources stay. Waits for its end, before which start() does nothing."""
+        self._end_daemon(node, signal.SIGKILL, 60)
+
+    def _end_daemon(self, node, number, seconds):
+        killed = self.ask("signal", node=node, number=int(number))["daemon"]
         deadline = time.monotonic() + seconds
         while time.monotonic() < deadline:
             state = self.ask("daemon", node=node)
-            if state["daemon"] is None:
+            if state["daemon"] is None or state["daemon"] != killed:
                 return state["exit"]
-            time.sleep(0.02)
+            time.sleep(0.005)
         raise LabError(f"the daemon on {node} did not stop within {seconds} s")
-
-    def kill_daemon(self, node):
-        """SIGKILL to the node's main daemon only: its resources stay."""
-        return self.ask("signal", node=node, number=int(signal.SIGKILL))
 
     def main_thread_held(self, node):
         """A context in which the main thread of the node's daemon stands still, and its other threads go on."""
