@@ -65,6 +65,12 @@ std::string Ancestry::to_xml() const {
   return cib::to_xml(root);
 }
 
+void Ancestry::extend_back(const Ancestry& other) {
+  if (!other.contains(steps_.front())) return;
+  for (auto step = other.steps_.rbegin(); step != other.steps_.rend() && steps_.size() < kLength; ++step)
+    if (step->version < steps_.front().version) steps_.push_front(*step);
+}
+
 void Ancestry::add(const Document& document, std::string origin) {
   steps_.push_back(make_step(document.version(), document.configuration_digest(), std::move(origin)));
   while (steps_.size() > kLength) steps_.pop_front();

@@ -22,6 +22,8 @@ class Ancestry {
   static Ancestry from_journal(const Document& document, const std::vector<JournalEntry>& history);
   static std::optional<Ancestry> from_xml(pugi::xml_node element);  // None unless it is what to_xml() wrote.
   std::string to_xml() const;
+  // Takes the versions before the oldest one from `other`, if that passes through it.
+  void extend_back(const Ancestry& other);
 
   // `document` has a new configuration version, submitted on node `origin`.
   void add(const Document& document, std::string origin);
@@ -30,7 +32,8 @@ class Ancestry {
   bool passes_through(const Document& document) const;  // Its configuration is one of these versions.
 
   // The versions after the result are not ancestors of `winner`. Where the two do not reach back far enough
-  // to tell, the versions up to `seen_by_majority` are taken to be, since no merge drops those.
+  // to tell, the versions up to `seen_by_majority` are taken to be. Only a quorum device lets a merge drop
+  // those.
   Version fork_from(const Ancestry& winner, const Version& seen_by_majority) const;
   // The versions of `winner` after `fork`. `source` is the node that sent it.
   static std::optional<HistoryGap> gap_after(const Version& fork, const Ancestry& winner,

@@ -1,6 +1,7 @@
 // Changes that are dropped at a merge are reported on every node, and nothing else is.
 #include <gmock/gmock.h>
 
+#include <array>
 #include <random>
 
 #include "cib/journal/notes.h"
@@ -31,6 +32,25 @@ class DroppedChanges : public ::testing::Test {
   }
   void form(const Nodes& members) {
     bus_->view(members, 2 * members.size() > all_.size());
+    bus_->run();
+  }
+  void form_with_device(const Nodes& members) {
+    bus_->view(members, true);
+    bus_->run();
+  }
+  void form_without_majority(const Nodes& members) {
+    bus_->view(members, false);
+    bus_->run();
+  }
+  // The journal gets one entry for all that was changed on `writer` while the disk of `id` was full.
+  void set_on_full_disk(unsigned id, unsigned writer, const std::vector<std::string>& names) {
+    bus_->node(id).journal.full = true;
+    for (const std::string& name : names) {
+      bus_->submit(writer, property(name, "1"));
+      bus_->run();
+    }
+    bus_->node(id).journal.full = false;
+    bus_->world.advance(Seconds(2));
     bus_->run();
   }
   void split(const Nodes& first, const Nodes& second) {
@@ -157,6 +177,47 @@ TEST_F(DroppedChanges, OfAMajorityAreFoundWhenAnAdminEpochOverridesIt) {
   expect_everywhere({"added nvpair major"});
 }
 
+TEST_F(DroppedChanges, OfAnEarlierMajorityAreFoundAfterAFullDiskAndARestartOfEitherSide) {
+  for (const unsigned full : {1U, 2U}) {
+    all_.clear();
+    start(2);
+    for (const unsigned id : all_) {
+      form_with_device({id});
+      set(id, fmt::format("on{}", id), "1");
+      if (id == full) set_on_full_disk(id, id, {"refused", "refused-too"});
+    }
+    restart(full);
+    form(all_);
+    EXPECT_TRUE(is_kept_or_listed(2, "on1")) << "full disk on node " << full;
+  }
+}
+
+TEST_F(DroppedChanges, OfAnEarlierMajorityAreFoundWhenTheWinnerAdoptedItsCibAndRestarted) {
+  start(4);
+  form_with_device({1, 2});
+  set(1, "first", "1");
+  form({4});
+  for (const char* value : {"1", "2", "3"}) set(4, "second", value);
+  form_with_device({3, 4});
+  restart(3);
+  form_with_device({3, 4});
+  form(all_);
+  expect_everywhere({"added nvpair first"});
+}
+
+TEST_F(DroppedChanges, AreNotReportedForANodeThatLeftWhileTheWinnersDiskWasFull) {
+  start(3);
+  bus_->node(1).journal.full = true;
+  set(2, "common", "1");
+  form({1, 2});
+  set_on_full_disk(1, 2, {"later"});
+  set(2, "common", "2");
+  restart(1);
+  form({1, 3});
+  form(all_);
+  expect_everywhere({});
+}
+
 TEST_F(DroppedChanges, OfAMinorityOfTwoAreListedOnce) {
   start(5);
   split({1, 2, 3}, {4, 5});
@@ -198,6 +259,31 @@ TEST_F(DroppedChanges, AfterRandomSplitsAndRestartsEveryAcknowledgedChangeIsKept
     for (const std::string& name : names)
       EXPECT_TRUE(is_kept_or_listed(1, name)) << name << ", seed " << seed;
     for (const unsigned id : all_) EXPECT_EQ(summaries(id), summaries(1)) << "seed " << seed;
+  }
+}
+
+TEST_F(DroppedChanges, WithADeviceThatVotesForAnyPartitionEveryAcknowledgedChangeIsKeptOrListed) {
+  for (unsigned seed = 1; seed <= 40; ++seed) {
+    std::mt19937 random(seed);
+    all_.clear();
+    start(2 + seed % 3);
+    std::vector<std::string> names;
+    for (int round = 0; round < 8; ++round) {
+      std::array<Nodes, 2> sides;
+      for (const unsigned id : all_) {
+        if (random() % 3 == 0) restart(id);
+        sides.at(random() % 2).push_back(id);
+      }
+      if (!sides[1].empty()) form_without_majority(sides[1]);
+      if (sides[0].empty()) continue;
+      form_with_device(sides[0]);
+      const unsigned id = sides[0][random() % sides[0].size()];
+      set(id, names.emplace_back(fmt::format("p{}", round)), "1");
+      if (random() % 3 == 0) set_on_full_disk(id, id, {fmt::format("a{}", round), fmt::format("b{}", round)});
+    }
+    form(all_);
+    for (const std::string& name : names)
+      EXPECT_TRUE(is_kept_or_listed(1, name)) << name << ", seed " << seed;
   }
 }
 

@@ -199,7 +199,7 @@ Result<void> Replica::start() {
   state_->document.track_digest();
   state_->stamped.reset();
   const auto history = state_->journal.history(Ancestry::kLength).value_or(std::vector<JournalEntry>{});
-  state_->ancestry = Ancestry::from_journal(state_->document, history);
+  state_->load_ancestry(records, history);
   state_->dropped.start(records, history);
   state_->loaded_records = std::move(records);
   return {};

@@ -162,6 +162,7 @@ void Replica::State::disk_progressed() {
     if (!watch) return;
     progress_posted = false;
     if (keeper.journaled() && std::exchange(scan_due, false)) dropped.scan();
+    if (std::exchange(disk_was_failing, keeper.failing())) keep_ancestry();
     note_unsaved_majority();
     if (!synced) return;  // The next agreement tells it.
     say();

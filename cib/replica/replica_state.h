@@ -105,6 +105,8 @@ struct Replica::State {
   std::string name_of_source() const {
     return effects.name_of ? effects.name_of(source) : fmt::format("node {}", raw(source));
   }
+  void keep_ancestry();
+  void load_ancestry(const Journal::Records& records, const std::vector<JournalEntry>& history);
   void keep_superseded(const Ancestry& winner, const Version& fork);
   void share(const std::string& xml);
   void on_shared(NodeId sender, ByteView frame);
@@ -125,6 +127,7 @@ struct Replica::State {
   Ancestry ancestry;                        // Of `document`.
   std::optional<Ancestry> source_ancestry;  // Of the chosen document, if its source sent it in this round.
   DroppedList dropped;
+  bool disk_was_failing = false;
   bool scan_due = false;  // Once the adopted document is on the disk.
   Lifetime alive;
 

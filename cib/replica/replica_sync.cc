@@ -20,6 +20,7 @@ namespace systole::cib {
 namespace {
 constexpr Duration kForgotten = std::chrono::minutes(1);  // After the last attempt.
 constexpr Duration kHearOthers = Seconds(1);
+constexpr const char* kAncestryRecord = "ancestry";
 
 // The configuration and version of `own`, with all that `other` says of the running cluster.
 Document with_status_of(const Document& own, const Document& other) {
@@ -218,9 +219,26 @@ bool Replica::State::adopt(const std::string& xml) {
       only_status ? kMajorityNote
                   : adopted_note(name_of_source(), Ancestry::gap_after(fork, winner, name_of_source()));
   if (described || !only_status) ancestry = std::move(winner);
+  if (!only_status) keep_ancestry();
   replace(std::move(*parsed), note);
   for (auto& [sequence, p] : pending) p.applied = false;
   return true;
+}
+
+// The journal's entries do not show what led to a CIB that was adopted, or written after the disk was full.
+void Replica::State::keep_ancestry() {
+  journal.store({{kAncestryRecord, ancestry.to_xml()}},
+                [](const Result<void>&) {});  // The keeper reports it.
+}
+
+void Replica::State::load_ancestry(const Journal::Records& records,
+                                   const std::vector<JournalEntry>& history) {
+  ancestry = Ancestry::from_journal(document, history);
+  const auto record = records.find(kAncestryRecord);
+  if (record == records.end()) return;
+  const auto xml = parse_xml(record->second, kMaxWritten);
+  if (const auto kept = xml ? Ancestry::from_xml(xml->document_element()) : std::nullopt)
+    ancestry.extend_back(*kept);
 }
 
 // Versions that the winner does not descend from are kept in the journal, where DroppedList finds them.
