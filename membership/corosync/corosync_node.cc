@@ -366,6 +366,7 @@ void CorosyncNode::State::tick() {
   if (!connected) {
     connect();
   } else {
+    group.set_patience(map.patience());  // A reload, or a node more, changes it.
     group.advance(now());
     // Votes and flags change without a word of the quorum service.
     if (quorum_ring.sequence != 0) read_quorum();

@@ -350,7 +350,7 @@ void CpgGroup::on_exclude(ByteView body) {
     changed = true;
     if (m != own_)
       log_.warning("Node {} has been silent for {} s although its Corosync is running; continuing without it",
-                   raw(m.node), std::chrono::duration_cast<Seconds>(kSilent).count());
+                   raw(m.node), std::chrono::duration_cast<Seconds>(silent_).count());
   }
   if (!changed) return;
   if (excluded_.contains(own_)) {
@@ -458,7 +458,7 @@ void CpgGroup::judge_silence(Time now) {
   std::vector<GroupMember> silent;
   std::optional<GroupMember> judge;
   for (const GroupMember& m : active()) {
-    if (m != own_ && now - heard_[m] > kSilent)
+    if (m != own_ && now - heard_[m] > silent_)
       silent.push_back(m);
     else if (!judge)
       judge = m;

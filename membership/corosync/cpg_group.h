@@ -26,6 +26,7 @@
 // Thread: one.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <map>
 #include <optional>
@@ -65,7 +66,7 @@ class CpgGroup {
   static constexpr std::size_t kChunk = 128 << 10;     // Bytes of a message in one frame.
   static constexpr std::size_t kQueueBytes = 8 << 20;  // Accepted and not yet ordered.
   static constexpr Duration kAlive = Seconds(1);       // At the latest after this a member says something.
-  static constexpr Duration kSilent = Milliseconds(5000);  // Nothing heard for this long: excluded.
+  static constexpr Duration kSilent = Seconds(5);      // Nobody is excluded for a shorter silence.
 
   // `ring_sequence`: no view of an earlier life of this node had a greater one.
   CpgGroup(NodeLife self, std::uint64_t ring_sequence, GroupOutput& output, Logger log);
@@ -83,6 +84,8 @@ class CpgGroup {
   bool may_join();
   // Call at least every kAlive / 2, after all events that were waiting.
   void advance(Time now);
+  // A process that stands still for less than `patience` stays a member, as its Corosync would.
+  void set_patience(Duration patience) { silent_ = std::max(kSilent, patience + 2 * kAlive); }
 
   bool has_room(std::size_t size) const {
     return pending_bytes_ == 0 || pending_bytes_ + size <= kQueueBytes;
@@ -176,6 +179,7 @@ class CpgGroup {
   std::uint64_t ordered_ = 0;  // Messages of this view.
 
   std::map<GroupMember, Time> heard_;
+  Duration silent_ = kSilent;  // Nothing heard for this long: excluded.
   Time sent_at_{}, advanced_at_{}, judged_at_{};
   bool said_something_ = false;
   RingStatus::Counters counters_;

@@ -341,6 +341,27 @@ TEST(CpgGroup, AStoppedProcessIsExcludedAndJoinsAnew) {
   judge(bus);
 }
 
+TEST(CpgGroup, AProcessThatStandsStillForLessThanCorosyncsPatienceStays) {
+  for (int ticks_before = 0; ticks_before < 4; ++ticks_before) {  // Its last sign of life is of any age.
+    Bus bus(1);
+    for (std::uint32_t id = 1; id <= 3; ++id) bus.start(id);
+    for (const auto& process : bus.processes) process->group.set_patience(Seconds(8));
+    const auto tick = [&](int count) {
+      for (int i = 0; i < count; ++i) {
+        bus.settle();
+        bus.pass_time(Milliseconds(500));
+      }
+      bus.settle();
+    };
+    tick(4 + ticks_before);
+    bus.processes[2]->frozen = true;
+    tick(16);
+    EXPECT_EQ(bus.processes[0]->seen.back().members.size(), 3U);
+    tick(6);
+    EXPECT_EQ(bus.processes[0]->seen.back().members.size(), 2U);
+  }
+}
+
 // It could not install a view with the others, who would wait for it each time.
 TEST(CpgGroup, WhoseDiskIsFullStaysOutUntilItIsNot) {
   Bus bus(1);

@@ -2,6 +2,7 @@
 """Pauses and cuts on both sides of `token` plus `consensus` end alike under Systole and under Debian's Pacemaker."""
 import concurrent.futures
 import os
+import signal
 import sys
 import time
 
@@ -90,5 +91,22 @@ def rejecting_firewall(suite):
             wait_for(lambda: "n3 left the membership" in lab.log("n1"), 3, "the loss of n3")
 
 
+def stalled_over_corosync(suite):
+    os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
+    try:
+        with suite.laboratory(3, token=TOKEN) as lab:
+            with suite.step("over Corosync, a daemon that stands still for 7 s stays a member, and one that stays so does not"):
+                Cluster(lab).wait_online(*lab.names, seconds=60)
+                lab.ask("signal", node="n3", number=int(signal.SIGSTOP))
+                time.sleep(7)  # With three nodes, Corosync's limit is 8 s.
+                lab.ask("signal", node="n3", number=int(signal.SIGCONT))
+                time.sleep(3)
+                expect(all("left the membership" not in lab.log(node) for node in lab.names), lab.log("n1"))
+                lab.ask("signal", node="n3", number=int(signal.SIGSTOP))
+                wait_for(lambda: "n3 left the membership" in lab.log("n1"), 15, "the loss of n3")
+    finally:
+        del os.environ["SYSTOLE_LAB_PROVIDER"]
+
+
 if __name__ == "__main__":
-    main("patience", rejecting_firewall, beside_pacemaker)
+    main("patience", rejecting_firewall, stalled_over_corosync, beside_pacemaker)
