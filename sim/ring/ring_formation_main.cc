@@ -4,7 +4,7 @@
 //
 // One line for each number of nodes: medians and maxima over the runs (each of another seed).
 //   formed   all nodes started at once, to one view of all
-//   silent   a host that says nothing more (power, network), to one view of the others; default timers
+//   silent   a host that says nothing more (power, network), to one view of the others; a token of 1 s
 //   killed   a process that ends while its host goes on, likewise
 //   joined   a node comes back, to one view of all
 #include <CLI/CLI.hpp>
@@ -28,10 +28,16 @@ struct Figures {
   Phase formed, silent, killed, joined, idle;
 };
 
+membership::ClusterConfig patient_config(std::size_t nodes) {
+  membership::ClusterConfig config = RingCluster::make_config(nodes);
+  config.wait_for_consensus = true;
+  return config;
+}
+
 class Run {
  public:
   Run(std::size_t nodes, std::uint64_t seed)
-      : world_(seed), ring_(world_, nodes, RingCluster::make_config(nodes), Logger()) {
+      : world_(seed), ring_(world_, nodes, patient_config(nodes), Logger()) {
     world_.tap = [this](const Endpoint&, const Endpoint&, ByteView datagram) {
       ++datagrams_;
       bytes_ += datagram.size();

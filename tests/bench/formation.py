@@ -1,7 +1,7 @@
 """./dev bench ring, second part: how long rings take to form and to lose a member, by their number of nodes.
 
-In namespaces with real processes as far as the machine carries it, beside Debian's corosync where that is installed: ours
-with a token of 1 s, corosync with its default timers. Beyond that in the simulator, where nothing waits for a processor.
+In namespaces with real processes as far as the machine carries it, beside Debian's corosync where that is installed, both
+with a token of 1 s and the default consensus. Beyond that in the simulator, where nothing waits for a processor.
 Each figure stands beside its target. Last, how fast the simulator is.
 """
 import json
@@ -18,10 +18,11 @@ from ring import Namespaces, peer_is_installed, running
 
 SIMULATED = (3, 16, 32, 64, 128)
 REAL = (3, 16, 32)  # With 64, two processors are what is measured.
-SILENT_MS, KILLED_MS = 2000, 100
+TIMERS = "token: 1000\ntoken_coefficient: 0\n"  # For corosync, those of our load program.
+SILENT_MS, KILLED_MS = 3200, 100  # A silent host is waited for during 2200 ms.
 CALM = 2.0  # Seconds between one trouble and the next, as in the simulator.
 PATIENCE = 120  # Seconds for a view.
-PEER_RUNS, PEER_NODES = 2, 16  # At most: it takes half a minute to lose one of 16 nodes.
+PEER_RUNS, PEER_NODES = 2, 16  # At most.
 SPEED = 1000  # Node-hours of simulated clusters a minute and processor.
 
 
@@ -77,7 +78,7 @@ def real(count, peer):
     lose() says."""
     with Namespaces(count) as spaces:
         began = time.monotonic()
-        with running(spaces, peer, stderr=subprocess.DEVNULL) as (nodes, daemons):  # They tell of lost links.
+        with running(spaces, peer, subprocess.DEVNULL, TIMERS) as (nodes, daemons):  # They tell of lost links.
             tell(nodes, nodes.all(), f"view {count}")
             formed = slowest(nodes, nodes.all())
             figures = {"started": 1000 * (time.monotonic() - began), "started_packets": spaces.packets()}

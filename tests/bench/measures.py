@@ -3,6 +3,7 @@ import glob
 import os
 import time
 
+import pauses
 import probes
 import remote
 from lab.cluster_view import Cluster, wait_for
@@ -11,6 +12,7 @@ from products import PATIENCE, SYSTOLE
 
 VIP = "10.77.0.100"
 DUMMIES = 200
+DEFAULT_TOKEN = 3650  # Of both products, with three nodes.
 STATES = "/run/resource-agents"  # Where the Dummies keep their state: their default differs between releases.
 
 
@@ -65,6 +67,12 @@ def failover(report, options, product):
             cluster.load("n1", "property stonith-early-query=false")
         for _ in range(runs):
             report.add("failover.default.token", _power_loss(product, cluster, _victim(cluster, "other"))[0])
+
+
+def pause(report, options, product):
+    for metric, token in (("pause.token", options.token), ("pause.default", None)):
+        for _ in range(options.runs or 1):
+            report.add(metric, pauses.longest_survived(product, token, 3, 2.2 * (token or DEFAULT_TOKEN) / 1000))
 
 
 def _victim(cluster, label):
@@ -220,5 +228,5 @@ def _by_processes(lab, node, count):
     return count / (time.monotonic() - began)
 
 
-ALL = {"start": start, "failover": failover, "standby": standby, "recovery": recovery, "bulk": bulk, "changes": changes,
-       "memory": memory, "remote": remote.measure}
+ALL = {"start": start, "failover": failover, "pause": pause, "standby": standby, "recovery": recovery, "bulk": bulk,
+       "changes": changes, "memory": memory, "remote": remote.measure}

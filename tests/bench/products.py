@@ -56,6 +56,10 @@ class Systole:
         """The wall-clock second at which `node` logged a membership without `victim`."""
         return cluster.wait_without(victim, node, since, 10)
 
+    def has_lost(self, lab, node):
+        """Whether `node` has ever logged the loss of a member."""
+        return "left the membership" in lab.log(node)
+
 
 class Peer:
     """Debian's Pacemaker, Corosync and crmsh, with the interface of Systole."""
@@ -94,6 +98,10 @@ class Peer:
         lab.exec(node, "ln", "-sf", f"{LAB_AGENTS}/systole", "/usr/lib/ocf/resource.d/", check=True)
         command = packages.command(packages.unpacked("pacemaker-remote"), "/usr/sbin/pacemaker-remoted")
         lab.spawn(node, "setsid", "--fork", *command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL).wait()
+
+    def has_lost(self, lab, node):
+        # Corosync also logs a member as having left when it joins again in the same step.
+        return bool(re.search(r"Node \w+ state is now lost", lab.log(node, self._LOG)))
 
     def left(self, cluster, victim, node, since):
         line = re.compile(rf"^(\w+ +\d+ [0-9:.]+) .* Members left: {cluster.lab.names.index(victim) + 1}$", re.M)

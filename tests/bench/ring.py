@@ -107,7 +107,7 @@ class Nodes:
 class Corosync:
     """A corosync daemon in each namespace: configuration, key and state in a directory of its own."""
 
-    def __init__(self, spaces, directory, count):
+    def __init__(self, spaces, directory, count, timers):
         self.daemons = []
         nodes = "".join(f"node {{\nring0_addr: {NET}.{i}\nname: n{i}\nnodeid: {i}\n}}\n" for i in range(1, count + 1))
         key = f"{directory}/authkey"
@@ -118,7 +118,7 @@ class Corosync:
             state = f"{directory}/corosync-{number}"
             os.mkdir(state)
             with open(f"{state}/corosync.conf", "w", encoding="ascii") as file:
-                file.write(f"totem {{\nversion: 2\ncluster_name: bench\ntransport: knet\ncrypto_cipher: aes256\n"
+                file.write(f"totem {{\nversion: 2\ncluster_name: bench\n{timers}transport: knet\ncrypto_cipher: aes256\n"
                            f"crypto_hash: sha256\nkeyfile: {key}\ninterface {{\nlinknumber: 0\nmcastport: 5505\n}}\n}}\n"
                            f"logging {{\nto_stderr: no\nto_syslog: no\nto_logfile: yes\nlogfile: {state}/log\n}}\n"
                            f"system {{\nstate_dir: {state}\n}}\n"
@@ -144,12 +144,13 @@ def peer_is_installed():
 
 
 @contextlib.contextmanager
-def running(spaces, peer, stderr=None):
-    """A ring in all of `spaces`, corosync's or ours: its load programs, and the processes that are its members."""
+def running(spaces, peer, stderr=None, timers=""):
+    """A ring in all of `spaces`, corosync's or ours: its load programs, and the processes that are its members.
+    `timers` are lines for corosync's section totem."""
     count = len(spaces.names)
     with tempfile.TemporaryDirectory(prefix="systole-bench-ring-") as directory, contextlib.ExitStack() as stack:
         if peer:
-            corosync = stack.enter_context(contextlib.closing(Corosync(spaces, directory, count)))
+            corosync = stack.enter_context(contextlib.closing(Corosync(spaces, directory, count, timers)))
             commands = [[f"{binaries()}/systole-bench-cpg"]] * count
         else:
             commands = [[f"{binaries()}/systole-bench-ring", str(i), str(count), NET, directory] for i in range(1, count + 1)]

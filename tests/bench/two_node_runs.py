@@ -12,14 +12,21 @@ from pair import LAB, NODES, Fencing, Pair
 
 RANDOM_LIMIT = 15
 RANDOM_DELAY = f"pcmk_delay_max={RANDOM_LIMIT}s"
+TOKEN = 3000  # Corosync's default for two nodes. Systole's is longer.
+HEAD_START = "pcmk_delay_base=5s"  # On n1's BMC, it protects Pacemaker as Systole's head start does.
+# What Systole gets, and what Pacemaker gets if that differs.
 SETTINGS = {
-    "none": Fencing(),
-    "delay-base": Fencing(n1="pcmk_delay_base=10s"),
-    "delay-max": Fencing(n1=RANDOM_DELAY, n2=RANDOM_DELAY),
-    "agent-delay": Fencing(n2="delay=10"),
-    "priority": Fencing(properties="priority-fencing-delay=15s"),
-    "topology": Fencing(feeds=("a", "b")),
+    "head-start": (Fencing(), Fencing(n1=HEAD_START)),
+    "unprotected": (Fencing(properties="stonith-head-start=1ms"), Fencing()),
+    "delay-base": (Fencing(n1="pcmk_delay_base=10s"),),
+    "delay-max": (Fencing(n1=RANDOM_DELAY, n2=RANDOM_DELAY),),
+    "agent-delay": (Fencing(n2="delay=10"),),
+    "priority": (Fencing(properties="priority-fencing-delay=15s"),),
+    "topology": (Fencing(feeds=("a", "b")), Fencing(n1=HEAD_START, feeds=("a", "b"))),
+    "redfish": (Fencing(redfish="redfish"), Fencing(n1=HEAD_START, redfish="fence_redfish")),
 }
+# Chance decides a race without protection, and the Redfish BMCs have no second level.
+LEFT_OUT = {"unprotected": ("cable", "split"), "redfish": ("power+bmc",)}
 FAULTS = {"hang": Pair.hang, "cable": Pair.lose_cable, "power": Pair.lose_power, "power+bmc": Pair.lose_power_and_bmc,
           "split": Pair.lose_peer}
 REST = 6  # Seconds between the end of the setup and the fault, in which the checks that follow a change come to an end.
@@ -55,16 +62,15 @@ class Row:
 
     @property
     def random(self):
-        return RANDOM_DELAY in SETTINGS[self.setting].n1
+        return RANDOM_DELAY in SETTINGS[self.setting][0].n1
 
     def won_by_luck(self, run):
         """The node with the fault has fenced the other, because its random delay was the shorter."""
         return bool(run.drawn) and run.survivors == [self.node]
 
-    @property
-    def fencing(self):
+    def fencing(self, product):
         """Without its BMC a node can be fenced only by a PDU, so that fault brings one as the second level."""
-        fencing = SETTINGS[self.setting]
+        fencing = SETTINGS[self.setting][0 if product is SYSTOLE else -1]
         return dataclasses.replace(fencing, feeds=fencing.feeds or ("a",)) if self.fault == "power+bmc" else fencing
 
 
@@ -105,11 +111,11 @@ class Runner:
     def _run(self, row, product, number):
         self._pause(0)
         name = f"bench-two-{os.getpid()}-{threading.get_native_id()}"
-        with Lab.up(2, name=name, software=product.software, **LAB) as lab:
+        with Lab.up(2, name=name, software=product.software, token=TOKEN, **LAB) as lab:
             try:
                 with self.setups:
                     self._pause(0)
-                    pair = Pair(lab, row.fencing, row.node)
+                    pair = Pair(lab, row.fencing(product), row.node)
                 with pair:
                     return self._measure(pair, row, product)
             finally:
@@ -119,7 +125,7 @@ class Runner:
         dc = pair.cluster.view("n1").dc
         self._pause(REST)
         if pair.power.orders():
-            raise LabError(f"a node was fenced before the fault: {pair.power.commands()}")
+            raise LabError(f"a node was fenced before the fault: {pair.power.orders()}")
         FAULTS[row.fault](pair)
         while not pair.served(pair.peer) and pair.peer in pair.survivors() and time.time() < pair.began + self.patience:
             self._pause(0.2)

@@ -5,7 +5,7 @@ import statistics
 
 from two_node_runs import Row
 
-MEDIAN_GOAL = 0.5
+POWER_GOAL, REDFISH_GOAL = 1 / 5, 1 / 3  # The most of Pacemaker's outage after a power loss.
 HEAD = (f"{'setting':13}{'fault':11}{'node':6}{'Systole':>8}{'Pacemaker':>11}{'ratio':>7}   {'first order':15}"
         f"{'left on':13}remarks")
 
@@ -40,9 +40,9 @@ class Comparison:
         return not self.undecided and self.outages not in ([0, 0], [math.inf, math.inf])
 
     @property
-    def shorter(self):
+    def longer(self):
         ours, peer = self.outages
-        return ours < peer
+        return ours > peer
 
     @property
     def ratio(self):
@@ -55,8 +55,8 @@ class Comparison:
     def remarks(self):
         if not self.compared:
             yield "not compared"
-        elif not self.shorter:
-            yield "NOT SHORTER"
+        elif self.longer:
+            yield "LONGER"
         for name, runs in (("Systole", self.ours), ("Pacemaker", self.peers)):
             if any(run.active_twice for run in runs):
                 yield f"{name}: ACTIVE TWICE"
@@ -77,7 +77,7 @@ class Comparison:
     def document(self):
         sides = {name: [dataclasses.asdict(run) | {"seconds": run.seconds} for run in runs]
                  for name, runs in (("systole", self.ours), ("pacemaker", self.peers))}
-        return dataclasses.asdict(self.row) | sides | {"compared": self.compared, "shorter": self.shorter,
+        return dataclasses.asdict(self.row) | sides | {"compared": self.compared, "longer": self.longer,
                                                        "ratio": None if self.ratio == math.inf else self.ratio}
 
 
@@ -86,16 +86,24 @@ def median_ratio(table):
     return statistics.median(ratios) if ratios else None
 
 
+def power_losses(table, redfish):
+    return [each for each in table if each.row.fault == "power" and each.ratio is not None
+            and (each.row.setting == "redfish") == redfish]
+
+
 def targets(table):
     """Each target's sentence, and whether it is met. A target that no row bears on is left out."""
     ours = [run for each in table for run in each.ours]
-    compared, median = [each for each in table if each.compared], median_ratio(table)
+    compared = [each for each in table if each.compared]
+    median, redfish = median_ratio(power_losses(table, redfish=False)), power_losses(table, redfish=True)
     met = {"The service is never active twice": not any(run.active_twice for run in ours),
            "Both nodes are never off": all(run.survivors for run in ours)}
     if compared:
-        met["Systole is shorter in every compared row"] = all(each.shorter for each in compared)
+        met["Systole is not longer in any compared row"] = not any(each.longer for each in compared)
     if median is not None:
-        met[f"The median ratio is at most {MEDIAN_GOAL}"] = median <= MEDIAN_GOAL
+        met["The median power loss takes at most a fifth of Pacemaker's time"] = median <= POWER_GOAL
+    if redfish:
+        met["With Redfish, each power loss takes at most a third"] = all(each.ratio <= REDFISH_GOAL for each in redfish)
     return met
 
 
@@ -108,7 +116,9 @@ def summary(table):
         yield f"Median row:\n{rated[len(rated) // 2].line()}\nWorst ratio:\n{rated[-1].line()}"
         yield f"Longest recovery of Systole:\n{max(recovered, key=lambda each: each.outages[0]).line()}\n" if recovered else ""
         yield f"The median of {len(rated)} ratios is {median_ratio(table):.2f}."
-    yield f"Systole is shorter in {sum(each.shorter for each in compared)} of {len(compared)} compared rows."
+    if losses := power_losses(table, redfish=False):
+        yield f"The median of {len(losses)} power losses with IPMI is {median_ratio(losses):.2f}."
+    yield f"Systole is longer in {sum(each.longer for each in compared)} of {len(compared)} compared rows."
     if len(compared) < len(table):
         yield f"Rows that are not compared: {len(table) - len(compared)}."
     for sentence, met in targets(table).items():

@@ -1,15 +1,17 @@
 #!/usr/bin/env python3
 """./dev bench two-nodes: how long a client of a cluster of two nodes is not served, with Systole and with Debian's Pacemaker.
 
-Both have default timers, and the same configuration, agents and simulated devices. Each row is a setting, a fault, and the
-node that runs the service and has the fault. docs/benchmarks.md describes the method.
+Both have the same timers, services and simulated devices, and the same protection against a double fencing. Each row is a
+setting, a fault, and the node that runs the service and has the fault. docs/benchmarks.md describes the method.
 
-settings  none         a BMC for each node
+settings  head-start   an IPMI BMC for each node; Pacemaker gets pcmk_delay_base=5s on n1's BMC for Systole's head start
+          unprotected  no delay and no head start
           delay-base   pcmk_delay_base=10s on n1's BMC
           delay-max    pcmk_delay_max=15s on both BMCs
           agent-delay  the agent's delay=10 on n2's BMC
           priority     priority-fencing-delay=15s, which protects the node that runs the service
-          topology     the BMC first, then two PDUs
+          topology     as head-start, with two PDUs as the second level
+          redfish      as head-start, with Redfish BMCs that take 1 s for each answer
 faults    hang         all processes of the node stand still
           cable        it loses the cable to its peer and the client, and still reaches the BMCs
           power        it loses power, and its BMC reads it as off
@@ -30,11 +32,13 @@ import time
 TESTS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path[1:1] = [f"{TESTS}/fencing", TESTS]
 
+import products  # noqa: E402
 from lab import packages  # noqa: E402
 from lab.client import LabError, binaries, end_orderly  # noqa: E402
 from pair import NODES  # noqa: E402
+from pauses import longest_survived  # noqa: E402
 from power_lab import install_devices  # noqa: E402
-from two_node_runs import FAULTS, PACEMAKER, SETTINGS, SYSTOLE, Row, Runner  # noqa: E402
+from two_node_runs import FAULTS, LEFT_OUT, PACEMAKER, SETTINGS, SYSTOLE, TOKEN, Row, Runner  # noqa: E402
 from two_node_table import HEAD, Comparison, summary, targets  # noqa: E402
 
 
@@ -62,7 +66,16 @@ def parse():
 
 def rows_of(options):
     faults = options.fault or [fault for fault in FAULTS if fault != "split"]
-    return [Row(*row) for row in dict.fromkeys(itertools.product(options.setting or SETTINGS, faults, options.node or NODES))]
+    rows = [Row(*row) for row in dict.fromkeys(itertools.product(options.setting or SETTINGS, faults, options.node or NODES))]
+    return [row for row in rows if row.fault not in LEFT_OUT.get(row.setting, ())]
+
+
+def longest_pauses():
+    """By the product's name."""
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        found = {name: pool.submit(longest_survived, product, TOKEN, len(NODES), 2.2 * TOKEN / 1000)
+                 for name, product in ((SYSTOLE.name, products.SYSTOLE), (PACEMAKER.name, products.PEER))}
+    return {name: future.result() for name, future in found.items()}
 
 
 def measure(rows, options):
@@ -95,15 +108,23 @@ def main():
     if options.logs:
         os.makedirs(options.logs, exist_ok=True)
     rows, load = rows_of(options), os.getloadavg()[0]
+    if not rows:
+        sys.exit("./dev bench two-nodes: there is no row with that setting and that fault")
+    pauses = {}
+    if not (options.setting or options.fault or options.node):
+        print("Finding the longest pause that each product survives, which takes three minutes.", flush=True)
+        pauses = longest_pauses()
     print(f"Running {len(rows)} rows on both products, in up to {options.jobs} labs at once. The load is {load:.1f}.", flush=True)
     results = measure(rows, options)
     failed = [row for row in rows if (row, SYSTOLE) not in results or (row, PACEMAKER) not in results]
     table = [Comparison(row, results[row, SYSTOLE], results[row, PACEMAKER]) for row in rows if row not in failed]
     print("\nSeconds from the fault until the client is served again. Pairs are Systole's and Pacemaker's.\n")
     print(HEAD, *(each.line() for each in table), "", *(summary(table) if table else ()), sep="\n")
+    for name, seconds in pauses.items():
+        print(f"The longest pause that {name} survived: {seconds:.2f} s")
     if options.json:
         json.dump({"processors": os.cpu_count(), "load_before": load, "jobs": options.jobs, "targets": targets(table),
-                   "failed": list(map(str, failed)), "results": [each.document() for each in table]}, options.json, indent=1)
+                   "longest_pause": pauses, "failed": list(map(str, failed)), "results": [each.document() for each in table]}, options.json, indent=1)
         options.json.close()
     if failed:
         sys.exit(f"./dev bench two-nodes: these rows could not be measured: {', '.join(map(str, failed))}")

@@ -16,6 +16,7 @@ from lab.pacemaker import Pacemaker
 from lab.watch import Watch
 from observer import RESOURCE, Observer
 from power_lab import PDUS, PowerLab, bmc_address
+from redfish_lab import RedfishLab
 
 NODES = ("n1", "n2")
 SERVICE_NET, ADDRESS = 1, "10.77.1.100"
@@ -31,14 +32,20 @@ def other(node):
 
 @dataclasses.dataclass(frozen=True)
 class Fencing:
-    """Further parameters of the BMC that powers each node, cluster properties, and the PDUs of a second level."""
+    """Further parameters of the BMC that powers each node, cluster properties, and the PDUs of a second level.
+    `redfish` names the agent for Redfish BMCs that take a second for each answer. Without it the BMCs speak IPMI."""
     n1: str = ""
     n2: str = ""
     properties: str = ""
     feeds: tuple = ()
+    redfish: str = ""
+
+    def devices(self, lab):
+        return RedfishLab(lab, "--conflict", "--latency", "1") if self.redfish else PowerLab(lab, self.feeds)
 
     def lines(self):
-        lines = [f"primitive bmc-{node} stonith:fence_ipmilan params ip={bmc_address(node)} lanplus=1 cipher=3 username=admin "
+        agent = f"{self.redfish} params ssl_insecure=1" if self.redfish else "fence_ipmilan params lanplus=1 cipher=3"
+        lines = [f"primitive bmc-{node} stonith:{agent} ip={bmc_address(node)} username=admin "
                  f"password=secret pcmk_host_list={node} {getattr(self, node)} op monitor interval=60s" for node in NODES]
         lines += [f"primitive pdu-{feed} stonith:fence_apc_snmp params ip={PDUS[feed]} community=private "
                   'pcmk_host_map="n1:1;n2:2" op monitor interval=60s' for feed in self.feeds]
@@ -62,7 +69,7 @@ class Pair:
 
     def __init__(self, lab, fencing, holder):
         self.lab, self.holder, self.peer = lab, holder, other(holder)
-        self.cluster, self.power, self.observer = Cluster(lab, every=0.5), PowerLab(lab, fencing.feeds), Observer(lab)
+        self.cluster, self.power, self.observer = Cluster(lab, every=0.5), fencing.devices(lab), Observer(lab)
         web.install(lab)
         if lab.lab["software"] == "pacemaker":
             Pacemaker(lab, UNTHROTTLED).start()

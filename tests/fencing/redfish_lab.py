@@ -6,8 +6,8 @@
 import sys
 import time
 
-from power_lab import HERE, bmc_address
-from redfish_bmc import make_certificate
+from power_lab import HERE, Order, bmc_address
+from redfish_bmc import RESET, make_certificate
 
 
 class RedfishLab:
@@ -35,6 +35,11 @@ class RedfishLab:
         """The method and status of each answer of the node's BMC since that wall-clock second, as "GET 200"."""
         return [f"{words[3][1:]} {words[6]}" for words in self._lines()
                 if len(words) == 8 and words[1] == node and float(words[0]) >= since]
+
+    def orders(self, since=0.0):
+        """As PowerLab.orders(), with the time of the answer. The log does not tell "on" from "off"."""
+        return [Order(float(words[0]), "bmc", words[1], "reset") for words in self._lines()
+                if len(words) == 8 and words[4].endswith(RESET) and float(words[0]) >= since]
 
     def configuration(self, parameters="ssl_ca_file=/run/lab/bmc.pem", agent="redfish"):
         """Lines for the crm shell."""
