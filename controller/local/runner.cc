@@ -404,8 +404,28 @@ void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& a
   tell_wait(job->key, probe.timeout);
   executor_.execute(std::move(probe), [this, job, as_started](const lrmd::OpResult& result) {
     if (!result.executed || rules_out_parameters(result.rc)) return ended(job, as_started);
+    if (!finds_running(result.rc, result.status)) {
+      unclear_parameters_.insert(job->action.resource());
+      return ended(job, as_started);
+    }
     started_.remember(job->action);
     ended(job, result);
+  });
+}
+
+bool Runner::needs_second_stop(const InFlight& job, const lrmd::OpResult& result) const {
+  return job.action.task() == "stop" && result.executed && result.rc == ocf::kOk &&
+         unclear_parameters_.contains(job.action.resource());
+}
+
+void Runner::stop_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started) {
+  job->followed = true;
+  lrmd::Operation stop = to_operation(job->action, job->key);
+  tell_wait(job->key, stop.timeout);
+  executor_.execute(std::move(stop), [this, job, as_started](const lrmd::OpResult& result) {
+    if (result.rc != ocf::kOk && !rules_out_parameters(result.rc)) return ended(job, result);
+    unclear_parameters_.erase(job->action.resource());
+    ended(job, as_started);
   });
 }
 
@@ -431,6 +451,7 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (!job->followed && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
   if (!job->followed && misses_after_crash(*job, result) && started_.differs(job->action))
     return probe_as_configured(job, result);
+  if (!job->followed && needs_second_stop(*job, result)) return stop_as_configured(job, result);
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)

@@ -110,7 +110,7 @@ class Runner {
     int call_id = 0;           // The executor's; 0: it is built in.
     bool was_active = false;   // The resource may have been active here when this was asked for.
     bool accepts = false;      // A probe that tries the configured parameters instead of the started ones.
-    bool followed = false;     // A probe that stop_after_probe() or probe_as_configured() has followed.
+    bool followed = false;     // A second call of the agent has followed the one that was asked for.
     bool dropped = false;      // It is built in, and its result is not to be recorded.
   };
   using InFlightPtr = std::shared_ptr<InFlight>;
@@ -150,6 +150,8 @@ class Runner {
   void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
   bool misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
   void probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
+  bool needs_second_stop(const InFlight& job, const lrmd::OpResult& result) const;
+  void stop_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
   bool overrules_probe(const InFlight& job, const lrmd::OpResult& result);
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
   bool may_be_active(const std::string& resource) const;
@@ -183,6 +185,7 @@ class Runner {
   LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
+  std::set<std::string> unclear_parameters_;  // They may run with the started or with the configured ones.
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;
   unsigned refusals_ = 0;

@@ -8,6 +8,11 @@ CHECKING = """#!/bin/sh
 [ "$1" = meta-data ] || [ -e "$OCF_RESKEY_file" ] || exit "$(cat /srv/code)"
 exec /usr/lib/systole/agents/pacemaker/Dummy "$@"
 """
+# The file STATE.monitor holds the exit code of a monitor that goes wrong.
+CONFUSED = """#!/bin/sh
+[ "$1" = monitor ] && [ -e "$OCF_RESKEY_state.monitor" ] && exit "$(cat "$OCF_RESKEY_state.monitor")"
+exec /usr/lib/systole/agents/pacemaker/Dummy "$@"
+"""
 
 
 def address(cluster, name, value):
@@ -98,6 +103,21 @@ def while_the_daemon_is_away(suite):
             cluster.crm("n1", "configure", "property", "maintenance-mode=false")
             cluster.wait_running("vip", "n1")
             only_on_one(cluster, OLD)
+        with suite.step("if neither the old nor the new parameters give a clear answer after a crash, both are stopped"):
+            lab.exec("n1", "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/confused", input=CONFUSED, check=True)
+            cluster.load("n1", "primitive app ocf:test:confused params state=/run/old")
+            cluster.wait_running("app", "n1")
+            cluster.crm("n1", "configure", "property", "maintenance-mode=true")
+            cluster.crm("n1", "resource", "param", "app", "set", "state", "/run/new")
+            lab.exec("n1", "sh", "-ec", "cd /run; touch new; echo 7 >old.monitor; echo 1 >new.monitor", check=True)
+            lab.kill_daemon("n1")
+            lab.start("n1")
+            cluster.wait("n2", lambda view: view.online == lab.names, 30, "n1 online again")
+            cluster.idle("n2")
+            cluster.crm("n2", "resource", "meta", "app", "set", "target-role", "Stopped")
+            cluster.crm("n2", "configure", "property", "maintenance-mode=false")
+            left = lambda: set(lab.exec("n1", "ls", "/run").stdout.split()) & {"old", "new"}
+            wait_for(lambda: not left(), 10, "the end of both copies", last=lambda: str(left()))
 
 
 if __name__ == "__main__":
