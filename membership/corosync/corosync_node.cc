@@ -498,7 +498,8 @@ RingStatus CorosyncNode::status() const {
   for (const auto& [node, incarnation] : state_->crashed) status.crashed.push_back({node, incarnation});
   for (const auto& [node, incarnation] : state_->said_goodbye)
     status.said_goodbye.push_back({node, incarnation});
-  status.silence_limit = status.patience = state_->map.patience();
+  status.silence_limit = state_->map.patience();
+  status.patience = std::max(status.silence_limit, state_->group.silent_until_excluded());
   return status;
 }
 

@@ -86,6 +86,7 @@ class CpgGroup {
   void advance(Time now);
   // A process that stands still for less than `patience` stays a member, as its Corosync would.
   void set_patience(Duration patience) { silent_ = std::max(kSilent, patience + 2 * kAlive); }
+  Duration silent_until_excluded() const { return silent_ + kAlive / 2; }  // At most.
 
   bool has_room(std::size_t size) const {
     return pending_bytes_ == 0 || pending_bytes_ + size <= kQueueBytes;
