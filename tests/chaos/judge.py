@@ -167,6 +167,7 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
     """Only the first of each node, because a daemon that cannot start ends every second.
 
     After a crash a daemon may stay out of the cluster. If it is stopped then, it exits with 1, because its services still run.
+    A daemon that runs an action has joined, and the one after a boot has no crash behind it.
     """
     killed: set[str] = set()
     after_crash: set[str] = set()
@@ -178,6 +179,10 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
             after_crash = after_crash | {node} if node in killed else after_crash - {node}
             killed.discard(node)
             stopped.discard(node)
+        elif record.what is What.BEGAN:
+            after_crash.discard(node)
+        elif record.what in (What.OFF, What.FENCED):
+            killed.discard(node)
         elif record.what is What.STRUCK and record.subject in KILLS:
             killed.add(node)
         elif record.what is What.STRUCK and record.subject == Fault.RESTART.value:

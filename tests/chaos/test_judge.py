@@ -162,6 +162,10 @@ def daemons(suite: Suite) -> None:
     check(suite, "an orderly stop", None, "1 n2 struck restart; 2 n2 exited 0")
     check(suite, "a stop that fails", ended, "1 n2 struck restart; 2 n2 exited 1")
     check(suite, "a stop while it stays away", None, "1 n2 struck crash; 2 n2 launched; 3 n2 struck restart; 3 n2 exited 1")
+    check(suite, "a stop that fails after it has joined again", ended,
+          "1 n2 struck crash; 2 n2 launched; 3 n2 struck restart; 3 n2 began db stop; 4 n2 exited 1")
+    check(suite, "a stop that fails after a boot", ended,
+          "1 n2 struck crash; 2 n2 off; 2 n2 on; 2 n2 launched; 3 n2 struck restart; 3 n2 exited 1")
     check(suite, "a crash in an orderly stop", ended, "1 n2 struck restart; 2 n2 exited 139")
 
 
