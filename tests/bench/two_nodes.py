@@ -11,7 +11,7 @@ settings  head-start   an IPMI BMC for each node; Pacemaker gets pcmk_delay_base
           agent-delay  the agent's delay=10 on n2's BMC
           priority     priority-fencing-delay=15s, which protects the node that runs the service
           topology     as head-start, with two PDUs as the second level
-          redfish      as head-start, with Redfish BMCs that take 1 s for each answer
+          redfish      as head-start, with Redfish BMCs that take 1 s for each answer, and stonith:redfish beside fence_redfish
 faults    hang         all processes of the node stand still
           cable        it loses the cable to its peer and the client, and still reaches the BMCs
           power        it loses power, and its BMC reads it as off
@@ -122,13 +122,17 @@ def main():
     print(HEAD, *(each.line() for each in table), "", *(summary(table) if table else ()), sep="\n")
     for name, seconds in pauses.items():
         print(f"The longest pause that {name} survived: {seconds:.2f} s")
+    met = targets(table)
+    if pauses:
+        met["Systole survives as long a pause"] = patient = pauses[SYSTOLE.name] >= pauses[PACEMAKER.name]
+        print(f"Systole survives as long a pause: {'met' if patient else 'MISSED'}")
     if options.json:
-        json.dump({"processors": os.cpu_count(), "load_before": load, "jobs": options.jobs, "targets": targets(table),
+        json.dump({"processors": os.cpu_count(), "load_before": load, "jobs": options.jobs, "targets": met,
                    "longest_pause": pauses, "failed": list(map(str, failed)), "results": [each.document() for each in table]}, options.json, indent=1)
         options.json.close()
     if failed:
         sys.exit(f"./dev bench two-nodes: these rows could not be measured: {', '.join(map(str, failed))}")
-    sys.exit(0 if all(targets(table).values()) else 1)
+    sys.exit(0 if all(met.values()) else 1)
 
 
 if __name__ == "__main__":
