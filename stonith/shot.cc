@@ -375,7 +375,7 @@ void Shot::act(const Device& device, unsigned tries_left, Next next) {
       });
     }
     const Step step = step_of(device);
-    if (step_ != "off" || !step.reads_back) return next(true, "");
+    if (step_ != "off" || !step.reads_back || is_power_plugin(device.type)) return next(true, "");
     begin_step("status", step.status_timeout);
     read_back(device, kReadBacks, next);
   });

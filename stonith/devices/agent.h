@@ -15,6 +15,11 @@ constexpr std::string_view kTestAgent = "fence_test";
 constexpr int kStatusOn = 0, kStatusOff = 2;
 constexpr std::size_t kLongestAnswer = 1 << 20;  // Bytes of metadata or of a list.
 
+// Systole's own plugins for power devices. Their "off" succeeds only when they have read the power as off.
+constexpr bool is_power_plugin(std::string_view type) {
+  return type == "ipmi" || type == "pdu" || type == "redfish";
+}
+
 struct AgentFacts {
   bool known = false;  // Its metadata could be read. If not, the standard actions are assumed.
   std::set<std::string> actions, parameters;

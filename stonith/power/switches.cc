@@ -14,7 +14,7 @@ constexpr std::array<std::string_view, 9> kNotPowerAgents{
 
 // The status action of cluster-glue's plugins reports on the device, not on a node.
 bool reports_node_status(std::string_view type) {
-  return type.starts_with("fence_") || type == "ipmi" || type == "pdu" || type == "redfish";
+  return type.starts_with("fence_") || is_power_plugin(type);
 }
 
 }  // namespace
