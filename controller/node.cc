@@ -362,6 +362,7 @@ Result<void> Node::start() {
     if (!s.shutdown.left()) s.bus.on_told(sender, m);
   };
   handler.silent = [&s](const membership::Silence& silence) {
+    s.silent_members = silence.members.size();
     for (const auto& observer : s.silence_observers) observer(silence);
     s.early_query.on_silence(silence);
   };

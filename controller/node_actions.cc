@@ -69,6 +69,7 @@ Connection::Parts Node::State::connection_parts() {
     op.when = parts.ports.clock->wall();
     replica.submit(std::move(op), std::move(done));
   };
+  made.cut_off = [this] { return silent_members > 0 && silent_members + 1 == view.members.size(); };
   made.when_all_know = [this](std::function<void()> then) {
     wire::Message message;
     message.set_barrier(next_id++);

@@ -112,6 +112,7 @@ struct Node::State {
   std::vector<std::function<void()>> view_end_observers;
   std::vector<std::function<void(const stonith::Request&)>> fence_order_observers;
   std::vector<std::function<void(const membership::Silence&)>> silence_observers;
+  std::size_t silent_members = 0;
   std::vector<std::function<void(NodeId, ByteView)>> shared_receivers;
   RemoteRequests remote_requests;
 };

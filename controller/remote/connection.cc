@@ -14,6 +14,7 @@ namespace {
 constexpr Seconds kTick{1};
 constexpr unsigned kAttemptTicks = 10;  // For one attempt, up to the node's state.
 constexpr unsigned kLeavingTicks = 2;   // By then the DC knows that the node shuts down.
+constexpr Duration kMostExtraPatience = Seconds(300);
 constexpr std::size_t kMostResults = 256;
 
 }  // namespace
@@ -61,8 +62,11 @@ void Connection::tick() {
   messages_ = served_ = 0;
   if (!link_) return;
   const bool greeting = phase_ == Phase::kDialing || phase_ == Phase::kGreeted;
+  // Nor is a time in which it was cut off. That counts twice, because TCP may wait as long again to resend.
+  if (silent_ticks_ > 0 && parts_.cut_off && parts_.cut_off())
+    extra_patience_ = std::min<Duration>(extra_patience_ + 2 * kTick, kMostExtraPatience);
   if (kTick * silent_ticks_++ >=
-      (greeting ? kTick * kAttemptTicks : std::max<Duration>(patience_, 2 * kTick)))
+      (greeting ? kTick * kAttemptTicks : std::max<Duration>(patience_, 2 * kTick) + extra_patience_))
     return broke(fmt::format("it has not answered for {} s", silent_ticks_ - 1));
   if (greeting) return;
   if (power_) power_->set_silent(silent_ticks_ > 1);
@@ -159,6 +163,7 @@ void Connection::submit_all(std::vector<cib::Op> ops, std::function<void(const R
 
 Result<void> Connection::receive(const std::string& bytes) {
   silent_ticks_ = 0;
+  extra_patience_ = {};
   if (power_) power_->set_silent(false);
   if (++messages_ > kMessagesPerSecond)
     return fail(Errc::kParse, "it sent more than {} messages in a second", kMessagesPerSecond);

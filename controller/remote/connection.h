@@ -38,6 +38,7 @@ class Connection {
     std::function<void(const wire::ActionResult&)> unrecorded;  // These three as in Runner::Effects.
     std::function<void(const wire::Waiting&)> waiting;
     std::function<void(const Recorded&)> finished;
+    std::function<bool()> cut_off;  // Whether this member hears none of the others. Empty: never.
     RemoteRequests request;
     std::string member;                  // This one's name.
     stonith::EarlyQuery::Effects power;  // Empty: a silent node's devices are not asked.
@@ -101,6 +102,7 @@ class Connection {
   Timers::Id deadline_ = 0, retry_ = 0, tick_ = 0;
   Duration patience_ = Seconds(20), retry_after_ = Milliseconds(100);
   unsigned silent_ticks_ = 0, messages_ = 0, served_ = 0;  // The latter two since the last tick.
+  Duration extra_patience_{};  // For the present silence, because this member was cut off in it.
 
   std::uint64_t views_ = 0;
   std::uint64_t ordered_ = 0, passed_on_ = 0;  // Numbers of Orders.

@@ -111,6 +111,19 @@ TEST_F(RemoteConnection, SilenceIsALossAndTheDcIsToldOfWhatWasUnderWay) {
   EXPECT_EQ(entry("last_0"), "start -1");
 }
 
+TEST_F(RemoteConnection, TheTimeInWhichTheMemberIsCutOffIsNotHeldAgainstTheNode) {
+  bool alone = true;
+  member.cut_off = [&] { return alone; };
+  first_->set_patience(Seconds(5));
+  cut = true;
+  loop.run_for(Seconds(8));
+  alone = false;
+  loop.run_for(Seconds(8));
+  EXPECT_THAT(losses, IsEmpty());
+  loop.run_for(Seconds(7));
+  EXPECT_THAT(losses, ElementsAre(HasSubstr("not answered")));
+}
+
 TEST_F(RemoteConnection, SilenceEndsItEarlyOnlyIfADeviceThatReadOnNowReadsOff) {
   using Power = stonith::EarlyQuery::Reading::Power;
   Power reads = Power::kOn;

@@ -91,6 +91,25 @@ def rejecting_firewall(suite):
             wait_for(lambda: "n3 left the membership" in lab.log("n1"), 3, "the loss of n3")
 
 
+def cut_beside_a_remote_node(suite):
+    with products.SYSTOLE.cluster("remote-cut", TOKEN, remotes=1) as cluster:
+        lab = cluster.lab
+        with suite.step("a member is cut off for longer than the timeout of its remote node's connection, and nobody is fenced"):
+            products.SYSTOLE.start_remote(lab, "r1")
+            cluster.load("n1", 'primitive switch stonith:fence_bench params pcmk_host_list="n1 n2 n3 r1"',
+                         "primitive r1 ocf:pacemaker:remote op monitor interval=10s timeout=3s", "location through r1 inf: n3",
+                         "primitive web ocf:systole:Dummy params state=/run/web", "location here web 100: r1")
+            cluster.wait_running("web", "r1")
+            cluster.idle("n1")
+            lab.cut("n3", "r1")
+            silence(lab, "cut", "n3", 5.5)
+            time.sleep(12)
+            expect(not [event for event in lab.events() if event["what"] == "off"], lab.log("n3"))
+        with suite.step("a remote node that hangs afterwards is fenced"):
+            lab.freeze("r1")
+            wait_for(lambda: [event["node"] for event in lab.events() if event["what"] == "off"] == ["r1"], 10, "the fencing of r1")
+
+
 def stalled_over_corosync(suite):
     os.environ["SYSTOLE_LAB_PROVIDER"] = "corosync"
     try:
@@ -109,4 +128,4 @@ def stalled_over_corosync(suite):
 
 
 if __name__ == "__main__":
-    main("patience", rejecting_firewall, stalled_over_corosync, beside_pacemaker)
+    main("patience", rejecting_firewall, cut_beside_a_remote_node, stalled_over_corosync, beside_pacemaker)
