@@ -28,6 +28,22 @@ SLOW = "op_defaults timeout=200s\nproperty stonith-action=off\n"
 IDENTITY = """set +e; grep /srv/data /proc/self/mountinfo; pidof corosync dlm_controld; pgrep -f '^sleep infinity'
 cat /run/sbd.pid; stat -c %y /run/app; true"""
 WAIT = f"crm_resource --wait --timeout={PATIENCE}s"
+# Without control groups and a mount namespace, and with plain TCP inside the lab.
+LIBVIRTD = """
+grep -q ^libvirt-qemu: /etc/passwd || echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd
+grep -q ^libvirt-qemu: /etc/group || echo libvirt-qemu:x:64055: >>/etc/group
+mkdir -p /etc/libvirt; cd /etc/libvirt
+printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' 'cgroup_controllers=[]' 'namespaces=[]' \\
+  'stdio_handler="file"' dynamic_ownership=0 remember_owner=0 >qemu.conf
+printf '%s\\n' listen_tls=0 listen_tcp=1 'auth_tcp="none"' 'auth_unix_rw="none"' \\
+  "host_uuid=\\"$(cat /proc/sys/kernel/random/uuid)\\"" >libvirtd.conf
+setsid libvirtd --listen >/var/log/libvirtd.log 2>&1 &
+"""
+
+
+def install_libvirt(*more):
+    run(TESTBEDS / "install-packages", "libvirt-daemon", "libvirt-daemon-driver-qemu", "libvirt-clients", "qemu-system-x86", *more,
+        timeout=None)
 
 
 @functools.cache

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """docs/guide/virtual-machines.md with libvirt and QEMU, without KVM, on two nodes in namespaces."""
-from storage_lab import block_with
+from storage_lab import LIBVIRTD, block_with, install_libvirt
 
 from harness import Cluster, expect, main, wait_for
-from servers import PATIENCE, TESTBEDS, run
+from servers import PATIENCE
 
 GUIDE = "virtual-machines.md"
 # The guest is a boot sector. It notes the time of its boot at BOOTED, and counts timer ticks at TICKS:
@@ -15,22 +15,10 @@ DOMAIN = """<domain type="qemu">
 <devices><disk type="file"><driver type="raw" cache="none"/><source file="/run/lab/tiny.img"/><target dev="vda"/><readonly/></disk>
 <controller type="usb" model="none"/><memballoon model="none"/></devices></domain>
 """
-# Without control groups and a mount namespace, and with plain TCP inside the lab.
-HYPERVISOR = f"""
-grep -q ^libvirt-qemu: /etc/passwd || echo libvirt-qemu:x:64055:64055::/:/bin/false >>/etc/passwd
-grep -q ^libvirt-qemu: /etc/group || echo libvirt-qemu:x:64055: >>/etc/group
-mkdir -p /etc/libvirt; cd /etc/libvirt; echo '{DOMAIN}' >vm.xml
-printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' 'cgroup_controllers=[]' 'namespaces=[]' \\
-  'stdio_handler="file"' dynamic_ownership=0 remember_owner=0 >qemu.conf
-printf '%s\\n' listen_tls=0 listen_tcp=1 'auth_tcp="none"' 'auth_unix_rw="none"' \\
-  "host_uuid=\\"$(cat /proc/sys/kernel/random/uuid)\\"" >libvirtd.conf
-setsid libvirtd --listen >/var/log/libvirtd.log 2>&1 &
-"""
 
 
 def a_guest_moves(suite):
-    run(TESTBEDS / "install-packages", "libvirt-daemon", "libvirt-daemon-driver-qemu", "libvirt-clients", "qemu-system-x86",
-        "libxml2-utils", "resource-agents", timeout=None)
+    install_libvirt("libxml2-utils", "resource-agents")
     with suite.laboratory(2, two_node=True, token=10000) as lab:
         cluster = Cluster(lab)
 
@@ -51,7 +39,7 @@ def a_guest_moves(suite):
             image = (PROGRAM.ljust(510, b"\0") + b"\x55\xaa").hex()
             shell("n1", f"python3 -c \"open('/run/lab/tiny.img', 'wb').write(bytes.fromhex('{image}').ljust(1 << 20, bytes(1)))\"")
             for node in lab.names:
-                shell(node, HYPERVISOR)
+                shell(node, f"{LIBVIRTD}echo '{DOMAIN}' >/etc/libvirt/vm.xml")
             for node in lab.names:
                 wait_for(lambda: shell(node, "virsh domcapabilities --virttype qemu", False).stdout.strip(), PATIENCE, "libvirt", 1)
             cluster.wait_online(*lab.names)
