@@ -14,7 +14,8 @@ std::vector<stonith::PowerSwitch> power_switches_of(const stonith::Fencer& fence
   for (const stonith::PlannedLevel& level : fencer.plan(target, "off", "*")) {
     for (const stonith::Step& step : level.steps) {
       const stonith::Device& device = fencer.registry().devices.at(step.device);
-      if (!stonith::reads_power(device, fencer.facts(device))) return {};
+      if (!stonith::reads_power(device, fencer.facts(device)) || stonith::loses_migrated_guests(device))
+        return {};
       switches.push_back(stonith::power_switch(device, target));
     }
     if (level.index != 0) break;

@@ -45,9 +45,6 @@ def guests_are_fenced(suite):
         def shell(node, script):
             return guests.exec(node, "sh", "-ec", script, check=True).stdout
 
-        def wait_logged(node, words, since=0):
-            wait_for(lambda: words in guests.log(node)[since:], PATIENCE, f"'{words}' in the log of {node}", 0.2)
-
         def settle():
             cluster.wait_online(*guests.names, seconds=PATIENCE)
             shell("n1", "crm -w configure property maintenance-mode=false")
@@ -80,27 +77,27 @@ def guests_are_fenced(suite):
             guests.boot(block_with(GUIDE, "ssh-keygen"), KEY)
             cluster.wait_online(*guests.names, seconds=PATIENCE)
             cluster.load("n1", block_with(GUIDE, "primitive hv1"), RESOURCE, "location first writer 1: n1")
-            wait_logged("n2", "Early power query is ready for n1")
             settle()
             shell("n1", block_with(GUIDE, "crm fencing check"))
             wait_for(lambda: observer.writer() == "n1", PATIENCE, "the service on n1", 0.5)
-        with suite.step("a guest that is paused briefly reads as on, and keeps its service"):
-            starts, logged = observer.starts(), len(guests.log("n2"))
-            guests.on("hv1", "virsh suspend vm-n1")
-            wait_logged("n2", "Node n1 fell silent, but does not read as off", logged)
-            guests.on("hv1", "virsh resume vm-n1")
+        with suite.step("a guest that is paused briefly keeps its service"):
+            starts = observer.starts()
+            guests.on("hv1", "virsh suspend vm-n1; sleep 8; virsh resume vm-n1")
             expect_untouched(starts)
             expect(not guests.ended(), f"a guest was fenced: {guests.ended()}")
             health = guests.exec("n2", "sh", "-c", block_with(GUIDE, "crm cluster health")).stdout
             expect(re.search(r"timers .* up to 22\.0 s; the longest .* between it and n1", health), health)
         with suite.step("a guest that stays paused is destroyed before its service starts elsewhere"):
-            logged = len(guests.log("n1"))
             stays_paused("hv1")
-        with suite.step("a destroyed guest is not waited for"):
-            wait_logged("n1", "Early power query is ready for n2", logged)
+        with suite.step("the service of a destroyed guest starts elsewhere"):
             expect_recovery(lambda: guests.on("hv2", "virsh destroy vm-n2"), "n1")
-            expect("Node n2 is silent and reads as off" in guests.log("n1")[logged:], "the early power query did not end the wait")
             settle()
+        with suite.step("a guest that reads as off because it has migrated is not fenced for a brief pause"):
+            starts = observer.starts()
+            guests.on("hv1", "virsh migrate --live vm-n1 qemu+ssh://hv2/system")
+            guests.on("hv2", "virsh suspend vm-n1; sleep 15; virsh resume vm-n1")
+            expect_untouched(starts)
+            guests.on("hv2", "virsh migrate --live vm-n1 qemu+ssh://hv1/system")
         migrate = block_with(GUIDE, "virsh migrate")
         with suite.step("a guest keeps its service through a migration, and is then fenced on its new hypervisor"):
             starts = observer.starts()
