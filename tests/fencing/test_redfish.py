@@ -85,7 +85,7 @@ def parameters(suite):
                 ("username=", "username"), ("password=", "password"), ("ip=", "ip"), (f"ip={LOOPBACK}:443", "ipport"),
                 (f"ip=x@{LOOPBACK}", "for ip"), ("plug=127.0.0.2", "port_as_ip"), ("systems_uri=1", "systems_uri"),
                 (f"systems_uri=//{LOOPBACK}/x", "systems_uri"), (f"redfish_uri=https://{LOOPBACK}/", "redfish_uri"),
-                ("state_dir=here", "state_dir")):
+                ("state_dir=here", "state_dir"), ("version=1", "version"), ("help=1", "help")):
             same(b.call(f"action=off {options}", FAILED, name), [])
         for address in ("::1", "[::1]", "localhost"):
             b.call(f"action=validate-all ip={address}", 0)

@@ -177,7 +177,15 @@ int run_plugin(const Plugin& plugin, int argc, char** argv) {
       argc > 1 ? parse_flags(description, std::span(argv + 1, argv + argc)) : read_standard_input();
   const auto code =
       assignments.and_then([&](const Assignments& all) { return Options::read(description, all); })
-          .and_then([&](const Options& options) { return run_with_options(plugin, options); });
+          .and_then([&](const Options& options) -> Result<int> {
+            // Its exit status 0 would confirm a fencing that has not happened.
+            for (const char* name : {"help", "version"}) {
+              if (argc <= 1 && options.flag(name) && options.given("action"))
+                return fail(Errc::kInvalidConfig, "Parameter {} cannot be used with an action. Remove it",
+                            name);
+            }
+            return run_with_options(plugin, options);
+          });
   if (!code) fmt::print(stderr, "stonith:{}: {}\n", description.type, code.error().message);
   return code.value_or(kExitFailure);
 }
