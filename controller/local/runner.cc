@@ -325,6 +325,7 @@ void Runner::erase(const std::string& resource) {
   started_.forget(resource);
   unfinished_.forget(resource);
   doubtful_.erase(resource);
+  other_copies_.erase(resource);
 }
 
 void Runner::cleanup(const std::vector<std::string>& resources, LocalTime now) {
@@ -405,7 +406,7 @@ void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& a
   executor_.execute(std::move(probe), [this, job, as_started](const lrmd::OpResult& result) {
     if (!result.executed || rules_out_parameters(result.rc)) return ended(job, as_started);
     if (!finds_running(result.rc, result.status)) {
-      unclear_parameters_.insert(job->action.resource());
+      other_copies_[job->action.resource()] = job->action;
       return ended(job, as_started);
     }
     started_.remember(job->action);
@@ -413,19 +414,20 @@ void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& a
   });
 }
 
-bool Runner::needs_second_stop(const InFlight& job, const lrmd::OpResult& result) const {
-  return job.action.task() == "stop" && result.executed && result.rc == ocf::kOk &&
-         unclear_parameters_.contains(job.action.resource());
-}
-
-void Runner::stop_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started) {
-  job->followed = true;
-  lrmd::Operation stop = to_operation(job->action, job->key);
-  tell_wait(job->key, stop.timeout);
-  executor_.execute(std::move(stop), [this, job, as_started](const lrmd::OpResult& result) {
-    if (result.rc != ocf::kOk && !rules_out_parameters(result.rc)) return ended(job, result);
-    unclear_parameters_.erase(job->action.resource());
-    ended(job, as_started);
+// Follows a stop with the started parameters. `done` gets that stop's result, unless this one fails.
+void Runner::stop_other_copy(const lrmd::OpResult& stopped, Milliseconds timeout,
+                             std::function<void(const lrmd::OpResult&)> done) {
+  const auto other = other_copies_.find(stopped.resource);
+  if (other == other_copies_.end() || stopped.rc != ocf::kOk) return done(stopped);
+  wire::Action as_stop = other->second;
+  as_stop.set_task("stop");
+  lrmd::Operation stop = to_operation(as_stop, stopped.transition_key);
+  stop.start_delay = Milliseconds(0);
+  stop.timeout = timeout;
+  executor_.execute(std::move(stop), [this, stopped, done = std::move(done)](const lrmd::OpResult& result) {
+    if (result.rc != ocf::kOk && !rules_out_parameters(result.rc)) return done(result);
+    other_copies_.erase(stopped.resource);
+    done(stopped);
   });
 }
 
@@ -451,7 +453,15 @@ void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (!job->followed && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
   if (!job->followed && misses_after_crash(*job, result) && started_.differs(job->action))
     return probe_as_configured(job, result);
-  if (!job->followed && needs_second_stop(*job, result)) return stop_as_configured(job, result);
+  if (!job->followed && is_probe(job->action) && started_.ran_at_crash(job->action.resource()) &&
+      started_.differs(job->action) && !finds_running(result.rc, result.status))
+    other_copies_[job->action.resource()] = job->action;
+  if (!job->followed && job->action.task() == "stop" && other_copies_.contains(job->action.resource())) {
+    job->followed = true;
+    const Milliseconds timeout = to_operation(job->action, "").timeout;
+    tell_wait(job->key, timeout);
+    return stop_other_copy(result, timeout, [this, job](const lrmd::OpResult& both) { ended(job, both); });
+  }
   const auto found = in_flight_.find(id_of(job->action));
   if (found != in_flight_.end() && found->second == job) in_flight_.erase(found);
   if (mutation("order-carried-out-twice") && job->action.task() == "start" && result.rc != ocf::kOk)
@@ -670,7 +680,7 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
   // Half of what is left, as long as there are others: one that hangs does not keep them from being stopped.
   stop.timeout = std::chrono::ceil<Milliseconds>((deadline - now) / (left.empty() ? 1 : 2));
   log_.about(name_, stop.resource).notice("stopping {} without a DC", stop.resource);
-  executor_.execute(std::move(stop), [this, left, deadline, done](const lrmd::OpResult& result) {
+  const auto next = [this, left, deadline, done](const lrmd::OpResult& result) {
     if (result.rc == ocf::kOk) {
       started_.forget(result.resource);
       unfinished_.forget(result.resource);
@@ -678,6 +688,10 @@ void Runner::stop_last(std::vector<std::string> left, Time deadline, const std::
       log_.about(name_, result.resource).error("{} did not stop: {}", result.resource, result.exit_reason);
     }
     stop_last(left, deadline, done);
+  };
+  const Milliseconds timeout = stop.timeout;
+  executor_.execute(std::move(stop), [this, timeout, next](const lrmd::OpResult& result) {
+    stop_other_copy(result, timeout, next);
   });
 }
 

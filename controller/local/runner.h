@@ -150,8 +150,8 @@ class Runner {
   void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
   bool misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
   void probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
-  bool needs_second_stop(const InFlight& job, const lrmd::OpResult& result) const;
-  void stop_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
+  void stop_other_copy(const lrmd::OpResult& stopped, Milliseconds timeout,
+                       std::function<void(const lrmd::OpResult&)> done);
   bool overrules_probe(const InFlight& job, const lrmd::OpResult& result);
   void ended(const InFlightPtr& job, const lrmd::OpResult& result);
   bool may_be_active(const std::string& resource) const;
@@ -185,7 +185,8 @@ class Runner {
   LeftAlone left_alone_{started_, name_};
   ReloadRules reload_rules_;
   std::set<std::string> doubtful_;  // An agent ran, and did not say that the resource is inactive.
-  std::set<std::string> unclear_parameters_;  // They may run with the started or with the configured ones.
+  // By resource: a probe with other parameters than the started ones, with which it may run too.
+  std::map<std::string, wire::Action> other_copies_;
   std::deque<Finished> waiting_, sent_;
   bool flush_posted_ = false;
   unsigned refusals_ = 0;

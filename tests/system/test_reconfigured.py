@@ -103,21 +103,28 @@ def while_the_daemon_is_away(suite):
             cluster.crm("n1", "configure", "property", "maintenance-mode=false")
             cluster.wait_running("vip", "n1")
             only_on_one(cluster, OLD)
-        with suite.step("if neither the old nor the new parameters give a clear answer after a crash, both are stopped"):
-            lab.exec("n1", "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/confused", input=CONFUSED, check=True)
-            cluster.load("n1", "primitive app ocf:test:confused params state=/run/old")
-            cluster.wait_running("app", "n1")
-            cluster.crm("n1", "configure", "property", "maintenance-mode=true")
-            cluster.crm("n1", "resource", "param", "app", "set", "state", "/run/new")
-            lab.exec("n1", "sh", "-ec", "cd /run; touch new; echo 7 >old.monitor; echo 1 >new.monitor", check=True)
-            lab.kill_daemon("n1")
-            lab.start("n1")
-            cluster.wait("n2", lambda view: view.online == lab.names, 30, "n1 online again")
-            cluster.idle("n2")
-            cluster.crm("n2", "resource", "meta", "app", "set", "target-role", "Stopped")
-            cluster.crm("n2", "configure", "property", "maintenance-mode=false")
-            left = lambda: set(lab.exec("n1", "ls", "/run").stdout.split()) & {"old", "new"}
-            wait_for(lambda: not left(), 10, "the end of both copies", last=lambda: str(left()))
+        for node in lab.names:
+            lab.exec(node, "install", "-D", "/dev/stdin", "/usr/lib/ocf/resource.d/test/confused", input=CONFUSED, check=True)
+        for app, codes in (("new-fails", (7, 1)), ("old-fails", (1, 0))):
+            with suite.step(f"after a crash, probes with the old and the new parameters return {codes}: both copies are stopped"):
+                both_are_stopped(cluster, app, *codes)
+
+
+def both_are_stopped(cluster, app, old_code, new_code):
+    lab, old, new = cluster.lab, f"/run/{app}.old", f"/run/{app}.new"
+    cluster.load("n1", f"primitive {app} ocf:test:confused params state={old}")
+    cluster.wait_running(app, "n1")
+    cluster.crm("n1", "configure", "property", "maintenance-mode=true")
+    cluster.crm("n1", "resource", "param", app, "set", "state", new)
+    lab.exec("n1", "sh", "-ec", f"touch {new}; echo {old_code} >{old}.monitor; echo {new_code} >{new}.monitor", check=True)
+    lab.kill_daemon("n1")
+    lab.start("n1")
+    wait_for(lambda: f"{app} probe on n1" in cluster.text("n2"), 30, "the failed probe", last=lambda: cluster.text("n2"))
+    cluster.crm("n2", "resource", "param", app, "set", "state", old)
+    cluster.crm("n2", "resource", "meta", app, "set", "target-role", "Stopped")
+    cluster.crm("n2", "configure", "property", "maintenance-mode=false")
+    wait_for(lambda: not lab.exec("n1", "ls", old, new).stdout, 10, "the end of both copies",
+             last=lambda: lab.exec("n1", "ls", old, new).stdout)
 
 
 if __name__ == "__main__":
