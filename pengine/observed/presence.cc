@@ -114,6 +114,8 @@ class Fold {
     if (entry.probe()) state_.role = state_.active() ? state_.role : Role::kUnknown;
     // A monitor's entry from before says nothing: the start has taken the place of the stop between them.
     if (entry.task == Task::kStart && state_.active()) change_life(Role::kUnknown);
+    // The stop has ended the monitors, and perhaps the resource. They are started again, and will tell.
+    if (entry.task == Task::kStop) state_.recurring.clear();
   }
 
   void drop_recurring(const Entry& entry) {

@@ -43,6 +43,40 @@ TEST_F(SeenFailure, DoesNotExpireWhileItsRecoveryWaits) {
   EXPECT_EQ(actions_, (Names{"stop web n3", "stop db n1", "start db n1", "start web n3"}));
 }
 
+class ExpiredStop : public ServiceCluster {
+ protected:
+  // The stop of db fails on n1, whose fencing fails until that failure has expired.
+  void expire() {
+    run({.resources =
+             R"(<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"><meta_attributes id="a">)"
+             R"(<nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes><operations>)"
+             R"(<op id="m" name="monitor" interval="1s"/></operations></primitive>)",
+         .constraints = R"(<rsc_location id="d" rsc="db" node="n1" score="10"/>)"});
+    real().devices["fence_sim"].fails = 1;
+    real().local_faults[{"n1", "db"}] = LocalFault::kStuck;
+    pass(Seconds(5));
+    real().local_faults.clear();
+    ASSERT_EQ(actions_, Names{"stop db n1"});
+  }
+};
+
+TEST_F(ExpiredStop, AResourceThatHasEndedIsStartedAgain) {
+  expire();
+  real().die("n1", "db");
+  pass(Seconds(200));
+  EXPECT_EQ(real().where("db").size(), 1U);
+}
+
+TEST_F(ExpiredStop, AResourceThatStillRunsIsMonitoredAgain) {
+  expire();
+  pass(Seconds(200));
+  ASSERT_EQ(actions_, Names{"stop db n1"});
+  real().devices["fence_sim"].fails = 0;
+  real().die("n1", "db");
+  pass(Seconds(10));
+  EXPECT_EQ(real().where("db").size(), 1U);
+}
+
 TEST_F(SeenFailure, OfAnUnmanagedResourceCostsNoRestartLater) {
   run_with("restart");
   cib::Op op;
