@@ -35,11 +35,11 @@ class Fencing : public Checker {
   void happened(const Event& event) override {
     limits_.happened(event);
     if (event.kind == Kind::kPowerOff) power_lost(event);
+    if (event.kind == Kind::kPowerOff) unstopped_.erase(event.node);
     if (event.kind == Kind::kAgentEnds && event.action == "stop" && event.code != 0)
       stop_failed_.insert(bench_.cluster.machine(event.node).life);
-    if (event.kind == Kind::kAgentEnds && event.code != 7 &&
-        std::ranges::count(bench_.workload.ticketed, event.resource) > 0)
-      ticketed_.insert(bench_.cluster.machine(event.node).life);
+    if (event.kind == Kind::kAgentEnds && std::ranges::count(bench_.workload.ticketed, event.resource) > 0)
+      note_ticketed(event);
     if (event.kind == Kind::kFenceRuns && event.action != "status" && event.action != "on") shoots(event);
   }
   void on_change(Machine& m, const cib::Change& change) override {
@@ -156,14 +156,20 @@ class Fencing : public Checker {
     const auto seen = std::ranges::find(m.view.members, target, &NodeLife::node);
     if (seen == m.view.members.end() || stop_failed_.contains(*seen)) return;
     const bool lost_ticket = without_ticket_ && bench_.world().now() - *without_ticket_ < kAttempts;
-    // After an interrupted stop it still runs, although no agent has said so to this daemon.
     const bool runs = std::ranges::any_of(bench_.workload.ticketed, [&](const std::string& service) {
       return bench_.real().active(event.node, service);
     });
-    if (lost_ticket && (runs || ticketed_.contains(*seen))) return;
+    // After a crash it may still run, or count as failed, although no agent has said so to this daemon.
+    if (runs || !unstopped_[event.node].empty()) ticketed_.insert(*seen);
+    if (lost_ticket && ticketed_.contains(*seen)) return;
     bench_.violated("S15 fencing storm",
                     fmt::format("{}, one of a majority, shoots {}, a member that has failed to stop nothing",
                                 event.by, event.node));
+  }
+  void note_ticketed(const Event& event) {
+    if (event.code != 7) ticketed_.insert(bench_.cluster.machine(event.node).life);
+    if (event.code == 0 && event.action == "start") unstopped_[event.node].insert(event.resource);
+    if (event.code == 0 && event.action == "stop") unstopped_[event.node].erase(event.resource);
   }
   const Machine* shooter_of(const std::string& name) {
     for (const auto& m : bench_.cluster.machines()) {
@@ -175,6 +181,7 @@ class Fencing : public Checker {
   std::map<NodeId, Time> regained_;  // Quorum, within a view.
   std::set<NodeLife> stop_failed_;
   std::set<NodeLife> ticketed_;         // They had something that needs the ticket.
+  std::map<std::string, std::set<std::string>> unstopped_;  // Such services by node, since its boot.
   std::map<NodeId, bool> revoked_;      // The ticket, by each node's document.
   std::optional<Time> without_ticket_;  // When a document last changed that says so, or said so until then.
   std::map<std::string, Time> off_;

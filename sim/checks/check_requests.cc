@@ -37,10 +37,12 @@ class Requests : public Checker {
   }
   void happened(const ClusterWorld::Event& event) override {
     if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
+    // A device takes one action at a time, so a node's other requests wait for its order too.
+    const Machine* ordering = event.action == "off" ? &bench_.cluster.machine(event.by) : nullptr;
     for (auto& [asker, requests] : open_) {
-      const auto open = requests.find(event.node);
-      if (open != requests.end())
-        open->second.due = std::max(open->second.due, bench_.world().now() + open->second.step);
+      for (auto& [target, open] : requests)
+        if (target == event.node || (ordering != nullptr && ordering->id == asker))
+          open.due = std::max(open.due, bench_.world().now() + open.step);
     }
   }
   void on_change(Machine& m, const cib::Change& change) override {
