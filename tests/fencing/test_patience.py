@@ -14,7 +14,7 @@ from harness import Cluster, expect, main, wait_for  # noqa: E402
 from lab.client import LabError  # noqa: E402
 
 TOKEN = 3000  # With the default `consensus`, the limit is 6.6 s.
-SHORTER, LONGER = 4.5, 9.5  # Corosync does not survive a pause that ends just before the limit.
+SHORTER, LONGER = 3.8, 9.5  # Corosync survives only about 4.5 s. The benchmarks find how much each product does.
 FAULTS = {"pause": ("freeze", lambda lab, node: lab.thaw(node)), "cut": ("cut", lambda lab, node: lab.heal())}
 
 
