@@ -112,7 +112,8 @@ Result<std::string_view> printed(const ProcessResult& result) {
   std::string_view text = result.errors;
   if (const auto name = text.find(": "); text.starts_with("systole-keygen")) text.remove_prefix(name + 2);
   while (text.ends_with('\n')) text.remove_suffix(1);
-  return fail(Errc::kInvalidConfig, "{}", text.empty() ? "the cluster key could not be checked" : text);
+  return fail(Errc::kInvalidConfig, "{}",
+              text.empty() ? "systole-keygen could not be run to check the cluster key" : text);
 }
 
 }  // namespace
