@@ -391,10 +391,14 @@ void Runner::stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& prob
   executor_.execute(std::move(stop), [this, job, probed](const lrmd::OpResult&) { ended(job, probed); });
 }
 
+bool Runner::is_probe_after_crash(const InFlight& job, const lrmd::OpResult& result) const {
+  return is_probe(job.action) && started_.ran_at_crash(job.action.resource()) && !is_built_in(job.action) &&
+         !job.accepts && result.executed;
+}
+
 // It may only have stopped answering. A recurring monitor would have failed, and a stop would follow.
 bool Runner::misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const {
-  return is_probe(job.action) && started_.ran_at_crash(job.action.resource()) && !is_built_in(job.action) &&
-         !job.accepts && result.executed && rules_out_parameters(result.rc);
+  return is_probe_after_crash(job, result) && rules_out_parameters(result.rc);
 }
 
 // An administrator may have restarted it with the configured parameters, which a stop with the started ones
@@ -405,7 +409,7 @@ void Runner::probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& a
   tell_wait(job->key, probe.timeout);
   executor_.execute(std::move(probe), [this, job, as_started](const lrmd::OpResult& result) {
     if (!result.executed || rules_out_parameters(result.rc)) return ended(job, as_started);
-    if (!finds_running(result.rc, result.status)) {
+    if (!finds_running(result.rc, result.status) || !rules_out_parameters(as_started.rc)) {
       other_copies_[job->action.resource()] = job->action;
       return ended(job, as_started);
     }
@@ -451,11 +455,9 @@ bool Runner::overrules_probe(const InFlight& job, const lrmd::OpResult& result) 
 
 void Runner::ended(const InFlightPtr& job, const lrmd::OpResult& result) {
   if (!job->followed && counts_as_stopped(*job, result)) return stop_after_probe(job, result);
-  if (!job->followed && misses_after_crash(*job, result) && started_.differs(job->action))
+  if (!job->followed && is_probe_after_crash(*job, result) && !finds_running(result.rc, result.status) &&
+      started_.differs(job->action))
     return probe_as_configured(job, result);
-  if (!job->followed && is_probe(job->action) && started_.ran_at_crash(job->action.resource()) &&
-      started_.differs(job->action) && !finds_running(result.rc, result.status))
-    other_copies_[job->action.resource()] = job->action;
   if (!job->followed && job->action.task() == "stop" && other_copies_.contains(job->action.resource())) {
     job->followed = true;
     const Milliseconds timeout = to_operation(job->action, "").timeout;

@@ -148,6 +148,7 @@ class Runner {
   bool is_unused(const Recorded& op) const;  // A failed monitor of what has not run here since the boot.
   bool counts_as_stopped(const InFlight& job, const lrmd::OpResult& result) const;
   void stop_after_probe(const InFlightPtr& job, const lrmd::OpResult& probed);
+  bool is_probe_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
   bool misses_after_crash(const InFlight& job, const lrmd::OpResult& result) const;
   void probe_as_configured(const InFlightPtr& job, const lrmd::OpResult& as_started);
   void stop_other_copy(const lrmd::OpResult& stopped, Milliseconds timeout,

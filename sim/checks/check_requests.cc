@@ -37,7 +37,8 @@ class Requests : public Checker {
   }
   void happened(const ClusterWorld::Event& event) override {
     if (event.kind != ClusterWorld::Event::Kind::kFenceRuns) return;
-    // A device takes one action at a time, so a node's other requests wait for its order too.
+    // A device takes one action at a time, so a node's other requests may wait for its order too. Which
+    // devices they share is not looked at.
     const Machine* ordering = event.action == "off" ? &bench_.cluster.machine(event.by) : nullptr;
     for (auto& [asker, requests] : open_) {
       for (auto& [target, open] : requests)
