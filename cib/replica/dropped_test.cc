@@ -218,6 +218,26 @@ TEST_F(DroppedChanges, AreNotReportedForANodeThatLeftWhileTheWinnersDiskWasFull)
   expect_everywhere({});
 }
 
+TEST_F(DroppedChanges, AreFoundOnceTheLosersFullDiskHasRoom) {
+  for (const bool restarts : {false, true}) {
+    all_.clear();
+    start(3);
+    split({1, 2}, {3});
+    set(3, "minor", "1");
+    set(1, "major", "1");
+    bus_->node(3).journal.full = true;
+    form(all_);
+    bus_->world.advance(Seconds(2));
+    bus_->run();
+    if (restarts) {
+      restart(3);
+      form(all_);
+    }
+    set_on_full_disk(3, 1, {"later"});
+    expect_everywhere({"added nvpair minor"});
+  }
+}
+
 TEST_F(DroppedChanges, OfAMinorityOfTwoAreListedOnce) {
   start(5);
   split({1, 2, 3}, {4, 5});
@@ -274,9 +294,13 @@ TEST_F(DroppedChanges, WithADeviceThatVotesForAnyPartitionEveryAcknowledgedChang
         if (random() % 3 == 0) restart(id);
         sides.at(random() % 2).push_back(id);
       }
+      const unsigned full = random() % 8;  // At the merges of this round; mostly nobody.
+      const bool is_full = full > 0 && full <= all_.size();
+      if (is_full) bus_->node(full).journal.full = true;
       if (!sides[1].empty()) form_without_majority(sides[1]);
+      if (!sides[0].empty()) form_with_device(sides[0]);
+      if (is_full) set_on_full_disk(full, full, {});
       if (sides[0].empty()) continue;
-      form_with_device(sides[0]);
       const unsigned id = sides[0][random() % sides[0].size()];
       set(id, names.emplace_back(fmt::format("p{}", round)), "1");
       if (random() % 3 == 0) set_on_full_disk(id, id, {fmt::format("a{}", round), fmt::format("b{}", round)});

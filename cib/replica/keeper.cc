@@ -135,12 +135,17 @@ void Keeper::changed(const Op& op, const Applied& applied, const std::string& au
 }
 
 void Keeper::keep_loser(const std::string& note) {
-  JournalEntry entry = whole(note);
-  journal_.append(std::move(entry), [log = log_, note](Result<void> done) {
-    if (!done)
-      log.warning("Could not save this node's CIB, which {}. Its changes are lost and cannot be listed: {}",
-                  note, done.error().message);
-  });
+  losers_.push_back(whole(note));
+  append_losers();
+}
+
+// One that the disk refuses is tried again before the next whole document, with which it is compared.
+void Keeper::append_losers() {
+  for (const JournalEntry& loser : std::exchange(losers_, {})) {
+    journal_.append(loser, [this, loser, alive = std::weak_ptr(chain_)](const Result<void>& done) {
+      if (!done && alive.lock()) losers_.push_back(loser);
+    });
+  }
 }
 
 void Keeper::replaced(const std::string& note) {
@@ -155,6 +160,7 @@ void Keeper::replaced(const std::string& note) {
 void Keeper::append(JournalEntry entry, Journal::Word word, bool quiet) {
   const Version version = entry.version;
   const bool is_whole = !entry.document.empty();
+  if (is_whole) append_losers();
   const std::uint64_t chain = *chain_;
   const auto done = [this, version, is_whole, chain,
                      alive = std::weak_ptr(chain_)](const Result<void>& result) {
@@ -179,6 +185,9 @@ void Keeper::append(JournalEntry entry, Journal::Word word, bool quiet) {
 
 void Keeper::written(const Version& version, bool is_whole) {
   if (failing_ && !is_whole) return;  // A patch on top of a gap.
+  for (const JournalEntry& loser : std::exchange(losers_, {}))
+    log_.warning("Could not save this node's CIB, which {}. Its changes are lost and cannot be listed",
+                 loser.note);
   if (std::exchange(failing_, false)) {
     log_.notice("The journal is writable again; version {} is stored", to_string(version));
     // What changed while this was written is not in it.

@@ -43,6 +43,7 @@ class Keeper {
   const std::string& reason() const { return reason_; }
 
  private:
+  void append_losers();
   void append(JournalEntry entry, Journal::Word word = {}, bool quiet = false);
   JournalEntry current(std::string note) const;
   JournalEntry whole(std::string note) const;
@@ -58,6 +59,7 @@ class Keeper {
   std::function<void()> progressed_;
   std::shared_ptr<std::uint64_t> chain_;  // Counts up at each replacement; gone with the keeper.
   std::optional<Version> journaled_;
+  std::vector<JournalEntry> losers_;  // Of keep_loser(), and not on the disk yet.
   bool failing_ = false, whole_due_ = true;
   Version refused_;
   std::string reason_;
