@@ -115,12 +115,17 @@ class Round:
     def _all_up(self) -> bool:
         return self.machines.running == set(self.plan.shape.nodes)
 
+    def _at_rest(self) -> bool:
+        """A device may take longer than QUIET to act on an order, which then ends the services of a node."""
+        ordered = max((record.time for record in self.journal.records if record.what is What.ORDERED), default=0.0)
+        return self._all_up() and self._quiet() and time.time() - ordered >= 3 * QUIET
+
     def _await_services(self) -> None:
         """Without a cleanup."""
         end = time.time() + PATIENCE
         while time.time() < end:
             self._undo_settings()
-            if self.machines.run_until(lambda: self._all_up() and self._quiet() and self._served(), QUIET):
+            if self.machines.run_until(lambda: self._at_rest() and self._served(), QUIET):
                 return
 
     def _await_all_instances(self) -> None:
