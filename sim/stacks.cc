@@ -140,10 +140,13 @@ Tie Shaper::nfs() {
   const MetaValues values = limits();
   const Workload::Service disk{.id = "drbd", .top = "drbd-clone", .most = 2, .promoted = 1, .notified = true};
   add_clone(disk, values, {AgentHabits::Scores{"", "10000", "10000"}, slowness()});
-  for (unsigned i = 3; i <= nodes_; ++i)  // Two nodes have a copy.
+  Workload::Ban diskless;
+  for (unsigned i = 3; i <= nodes_; ++i) {  // Two nodes have a copy.
     tie_.xml += fmt::format(R"(<rsc_location id="no-disk{0}" rsc="{1}" node="n{0}" score="-INFINITY"/>)", i,
                             disk.top);
-  ban(tie_, parts_.back(), {.nodes = {"n1", "n2"}, .others = true});
+    diskless.nodes.insert(diskless.nodes.end(), fmt::format("n{}", i));
+  }
+  ban(tie_, parts_.back(), diskless);
   tie_.rules.stacks.push_back({{disk.id, true}});
   std::vector<Workload::Service> members;
   for (const char* id : {"fs", "nfsd", "export", "nfs-ip"}) members.push_back({.id = id, .top = id});

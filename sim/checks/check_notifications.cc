@@ -22,7 +22,10 @@ class Notifications : public Liveness {
     if (event.kind == Kind::kAgentEnds) ended(event);
     if (event.kind == Kind::kDied) excuse(event.node, event.resource);
   }
-  void on_end(Machine& m) override { excuse(m.name); }
+  void on_end(Machine& m) override {
+    excuse(m.name);
+    ended_[m.name] = bench_.world().now();
+  }
   void on_quorum(Machine& m) override {
     Liveness::on_quorum(m);
     if (!m.quorum.quorate) forgive(m.name);
@@ -69,8 +72,9 @@ class Notifications : public Liveness {
     if (event.action == "stop") excuse(event.node, event.resource);
     const bool down = event.action == "stop" || event.action == "demote";
     if (!down && event.action != "start" && event.action != "promote") return;
-    // A node that stops its services without a DC tells nobody.
-    if (down && !bench_.told_to_stop.contains({event.node, event.resource})) return;
+    // A daemon that stops a service without an order tells nobody.
+    const auto told = bench_.told_to_stop.find({event.node, event.resource});
+    if (down && (told == bench_.told_to_stop.end() || told->second < ended_[event.node])) return;
     const Machine& actor = bench_.cluster.machine(event.node);
     if (!actor.quorum.quorate || in_maintenance(actor)) return;
     for (const auto& m : bench_.cluster.machines()) {
@@ -141,6 +145,7 @@ class Notifications : public Liveness {
   }
 
   std::vector<Debt> debts_;
+  std::map<std::string, Time> ended_;  // Of each node's last daemon.
   std::set<std::pair<std::string, std::string>>
       up_;          // By node and service: its agent has said so in this life.
   Time fencing_{};  // When the DC last waited for one.
