@@ -170,19 +170,21 @@ def crashes(evidence: Evidence) -> Iterator[Violation]:
     A daemon that runs an action has joined, and the one after a boot has no crash behind it.
     """
     killed: set[str] = set()
+    booted: set[str] = set()
     after_crash: set[str] = set()
     stopped: set[str] = set()
     named: set[str] = set()
     for record in evidence.records:
         node = record.node
         if record.what is What.LAUNCHED:
-            after_crash = after_crash | {node} if node in killed else after_crash - {node}
+            after_crash = after_crash | {node} if node in killed - booted else after_crash - {node}
             killed.discard(node)
+            booted.discard(node)
             stopped.discard(node)
         elif record.what is What.BEGAN:
             after_crash.discard(node)
         elif record.what in (What.OFF, What.FENCED):
-            killed.discard(node)
+            booted.add(node)
         elif record.what is What.STRUCK and record.subject in KILLS:
             killed.add(node)
         elif record.what is What.STRUCK and record.subject == Fault.RESTART.value:

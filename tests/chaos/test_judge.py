@@ -158,6 +158,7 @@ def daemons(suite: Suite) -> None:
     check(suite, "an abort", ended, "1 n2 exited 134")
     check(suite, "an exit that nobody asked for", ended, "1 n2 exited 0")
     check(suite, "a kill", None, "1 n2 struck crash; 1 n2 exited 137")
+    check(suite, "a kill whose end is recorded after a power loss", None, "1 n2 struck crash; 1 n2 off; 1 n2 exited 137")
     check(suite, "the daemon after a killed one", ended, "1 n2 struck crash; 1 n2 exited 137; 2 n2 launched; 2 n2 exited 1")
     check(suite, "an orderly stop", None, "1 n2 struck restart; 2 n2 exited 0")
     check(suite, "a stop that fails", ended, "1 n2 struck restart; 2 n2 exited 1")
