@@ -58,15 +58,15 @@ def redfish(suite):
             cluster.load("n1", *bmcs.configuration("ssl_ca_file=/run/lab/bmc.pem off_time=0"), "location stay bmc-n3 100: n2")
             wait_for(lambda: "Early power query is ready for n3" in lab.log("n1"), 60, "the check of n3")
             cluster.idle("n1")
-        with suite.step("a node that loses power is fenced with four requests, without the token timeout, and switched on"):
+        with suite.step("a node that loses power is fenced with three requests, without the token timeout, and switched on"):
             began = time.time()
             lab.kill("n3")
             wait_for(lambda: "POST 204" in bmcs.requests("n3", began), 50, "power for n3",
                      last=lambda: str(bmcs.requests("n3", began)))
             expect("Node n3 is silent and reads as off" in lab.log("n1"), "the ring waited for the token")
-            # The query, off with its reading, and the read-back. Then on with the reading before it.
-            wanted = ["GET 200", "POST 409", "GET 200", "GET 200", "GET 200", "POST 204"]
-            expect(bmcs.requests("n3", began)[:6] == wanted, f"{bmcs.requests('n3', began)}")
+            # The query, and off with its reading. Then on with the reading before it.
+            wanted = ["GET 200", "POST 409", "GET 200", "GET 200", "POST 204"]
+            expect(bmcs.requests("n3", began)[:5] == wanted, f"{bmcs.requests('n3', began)}")
             expect(not any("secret" in lab.log(node) for node in lab.names), "a log shows the password")
 
 
