@@ -128,7 +128,8 @@ def main():
         print(f"Systole survives as long a pause: {'met' if patient else 'MISSED'}")
     if options.json:
         json.dump({"processors": os.cpu_count(), "load_before": load, "jobs": options.jobs, "targets": met,
-                   "longest_pause": pauses, "failed": list(map(str, failed)), "results": [each.document() for each in table]}, options.json, indent=1)
+                   "longest_pause": pauses, "failed": list(map(str, failed)),
+                   "results": [each.document() for each in table]}, options.json, indent=1)
         options.json.close()
     if failed:
         sys.exit(f"./dev bench two-nodes: these rows could not be measured: {', '.join(map(str, failed))}")
