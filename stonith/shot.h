@@ -1,7 +1,8 @@
 // Shot: one member's attempt to carry out a fencing request, through the levels of topology and the devices
 // of each (requests/plan.h). Each device has its whole timeout, unless it has fallen silent before. A
 // device's word is not enough where its agent has the action status: after "off" the state is read back, and
-// only "off" counts; of several devices once more when the last is off.
+// only "off" counts; of several devices once more when the last is off. Our own plugins do the first reading
+// themselves.
 //
 // reboot is done as off, read back, on, where the agent has all three and nothing else is configured, and
 // always where several devices feed a node: the node is safe, and the result given, before "on" begins. A

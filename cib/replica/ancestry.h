@@ -32,8 +32,8 @@ class Ancestry {
   bool passes_through(const Document& document) const;  // Its configuration is one of these versions.
 
   // The versions after the result are not ancestors of `winner`. Where the two do not reach back far enough
-  // to tell, the versions up to `seen_by_majority` are taken to be. Only a quorum device lets a merge drop
-  // those.
+  // to tell, the versions up to `seen_by_majority` are taken to be. That can be wrong where a minority of
+  // the daemons has had quorum, by a quorum device's vote or by Corosync's.
   Version fork_from(const Ancestry& winner, const Version& seen_by_majority) const;
   // The versions of `winner` after `fork`. `source` is the node that sent it.
   static std::optional<HistoryGap> gap_after(const Version& fork, const Ancestry& winner,
