@@ -216,6 +216,7 @@ class Health : public testing::Test {
     std::vector<std::string> list;
     for (const Finding& each : check_health(input)) {
       EXPECT_EQ(each.remedy.empty(), each.grade == Finding::Grade::kGood) << each.text;
+      EXPECT_FALSE(each.grade == Finding::Grade::kWrong && each.kind == Finding::Kind::kOther) << each.text;
       if (each.grade != Finding::Grade::kGood)
         list.push_back(fmt::format("{} {} {}", each.grade == Finding::Grade::kWrong ? "WRONG" : "note",
                                    each.area, each.text));
@@ -442,7 +443,8 @@ TEST_F(Health, SaysWhatIsSoAndWhatHelps) {
   input.info.waiting_for_all = true;
   EXPECT_TRUE(has(said("quorum"), "quorum.cancel_wait_for_all u8 1")) << said("quorum");
   input.info.waiting_for_all = false;
-  EXPECT_TRUE(has(said("quorum"), "corosync-quorumtool -e VOTES")) << said("quorum");
+  input.info.votes = 1;
+  EXPECT_TRUE(has(said("quorum"), "corosync-quorumtool -e 1")) << said("quorum");
   for (const bool waiting : {false, true}) {  // One of them runs: votes are not to be changed.
     input.info.waiting_for_all = waiting;
     input.info.peers[0].heard = true;

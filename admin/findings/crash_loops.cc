@@ -16,6 +16,7 @@ std::vector<Finding> crash_loop_findings(const cib::Document& document, WallTime
                              printable(node)),
          .remedy = "find the cause in its log (journalctl -u systole); this ends when the crashes are 10 "
                    "minutes old, or with crm cluster restart on that node",
+         .kind = Finding::Kind::kCrashLoop,
          .object = node});
   }
   return findings;

@@ -7,15 +7,16 @@ namespace systole::cli {
 std::vector<Finding> dropped_change_findings(const std::vector<DroppedChange>& changes) {
   constexpr std::size_t kNamed = 20;
   std::vector<Finding> findings;
-  const auto add = [&](const std::string& text, std::vector<Fix> fixes = {}) {
+  const auto add = [&](const std::string& id, const std::string& text, std::vector<Fix> fixes = {}) {
     findings.push_back({Finding::Grade::kWrong, "changes", printable(text), "", Finding::Kind::kDroppedChange,
-                        "", std::move(fixes)});
+                        id, std::move(fixes)});
   };
   for (std::size_t i = 0; i < std::min(changes.size(), kNamed); ++i)
-    add(fmt::format("change {} by {} was dropped when partitions merged: {}", changes[i].version,
+    add(changes[i].id,
+        fmt::format("change {} by {} was dropped when partitions merged: {}", changes[i].version,
                     changes[i].author, changes[i].summary),
         {{Fix::Kind::kReapply, changes[i].id}, {Fix::Kind::kDismiss, changes[i].id}});
-  if (changes.size() > kNamed) add(fmt::format("{} more changes were dropped", changes.size() - kNamed));
+  if (changes.size() > kNamed) add("", fmt::format("{} more changes were dropped", changes.size() - kNamed));
   if (!findings.empty())
     findings.back().remedy =
         "apply again: crm history reapply; list: crm history dropped; discard: crm history dismiss";

@@ -11,6 +11,7 @@
 #include "cib/document/values.h"
 #include "cib/rules/resolver.h"
 #include "pengine/analysis/reasons.h"
+#include "pengine/analysis/stop_failures.h"
 #include "pengine/scheduler.h"
 #include "report/format/output.h"
 #include "report/status/resource_tree.h"
@@ -54,7 +55,7 @@ Finding kept_off_finding(const std::string& id, const pengine::Reason& ban, bool
                                 shell_quoted(ban.node))),
           Finding::Kind::kTooManyFailures,
           id,
-          {{Fix::Kind::kCleanup, id, ban.node}}};
+          {{Fix::Kind::kCleanup, id, ban.node}, {Fix::Kind::kExplain, id}}};
 }
 
 // Whether a failure bans the resource from one node. Software that a probe did not find has its own finding.
@@ -119,6 +120,22 @@ std::vector<Finding> failed_resource_findings(const ClusterView& view, const Clu
          Finding::Kind::kNotRunning,
          id,
          {{Fix::Kind::kCleanup, id}, {Fix::Kind::kEdit, id}}});
+  }
+  return findings;
+}
+
+Findings stop_failure_findings(const cib::Document& document, LocalTime now) {
+  Findings findings;
+  for (const pengine::BlockedStop& stop : pengine::blocked_stops(document, now)) {
+    const std::string id = without_instance(stop.resource);
+    const bool blocked = stop.kind == pengine::BlockedStop::Kind::kBlocked;
+    findings.push_back({Finding::Grade::kWrong,
+                        "resource",
+                        printable(stop.cause),
+                        printable(stop.remedy),
+                        blocked ? Finding::Kind::kBlocked : Finding::Kind::kKeptOff,
+                        id,
+                        {{Fix::Kind::kCleanup, id}, {Fix::Kind::kExplain, id}}});
   }
   return findings;
 }

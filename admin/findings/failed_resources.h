@@ -8,6 +8,8 @@
 namespace systole::cli {
 
 std::vector<Finding> failed_resource_findings(const ClusterView& view, const ClusterInfo& info);
+// Resources that the record of a failed stop blocks, or keeps off a node.
+Findings stop_failure_findings(const cib::Document& document, LocalTime now);
 // Resources that work, so that nothing else shows that they have lost a replica or a place to go.
 std::vector<Finding> kept_off_findings(const cib::Document& document, const ClusterView& view, LocalTime now);
 

@@ -45,9 +45,14 @@ std::optional<Finding> finding_of_event(const FenceEvent& event, bool member, co
     return finding(Finding::Grade::kNote, fmt::format("the fencing of {} was called off: {}", target, remark),
                    check);
   }
-  return finding(Finding::Grade::kWrong,
-                 fmt::format("{} could not be fenced ({}): {}", target, printable(event.action), remark),
-                 member ? check : unfenced_remedy(target, next));
+  return Finding{.grade = Finding::Grade::kWrong,
+                 .area = "fencing",
+                 .text = event.action == "on" ? fmt::format("{} could not be unfenced: {}", target, remark)
+                                              : fmt::format("{} could not be fenced ({}): {}", target,
+                                                            printable(event.action), remark),
+                 .remedy = member || event.action == "on" ? check : unfenced_remedy(target, next),
+                 .kind = Finding::Kind::kFencingFailed,
+                 .object = event.target};
 }
 
 }  // namespace
@@ -128,10 +133,13 @@ Finding miswiring_finding(const FenceEvent& event) {
   const std::string seen = event.instead_of.empty()
                                ? fmt::format("{} was still running after it was fenced", event.target)
                                : event_headline(event);
-  return {Finding::Grade::kWrong, "fencing",
+  return {Finding::Grade::kWrong,
+          "fencing",
           printable(fmt::format("{}, so the cluster does not use {}", seen, fmt::join(unused, ", "))),
           "correct the cables, the devices' addresses or pcmk_host_map, then run: crm fencing cleanup " +
-              shell_quoted(printable(event.target))};
+              shell_quoted(printable(event.target)),
+          Finding::Kind::kMiswired,
+          event.target};
 }
 
 std::vector<Finding> history_findings(const std::vector<FenceEvent>& events, const ClusterInfo& info) {
@@ -171,7 +179,7 @@ Finding unclean_finding(const std::string& node, const std::vector<FenceEvent>& 
   // While a fencing waits, as for a watchdog or a delay, the node may well be running.
   if (next != nullptr && next->wait != FenceWait::kNone) return finding;
   finding.remedy =
-      fmt::format("{} or, if you have verified that it is off: crm -F node clearstate {}",
+      fmt::format("{} or, if you have verified that it is off: stonith_admin --confirm {}",
                   next == nullptr ? "repair its fencing" : finding.remedy, shell_quoted(printable(node)));
   finding.fixes = {{Fix::Kind::kConfirmOff, "", node}};
   return finding;

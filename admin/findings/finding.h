@@ -3,8 +3,11 @@
 #pragma once
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <vector>
+
+#include "base/time.h"
 
 namespace systole::cli {
 
@@ -25,15 +28,19 @@ struct Fix {
     kEnableFencing,
     kAddDevice,
     kAllowResources,
-    kStopWaiting
+    kStopWaiting,
+    kSetExpectedVotes,
+    kExplain
   };
   Kind kind = Kind::kCleanup;
   std::string object = {};  // A resource or a dropped change; may be empty.
   std::string node = {};
+  unsigned votes = 0;  // Of kSetExpectedVotes.
 };
 
 struct Finding {
   enum class Grade { kGood, kNote, kWrong };  // kNote: works, but a person should know.
+  // docs/guide/monitoring.md describes each. No finding of health that is wrong has the kind kOther.
   enum class Kind {
     kOther,
     kUnfenceable,
@@ -55,45 +62,64 @@ struct Finding {
     kIdleConstraint,
     kLoneRealServer,
     kConfNotLoaded,
-    kTooManyFailures
+    kTooManyFailures,
+    kNoTakeover,
+    kCrashLoop,
+    kKeptOff,
+    kStuckAction,
+    kWorkUndone,
+    kNoMembership,
+    kNoDc,
+    kNotSynchronised,
+    kSlowToken,
+    kNodeAbsent,
+    kConfDiffers,
+    kNoQuorum,
+    kQuorumDevice,
+    kNoDeviceVote,
+    kLoopbackAddress,
+    kLinkDown,
+    kPoorLink,
+    kClockDiffers,
+    kFencingDisabled,
+    kNoFencingDevice,
+    kFencingFailed,
+    kDeviceFailed,
+    kMiswired,
+    kBadOption,
+    kDiskFull,
+    kBadFile,
+    kOutdatedDaemon,
+    kDaemonWarning,
+    kLockManager
   };
+  // kHost: only the host that was asked can see it, and each host may have its own. kCluster: all members of
+  // a partition find the same.
+  enum class Scope { kCluster, kHost };
 
   Grade grade = Grade::kGood;
   std::string area;  // "ring", "quorum", "fencing", "resource" and so on.
   std::string text;
   std::string remedy;  // Empty when all is well.
   Kind kind = Kind::kOther;
-  std::string object = {};  // The node, resource or constraint; may be empty.
+  std::string object = {};  // The node, resource, constraint, link or file; may be empty.
   std::vector<Fix> fixes = {};
+  std::optional<WallTime> since = {};  // When it began, if the cluster has recorded that.
+  // For folding long lists: findings of one grade and kind with the same `cause` can be shown as one, and
+  // `group` stands for their objects that are in it. Both may be empty.
+  std::string cause = {};
+  std::string group = {};
 
+  // "AREA/KIND/OBJECT". It stays the same while a problem lasts, whatever happens to the text. Findings that
+  // share it are parts of one problem, such as a resource that is kept off two nodes.
+  std::string identity() const;
+  Scope scope() const;
   std::string sentence() const { return remedy.empty() ? text : text + ". Remedy: " + remedy; }
   const char* grade_name() const {
     return grade == Grade::kGood ? "ok" : grade == Grade::kNote ? "note" : "wrong";
   }
-  const char* kind_name() const {
-    static constexpr const char* kNames[] = {"other",
-                                             "unfenceable",
-                                             "not-running",
-                                             "no-primary",
-                                             "blocked",
-                                             "degraded",
-                                             "missing-agent",
-                                             "missing-secret",
-                                             "dropped-change",
-                                             "not-survived",
-                                             "unmanaged",
-                                             "standby",
-                                             "move-constraint",
-                                             "missing-colocation",
-                                             "unsupported",
-                                             "hidden",
-                                             "unclean",
-                                             "idle-constraint",
-                                             "lone-real-server",
-                                             "conf-not-loaded",
-                                             "too-many-failures"};
-    return kNames[static_cast<std::size_t>(kind)];
-  }
+  const char* kind_name() const;
+  const char* scope_name() const { return scope() == Scope::kHost ? "host" : "cluster"; }
 };
 using Findings = std::vector<Finding>;
 

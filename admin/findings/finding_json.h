@@ -8,8 +8,12 @@ namespace systole::cli {
 
 inline OrderedJson findings_json(const Findings& findings) {
   return json_array(findings, [](const Finding& f) {
-    return OrderedJson{{"grade", f.grade_name()}, {"area", f.area}, {"kind", f.kind_name()},
-                       {"object", f.object},      {"text", f.text}, {"remedy", f.remedy}};
+    return OrderedJson{
+        {"grade", f.grade_name()}, {"area", f.area},
+        {"kind", f.kind_name()},   {"object", f.object},
+        {"text", f.text},          {"remedy", f.remedy},
+        {"scope", f.scope_name()}, {"since", f.since ? OrderedJson(epoch_seconds(*f.since)) : OrderedJson()},
+        {"cause", f.cause},        {"group", f.group}};
   });
 }
 

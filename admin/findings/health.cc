@@ -26,7 +26,6 @@
 #include "admin/session/fence_requests.h"
 #include "admin/session/host.h"
 #include "admin/state/votes.h"
-#include "pengine/analysis/stop_failures.h"
 #include "report/format/output.h"
 #include "report/status/cluster_view.h"
 #include "report/status/ring_view.h"
@@ -48,6 +47,8 @@ const char* absence(const ClusterInfo::Node& node) {
 }
 
 class Checks {
+  using enum Finding::Kind;
+
  public:
   explicit Checks(const HealthInput& input) : in_(input), info_(input.info) {}
 
@@ -69,7 +70,8 @@ class Checks {
     append(findings_, dropped_change_findings(in_.dropped));
     begin("daemon");
     for (const std::string& warning : info_.warnings)
-      wrong(printable(warning), "correct the cause on this node; the next success clears this");
+      wrong({kDaemonWarning}, printable(warning),
+            "correct the cause on this node; the next success clears this");
     return std::move(findings_);
   }
 
@@ -78,15 +80,24 @@ class Checks {
     area_ = area;
     clean_ = true;
   }
-  void add(Grade grade, std::string text, std::string remedy) {
-    findings_.push_back({grade, area_, std::move(text), std::move(remedy)});
+  struct Topic {
+    Finding::Kind kind = kOther;
+    std::string object = {};
+  };
+  void add(Finding finding) {
+    findings_.push_back(std::move(finding));
     clean_ = false;
   }
-  void wrong(std::string text, std::string remedy, std::vector<Fix> fixes = {}) {
-    add(Grade::kWrong, std::move(text), std::move(remedy));
+  void add(Grade grade, Topic topic, std::string text, std::string remedy) {
+    add({grade, area_, std::move(text), std::move(remedy), topic.kind, std::move(topic.object)});
+  }
+  void wrong(Topic topic, std::string text, std::string remedy, std::vector<Fix> fixes = {}) {
+    add(Grade::kWrong, std::move(topic), std::move(text), std::move(remedy));
     findings_.back().fixes = std::move(fixes);
   }
-  void note(std::string text, std::string remedy) { add(Grade::kNote, std::move(text), std::move(remedy)); }
+  void note(std::string text, std::string remedy) {
+    add(Grade::kNote, {kOther}, std::move(text), std::move(remedy));
+  }
   // What is said of an area in which nothing was found.
   void good(std::string text) {
     if (clean_) findings_.push_back({Grade::kGood, area_, std::move(text), ""});
@@ -99,6 +110,10 @@ class Checks {
   std::size_t members() const {
     return static_cast<std::size_t>(
         std::count_if(info_.nodes.begin(), info_.nodes.end(), [](const auto& n) { return n.member; }));
+  }
+  std::string plain_name(std::uint32_t id) const {
+    const ClusterInfo::Node* node = info_.find(id);
+    return node == nullptr || node->name.empty() ? std::to_string(id) : node->name;
   }
   const ClusterInfo::Peer* peer(std::uint32_t id) const {
     for (const auto& each : info_.peers) {
@@ -154,19 +169,21 @@ class Checks {
 void Checks::check_ring() {
   begin("ring");
   if (info_.engine && info_.engine->settings.empty())
-    wrong("Corosync, the membership provider, is not running on this host",
+    wrong({kNoMembership}, "Corosync, the membership provider, is not running on this host",
           "start it (systemctl start corosync), and check its log if it exits");
   else if (info_.ring_state != "OPERATIONAL")
-    wrong(fmt::format("it is in the state {}: a view is being formed", info_.ring_state),
+    wrong({kNoMembership}, fmt::format("it is in the state {}: a view is being formed", info_.ring_state),
           "if this lasts, look at the links and at the log");
   if (info_.dc.empty())
-    wrong("there is no DC, so no resource is started, stopped or recovered",
+    wrong({kNoDc}, "there is no DC, so no resource is started, stopped or recovered",
           info_.quorate ? "a member becomes DC once the membership has formed; check the log if this lasts"
                         : "without quorum, a member becomes DC after dc-deadtime (20 s unless it is set)");
   if (!info_.synced)
-    wrong("this node does not have the cluster's configuration yet", "wait; see the log if this lasts");
+    wrong({kNotSynchronised}, "this node does not have the cluster's configuration yet",
+          "wait; see the log if this lasts");
   if (info_.token_rotation_us > token_us() / 2)
-    wrong(fmt::format("a token rotation takes {} ms, and the token timeout is {} ms",
+    wrong({kSlowToken},
+          fmt::format("a token rotation takes {} ms, and the token timeout is {} ms",
                       info_.token_rotation_us / 1000, token_us() / 1000),
           "raise totem.token in corosync.conf and run: crm cluster reload; find out which host or network is "
           "slow");
@@ -195,12 +212,14 @@ void Checks::check_confs() {
   const auto newest = std::ranges::max_element(versions, {}, [](const auto& node) { return node.second; });
   for (const auto& [id, version] : versions) {
     if (version < newest->second)
-      wrong(fmt::format("{} runs with an older corosync.conf: its config_version is {}, and that of {} is {}",
+      wrong({kConfDiffers, plain_name(id)},
+            fmt::format("{} runs with an older corosync.conf: its config_version is {}, and that of {} is {}",
                         node_name(info_, id), version, node_name(info_, newest->first), newest->second),
             fmt::format("copy corosync.conf from {} to all nodes, and run: crm cluster reload",
                         node_name(info_, newest->first)));
     else if (id != info_.local_id && version == info_.config_version)
-      wrong(fmt::format("the corosync.conf that {} runs with lists other nodes than this node's",
+      wrong({kConfDiffers, plain_name(id)},
+            fmt::format("the corosync.conf that {} runs with lists other nodes than this node's",
                         node_name(info_, id)),
             "copy the right corosync.conf to all nodes, and run: crm cluster reload");
   }
@@ -212,47 +231,54 @@ void Checks::check_nodes() {
   const bool twin = std::ranges::any_of(info_.refused, [](const auto& r) { return r.reason == "twin"; });
   for (const auto& node : info_.nodes) {
     const std::string name = node_name(info_, node.id);
+    const Topic absent{kNodeAbsent, plain_name(node.id)};
     const auto* seen = peer(node.id);
     const FenceEvent* fencing = node.member ? nullptr : pending_fencing(in_.fencing, node.name);
     if (seen != nullptr && seen->quarantine_ms > 0) {
-      wrong(fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
+      wrong(absent,
+            fmt::format("{} left {} times recently and is kept out for {} s more", name, seen->flaps,
                         (seen->quarantine_ms + 999) / 1000),
             "find out why it flaps (its links, its load, its log); it is admitted again after that time");
     } else if (!node.member && seen != nullptr && info_.shares_no_level(*seen)) {
-      wrong(fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
+      wrong(absent,
+            fmt::format("{} is kept out: it supports {} of the protocol, this node {}", name,
                         levels_text(seen->levels), levels_text(info_.levels)),
             seen->levels.newest < info_.levels.newest
                 ? "install on it the version of Systole that this node has"
                 : "install on this node the version of Systole that it has");
     } else if (const auto* refused = refused_of(node)) {
       const RefusalWords words = refusal_words(refused->reason);
-      wrong(fmt::format("{} is kept out, its frames are refused: {}", name, words.what), words.remedy);
+      wrong(absent, fmt::format("{} is kept out, its frames are refused: {}", name, words.what),
+            words.remedy);
     } else if (fencing != nullptr && fencing->wait == FenceWait::kRestart) {
       // Its links still count as up for some seconds.
-      wrong(fmt::format("the daemon of {} has ended, and the node is fenced unless it restarts", name),
+      wrong(absent,
+            fmt::format("the daemon of {} has ended, and the node is fenced unless it restarts", name),
             "see its log; the entries on fencing below give the time left");
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us && twin) {
-      wrong(fmt::format("{} ignores this node, because another host uses this node's id", name),
+      wrong(absent, fmt::format("{} ignores this node, because another host uses this node's id", name),
             refusal_words("twin").remedy);
     } else if (!node.member && seen != nullptr && seen->heard && !seen->hears_us) {
-      wrong(fmt::format("{} reaches this node, but does not receive this node's traffic", name),
+      wrong(absent, fmt::format("{} reaches this node, but does not receive this node's traffic", name),
             "look at the firewall for UDP in its direction, and at its log for refused frames");
     } else if (!node.member && seen != nullptr && seen->heard && info_.nodes.size() > 2) {
-      wrong(fmt::format("{} is running and reachable from this node, but another node cannot reach one of "
+      wrong(absent,
+            fmt::format("{} is running and reachable from this node, but another node cannot reach one of "
                         "the two, so they cannot share a membership",
                         name),
             "check the network between it and the other nodes; this node's log names the two that cannot "
             "reach each other");
     } else if (fencing != nullptr) {
-      wrong(fmt::format("{} {}, and is being fenced", name, absence(node)),
+      wrong(absent, fmt::format("{} {}, and is being fenced", name, absence(node)),
             "see the entries on fencing below");
     } else if (!node.member && seen != nullptr && seen->heard && !shut_down_cleanly(node)) {
-      wrong(fmt::format("{} was heard a moment ago, but is not a member", name),
+      wrong(absent, fmt::format("{} was heard a moment ago, but is not a member", name),
             "check again in a few seconds; if this stays, read the logs of both nodes");
     } else if (!node.member && shut_down_cleanly(node)) {
-      wrong(fmt::format("{} is stopped: it shut down cleanly", name), "run on that node: crm cluster start");
+      wrong(absent, fmt::format("{} is stopped: it shut down cleanly", name),
+            "run on that node: crm cluster start");
     } else if (!node.member) {
-      wrong(fmt::format("{} {}", name, absence(node)),
+      wrong(absent, fmt::format("{} {}", name, absence(node)),
             "start it (crm cluster start there), or look at the links to it");
     } else if (seen != nullptr && seen->flaps > 0) {
       note(fmt::format("{} left {} times recently", name, seen->flaps), "look at its links, load and log");
@@ -282,10 +308,11 @@ std::string Checks::votes_remedy() const {
 void Checks::check_device() {
   if (!has_device()) return;
   if (!info_.device_problem.empty()) {
-    wrong(printable(info_.device_problem),
+    wrong({kNoDeviceVote}, printable(info_.device_problem),
           "repair it: without the device this node has no quorum once the others are lost");
   } else if (!info_.device_casts) {
-    wrong(fmt::format("the quorum device does not vote (its {} votes are missing)", info_.device_votes),
+    wrong({kQuorumDevice},
+          fmt::format("the quorum device does not vote (its {} votes are missing)", info_.device_votes),
           "look at the arbitrator or the quorum disk, and at the log");
   }
   if (!info_.device_casts || info_.device_is_disk) return;
@@ -296,7 +323,7 @@ void Checks::check_device() {
                        node_name(info_, node.id)),
            "run there: crm cluster health");
     else if (info_.device_problem.empty())
-      wrong("this node does not get the quorum device's vote, but other nodes do",
+      wrong({kNoDeviceVote}, "this node does not get the quorum device's vote, but other nodes do",
             "look at the arbitrator (systole-qnetd-tool -l there) and at this node's log");
   }
 }
@@ -306,17 +333,21 @@ void Checks::check_quorum() {
   begin("quorum");
   const bool may_be_off = !missing_runs() && !confs_differ();
   if (!info_.quorate && info_.waiting_for_all) {
-    wrong(fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
+    wrong({kNoQuorum},
+          fmt::format("none yet: wait_for_all waits until all {} nodes have been seen", info_.nodes.size()),
           !may_be_off ? votes_remedy()
                       : fmt::format("start the missing nodes; if you have verified that they are off: {}",
                                     pengine::kCancelWaitForAll));
     if (may_be_off && info_.votes >= info_.threshold) findings_.back().fixes = {{Fix::Kind::kStopWaiting}};
   } else if (!info_.quorate) {
-    wrong(fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
-          members() < info_.nodes.size() && may_be_off
-              ? votes_remedy() +
-                    "; if you have verified that they are off and will stay off: corosync-quorumtool -e VOTES"
-              : votes_remedy());
+    wrong({kNoQuorum},
+          fmt::format("none: {} of {} votes, {} needed", info_.votes, info_.expected_votes, info_.threshold),
+          votes_remedy());
+    if (may_be_off && members() < info_.nodes.size())
+      findings_.back().remedy +=
+          fmt::format("; if you have verified that they are off and will stay off: corosync-quorumtool -e {}",
+                      info_.votes);
+    if (may_be_off) findings_.back().fixes = {{.kind = Fix::Kind::kSetExpectedVotes, .votes = info_.votes}};
   } else if (info_.votes < info_.expected_votes && info_.votes <= info_.threshold && !info_.two_node) {
     note(fmt::format("{} of {} votes, {} needed: losing one more node loses quorum", info_.votes,
                      info_.expected_votes, info_.threshold),
@@ -335,7 +366,8 @@ void Checks::check_loopback() {
   for (const auto& link : info_.links) {
     const bool inside = is_loopback(link.local);
     if (inside == is_loopback(link.remote) || !told.insert(link.link).second) continue;
-    wrong(fmt::format("link {}: {} resolves to {} on this host, which other hosts cannot reach", link.link,
+    wrong({kLoopbackAddress, std::to_string(link.link)},
+          fmt::format("link {}: {} resolves to {} on this host, which other hosts cannot reach", link.link,
                       inside ? "this node" : node_name(info_, link.peer),
                       printable(inside ? link.local : link.remote)),
           fmt::format("correct its name in /etc/hosts, or write the address into ring{}_addr in "
@@ -371,18 +403,19 @@ void Checks::check_links() {
     if (node == nullptr || !node->member) continue;  // It is told of as a node.
     ++looked_at;
     const std::string name = fmt::format("link {} to {}", link.link, node_name(info_, link.peer));
+    const std::string object = fmt::format("{}:{}", plain_name(link.peer), link.link);
     const std::string addresses = fmt::format("{} -> {}", printable(link.local), printable(link.remote));
     if (!link.up) {
-      wrong(fmt::format("{} is down ({})", name, addresses),
+      wrong({kLinkDown, object}, fmt::format("{} is down ({})", name, addresses),
             "look at its cable, switch, address and firewall (UDP)");
       continue;
     }
     if (link.loss >= kLossNoted)
-      add(link.loss >= kLossWrong ? Grade::kWrong : Grade::kNote,
+      add(link.loss >= kLossWrong ? Grade::kWrong : Grade::kNote, {kPoorLink, object},
           fmt::format("{} loses {:.1f}% of its heartbeats ({})", name, 100 * link.loss, addresses),
           "look at the network's errors and load");
     if (link.latency_us > token_us() / 4)
-      wrong(fmt::format("{} has a latency of {} ms", name, link.latency_us / 1000),
+      wrong({kPoorLink, object}, fmt::format("{} has a latency of {} ms", name, link.latency_us / 1000),
             "prefer another network, or raise totem.token in corosync.conf and run: crm cluster reload");
     if (link.mtu != 0 && link.mtu < kSmallestPacket)
       note(fmt::format("{} carries packets of at most {} bytes", name, link.mtu),
@@ -409,12 +442,14 @@ void Checks::check_clock() {
   const std::int64_t now = epoch_seconds(in_.now);
   for (const auto& [name, ahead] : info_.clock_ahead_ms) {
     if (std::abs(ahead) <= kClockOff) continue;
-    wrong(fmt::format("the clock of {} is {} s {} this host's", printable(name), std::abs(ahead) / 1000,
+    wrong({kClockDiffers, name},
+          fmt::format("the clock of {} is {} s {} this host's", printable(name), std::abs(ahead) / 1000,
                       ahead > 0 ? "ahead of" : "behind"),
           "synchronise the nodes' clocks (chrony); the one that differs from most others is wrong");
   }
   if (in_.last_change && in_.last_change->when > now + kClockAhead)
-    wrong(fmt::format("the last change ({}) is dated {} s ahead of this host's clock",
+    wrong({kClockDiffers},
+          fmt::format("the last change ({}) is dated {} s ahead of this host's clock",
                       printable(in_.last_change->author), in_.last_change->when - now),
           "the nodes' clocks differ: synchronise them (chrony)");
   if (in_.clock_synchronised == false)
@@ -439,6 +474,7 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
     return append(findings_, option_findings(document));
   }
   check_fencing(status);
+  append(findings_, stop_failure_findings(document, local_time(in_.now)));
   if (!status.failures.empty() || status.blocked > 0) {
     const ClusterView view = view_cluster(document, in_.now);
     append(findings_, failed_resource_findings(view, info_));
@@ -460,14 +496,15 @@ void Checks::check_cib(const pengine::ClusterStatus& status) {
 void Checks::check_fencing(const pengine::ClusterStatus& status) {
   begin("fencing");
   const LocalTime now = local_time(in_.now);
-  const std::vector<std::string> devices = pengine::FencingPaths(*in_.document, now).devices();
+  const pengine::FencingPaths paths(*in_.document, now);
+  const std::vector<std::string>& devices = paths.devices();
   if (!status.properties.fencing)
-    wrong("it is disabled (stonith-enabled=false): a lost node's resources may run twice",
+    wrong({kFencingDisabled}, "it is disabled (stonith-enabled=false): a lost node's resources may run twice",
           std::string(devices.empty() ? "configure a device, then: " : "") +
               "crm configure property stonith-enabled=true",
           {{devices.empty() ? Fix::Kind::kAddDevice : Fix::Kind::kEnableFencing}});
   else if (!status.properties.can_fence)
-    wrong("it is enabled, but there is no device: resources are not started",
+    wrong({kNoFencingDevice}, "it is enabled, but there is no device: resources are not started",
           "configure one: crm ra list stonith; crm configure primitive ... stonith:...",
           {{Fix::Kind::kAddDevice}});
   else
@@ -483,10 +520,12 @@ void Checks::check_fencing(const pengine::ClusterStatus& status) {
     findings_.push_back(unclean_finding(node.name, in_.fencing, info_));
     clean_ = false;
   }
-  for (const Finding& event : history_findings(in_.fencing, info_))
-    add(event.grade, event.text, event.remedy);
-  for (const pengine::BlockedStop& blocked : pengine::blocked_stops(*in_.document, now))
-    wrong(printable(blocked.cause), printable(blocked.remedy));
+  for (Finding& event : history_findings(in_.fencing, info_)) {
+    if (event.kind == kFencingFailed)
+      for (const std::string& device : paths.devices_for(event.object))
+        event.fixes.push_back({Fix::Kind::kEdit, device});
+    add(std::move(event));
+  }
   good(devices.empty() && info_.nodes.size() > 1
            ? "by watchdog"
            : fmt::format("{} device{}", devices.size(), devices.size() == 1 ? "" : "s"));

@@ -115,7 +115,8 @@ Findings lock_fencing_findings(const LockManager& manager) {
     if (dlm_option({}, manager.settings.value_or(""), name, "1") != "0") continue;
     findings.push_back({Finding::Grade::kWrong, "dlm",
                         fmt::format("dlm_controld on this node has {}=0: {}", name, harm),
-                        "remove that from dlm.conf or from its arguments, and restart it"});
+                        "remove that from dlm.conf or from its arguments, and restart it",
+                        Finding::Kind::kLockManager, name});
   }
   if (manager.foreign_stonith.empty()) return findings;
   const auto ours = std::filesystem::path(own_program()).replace_filename(kStonith);
@@ -125,7 +126,8 @@ Findings lock_fencing_findings(const LockManager& manager) {
                    "node, all locks would wait for ever",
                    printable(manager.foreign_stonith)),
        fmt::format("on all nodes: ln -s {} /usr/local/sbin/; and name no other path in dlm.conf",
-                   ours.string())});
+                   ours.string()),
+       Finding::Kind::kLockManager, kStonith});
   return findings;
 }
 
@@ -134,19 +136,24 @@ Findings lock_manager_findings(const LockManager& manager, const ClusterInfo& in
   const auto add = [&](Finding::Grade grade, std::string text, std::string remedy) {
     findings.push_back({grade, "dlm", std::move(text), std::move(remedy)});
   };
+  const auto wrong = [&](const char* object, std::string text, std::string remedy) {
+    findings.push_back({Finding::Grade::kWrong, "dlm", std::move(text), std::move(remedy),
+                        Finding::Kind::kLockManager, object});
+  };
   if (const auto& answer = manager.lockspaces ? manager.settings : manager.lockspaces; !answer)
-    add(Finding::Grade::kWrong, "dlm_controld does not answer: " + printable(answer.error().message),
-        "see its messages in the system log");
+    wrong("dlm_controld", "dlm_controld does not answer: " + printable(answer.error().message),
+          "see its messages in the system log");
   for (const auto& [cause, names] : waiting_lockspaces(manager.lockspaces.value_or(""))) {
     const std::string blocked = fmt::format("all locks in {} are blocked", fmt::join(names, ", "));
     const Words nodes = awaited_nodes(manager.status.value_or(""), info);
     if (cause == "fencing")
-      add(Finding::Grade::kWrong,
+      wrong(
+          "fencing",
           fmt::format("{}: DLM waits for the fencing of {}", blocked,
                       nodes.empty() ? "a node" : fmt::format("{}", fmt::join(nodes, ", "))),
           "see stonith_admin --history '*'; if you have switched the node off: stonith_admin --confirm NODE");
     else if (cause == "quorum")
-      add(Finding::Grade::kWrong, blocked + ": DLM waits for quorum", "bring the missing nodes back");
+      wrong("quorum", blocked + ": DLM waits for quorum", "bring the missing nodes back");
     else
       add(Finding::Grade::kNote, blocked + " while their members change", "if that lasts, see: dlm_tool ls");
   }

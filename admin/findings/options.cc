@@ -28,7 +28,8 @@ std::vector<Finding> option_findings(const cib::Document& document) {
     findings.push_back(
         {harmful ? Finding::Grade::kWrong : Finding::Grade::kNote, "config", std::move(problem.message),
          problem.kind == Kind::kNotImplemented ? "do not rely on it; remove it with crm configure edit"
-                                               : "correct it with crm configure edit"});
+                                               : "correct it with crm configure edit",
+         Finding::Kind::kBadOption, problem.object});
   }
   return findings;
 }

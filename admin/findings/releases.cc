@@ -17,9 +17,11 @@ Findings release_findings(const Releases& releases) {
     add(Finding::Grade::kWrong, releases.outdated_text() + ", and the two cannot be in one cluster",
         fmt::format("install {} on all nodes first, or stop the whole cluster for the upgrade",
                     cib::kPreviousRelease));
+    findings.back().kind = Finding::Kind::kOutdatedDaemon;
   } else if (!releases.outdated_daemon.empty()) {
     add(Finding::Grade::kNote, releases.outdated_text(),
         "restart it, which moves this node's resources: crm cluster restart");
+    findings.back().kind = Finding::Kind::kOutdatedDaemon;
   }
   if (findings.empty() && !releases.members.empty())
     add(Finding::Grade::kGood, "Systole " + releases.members_text(), "");

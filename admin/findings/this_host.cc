@@ -14,11 +14,16 @@ Finding state_disk_finding(const HealthInput::Disk& disk) {
       fmt::format("{}: {} MiB of {} MiB are free", printable(disk.path), disk.free >> 20, disk.size >> 20);
   const std::string remedy = "free some space: a change that cannot be written is not acknowledged";
   if (disk.free < kDiskFull)
-    return {Finding::Grade::kWrong, "disk", fmt::format("the disk of {} is full", printable(disk.path)),
-            "free some space (df, df -i): until then, this node does not store changes of the configuration"};
+    return {Finding::Grade::kWrong,
+            "disk",
+            fmt::format("the disk of {} is full", printable(disk.path)),
+            "free some space (df, df -i): until then, this node does not store changes of the configuration",
+            Finding::Kind::kDiskFull,
+            disk.path};
   if (disk.free < kDiskLeast || disk.free < disk.size / 50)
-    return {Finding::Grade::kWrong, "disk", text, remedy};
-  if (disk.free < disk.size / 10) return {Finding::Grade::kNote, "disk", text, remedy};
+    return {Finding::Grade::kWrong, "disk", text, remedy, Finding::Kind::kDiskFull, disk.path};
+  if (disk.free < disk.size / 10)
+    return {Finding::Grade::kNote, "disk", text, remedy, Finding::Kind::kDiskFull, disk.path};
   return {Finding::Grade::kGood, "disk", text, ""};
 }
 
@@ -32,7 +37,8 @@ Findings disk_findings(const HealthInput& input) {
     if (other.size > 0 && other.free < kDiskFull && file_systems.insert(other.file_system).second)
       findings.push_back(
           {Finding::Grade::kWrong, "disk", fmt::format("the disk of {} is full", printable(other.path)),
-           "free some space (df, df -i): until then, the daemon and the agents cannot write there"});
+           "free some space (df, df -i): until then, the daemon and the agents cannot write there",
+           Finding::Kind::kDiskFull, other.path});
   }
   if (!input.disk || input.disk->size == 0) {
     findings.push_back({Finding::Grade::kNote, "disk", "its free space could not be determined",
@@ -50,6 +56,10 @@ Findings file_findings(const HealthInput& input) {
   const auto add = [&findings](Finding::Grade grade, std::string text, std::string remedy) {
     findings.push_back({grade, "files", std::move(text), std::move(remedy)});
   };
+  const auto wrong = [&findings](const char* file, std::string text, std::string remedy) {
+    findings.push_back(
+        {Finding::Grade::kWrong, "files", std::move(text), std::move(remedy), Finding::Kind::kBadFile, file});
+  };
   if (!input.files) {
     add(Finding::Grade::kNote, "corosync.conf and the key on this node's disk could not be checked",
         "see this node's log; after an upgrade restart the cluster on it");
@@ -57,18 +67,19 @@ Findings file_findings(const HealthInput& input) {
   }
   const FilesOnDisk& files = *input.files;
   if (!files.conf_problem.empty())
-    add(Finding::Grade::kWrong, "this node would not start again: " + printable(files.conf_problem),
-        "correct corosync.conf, or copy it from another node, before anything is restarted");
+    wrong("corosync.conf", "this node would not start again: " + printable(files.conf_problem),
+          "correct corosync.conf, or copy it from another node, before anything is restarted");
   if (files.conf_differs) {
     add(Finding::Grade::kNote, "corosync.conf on this node's disk differs from the running configuration",
         "copy the same file to all nodes and run: crm cluster reload; or restore the old one");
     findings.back().kind = Finding::Kind::kConfNotLoaded;
   }
   if (!files.key_problem.empty())
-    add(Finding::Grade::kWrong, "this node would not start again: " + printable(files.key_problem),
-        "copy authkey from another node, before this one is restarted");
+    wrong("authkey", "this node would not start again: " + printable(files.key_problem),
+          "copy authkey from another node, before this one is restarted");
   if (files.key_differs)
-    add(Finding::Grade::kWrong,
+    wrong(
+        "authkey",
         "the key on this node's disk differs from the key in use: this node could not rejoin after a restart",
         "copy authkey from another node; to replace the key on all nodes, run: crm cluster rotate-key");
   if (input.info.engine && !input.info.engine->settings.empty()) {

@@ -57,6 +57,14 @@ bool FencingPaths::is_device(const std::string& id) const {
   return registry_.devices.contains(id) || registry_.stopped.contains(id);
 }
 
+std::vector<std::string> FencingPaths::devices_for(const std::string& node) const {
+  std::vector<std::string> ids;
+  for (const cib::fencing::Level& level : cib::fencing::levels_for(registry_, {}, node))
+    for (const std::string& id : level.devices)
+      if (registry_.devices.contains(id) && std::ranges::count(ids, id) == 0) ids.push_back(id);
+  return ids;
+}
+
 std::optional<cib::fencing::Obstacles> FencingPaths::obstacles(const std::string& node,
                                                                const std::set<std::string>& executors,
                                                                const std::set<std::string>& failed) const {

@@ -16,6 +16,8 @@ class FencingPaths {
 
   const std::vector<std::string>& devices() const { return names_; }  // That are not stopped.
   bool is_device(const std::string& id) const;
+  // Those that the fencer would try for the node, in its order.
+  std::vector<std::string> devices_for(const std::string& node) const;
   // Nothing if one of `executors` can fence the node without the `failed` devices. An armed watchdog counts.
   std::optional<cib::fencing::Obstacles> obstacles(const std::string& node,
                                                    const std::set<std::string>& executors,

@@ -56,6 +56,9 @@ Json fix_json(const cli::Fix& fix) {
       return property("Let resources run", "stop-all-resources", "false");
     case kStopWaiting:
       return request("Stop waiting for the other nodes", "stop-waiting");
+    case kSetExpectedVotes:
+    case kExplain:
+      return nullptr;
     case kAddDevice:
       break;
   }
@@ -71,11 +74,15 @@ Json console_findings(cli::Findings findings, Mask& mask) {
   std::ranges::stable_sort(findings, {}, [&](const cli::Finding& each) {
     return std::pair(-static_cast<int>(each.grade), urgency_rank(each, unclean));
   });
-  for (cli::Finding& finding : findings) finding.text = mask.text(std::move(finding.text));
+  for (cli::Finding& finding : findings) {
+    finding.text = mask.text(std::move(finding.text));
+    finding.cause = mask.text(std::move(finding.cause));
+  }
   Json list = cli::findings_json(findings);
   for (std::size_t i = 0; i < findings.size(); ++i) {
     Json& fixes = list[i]["fixes"] = Json::array();
-    for (const cli::Fix& fix : findings[i].fixes) fixes.push_back(fix_json(fix));
+    for (const cli::Fix& fix : findings[i].fixes)
+      if (Json button = fix_json(fix); !button.is_null()) fixes.push_back(std::move(button));
   }
   return list;
 }

@@ -183,6 +183,13 @@ void add_unknown_states(const Sight& sight, Json& overview) {
     node["state"] = node["text"] = "unknown";
 }
 
+// The others are either shown in another place, or added to the warnings from their source.
+bool is_warned_of(const cli::Finding& finding) {
+  using enum cli::Finding::Kind;
+  return finding.area == "resource" || finding.kind == kUnfenceable || finding.kind == kUnclean ||
+         finding.kind == kDroppedChange;
+}
+
 Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
                    const pengine::ClusterStatus& status, Mask& mask) {
   const Sight& sight = input.sight;
@@ -195,8 +202,7 @@ Json warnings_json(const OverviewInput& input, const cli::Findings& findings,
   constexpr std::size_t kMostShown = 5;
   std::size_t wrong = 0;
   for (const cli::Finding& finding : findings)
-    if (finding.grade == cli::Finding::Grade::kWrong && finding.kind != cli::Finding::Kind::kOther &&
-        ++wrong <= kMostShown)
+    if (finding.grade == cli::Finding::Grade::kWrong && is_warned_of(finding) && ++wrong <= kMostShown)
       warnings.push_back(mask.text(finding.sentence()));
   if (wrong > kMostShown)
     warnings.push_back(fmt::format("crm cluster health lists {} more", wrong - kMostShown));

@@ -157,6 +157,8 @@ cli::Findings Sight::shown(cli::Findings findings) const {
     if (from_cib && finding.kind != cli::Finding::Kind::kUnclean) {
       if (is_revealing(finding.text) && finding.grade != cli::Finding::Grade::kWrong) continue;
       if (is_revealing(finding.text)) finding.text = without_cause(finding);
+      if (is_revealing(finding.cause)) finding.cause.clear();
+      if (hides(finding.group)) finding.group.clear();
       if (is_revealing(finding.remedy)) finding.remedy = kept.front().remedy;
     }
     if (finding.text != kept.back().text) kept.push_back(std::move(finding));

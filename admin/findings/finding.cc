@@ -1,0 +1,74 @@
+#include "admin/findings/finding.h"
+
+#include <array>
+#include <string_view>
+
+namespace systole::cli {
+
+const char* Finding::kind_name() const {
+  static constexpr std::array kNames{"other",
+                                     "unfenceable",
+                                     "not-running",
+                                     "no-primary",
+                                     "blocked",
+                                     "degraded",
+                                     "missing-agent",
+                                     "missing-secret",
+                                     "dropped-change",
+                                     "not-survived",
+                                     "unmanaged",
+                                     "standby",
+                                     "move-constraint",
+                                     "missing-colocation",
+                                     "unsupported",
+                                     "hidden",
+                                     "unclean",
+                                     "idle-constraint",
+                                     "lone-real-server",
+                                     "conf-not-loaded",
+                                     "too-many-failures",
+                                     "no-takeover",
+                                     "crash-loop",
+                                     "kept-off",
+                                     "stuck-action",
+                                     "work-undone",
+                                     "no-membership",
+                                     "no-dc",
+                                     "not-synchronised",
+                                     "slow-token",
+                                     "node-absent",
+                                     "conf-differs",
+                                     "no-quorum",
+                                     "quorum-device",
+                                     "no-device-vote",
+                                     "loopback-address",
+                                     "link-down",
+                                     "poor-link",
+                                     "clock-differs",
+                                     "fencing-disabled",
+                                     "no-fencing-device",
+                                     "fencing-failed",
+                                     "device-failed",
+                                     "miswired",
+                                     "bad-option",
+                                     "disk-full",
+                                     "bad-file",
+                                     "outdated-daemon",
+                                     "daemon-warning",
+                                     "lock-manager"};
+  static_assert(kNames.size() == static_cast<std::size_t>(Kind::kLockManager) + 1);
+  return kNames.at(static_cast<std::size_t>(kind));
+}
+
+std::string Finding::identity() const { return area + "/" + kind_name() + "/" + object; }
+
+Finding::Scope Finding::scope() const {
+  static constexpr std::array<std::string_view, 8> kHostAreas{"timers", "links", "frames", "clock",
+                                                              "disk",   "files", "daemon", "dlm"};
+  static constexpr std::array kHostKinds{Kind::kNoMembership, Kind::kNotSynchronised, Kind::kNoDeviceVote,
+                                         Kind::kOutdatedDaemon};
+  const bool of_host = std::ranges::count(kHostAreas, area) > 0 || std::ranges::count(kHostKinds, kind) > 0;
+  return of_host ? Scope::kHost : Scope::kCluster;
+}
+
+}  // namespace systole::cli
