@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "controller/dc/dc.h"
+#include "membership/config/config.h"
 #include "membership/membership.h"
 
 namespace systole::controller {
@@ -37,6 +38,17 @@ class Majority {
   // configuration counts then: after an ordinary stop of both, either may be the one that carries on.
   bool held_for_changes(const membership::Quorum& quorum) const {
     return alone() && (other_left_ || !met_) && other_must_wait(quorum);
+  }
+  // Over Corosync: the members have their quorum by the votes of nodes without a daemon, and those are enough
+  // to have acknowledged a change without any member.
+  bool has_few_daemons(const membership::Quorum& quorum, const membership::ClusterConfig& config) const {
+    unsigned votes = 0;
+    for (const NodeLife& member : members_) {
+      const auto* node = config.find(member.node);
+      votes += node != nullptr ? node->votes : 1;
+    }
+    return votes + (quorum.device_casts ? quorum.device_votes : 0) < quorum.votes &&
+           2 * votes + quorum.device_votes < quorum.expected_votes;
   }
 
  private:

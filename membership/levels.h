@@ -28,6 +28,7 @@ inline constexpr Levels kLevels{3, 4};
 enum class Feature : std::uint8_t {
   kMissedMajority = 4,    // A member tells of a view with a majority that its full disk has lost.
   kContinuedCibWins = 4,  // In a merge, a CIB that continues another one is preferred to it.
+  kBackedMarks = 4,       // A CIB tells whether a minority of the daemons has had the quorum for it.
   kNodelists = 4,         // Nodes whose corosync.conf seems to differ send each other their nodelists.
   // A silent member is kept for `token` plus `consensus`. Two nodes must notice their loss at the same time,
   // or the head start in their fencing race would be lost.

@@ -177,7 +177,8 @@ Result<Applied> apply_checked(Document& document, const Op& op) {
   if (applied.changed_configuration) {
     if (op.when != WallTime{}) edit.set(edit.root(), "cib-last-written", written_at(op.when));
     if (!op.quorum_view.empty())
-      edit.set(edit.root(), "update-quorum", fmt::format("{}.{}", op.quorum_view, next->epoch));
+      edit.set(edit.root(), "update-quorum",
+               fmt::format("{}.{}{}", op.quorum_view, next->epoch, op.quorum_backing));
     if (!op.origin.empty()) edit.set(edit.root(), "update-origin", op.origin);
     if (!op.client.empty()) edit.set(edit.root(), "update-client", op.client);
     if (!op.user.empty()) edit.set(edit.root(), "update-user", op.user);

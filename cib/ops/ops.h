@@ -31,8 +31,8 @@ struct Op {
   // Replacing the whole CIB and erasing leave <status> as it is: on a live cluster it is what is known of
   // running resources. Replica::submit sets it.
   bool keep_status = false;
-  std::string
-      quorum_view;  // cib/@update-quorum of a configuration change: set by Replica, never by a caller.
+  // cib/@update-quorum of a configuration change, before and after its epoch. Only Replica sets them.
+  std::string quorum_view, quorum_backing;
   bool no_children = false;  // Query: attributes only.
   bool node_path = false;    // Query by xpath: the paths of what matches, one a line.
   std::string user;          // Who, for ACL and the journal: "root", "hacluster"…

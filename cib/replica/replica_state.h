@@ -75,8 +75,9 @@ struct Replica::State {
   // replica_sync.cc
   void on_view(const membership::View& v, bool majority_of_votes);
   MajorityMark known_mark() const;
+  MajorityMark mark_here() const;  // If this view has a majority.
   void mark_majority() {
-    mark = {view.id, document.version().epoch};
+    mark = mark_here();
     missed_majority = {};
   }
   void keep_mark();
@@ -94,7 +95,10 @@ struct Replica::State {
   void request_resync();
   void choose();
   bool may_continue(const StateMessage& state) const;
-  void continue_chosen(const std::string& xml);
+  bool may_overrule(const StateMessage& state) const;
+  MajorityMark::Place furthest_backed() const;
+  void challenge_chosen(const std::string& xml);
+  void join_status_of(const Document& other, const MajorityMark& joined_mark);
   bool adopt(const std::string& xml);
   void reread();
   void replace(Document other, const std::string& note);
@@ -134,14 +138,18 @@ struct Replica::State {
   membership::View view;
   std::uint32_t round = 0;
   bool in_view = false, synced = false;
-  bool has_majority = false, changes_count = false;
+  bool has_majority = false, changes_count = false, few_daemons = false;
   std::map<NodeId, unsigned> votes;  // Of all configured nodes.
   MajorityMark mark;                 // Of this life; the document's own is in cib/@update-quorum.
   // A view with a majority that an earlier life was in, and whose mark its disk refused. Zero: none, or this
   // life has been in such a view since.
   RingId missed_majority;
   RingId noted_majority;                // What the journal was last given as its unsaved majority.
-  std::optional<Version> first_choice;  // Of this view's first round, while a member may continue it.
+  struct Choice {
+    Version version;
+    MajorityMark mark;
+  };
+  std::optional<Choice> first_choice;  // Of this view's first round, while a member may replace it.
   SyncId sync_id() const { return {view.id, round}; }
 
   std::map<NodeId, StateMessage> states;  // Of this round.

@@ -8,8 +8,11 @@
 // A quorum device can give the later majority to a side that lacks a change of an earlier one. If a member
 // may have such a change, the first round ends without an agreement. Each member whose configuration
 // continues the chosen one joins it with the chosen status, and so wins the second round.
+//
+// Corosync can give the later majority to a minority of the daemons. In the same way, a member then overrules
+// the chosen configuration if that lacks a change that a majority of the daemons has seen.
 #include <algorithm>
-#include <charconv>
+#include <ranges>
 
 #include "base/mutation.h"
 #include "cib/journal/notes.h"
@@ -21,9 +24,10 @@ namespace {
 constexpr Duration kForgotten = std::chrono::minutes(1);  // After the last attempt.
 constexpr Duration kHearOthers = Seconds(1);
 constexpr const char* kAncestryRecord = "ancestry";
+constexpr const char* kMarkAttribute = "update-quorum";
 
 // The configuration and version of `own`, with all that `other` says of the running cluster.
-Document with_status_of(const Document& own, const Document& other) {
+Document with_status_of(const Document& own, const Document& other, const MajorityMark& mark) {
   Document joined = own.clone();
   pugi::xml_node root = joined.root();
   for (const pugi::xml_attribute attribute : own.root().attributes())
@@ -31,6 +35,8 @@ Document with_status_of(const Document& own, const Document& other) {
       root.remove_attribute(attribute.name());
   for (const pugi::xml_attribute attribute : other.root().attributes())
     if (classify_root_attribute(attribute.name()) == RootAttribute::kRuntime) root.append_copy(attribute);
+  root.remove_attribute(kMarkAttribute);
+  root.append_attribute(kMarkAttribute) = mark.text().c_str();
   root.remove_child("status");
   root.append_copy(other.section("status"));
   joined.set_version({own.version().admin_epoch, own.version().epoch, 0});
@@ -40,25 +46,22 @@ Document with_status_of(const Document& own, const Document& other) {
 
 }  // namespace
 
-// cib/@update-quorum ("sequence.representative.epoch"), or what this life knows if that is later.
+// The document's own, or what this life knows if that is later.
 MajorityMark Replica::State::known_mark() const {
-  const std::string_view text = document.root().attribute("update-quorum").value();
-  std::uint64_t numbers[3] = {};
-  const char* at = text.data();
-  const char* end = at + text.size();
-  for (std::uint64_t& number : numbers) {
-    const auto read = std::from_chars(at, end, number);
-    if (read.ec != std::errc{}) return mark;
-    at = read.ptr == end ? end : read.ptr + 1;
-  }
-  const RingId stored{numbers[0], NodeId{static_cast<std::uint32_t>(numbers[1])}};
-  return std::max(MajorityMark{stored, numbers[2]}, mark);
+  return std::max(MajorityMark::parse(document.root().attribute(kMarkAttribute).value()).value_or(mark),
+                  mark);
+}
+
+MajorityMark Replica::State::mark_here() const {
+  MajorityMark here{view.id, document.version().epoch};
+  if (few_daemons && view.speaks(membership::Feature::kBackedMarks)) here.backing = mark.backed();
+  return here;
 }
 
 // For the next life. Else nodes that have all started anew could believe a document of others that were not
 // in the last view with a majority: what those saw end well may have come back since, and be active.
 void Replica::State::keep_mark() {
-  keeper.keep_mark(fmt::format("{}.{}.{}", mark.view.sequence, raw(mark.view.representative), mark.epoch));
+  keeper.keep_mark(mark.text());
   note_unsaved_majority();
 }
 
@@ -114,6 +117,7 @@ void Replica::State::begin_round(std::uint32_t next) {
   message.stamp = stamp();
   message.lineage = lineage;
   message.majority = known_mark();
+  if (!view.speaks(membership::Feature::kBackedMarks)) message.majority.backing.reset();
   message.durable = keeper.journaled().has_value();
   message.journaled = keeper.journaled().value_or(Version{});
   message.applied = applied;
@@ -163,9 +167,12 @@ void Replica::State::choose() {
 
 void Replica::State::on_document(NodeId sender, const DocumentMessage& message) {
   if (message.sync != sync_id() || !chosen || synced || sender != source) return;
-  if (std::ranges::any_of(states, [this](const auto& state) { return may_continue(state.second); })) {
-    first_choice = states[source].stamp.version;
-    if (may_continue(states[self.node])) continue_chosen(message.xml);
+  const auto may_challenge = [this](const StateMessage& state) {
+    return may_continue(state) || may_overrule(state);
+  };
+  if (std::ranges::any_of(states | std::views::values, may_challenge)) {
+    first_choice = {states[source].stamp.version, chosen_mark};
+    if (may_challenge(states[self.node])) challenge_chosen(message.xml);
     return begin_round(round + 1);
   }
   if (states[self.node].stamp != states[source].stamp && !adopt(message.xml)) return request_resync();
@@ -181,17 +188,51 @@ bool Replica::State::may_continue(const StateMessage& state) const {
          std::min(version.epoch, state.majority.epoch) > chosen_version.epoch;
 }
 
-// The status is that of the later majority, which knows what has happened to nodes and resources since. The
-// mark is its mark too, unchanged: a member that is absent now may have more of that majority's changes.
-void Replica::State::continue_chosen(const std::string& xml) {
-  const auto chosen_document = Document::parse(xml, kMaxWritten);
-  if (!chosen_document || !ancestry.passes_through(*chosen_document)) return;
-  log.notice("This node's CIB {} continues the CIB {} of {}, so its later changes take effect",
-             to_string(ancestry.head()), to_string(chosen_document->version()), name_of_source());
-  mark = chosen_mark;
+// Among the members whose admin_epoch is the chosen one.
+MajorityMark::Place Replica::State::furthest_backed() const {
+  MajorityMark::Place furthest = chosen_mark.backed();
+  for (const auto& [node, state] : states)
+    if (state.stamp.version.admin_epoch == states.at(source).stamp.version.admin_epoch)
+      furthest = std::max(furthest, state.majority.backed());
+  return furthest;
+}
+
+// Whether that member was the last to be with a majority of the daemons, and later than the chosen CIB. All
+// decide this alike.
+bool Replica::State::may_overrule(const StateMessage& state) const {
+  const MajorityMark::Place backed = state.majority.backed();
+  return round == 0 && chosen_mark.backing && backed > chosen_mark.backed() && backed == furthest_backed() &&
+         state.stamp.version.admin_epoch == states.at(source).stamp.version.admin_epoch;
+}
+
+// The view in the mark stays that of the chosen CIB. If this CIB merely continues it, so does the rest: a
+// member that is absent now may have more of that majority's changes.
+void Replica::State::challenge_chosen(const std::string& xml) {
+  const auto other = Document::parse(xml, kMaxWritten);
+  if (!other) return;
+  const StateMessage& own = states.at(self.node);
+  const bool described = source_ancestry && source_ancestry->ends_at(*other);
+  const Version fork = ancestry.fork_from(described ? *source_ancestry : Ancestry(*other),
+                                          {other->version().admin_epoch, chosen_mark.backed().epoch, 0});
+  if (may_overrule(own) && fork.epoch < own.majority.backed().epoch) {
+    log.notice(
+        "The CIB {} of {} lacks changes after {} that a majority of the daemons has made, so this node's CIB "
+        "{} takes effect",
+        to_string(other->version()), name_of_source(), to_string(fork), to_string(ancestry.head()));
+    join_status_of(*other, {chosen_mark.view, own.majority.epoch, own.majority.backed()});
+  } else if (may_continue(own) && ancestry.passes_through(*other)) {
+    log.notice("This node's CIB {} continues the CIB {} of {}, so its later changes take effect",
+               to_string(ancestry.head()), to_string(other->version()), name_of_source());
+    join_status_of(*other, chosen_mark);
+  }
+}
+
+// The status is that of the later majority, which knows what has happened to nodes and resources since.
+void Replica::State::join_status_of(const Document& other, const MajorityMark& joined_mark) {
+  mark = joined_mark;
   lineage = {};
   for (const auto& [life, theirs] : states.at(source).applied) applied[life].add(theirs);
-  replace(with_status_of(document, *chosen_document), kMajorityNote);
+  replace(with_status_of(document, other, mark), kMajorityNote);
   keep_mark();
 }
 
@@ -304,13 +345,18 @@ void Replica::State::take_over_table() {
 }
 
 void Replica::State::complete() {
-  if (const auto first = std::exchange(first_choice, std::nullopt);
-      first && document.version().epoch > first->epoch)
+  const auto first = std::exchange(first_choice, std::nullopt);
+  if (first && chosen_mark.backed() > first->mark.backed())
+    log.warning(
+        "The CIB {} of {} replaces the cluster's CIB {}, which lacks changes that were made with a majority "
+        "of the daemons",
+        to_string(document.version()), name_of_source(), to_string(first->version));
+  else if (first && document.version().epoch > first->version.epoch)
     log.warning(
         "The CIB {} of {} continues the cluster's CIB {}, so its later changes take effect, even if they "
         "were "
         "dropped and dismissed before: check the configuration",
-        to_string(document.version()), name_of_source(), to_string(*first));
+        to_string(document.version()), name_of_source(), to_string(first->version));
   take_over_table();
   disks.clear();
   for (const auto& [node, state] : states)
@@ -320,6 +366,7 @@ void Replica::State::complete() {
   const std::vector<NodeId> newcomers = joined(outdated);
   lineage = view.id;
   mark = chosen_mark;
+  if (mark.backing) mark.backing = furthest_backed();  // Whoever had that one has found nothing missing.
   if (has_majority) mark_majority();
   keep_mark();
   synced = true;

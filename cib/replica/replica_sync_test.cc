@@ -496,5 +496,102 @@ TEST_F(ContinuedCib, AChangeThatIsStillPendingIsNotAppliedTwice) {
   EXPECT_EQ(bus_.counter(2), counted);
 }
 
+// Over Corosync: nodes 1 and 3 have added "acknowledged". Then node 2 alone has had quorum, by their votes.
+class FewDaemons : public ContinuedCib {
+ protected:
+  void SetUp() override {
+    bus_.shares = bus_.over_corosync = true;
+    for (const unsigned id : {1U, 2U, 3U}) restart(id);
+    meet({1, 2, 3});
+    change(1, make_primitive("early"));
+    meet({1, 3});
+    change(1, make_primitive("acknowledged"));
+    change(1, status_change("3", "offline"));
+    meet({2});
+    change(2, status_change("3", "online"));
+  }
+  void change_alone() {
+    for (const char* id : {"a", "b", "c"}) change(2, make_primitive(id));
+  }
+};
+
+TEST_F(FewDaemons, TheirChangesGiveWayToAMajoritysButTheirStatusStays) {
+  change_alone();
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(2), "early acknowledged ");
+  EXPECT_EQ(state_of_third(1), "online");
+  EXPECT_EQ(bus_.digest(1), bus_.digest(2));
+  EXPECT_EQ(dropped(), 3U);
+  EXPECT_TRUE(bus_.logged(2, "lacks changes that were made with a majority"));
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(3), "early acknowledged ");
+  EXPECT_EQ(dropped(), 3U);
+}
+
+TEST_F(FewDaemons, AlsoAfterRestartsAndFurtherViews) {
+  for (const char* id : {"a", "b", "c"}) {
+    change(2, make_primitive(id));
+    for (const unsigned node : {1U, 2U}) restart(node);
+    meet({2});
+  }
+  restart(2);
+  meet({1, 2}, false);
+  for (const unsigned node : {1U, 2U}) restart(node);
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(2), "early acknowledged ");
+}
+
+TEST_F(FewDaemons, TheirChangesStayIfTheyLackedNothing) {
+  meet({1, 2, 3});
+  bus_.node(1).log.clear();
+  meet({1, 3});  // A later majority, which changes nothing.
+  meet({2});
+  change_alone();
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(1), "early acknowledged a b c ");
+  EXPECT_EQ(dropped(), 0U);
+  EXPECT_FALSE(bus_.logged(1, "lacks changes"));
+}
+
+TEST_F(FewDaemons, TheirChangesComeAfterAMajorityThatHasChangedNothing) {
+  meet({1, 2, 3});
+  meet({2});
+  change_alone();
+  meet({1, 3});
+  meet({1, 2, 3});
+  EXPECT_EQ(bus_.resources(1), "early acknowledged a b c ");
+}
+
+TEST_F(FewDaemons, AHigherAdminEpochStillWins) {
+  change_alone();
+  change(2, {.kind = Op::Kind::kModify, .xml = "<cib admin_epoch=\"1\"/>"});
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(1), "early a b c ");
+  EXPECT_EQ(dropped(), 1U);
+}
+
+TEST_F(FewDaemons, WithAMemberOfThePreviousReleaseTheLaterQuorumWins) {
+  change_alone();
+  bus_.level = 3;
+  meet({1, 2});
+  EXPECT_EQ(bus_.resources(1), "early a b c ");
+  EXPECT_EQ(bus_.digest(1), bus_.digest(2));
+  EXPECT_EQ(dropped(), 1U);
+  meet({2});
+  change(2, make_primitive("d"));
+  EXPECT_FALSE(MajorityMark::parse(bus_.node(2).replica->document().root().attribute("update-quorum").value())
+                   ->backing);
+}
+
+TEST(MajorityMark, IsReadAsItIsWritten) {
+  const MajorityMark plain{{7, NodeId{2}}, 9}, backed{{7, NodeId{2}}, 9, {{{5, NodeId{1}}, 4}}};
+  EXPECT_EQ(plain.text(), "7.2.9");
+  EXPECT_EQ(backed.text(), "7.2.9.5.1.4");
+  for (const MajorityMark& mark : {plain, backed}) EXPECT_EQ(MajorityMark::parse(mark.text()), mark);
+  for (const char* text : {"", "7.2", "7.2.", "x.2.9"})
+    EXPECT_EQ(MajorityMark::parse(text), std::nullopt) << text;
+  EXPECT_LT(backed, plain);
+}
+
 }  // namespace
 }  // namespace systole::cib

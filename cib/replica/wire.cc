@@ -110,7 +110,10 @@ struct Encoder {
     w.number<std::uint8_t>(m.durable);
     w.put(m.journaled);
     w.put(m.applied);
-    if (m.missed_majority != RingId{}) w.put(m.missed_majority);
+    if (m.missed_majority != RingId{} || m.majority.backing) w.put(m.missed_majority);
+    if (!m.majority.backing) return;
+    w.put(m.majority.backing->view);
+    w.number(m.majority.backing->epoch);
   }
   void operator()(const DocumentMessage& m) const {
     w.put(m.sync);
@@ -153,6 +156,7 @@ Message read_message(std::uint8_t type, Reader& r) {
       m.journaled = r.version();
       m.applied = r.table();
       if (!r.done()) m.missed_majority = r.ring();
+      if (!r.done()) m.majority.backing = {r.ring(), r.number<std::uint64_t>()};
       return m;
     }
     case 2: {

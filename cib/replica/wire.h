@@ -10,6 +10,7 @@
 #include "base/ids.h"
 #include "cib/document.h"
 #include "cib/ops/ops.h"
+#include "cib/replica/majority_mark.h"
 
 namespace systole::cib {
 
@@ -41,14 +42,6 @@ struct Stamp {  // A document by name.
   bool operator==(const Stamp&) const = default;
 };
 
-// How far a document went with a majority: the last view that had one, and the configuration's epoch there.
-// Zero: not known to have gone with any.
-struct MajorityMark {
-  RingId view;
-  std::uint64_t epoch = 0;
-  auto operator<=>(const MajorityMark&) const = default;
-};
-
 struct OpMessage {
   NodeLife from;
   std::uint64_t sequence = 0;  // From 1, in each life.
@@ -60,7 +53,7 @@ struct StateMessage {
   SyncId sync;
   Stamp stamp;
   RingId lineage;         // The view in which this document was last agreed on; zero: never in this life.
-  MajorityMark majority;  // Of this document.
+  MajorityMark majority;  // Of this document. Its `backing` is sent only if there is one.
   bool durable = false;
   Version journaled;  // When durable: the version up to which it is on the disk.
   AppliedTable applied;

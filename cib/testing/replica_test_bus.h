@@ -299,6 +299,7 @@ class TestBus {
     for (const unsigned id : members) v.members.push_back(node(id).life);
     for (const unsigned id : members) {
       node(id).view = v;
+      node(id).replica->set_few_daemons(over_corosync && 2 * members.size() < nodes_.size());
       node(id).replica->on_view(v, majority);
     }
   }
@@ -372,6 +373,7 @@ class TestBus {
 
   FakeWorld world;
   bool hold_disks = false, refuse_sending = false;
+  bool over_corosync = false;  // A minority of the nodes has its majority by nodes without a daemon.
   bool shares = false;  // Nodes that start from now on have Effects::share.
   std::uint8_t level = membership::kLevels.newest;  // Of the views from now on.
   std::size_t longest_frame = 0;

@@ -5,6 +5,7 @@
 
 #include "controller/dc/cluster_properties.h"
 #include "controller/dc/dc.h"
+#include "controller/majority.h"
 #include "controller/messages.pb.h"
 #include "controller/records/attributes.h"
 #include "controller/records/cleanup.h"
@@ -406,6 +407,25 @@ TEST(Dc, HalfOfTheVotesExcludesTheOtherHalfOnlyWhereSomethingDecides) {
   EXPECT_TRUE(excludes_others(quorum));
   quorum.quorate = false;
   EXPECT_FALSE(excludes_others(quorum));
+}
+
+TEST(Majority, HasFewDaemonsOnlyIfNodesWithoutADaemonVoteAndCouldBeAMajority) {
+  const auto has_few = [](unsigned daemons, const membership::Quorum& quorum) {
+    membership::View view;
+    for (unsigned id = 1; id <= daemons; ++id) view.members.push_back({NodeId{id}, Incarnation{1}});
+    Majority majority;
+    majority.on_view(view, {});
+    return majority.has_few_daemons(quorum, {});
+  };
+  EXPECT_TRUE(has_few(1, {.votes = 2, .expected_votes = 3}));
+  EXPECT_TRUE(has_few(2, {.votes = 5, .expected_votes = 5}));
+  EXPECT_FALSE(has_few(2, {.votes = 3, .expected_votes = 3}));
+  EXPECT_FALSE(has_few(1, {.votes = 2, .expected_votes = 2}));
+  EXPECT_FALSE(has_few(2, {.votes = 4, .expected_votes = 4}));
+  EXPECT_FALSE(has_few(1, {.votes = 1, .expected_votes = 1}));
+  EXPECT_FALSE(has_few(1, {.votes = 3, .expected_votes = 3, .device_votes = 1, .device_casts = true}));
+  EXPECT_FALSE(has_few(1, {.votes = 4, .expected_votes = 7, .device_votes = 3, .device_casts = true}));
+  EXPECT_TRUE(has_few(1, {.votes = 5, .expected_votes = 7, .device_votes = 3, .device_casts = true}));
 }
 
 }  // namespace

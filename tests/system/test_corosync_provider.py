@@ -162,6 +162,33 @@ def lone_changes(suite):
             expect(values == ["with quorum"] * 2, f"the nodes have {values}")
 
 
+def few_daemons(suite):
+    """A daemon that is killed leaves its Corosync running, and so its vote."""
+    with suite.laboratory(3, token=1000) as lab:
+        cluster = Cluster(lab)
+
+        def mark(node, *words):
+            return lab.exec(node, "crm_attribute", "-n", "mark", *words, check=True).stdout.strip()
+
+        with suite.step("a majority's change outranks later ones of a lone daemon that had quorum without it"):
+            cluster.wait_online(*lab.names)
+            lab.kill_daemon("n2")
+            cluster.wait("n1", lambda v: "n2" not in v.online, 20, "a view without n2")
+            mark("n1", "-v", "majority")
+            for node in ("n1", "n3"):
+                lab.kill_daemon(node)
+            lab.start("n2")
+            cluster.wait("n2", lambda v: v.online == ["n2"] and v.quorate, 30, "n2 alone with quorum")
+            for value in ("alone", "still alone", "and again"):
+                mark("n2", "-v", value)
+            for node in ("n1", "n3"):
+                lab.start(node)
+            cluster.wait_online(*lab.names, seconds=60)
+            values = [mark(node, "-G", "-q") for node in lab.names]
+            expect(values == ["majority"] * 3, f"the nodes have {values}")
+            wait_for(lambda: "root@n2" in cluster.crm("n1", "history", "dropped", check=False).stdout, 10, "n2's dropped changes")
+
+
 def a_daemon_hangs(suite):
     """The daemon stands still, and its Corosync keeps it in the group."""
     with suite.laboratory(3, token=1000) as lab:
@@ -266,7 +293,7 @@ if __name__ == "__main__":
         main("over-corosync", test_two_nodes.session, test_failover.deaths, test_failover.daemon_killed,
              test_failover.device_fails, test_reconfigured.while_it_runs, test_reconfigured.while_the_daemon_is_away,
              test_bad_input.people, test_bad_input.agents, test_bad_input.full_disk, test_incidents.death_match,
-             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, a_daemon_hangs, corosync_hangs,
-             corosync_has_another_file, corosync_is_asked_to_end, libraries)
+             nodes_come_and_go, figures, waiting_ended, waiting_ended_in_our_ring, lone_changes, few_daemons, a_daemon_hangs,
+             corosync_hangs, corosync_has_another_file, corosync_is_asked_to_end, libraries)
     else:
         main("over-corosync", absent)

@@ -1,0 +1,46 @@
+#include "cib/replica/majority_mark.h"
+
+#include <fmt/format.h>
+
+#include <array>
+#include <charconv>
+#include <tuple>
+
+namespace systole::cib {
+namespace {
+
+std::string place_text(const MajorityMark::Place& place) {
+  return fmt::format("{}.{}.{}", place.view.sequence, raw(place.view.representative), place.epoch);
+}
+
+// Removes it from the front of `text`, with the dot that follows.
+std::optional<MajorityMark::Place> take_place(std::string_view& text) {
+  std::array<std::uint64_t, 3> numbers{};
+  for (std::uint64_t& number : numbers) {
+    const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
+    if (read.ec != std::errc{}) return std::nullopt;
+    text.remove_prefix(std::min(text.size(), static_cast<std::size_t>(read.ptr - text.data()) + 1));
+  }
+  return MajorityMark::Place{{numbers[0], NodeId{static_cast<std::uint32_t>(numbers[1])}}, numbers[2]};
+}
+
+}  // namespace
+
+std::string MajorityMark::text() const { return place_text({view, epoch}) + backing_text(); }
+
+std::string MajorityMark::backing_text() const { return backing ? "." + place_text(*backing) : ""; }
+
+std::optional<MajorityMark> MajorityMark::parse(std::string_view text) {
+  const auto place = take_place(text);
+  if (!place) return std::nullopt;
+  return MajorityMark{place->view, place->epoch, take_place(text)};
+}
+
+std::strong_ordering MajorityMark::operator<=>(const MajorityMark& other) const {
+  const auto rank = [](const MajorityMark& mark) {
+    return std::tuple(mark.view, mark.backed(), mark.epoch, !mark.backing);
+  };
+  return rank(*this) <=> rank(other);
+}
+
+}  // namespace systole::cib
