@@ -27,11 +27,13 @@ void Shot::begin() {
 void Shot::plan() {
   levels_ = select_levels(registry_, lists_, request_.target, request_.action,
                           [this](const Device& device) { return world_.runner->known_facts(device); });
+  phase_ = Phase::kTrying;
   if (levels_.empty()) failures_.push_back(fmt::format("no configured device can fence {}", request_.target));
   try_level();
 }
 
 void Shot::abandon() {
+  phase_ = Phase::kOver;
   done_ = nullptr;
   world_.ports.timers->cancel(timer_);
   world_.ports.timers->cancel(tick_);
@@ -44,13 +46,13 @@ void Shot::stop() {
 }
 
 bool Shot::conclude(const std::string& why) {
-  if (concluding_) return true;
-  if (!cuts_power() || !level_ordered_ || level_ >= levels_.size()) return false;
+  if (phase_ == Phase::kConcluding) return true;
+  if (phase_ != Phase::kTrying || !cuts_power() || orders_ != Orders::kWholeLevel) return false;
   const auto reads_back = [this](const std::string& id) {
     return step_of(registry_.devices.at(id)).reads_back;
   };
   if (!std::ranges::all_of(levels_[level_].devices, reads_back)) return false;
-  concluding_ = true;
+  phase_ = Phase::kConcluding;
   took_.reset();
   world_.ports.timers->cancel(timer_);
   world_.runner->cancel(running_);
@@ -113,7 +115,10 @@ std::string Shot::objection() {
 // What was cut for a reboot would stay so, and the node would go on with the feeds that it has left. The next
 // member tries after that: it could else read back "off" from what comes on again.
 void Shot::fail() {
-  leave_unclear();
+  // After an objection nobody else tries, unless the objection is that this host stood still.
+  const bool called_off = phase_ == Phase::kObjected && !stood_still_;
+  phase_ = Phase::kFailing;
+  if (!called_off) leave_unclear();
   const auto over = [self = shared_from_this()] {
     self->finish({false, "", fmt::format("{}", fmt::join(self->failures_, "; ")), self->attempts_});
   };
@@ -131,7 +136,6 @@ void Shot::fail() {
 // Who tries next switches it off again, and on when it has done so. Our "on" would only come in between: from
 // a slow device it takes as long.
 void Shot::leave_unclear() {
-  if (called_off_) return;  // Nobody tries.
   for (const std::string& device : std::exchange(unclear_, {})) {
     if (to_give_back_.erase(device) == 0) continue;
     world_.log.about(request_.target)
@@ -141,6 +145,7 @@ void Shot::leave_unclear() {
 }
 
 void Shot::finish(Result result) {
+  phase_ = Phase::kOver;
   world_.ports.timers->cancel(timer_);
   world_.ports.timers->cancel(tick_);
   if (const auto done = std::exchange(done_, nullptr)) done(std::move(result));
@@ -149,7 +154,7 @@ void Shot::finish(Result result) {
 void Shot::try_level() {
   if (level_ >= levels_.size()) return fail();
   step_ = "setup";
-  level_ordered_ = false;
+  orders_ = std::min(orders_, Orders::kSome);
   took_ = Duration::zero();
   // No feed is cut unless all of the level's devices can be used.
   for (const std::string& id : levels_[level_].devices) {
@@ -160,14 +165,14 @@ void Shot::try_level() {
     if (cuts_power() && world_.runner->is_miswired(request_.target, id))
       return level_failed(id, "is not used, because it was found miswired (see crm cluster health)");
   }
-  delays_ = !std::exchange(delayed_, true);
-  if (delays_ && !world_.device_delays) skip_delays();
+  delays_ = delays_ == Delays::kAhead ? Delays::kInThisLevel : Delays::kPast;
+  if (delays_ == Delays::kInThisLevel && !world_.device_delays) skip_delays();
   device_ = 0;
   next_device();
 }
 
 void Shot::skip_delays() {
-  delays_ = false;
+  delays_ = Delays::kPast;
   for (const std::string& id : levels_[level_].devices) {
     Device& device = registry_.devices.at(id);
     if (step_of(device).agent_delay > Milliseconds::zero()) device.parameters.erase("delay");
@@ -209,7 +214,7 @@ void Shot::level_failed(const std::string& device, const std::string& why) {
   world_.log.about(request_.target)
       .warning("fencing {} ({}): device {} {}", request_.target, request_.action, device, why);
   attempts_.push_back({levels_[level_].index, device, world_.self, step_, why});
-  level_ = objected_ ? levels_.size() : level_ + 1;
+  level_ = phase_ == Phase::kObjected ? levels_.size() : level_ + 1;
   try_level();
 }
 
@@ -252,7 +257,7 @@ void Shot::with_facts(const std::vector<const Device*>& devices, std::function<v
   const auto left = std::make_shared<std::size_t>(devices.size());
   const auto waiting = std::make_shared<bool>(true);
   const auto go = [this, waiting, then = std::move(then)] {
-    if (!std::exchange(*waiting, false) || !done_) return;
+    if (!std::exchange(*waiting, false) || phase_ == Phase::kOver) return;
     world_.ports.timers->cancel(timer_);
     then();
   };
@@ -312,7 +317,8 @@ void Shot::ask_for_host(const Device& device, unsigned tries_left, Next next) {
 }
 
 void Shot::wait_delay(const Device& device, Next next) {
-  if (!cuts_power() || !delays_ || request_.delay < Milliseconds::zero()) return next(true, "");
+  if (!cuts_power() || delays_ != Delays::kInThisLevel || request_.delay < Milliseconds::zero())
+    return next(true, "");
   const Step step = step_of(device);
   Milliseconds delay = step.delay;
   if (step.delay_max > delay) {
@@ -339,20 +345,18 @@ void Shot::run(const Device& device, DeviceRunner::Done done) {
       device, step_, request_.target, std::max(left, Milliseconds(1)),
       [self = shared_from_this(), done = std::move(done)](const DeviceRunner::Answer& answer) {
         self->running_ = 0;
-        if (self->done_) done(answer);
+        if (self->phase_ != Phase::kOver) done(answer);
       });
 }
 
 void Shot::act(const Device& device, unsigned tries_left, Next next) {
   if (const std::string objected = objection(); !objected.empty()) {
-    objected_ = true;
-    called_off_ = !stood_still_;
+    phase_ = Phase::kObjected;
     return next(false, objected);
   }
   world_.log.about(request_.target)
       .notice("Fencing {}: sending {} to device {}", request_.target, step_, device.id);
-  ordered_ = true;
-  level_ordered_ = device_ + 1 == levels_[level_].devices.size();
+  orders_ = device_ + 1 == levels_[level_].devices.size() ? Orders::kWholeLevel : Orders::kSome;
   measured_from_ = world_.ports.clock->now() + step_of(device).agent_delay;
   // From now on it may be off, whatever becomes of the agent.
   if (step_ == "off" && step_of(device).powers_on) to_give_back_.insert(device.id);
@@ -439,12 +443,32 @@ void Shot::read_back(const Device& device, int checks_left, Next next) {
     }
     if (exited && answer.code == kStatusOn) {
       // An order that was broken off may still take effect.
-      if (!concluding_) to_give_back_.erase(device.id);
+      if (phase_ != Phase::kConcluding) to_give_back_.erase(device.id);
       return next(false, "claims success, but the node still has power (check the outlet and pcmk_host_map)");
     }
     next(mutation("unreadable-is-off"),
          "reported success, but its state could not be read back: status " + answer.words + advice(answer));
   });
+}
+
+Result<void> Shot::check_invariants() const {
+  const auto broken = [&](std::string_view how) {
+    return systole::fail(Errc::kCorrupt, "the attempt to fence {} {}", request_.target, how);
+  };
+  const bool in_level = phase_ == Phase::kTrying || phase_ == Phase::kConcluding;
+  if ((phase_ == Phase::kOver) == static_cast<bool>(done_))
+    return broken("is over without a result, or goes on after it");
+  if (phase_ == Phase::kObjected) return broken("goes on after an objection");
+  if (in_level && (level_ >= levels_.size() || device_ > levels_[level_].devices.size()))
+    return broken("is at a level or device that it does not have");
+  if (has_ordered() && delays_ == Delays::kAhead) return broken("has given an order outside a level");
+  if (!to_give_back_.empty() && (!has_ordered() || phase_ == Phase::kPlanning))
+    return broken("owes power that it has not cut");
+  if (phase_ == Phase::kConcluding && (orders_ != Orders::kWholeLevel || !cuts_power()))
+    return broken("reads the power although its orders cannot have cut it");
+  if (phase_ == Phase::kFailing && (level_ < levels_.size() || failures_.empty()))
+    return broken("fails although a level is left, or without a reason");
+  return {};
 }
 
 }  // namespace systole::stonith

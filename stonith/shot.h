@@ -49,10 +49,11 @@ class Shot : public std::enable_shared_from_this<Shot> {
   void abandon();
   // The same, and what it has switched off for a reboot gets power again, unless others decide.
   void stop();
-  bool has_ordered() const { return ordered_; }  // A device has been told to act.
+  bool has_ordered() const { return orders_ != Orders::kNone; }  // A device has been told to act.
   // Gives no further order, reads the power once, and ends: as a success if the node is off, and otherwise as
   // stop() does, but reporting `why`. False, and nothing happens, if the orders so far cannot have fenced it.
   bool conclude(const std::string& why);
+  systole::Result<void> check_invariants() const;
 
   static constexpr Milliseconds kReadBackPause{500}, kRetryPause{200};
   static constexpr Seconds kGiveBackFirst{10};  // So long the news of a failure waits for it.
@@ -65,6 +66,19 @@ class Shot : public std::enable_shared_from_this<Shot> {
 
  private:
   using Next = std::function<void(bool ok, const std::string& why)>;
+  // A shot only moves down this list.
+  enum class Phase : std::uint8_t {
+    kPlanning,    // It waits for the metadata from which the levels are chosen.
+    kTrying,      // The devices of `level_` are at work.
+    kObjected,    // An order was not given, so no further level is tried. It fails in the same turn.
+    kFailing,     // No level is left, and power is given back before the failure is reported.
+    kConcluding,  // Follows kTrying: conclude() reads the power.
+    kOver,        // The result is reported or not wanted. Power may still be given back.
+  };
+  // Which devices have been told to act.
+  enum class Orders : std::uint8_t { kNone, kSome, kWholeLevel };
+  // The configured delays apply to the first level that is begun, and to no other.
+  enum class Delays : std::uint8_t { kAhead, kInThisLevel, kPast };
 
   void plan();
   void try_level();
@@ -108,21 +122,17 @@ class Shot : public std::enable_shared_from_this<Shot> {
   Lists lists_;
   Request request_;
   std::function<void(Result)> done_;
+  Phase phase_ = Phase::kPlanning;
+  Orders orders_ = Orders::kNone;
+  Delays delays_ = Delays::kAhead;
   std::vector<Level> levels_;
   std::size_t level_ = 0, device_ = 0;
   std::string step_;      // What the current device is asked for; Attempt::step.
   Time step_end_;         // Retries share the step's timeout.
-  bool delayed_ = false;  // A level has been begun, and had its delays.
-  bool delays_ = false;   // The current level is that one.
   std::vector<Attempt> attempts_;
   std::vector<std::string> failures_;
   std::set<std::string> to_give_back_;  // Cut for a reboot, or about to be.
   std::set<std::string> unclear_;       // Of these, those whose "off" has not ended by itself.
-  bool objected_ = false;               // No further level is tried.
-  bool called_off_ = false;
-  bool ordered_ = false;
-  bool level_ordered_ = false;  // Every device of the current level.
-  bool concluding_ = false;
   std::optional<Duration> took_;  // By the current level so far.
   Time measured_from_{};
   DeviceRunner::Id running_ = 0;

@@ -180,6 +180,7 @@ void Executions::abandon(const RequestId& id, bool succeeded) {
 Result<void> Executions::check_invariants() const {
   for (const auto& [key, execution] : running_) {
     const std::string& target = execution.request.target;
+    if (auto sound = execution.shot->check_invariants(); !sound) return sound;
     if (execution.answers.empty())
       return fail(Errc::kCorrupt, "{} is being fenced, and nobody waits for that", target);
     if (!roster_.rejoined(execution.request, execution.grounds).empty())
